@@ -72,12 +72,27 @@ static size_t begins_definition(const char *line, const char **name, int *kind) 
     return 0;
 }
 
+/* Whether the last `return` at the beginning of a line has a form such as `return action {` or `return m.leave`. A module returns only a name. */
+static bool returns_one_definition(const struct source *src) {
+    for (uint32_t i = src->nlines; i > 0; i--) {
+        const char *p = source_line(src, i);
+        if (!p || strncmp(p, "return ", strlen("return ")) != 0)
+            continue;
+        p += strlen("return ");
+        const size_t n = strspn(p, name_chars);
+        return n && strspn(p + n + strspn(p + n, " "), "{([.");
+    }
+    return false;
+}
+
 /* Adds the definitions of a module. Returns false if the file is not a module, but has only one definition. */
 static bool list_module(struct library *lib, const char *family, const char *file) {
     const struct source *src = read_quietly(lib, file);
+    if (!src || returns_one_definition(src))
+        return false;
     struct module *m = NULL;
     struct entry *last = NULL;
-    for (uint32_t i = 1; src && i <= src->nlines; i++) {
+    for (uint32_t i = 1; i <= src->nlines; i++) {
         const char *line = source_line(src, i), *name;
         int kind;
         const size_t n = line ? begins_definition(line, &name, &kind) : 0;
@@ -100,7 +115,6 @@ static bool list_module(struct library *lib, const char *family, const char *fil
 }
 
 static void list_file(struct library *lib, const char *file) {
-    static const char *const modules[] = {"functions", "internal", "observation", "predictions", "services", "rules", "events", "capabilities", "findings"};
     struct arena *a = lib->arena;
     const bool own = files_is_own(lib->files, file);
     const char *rest = files_path(file) + strlen(root), *slash = strchr(rest, '/'), *base = strrchr(file, '/') + 1;
@@ -121,9 +135,8 @@ static void list_file(struct library *lib, const char *file) {
         f->lib[own ? READER_SITE : READER_SHIPPED].file = file;
         return;
     }
-    for (size_t i = 0; slash && !folder && i < sizeof modules / sizeof *modules; i++)
-        if (!strcmp(member, modules[i]) && list_module(lib, f->name, file))
-            return;
+    if (slash && !folder && list_module(lib, f->name, file))
+        return;
     add(lib, entry_new(lib, f->name, member, file, kind));
 }
 

@@ -108,14 +108,33 @@ local function run(path, env)
   return chunk and chunk()
 end
 
+-- Returns the file of each definition in the modules of a family.
+local function list_modules(dir)
+  local files, ls = {}, assert(io.popen("ls '" .. dir:gsub("'", "'\\''") .. "'"))
+  for name in ls:lines() do
+    if name:find("%.lua$") and name ~= "lib.lua" then
+      for line in io.lines(dir .. name) do
+        local member = line:match("^[%w_]+%.([%w_]+) *= *%l+ *[{(]")
+        if member then files[member] = dir .. name end
+      end
+    end
+  end
+  ls:close()
+  return files
+end
+
+local module_files = {} -- by folder
+
 local function definition(dir, env, modules, member)
+  module_files[dir] = module_files[dir] or list_modules(dir)
+  local file = module_files[dir][member]
+  if file then
+    modules[file] = modules[file] or run(file, env)
+    return modules[file][member]
+  end
   for _, folder in ipairs{ "actions/", "probes/", "" } do
     local def = run(dir .. folder .. member .. ".lua", env)
     if def then return def end
-  end
-  for _, name in ipairs{ "functions", "internal", "observation", "predictions", "services", "rules", "events", "capabilities", "findings" } do
-    modules[name] = modules[name] or run(dir .. name .. ".lua", env) or {}
-    if modules[name][member] then return modules[name][member] end
   end
   error(dir .. " has no definition '" .. member .. "'")
 end
