@@ -8,7 +8,7 @@ load scenario
 load actions
 
 setup_file() {
-	lab_claim 48 "$QUORATE"
+	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 5 --workers 2
 	"$lab" service web 3

@@ -6,7 +6,7 @@
 bats_require_minimum_version 1.5.0
 load scenario
 
-setup_file() { lab_claim 7 "$QUORATE"; }
+setup_file() { lab_claim "$QUORATE"; }
 teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }

@@ -8,7 +8,7 @@ load scenario
 load crash
 
 setup_file() {
-	lab_claim 11 "$QUORATE"
+	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
 	crash_seed
 	export KILLS=${KILLS:-4}

@@ -8,7 +8,7 @@ load scenario
 load crash
 
 setup_file() {
-	lab_claim 26 "$QUORATE"
+	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
 	crash_seed
 	lab_up 3

@@ -33,6 +33,8 @@ ssh_create() {
 		PasswordAuthentication no
 		KbdInteractiveAuthentication no
 		UsePAM no
+		# The default of OpenSSH 9, sntrup761x25519 (sshd_config(5)), needs much more processor time for each connection.
+		KexAlgorithms curve25519-sha256
 	END
 	for ((n = 1; n <= count; n++)); do
 		cat <<-END

@@ -6,7 +6,7 @@ bats_require_minimum_version 1.5.0
 load scenario
 
 setup_file() {
-	lab_claim 57 "$QUORATE"
+	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 3 --workers 1
 	docker_on node1 network create -d overlay --subnet 10.77.0.0/29 small >/dev/null

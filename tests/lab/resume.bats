@@ -7,7 +7,7 @@ bats_require_minimum_version 1.5.0
 load scenario
 
 setup_file() {
-	lab_claim 24 "$QUORATE"
+	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 4 --managers 1 --workers 3
 	"$lab" enterprise front

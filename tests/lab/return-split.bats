@@ -7,7 +7,7 @@ bats_require_minimum_version 1.5.0
 load scenario
 load return
 
-setup_file() { lab_claim 10 "$QUORATE"; }
+setup_file() { lab_claim "$QUORATE"; }
 teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }

@@ -11,19 +11,25 @@ quick=(--input grace=5s)
 
 # ---- a lab for each test file, which is always removed at the end
 
-# lab_claim SLOT [PROGRAM]: call this in setup_file(). This function chooses the network and the folder of the file's lab. The network is the sum of
-# QUORATE_TEST_NET and SLOT. No two labs may have the same network, because files run at the same time (`make lint` checks it). tests/lab/run sets
-# another QUORATE_TEST_NET for each engine version.
+# lab_claim [PROGRAM]: call this in setup_file(). This function reserves a free network and a folder for the file's lab, so that any files can run at the same
+# time, also in different clones. The next network is free for a second lab. The networks 0 to 9 are for labs that people start.
 lab_claim() {
-	export QUORATE_LAB_NET=$((${QUORATE_TEST_NET:-10} + $1))
-	export QUORATE_LAB=/var/tmp/quorate-lab-$QUORATE_LAB_NET
-	WHY_NOT=$("$root/tests/lab/missing" "${2-}")
+	local net lock
+	WHY_NOT=$("$root/tests/lab/missing" "${1-}")
 	export WHY_NOT
 	[[ -z $WHY_NOT ]] || return 0
-	# Killed tests cannot clean up. This process waits for the end of the tests and removes the lab. The process closes all inherited descriptors.
+	for ((net = 254; net >= 10; net -= 2)); do
+		exec {lock}>"/run/lock/quorate-test-net-$net"
+		! flock -n "$lock" || break
+		exec {lock}>&-
+	done
+	((net >= 10)) || { WHY_NOT='other tests use all networks of the lab'; echo "$WHY_NOT"; return 1; }
+	export QUORATE_LAB_NET=$net QUORATE_LAB=/var/tmp/quorate-lab-$net
+	# Killed tests cannot clean up. This process waits for the end of the tests and removes the lab. Only this process keeps the network reserved.
 	# shellcheck disable=SC2016
 	setsid bash -c 'while kill -0 "$1"; do sleep 1; done; exec "$2" down' guard "$$" "$lab" </dev/null >/dev/null 2>&1 3>&- 4>&- &
 	export guard=$!
+	exec {lock}>&-
 }
 
 # lab_up UP-ARGUMENT...: removes the old lab, if there is one, and creates a new one.
@@ -44,8 +50,8 @@ end_processes() {
 lab_close() {
 	[[ -z ${WHY_NOT:-} ]] || return 0
 	end_processes
+	"$lab" down || return
 	kill "$guard" 2>/dev/null || true
-	"$lab" down
 }
 
 # Call this in setup(). This function skips the test if the lab cannot run here, or if the test depends on a failed test.

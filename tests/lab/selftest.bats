@@ -6,7 +6,7 @@ bats_require_minimum_version 1.5.0
 load scenario
 
 setup_file() {
-	lab_claim 0
+	lab_claim
 	lab_up 4 --workers 1
 }
 teardown_file() { lab_close; }

@@ -7,7 +7,7 @@ load scenario
 
 # shellcheck disable=SC2034 # for lab_evidence
 setup_file() {
-	lab_claim 12
+	lab_claim
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 5 --managers 1
 	"$lab" enterprise front

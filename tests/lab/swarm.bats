@@ -9,7 +9,7 @@ load scenario
 load crash
 
 setup_file() {
-	lab_claim 28 "$QUORATE"
+	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 3
 	"$lab" service web 3
