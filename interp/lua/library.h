@@ -5,8 +5,7 @@
  *   stdlib/swarm/actions/leave.lua    the action swarm.leave
  *   stdlib/swarm/probes/cluster.lua   the probe swarm.cluster
  *   stdlib/swarm/functions.lua        a module with many definitions. Each definition begins with a line such as
- *                                     `functions.best_survivor = func {`. internal.lua, rules.lua, events.lua, capabilities.lua,
- *                                     findings.lua, observation.lua, predictions.lua and services.lua are modules, too
+ *                                     `functions.best_survivor = func {`. A module can have any name, and returns the table with its definitions
  *   stdlib/swarm/leave.lua            the definition swarm.leave, of any kind. Used by sites
  *   stdlib/replica_id.lua             the definition hooks.replica_id
  *   stdlib/swarm/lib.lua              helper functions. Files of the family call them with `lib`, and other files with library "swarm"

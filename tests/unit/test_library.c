@@ -261,8 +261,8 @@ static void names_can_come_from_folders_and_from_tables_in_a_file(void **state) 
     kit_file(k, "stdlib/swarm/functions.lua",
              "local functions = {}\nlocal function half(n) return n // 2 end\n\n-- Comment\nfunctions.one = func(function() return half(2) end)\n\n"
              "functions.two = func {\n  public = true,\n  call = function() return swarm.one() + 1 end,\n}\n\nreturn functions\n");
-    kit_file(k, "stdlib/swarm/rules.lua", "local rules = {}\nrules.never = rule { never = function() end }\nreturn rules");
-    kit_file(k, "stdlib/shop/functions.lua", "return func(function() return 7 end)");
+    kit_file(k, "stdlib/swarm/any_name.lua", "local rules = {}\nrules.never = rule { never = function() end }\nreturn rules");
+    kit_file(k, "stdlib/shop/functions.lua", "local m = {}\nm.seven = func(function() return 7 end)\nreturn m.seven");
     kit_library(k);
     const char *const *names;
     assert_int_equal(library_names(k->lib, NULL, &names), 5);
