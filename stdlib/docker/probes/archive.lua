@@ -41,6 +41,9 @@ return probe {
     format = text("tar, tar.gz, zip, openpgp or unknown"), encrypted = flag("the file is an OpenPGP message"),
     version = text("version of the product"), cluster_id = text("ID of the swarm that was backed up"), node = text("node that the backup was made on"),
     address = text("address of the node when the backup was made"), engine = text("version of the node's engine when the backup was made"),
+    replica = text("ID of the replica of DTR that was backed up"),
+    http_port = { type = "integer", description = "published HTTP port of this replica" },
+    https_port = { type = "integer", description = "published HTTPS port of this replica" },
     unlock_key = flag("the swarm was autolocked, so a restore also needs the unlock key"),
     age = { type = "number", unit = "s", description = "time since the backup was made; without a manifest, since the file was changed", evidence = true },
     bytes = { type = "integer", description = "size of the file" }, entries = { type = "integer", description = "number of entries in the archive" },
@@ -64,6 +67,7 @@ return probe {
     if m then
       r.manifest, r.kind, r.version, r.cluster_id, r.node, r.address = true, m.kind or r.kind, m.version or r.version, m.cluster_id, m.node, m.address
       r.engine, r.unlock_key = m.engine, m.autolock == true
+      r.replica, r.http_port, r.https_port = m.replica, m.http_port, m.https_port
       if type(m.created) == "number" then r.age = math.max(0, (ctx.now() - m.created) / 1000) end
     end
     r.why = with.file .. ": " .. (r.encrypted and "encrypted" or a.format .. ", " .. a.entries .. " entries") .. ", " ..
