@@ -119,6 +119,68 @@ ride() {
 }
 reached_or_ended() { quorate_ended "$1" || journal_has "$2"; }
 
+# ---- exactly three kills
+
+# planned_steps RUNBOOK OPTION...: prints the paths of the planned actions and waits, up to the last action.
+planned_steps() {
+	quorate_as plan plan "$@" -o json
+	said plan | jq -Rr 'fromjson? | select(.type == "plan") | .lines | map(select(.will == "wait" or (.will != "skip" and .will != "each" and .uses))) |
+		.[:1 + (map(.uses != null) | rindex(true) // -1)][].path'
+	[[ $(status_of plan) != 0 ]] || rm "$BATS_FILE_TMPDIR/plan.out"
+}
+
+# run_killed RUNBOOK OPTION...: runs a runbook, kills the program three times with -9, and resumes the run each time. SEED chooses three steps of the plan, and a
+# moment in each step. The function fails if the run ends before the third kill. `exits killed STATUS` checks the exit status of the run, and
+# `says killed REGEX` its journal. The parts of the run are called part0 to part3.
+run_killed() {
+	local kills=${KILLS:-3} steps points i how reached=-1
+	mapfile -t steps < <(planned_steps "$@")
+	((${#steps[@]})) || { echo "the plan has no action"; return 1; }
+	mapfile -t points < <(for ((i = 0; i < kills; i++)); do roll "$1 step $i" "${#steps[@]}"; done | sort -n)
+	newest | head -n 1 | jq -r '.run // empty' >"$BATS_FILE_TMPDIR/older"
+	: >"$BATS_FILE_TMPDIR/journal"
+	local command=(run "$@")
+	for ((i = 0; i < kills; i++)); do
+		how=alone
+		(($(roll "$1 how $i" 2))) || how=all
+		: >"$BATS_FILE_TMPDIR/part$i.out"
+		quorate_start "part$i" "${command[@]}" -o json --yes
+		# The delay is at most 0.1, 0.4, 1.6 or 6.4 s, because some steps are short and others are long.
+		reached=$("$root/tests/lab/freeze" "$BATS_FILE_TMPDIR/part$i" "$reached" "${points[i]}" \
+			"$(roll "$1 delay $i" $((100 << 2 * $(roll "$1 scale $i" 4))))" "${steps[@]}" 3>&-) || { echo "the run ended before kill $((i + 1))"; return 1; }
+		slay "part$i" "$how"
+		exits "part$i" 137
+		kept "part$i"
+		echo "# SEED=$SEED $1: kill $((i + 1)) ($how) at record $(wc -l <"$BATS_FILE_TMPDIR/journal"), during $(under_way)" >&3
+		command=(resume last)
+	done
+	quorate_as "part$kills" "${command[@]}" -o json --yes
+	kept "part$kills"
+	cp "$BATS_FILE_TMPDIR/part$kills.rc" "$BATS_FILE_TMPDIR/killed.rc"
+	{
+		jq -c 'select(.type | test("^(run.started|state.observed|step.opened)$") | not)' "$BATS_FILE_TMPDIR/journal"
+		said "part$kills" | grep -v '^{' || true
+	} >"$BATS_FILE_TMPDIR/killed.out"
+	rm "$BATS_FILE_TMPDIR"/part?.out
+}
+
+# nothing_left_for RUNBOOK: succeeds if diagnose finds no fault, and no warning that names this runbook.
+nothing_left_for() {
+	quorate_as diagnosis diagnose -o json
+	same "" jq -Rr --arg runbook "$1" 'fromjson? | select(.type == "finding" and (.severity == "fault" or (tojson | contains($runbook)))) | .what' \
+		"$BATS_FILE_TMPDIR/diagnosis.out" && exits diagnosis 0
+}
+
+# cli_shows MANAGERS [WORKERS]: succeeds if the docker client lists exactly these nodes, all of them ready, and if each service has its tasks. Both arguments are
+# sorted names with spaces between them.
+cli_shows() {
+	local node
+	same "$(for node in $1; do echo "$node Ready Reachable"; done; for node in ${2-}; do echo "$node Ready "; done)" cli_nodes "${1%% *}" &&
+		same "" cli_incomplete_services "${1%% *}"
+}
+cli_nodes() { docker_on "$1" node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}' | sed 's/Leader$/Reachable/' | sort -k3,3r -k1,1; }
+cli_incomplete_services() { docker_on "$1" service ls --format '{{.Name}} {{.Replicas}}' 2>&1 | grep -vE '^[^ ]+ ([0-9]+)/\1( |$)'; }
+
 # ---- what the runs have done, read from the engines
 
 # events_begin NODE...: starts to record the container events of these nodes. lab_close ends the recording.
