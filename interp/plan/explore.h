@@ -31,6 +31,7 @@ struct explore_breach {
     size_t length;             /* how often the cluster changes on this path, including a forbidden change */
     const char *step;          /* the path of the step, or the text of the event, that makes the forbidden change. NULL for `finally` rules */
     const char *before, *after; /* the state of the cluster before and after the change, as one line of text. For `finally` rules: at the start and at the end */
+    const struct model *from, *to; /* the states that `before` and `after` describe. Valid until explored_free, and only if explored.own is set */
     bool finally;              /* a `finally` rule that does not hold after a run without failures and events */
     bool accepted;             /* the operator has accepted that this rule can be broken, so the plan is not refused because of it */
 };

@@ -102,7 +102,7 @@ void tell_breach(struct search *s, const struct breach *b, uint32_t parent, cons
                                        .step = nlast ? arena_strdup(s->arena, last[nlast - 1].step) : NULL,
                                        .before = arena_strdup(s->arena, cluster_picture(s->set, from)),
                                        .after = arena_strdup(s->arena, cluster_picture(s->set, to)), .finally = finally,
-                                       .accepted = is_accepted(s, b->rule->name)};
+                                       .from = from->model, .to = to->model, .accepted = is_accepted(s, b->rule->name)};
 }
 
 /* ---- failures, and the state after them ---- */
