@@ -11,21 +11,23 @@ ucp_password=lab-password
 
 cmd_enterprise() {
 	local what=${1:-}
-	[[ -n $what ]] && declare -F "enterprise_$what" >/dev/null || die "enterprise: name a product: ucp, front, dtr or images"
+	[[ -n $what ]] && declare -F "enterprise_$what" >/dev/null || die "enterprise: name a product: ucp, front, dtr, registry or images"
 	shift
 	nodes >/dev/null
-	standin_load
+	[[ -s $home/standin/standin.tar ]] || "$here/../standin/build" "$home/standin" || die "the stand-ins cannot be built"
 	"enterprise_$what" "$@"
 }
 
 # ---- images
 
+# standin_load ucp|dtr VERSION: loads the images of this version into all engines that run. Only the versions that a test uses are loaded, because each
+# import costs processor time. The file `loaded` lists them for new machines.
 standin_load() {
 	local node loads=()
-	"$here/../standin/build" "$home/standin" || die "the stand-ins cannot be built"
+	grep -qsxF "$*" "$home/loaded" || echo "$*" >>"$home/loaded"
 	for node in $(nodes); do
 		machine_up "$node" || continue
-		standin_import "$node" &
+		product_import "$node" "$@" &
 		loads+=($!)
 	done
 	for node in "${loads[@]}"; do wait "$node" || die "an engine does not take the images of the stand-ins"; done
@@ -57,29 +59,34 @@ cmd_tool() {
 	tool_image "$1"
 }
 
-standin_import() {
-	has_image "$1" docker/ucp-front ||
-		engine "$1" import -c 'ENTRYPOINT ["/standin", "ucp-front"]' "$home/standin/standin.tar" docker/ucp-front >/dev/null
-	product_import "$1" ucp "${ucp_versions[@]}"
-	product_import "$1" dtr "${dtr_versions[@]}"
+# product_import NODE ucp|dtr VERSION
+product_import() {
+	local node=$1 product=$2 version=$3 image names
+	image=$(tool_image "$product" "$version")
+	! has_image "$node" "$image" || return 0
+	engine "$node" import -c "ENTRYPOINT [\"/standin\", \"$product\"]" -c "ENV ${product^^}_VERSION=$version" \
+		"$home/standin/standin.tar" "$image" >/dev/null
+	mapfile -t names < <(images_of "$product" "$version")
+	tag_image "$node" "$image" "${names[@]}"
 }
 
-# product_import NODE ucp|dtr VERSION...
-product_import() {
-	local node=$1 product=$2 version image names
-	shift 2
-	for version; do
-		image=$(tool_image "$product" "$version")
-		! has_image "$node" "$image" || continue
-		engine "$node" import -c "ENTRYPOINT [\"/standin\", \"$product\"]" -c "ENV ${product^^}_VERSION=$version" \
-			"$home/standin/standin.tar" "$image" >/dev/null
-		mapfile -t names < <(images_of "$product" "$version")
-		tag_image "$node" "$image" "${names[@]}"
+# enterprise_images [ucp|dtr VERSION]: loads the images of this version. By default, gives new machines the images that the other machines have.
+enterprise_images() {
+	local product version
+	(($# == 0)) || { standin_load "$@"; return; }
+	[[ -s $home/loaded ]] || die "enterprise images: no product is installed. Name a product and its version, such as: ucp ${ucp_versions[0]}"
+	while read -r product version; do standin_load "$product" "$version"; done <"$home/loaded"
+}
+
+# enterprise_registry NODE...: replicas of DTR that are created on these nodes from now on serve their images with Debian's docker-registry.
+enterprise_registry() {
+	local node
+	standin_load dtr "${dtr_versions[0]}"
+	"$here/../standin/build-registry" "$home/standin" || die "the image with docker-registry cannot be built"
+	for node in $(nodes "$@"); do
+		docker -H "unix://$(socket "$node")" import "$home/standin/registry.tar" "$(images_of dtr "${dtr_versions[0]}" | grep /dtr-registry:)" >/dev/null
 	done
 }
-
-# Installs nothing: new machines need only the images, which cmd_enterprise has already loaded.
-enterprise_images() { :; }
 
 # ---- the site
 
@@ -110,6 +117,8 @@ enterprise_front() {
 			-CA "$home/tls/ca.pem" -CAkey "$home/tls/ca-key.pem" -addext "subjectAltName=IP:$at" \
 			-addext extendedKeyUsage=serverAuth -addext basicConstraints=CA:FALSE
 	) 2>/dev/null
+	has_image node1 docker/ucp-front ||
+		engine node1 import -c 'ENTRYPOINT ["/standin", "ucp-front"]' "$home/standin/standin.tar" docker/ucp-front >/dev/null
 	engine node1 rm -f ucp-front >/dev/null 2>&1 || true
 	engine node1 run -d --name ucp-front --network host --restart always -e PASSWORD="$ucp_password" \
 		-v "$home:/lab" -v "$home/front:/certs" docker/ucp-front >/dev/null
@@ -147,10 +156,11 @@ enterprise_ucp() {
 	done
 	[[ " ${ucp_versions[*]} " = *" $version "* ]] || die "enterprise ucp: no version '$version'; there are: ${ucp_versions[*]}"
 	nodes "$from" >/dev/null
+	standin_load ucp "$version"
 	said=$(ucp_tool "$from" "$version" install --host-address "$(address "$from")" --admin-username admin \
 		--admin-password "$ucp_odd_password" </dev/null 2>&1) || die "$from: $said"
 	for node in $(ucp_managers "$from"); do
-		within 90 ucp_answers "$node" || die "UCP does not become healthy on $node: $(engine "$node" ps -a 2>&1)"
+		within 270 ucp_answers "$node" || die "UCP does not become healthy on $node: $(engine "$node" ps -a 2>&1)"
 	done
 	ucp_password=$ucp_odd_password
 	curl -sfk "https://$(address "$from")/ca" -o "$home/ucp-ca.pem" || die "UCP does not return its CA"
@@ -166,6 +176,7 @@ cmd_dtr() {
 	local node=$1
 	shift
 	[[ -s $home/ucp/url ]] || die "dtr: UCP is missing. Install it with 'lab enterprise front' or 'lab enterprise ucp'"
+	product_import "$node" dtr "${DTR_VERSION:-${dtr_versions[0]}}" </dev/null
 	UCP_URL=$(<"$home/ucp/url") UCP_USERNAME=admin UCP_PASSWORD=${UCP_PASSWORD-$(<"$home/ucp/password")} UCP_CA=$(<"$home/ucp/ca.pem") \
 		docker -H "unix://$(socket "$node")" run -i --rm --log-driver none -e UCP_URL -e UCP_USERNAME -e UCP_PASSWORD -e UCP_CA \
 		"$(tool_image dtr "${DTR_VERSION-}")" "$@"
@@ -176,6 +187,7 @@ enterprise_dtr() {
 	local first=${1:-} node id said
 	[[ -n $first ]] || die "enterprise dtr: which nodes?"
 	nodes "$@" >/dev/null
+	standin_load dtr "${dtr_versions[0]}"
 	for node; do
 		id=$(dtr_id "$node")
 		if [[ $node = "$first" ]]; then set -- install; else set -- join --existing-replica-id "$(dtr_id "$first")"; fi

@@ -166,6 +166,7 @@ whole() {
 }
 
 @test "a restore needs the version of the backup, a complete archive and nodes without UCP" {
+	"$lab" enterprise images ucp 3.2.5
 	VERSION=3.2.5 refused 'docker/ucp:3.1.4' node1 restore <"$BATS_FILE_TMPDIR/backup.tar"
 	head -c 20000 "$BATS_FILE_TMPDIR/backup.tar" >"$BATS_TEST_TMPDIR/torn"
 	refused 'no readable archive' node1 restore <"$BATS_TEST_TMPDIR/torn"

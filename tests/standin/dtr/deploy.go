@@ -177,7 +177,7 @@ func (s *session) spec(component string, to *site) map[string]any {
 		body["ExposedPorts"], host["PortBindings"] = portBindings(to.ports)
 		second := 1000 * 1000 * 1000
 		body["Healthcheck"] = map[string]any{"Test": []string{"CMD", binary(), "dtr-nginx", "--check"},
-			"Interval": 10 * second, "Timeout": 6 * second, "Retries": 3}
+			"Interval": 30 * second, "Timeout": 6 * second, "Retries": 3}
 	}
 	host["Binds"] = binds
 	body["Env"], body["Labels"], body["HostConfig"] = env, labels, host
@@ -381,7 +381,7 @@ func (s *session) restore() error {
 		return err
 	}
 	chosen := s.settings
-	chosen.Storage, chosen.ExternalURL = kind, s.given["dtr-external-url"]
+	chosen.Storage, chosen.ExternalURL = kind, strings.TrimPrefix(s.given["dtr-external-url"], "https://")
 	if _, to.storage, err = s.storage(to.id); err != nil {
 		return err
 	}

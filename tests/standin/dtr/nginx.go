@@ -82,11 +82,13 @@ func (n *nginx) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			status = http.StatusServiceUnavailable
 		}
 		answer(w, status, ping{view.Why, view.Healthy})
-	case !strings.HasPrefix(path, "/api/v0/"):
+	case !strings.HasPrefix(path, "/api/v0/") && !strings.HasPrefix(r.URL.Path, "/v2/"):
 		failed(w, http.StatusNotFound, "NOT_FOUND", "There is no such page.")
 	case !view.Healthy:
 		failed(w, http.StatusInternalServerError, "INTERNAL_ERROR", "internal server error")
 	case !n.admitted(w, r, view.Settings):
+	case strings.HasPrefix(r.URL.Path, "/v2/"):
+		toRegistry.ServeHTTP(w, r)
 	case path == "/api/v0/meta/cluster_status" && r.Method == "GET":
 		answer(w, http.StatusOK, clusterStatus(view))
 	case path == "/api/v0/meta/settings" && r.Method == "GET":

@@ -6,6 +6,6 @@ func Roles() map[string]func(args []string) int {
 	for _, component := range components {
 		roles["dtr-"+component] = Idle
 	}
-	roles["dtr-rethinkdb"], roles["dtr-nginx"] = Rethink, Nginx
+	roles["dtr-rethinkdb"], roles["dtr-nginx"], roles["dtr-registry"] = Rethink, Nginx, Registry
 	return roles
 }

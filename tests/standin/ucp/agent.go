@@ -33,21 +33,28 @@ func Agent([]string) int {
 			say.Errorf("%s", said)
 		}
 	}
+	client, err := nodeClient(s)
+	if err != nil {
+		say.Fatalf("the agent's certificate: %s", err)
+	}
+	var me self
 	for ; ; time.Sleep(2 * time.Second) {
-		me, err := h.self()
-		if err != nil {
-			tell(err)
-			continue
+		// The engine starts several programs for each GET /info. So the agent asks for it only if the role has changed, or a container is missing.
+		nodes, refusal := h.nodes()
+		isManager := docker.Status(refusal) != http.StatusServiceUnavailable
+		if _, wanted, _ := h.missing(s, me); me.ID == "" || isManager != me.Manager || len(wanted) > 0 {
+			if me, err = h.self(); err != nil || !me.Active || me.ID == "" {
+				tell(err)
+				continue
+			}
+			if err := h.reconcile(s, me, say); err != nil {
+				tell(err)
+				me = self{}
+				continue
+			}
 		}
-		if !me.Active || me.ID == "" {
-			continue
-		}
-		if err := h.reconcile(s, me, say); err != nil {
-			tell(err)
-			continue
-		}
-		if me.Manager {
-			tell(h.enroll(s, me, say))
+		if me.Manager && refusal == nil {
+			tell(enroll(client, s, me, nodes, say))
 		}
 	}
 }
@@ -64,33 +71,37 @@ func (h host) paused() (bool, error) {
 	return false, err
 }
 
-// reconcile creates the missing volumes and containers for this node's role.
-func (h host) reconcile(s *state, me self, say *logs.Logger) error {
-	there, err := h.ours()
-	if err != nil {
-		return err
+// missing returns UCP's containers on this node, and the components that the node needs but does not run.
+func (h host) missing(s *state, me self) (there map[string]thing, wanted []component, err error) {
+	if there, err = h.ours(); err != nil {
+		return nil, nil, err
 	}
-	if busy, err := h.paused(); err != nil || busy {
-		return err
-	}
-	labels := map[string]string{labelID: s.ID, labelVersion: s.Version, labelToken: s.Token, labelForNode: me.ID}
-	wanted := []component{}
 	for _, c := range components() {
 		if c.manager() && !me.Manager {
 			continue
 		}
 		have, ok := there[c.Name]
 		if ok && have.Labels[labelToken] != s.Token {
-			return &leftover{c.Name}
+			return nil, nil, &leftover{c.Name}
 		}
-		if ok && have.Labels[labelForNode] == me.ID && have.State == "running" {
+		if ok && have.Labels[labelForNode] == me.ID && (have.State == "running" || have.State == "restarting") {
 			continue
 		}
 		wanted = append(wanted, c)
 	}
-	if len(wanted) == 0 {
-		return nil
+	return there, wanted, nil
+}
+
+// reconcile creates the missing volumes and containers for this node's role.
+func (h host) reconcile(s *state, me self, say *logs.Logger) error {
+	there, wanted, err := h.missing(s, me)
+	if err != nil || len(wanted) == 0 {
+		return err
 	}
+	if busy, err := h.paused(); err != nil || busy {
+		return err
+	}
+	labels := map[string]string{labelID: s.ID, labelVersion: s.Version, labelToken: s.Token, labelForNode: me.ID}
 	say.Infof("Reconfiguring node %s (%s): %d components", me.Host, me.ID, len(wanted))
 	if err := h.seed(s, me, labels); err != nil {
 		return err
@@ -185,11 +196,7 @@ func (h host) create(c component, s *state, me self, labels map[string]string) e
 
 // enroll makes all managers of the swarm members of both stores. Only the swarm's leader does this, and only a store with a majority
 // accepts it.
-func (h host) enroll(s *state, me self, say *logs.Logger) error {
-	nodes, err := h.nodes()
-	if err != nil {
-		return err
-	}
+func enroll(client *http.Client, s *state, me self, nodes []node, say *logs.Logger) error {
 	leads, managers := false, map[string]member{}
 	for _, n := range nodes {
 		switch {
@@ -202,10 +209,6 @@ func (h host) enroll(s *state, me self, say *logs.Logger) error {
 	}
 	if !leads {
 		return nil
-	}
-	client, err := nodeClient(s)
-	if err != nil {
-		return err
 	}
 	for _, port := range []string{kvPort, authPort} {
 		if err := enrollStore(client, s.Token, port, managers, say); err != nil {
