@@ -146,3 +146,20 @@ cases:
     set: { dtr.replicas.ccc30e1c15b6.health: unhealthy, dtr.replicas.ccc30e1c15b6.volumes: corrupt }
     happen: { dtr_repair.well: { ucp.quorum.held: false } }
     expect: { exit: 11, message: UCP does not work }
+
+  - name: a wrong option of a tool is refused before the first change
+    inputs: { dtr_join_options: { --debug: true } }
+    expect: { verdict: refused, message: "An input has a wrong option: the option '--debug'" }
+
+  - name: one faulty manager of UCP is replaced, and UCP is not restored
+    world: worlds/well.yaml
+    set: { ucp.managers.node3.ping: unhealthy }
+    attest: []
+    expect: { order: [ucp_heals, ucp_managers], never: [ucp], state: ucp.problem_summary(state.ucp) == "" }
+
+  - name: if a manager of UCP cannot be replaced, DTR is not changed
+    world: worlds/well.yaml
+    set: { ucp.managers.node3.ping: unhealthy }
+    attest: []
+    fail: { "ucp_managers.retire[node3].demote": failed }
+    expect: { exit: 1, never: [dtr_repair] }

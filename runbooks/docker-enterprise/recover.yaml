@@ -57,7 +57,7 @@ inputs:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: "Only for a restore of DTR: as in dtr/restore-from-backup"
+    description: Why volumes of DTR with images can be deleted, as in dtr/restore-from-backup and dtr/repair-replicas
   dtr_restore_options:
     type: map
     default: {}
@@ -74,6 +74,10 @@ inputs:
     type: integer
     default: ${{ dtr.target_replica_count(state.dtr, 0) }}
     description: The number of DTR replicas at the end; must be odd
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. Machines that replace a lost node need them here"
   outside:
     type: list
     items: node
@@ -90,13 +94,19 @@ preconditions:
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: not state.swarm.quorum.held or ucp.problem_summary(state.ucp) ~= "" or ((state.dtr.installed or inputs.dtr_backup ~= nil) and not state.dtr.quorum.held) or count(dtr.unhealthy_replicas(state.dtr)) > 0
     message: "The swarm has its quorum, UCP is healthy, and no replica of DTR is unhealthy, so there is nothing to recover. If all replicas of DTR are lost: quorate run docker-enterprise/recover --input dtr_backup=BACKUP"
+  - check: products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) }}."
 
 steps:
   - id: swarm
     title: Recover the swarm
     if: not state.swarm.quorum.held
     uses: runbook:swarm/recover-quorum
-    with: { managers: "${{ inputs.managers }}", grace: "${{ inputs.grace }}", replacements: "${{ inputs.replacements }}" }
+    with:
+      managers: ${{ inputs.managers }}
+      grace: ${{ inputs.grace }}
+      replacements: ${{ inputs.replacements }}
+      data_path_addr: ${{ inputs.data_path_addr }}
     on_failure: continue    # one manager is enough for UCP and DTR; without a quorum the next step stops the run
 
   - id: swarm_well
@@ -137,6 +147,7 @@ steps:
           restore_options: ${{ inputs.ucp_restore_options }}
           grace: ${{ inputs.grace }}
           replacements: ${{ inputs.replacements }}
+          data_path_addr: ${{ inputs.data_path_addr }}
           outside: ${{ inputs.outside }}
     on_failure: continue    # UCP on one manager is enough for DTR; the next step stops the run if UCP does not work
 
@@ -146,6 +157,12 @@ steps:
     every: 5s
     timeout: 2m
     message: "Waiting until UCP has its quorum: ${{ ucp.problem_summary(state.ucp) }}. DTR is changed only after UCP has its quorum."
+
+  - id: ucp_managers
+    title: Replace the managers on which UCP does not work
+    if: steps.ucp.skipped and count(swarm.broken_managers(state.swarm)) == 0 and count(ucp.faulty_managers(state.ucp, state.swarm)) > 0
+    uses: runbook:ucp/replace-manager
+    with: { grace: "${{ inputs.grace }}", data_path_addr: "${{ inputs.data_path_addr }}" }
 
   - id: dtr_heals
     title: Wait until DTR is healthy again by itself
@@ -160,7 +177,12 @@ steps:
     title: Repair the replicas of DTR
     if: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) > 0
     uses: runbook:dtr/repair-replicas
-    with: { image: "${{ inputs.dtr_image }}", replicas: "${{ inputs.replicas }}", join_on: "${{ inputs.join_on }}", join_options: "${{ inputs.dtr_join_options }}" }
+    with:
+      image: ${{ inputs.dtr_image }}
+      replicas: ${{ inputs.replicas }}
+      join_on: ${{ inputs.join_on }}
+      join_options: ${{ inputs.dtr_join_options }}
+      local_images: ${{ inputs.local_images }}
 
   - id: dtr_emergency
     title: Repair DTR from one replica

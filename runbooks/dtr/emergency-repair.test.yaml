@@ -118,3 +118,7 @@ cases:
   - name: a replica that becomes unhealthy at the end is reported
     happen: { "join[node8].ready": { dtr.replicas.aaa10e1c15b6.health: healthy, dtr.quorum.held: false } }
     expect: { exit: 11, message: DTR is not healthy }
+
+  - name: a wrong option of a tool is refused before the first change
+    inputs: { join_options: { --debug: true } }
+    expect: { verdict: refused, message: "An input has a wrong option: the option '--debug'" }

@@ -70,6 +70,8 @@ preconditions:
     message: "${{ dtr.best_repair_candidate(state.dtr).node or 'An unknown node' }} has the replica to repair from, but not the image ${{ inputs.image }}, and quorate does not pull images. Without the image, DTR cannot be repaired from this replica, and other replicas may have older data. Load the image on that node (docker load), or name an image that is there: quorate run dtr/emergency-repair --input image=IMAGE"
   - check: 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/emergency-repair --input join_on=NODE,NODE"
+  - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}."
 
 steps:
   - id: alone

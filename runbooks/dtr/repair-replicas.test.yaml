@@ -104,3 +104,16 @@ cases:
   - name: a replica that becomes unhealthy at the end is reported
     happen: { well: { dtr.replicas.aaa10e1c15b6.health: unhealthy } }
     expect: { exit: 11, message: DTR is not healthy }
+
+  - name: a wrong option of a tool is refused before the first change
+    inputs: { join_options: { --debug: true } }
+    expect: { verdict: refused, message: "An input has a wrong option: the option '--debug'" }
+
+  - name: an unhealthy replica with images in its own volume is not removed
+    set: &images { dtr.image_volumes: { aaa10e1c15b6: node4, ccc30e1c15b6: node6 } }
+    expect: { verdict: refused, message: "images: dtr-registry-ccc30e1c15b6 on node6. Copy" }
+
+  - name: after its images were copied, the unhealthy replica is removed
+    set: *images
+    inputs: { local_images: copied }
+    expect: { order: [remove] }

@@ -25,6 +25,11 @@ inputs:
     items: node
     default: ${{ dtr.best_join_nodes(state.dtr, site.nodes, inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
     description: The nodes that get a new replica, in this order
+  local_images:
+    type: string
+    enum: [unknown, elsewhere, copied]
+    default: unknown
+    description: "Why the volumes dtr-registry-ID of the unhealthy replicas can be deleted: their images are stored elsewhere, or were copied"
   join_options:
     type: map
     default: {}
@@ -50,6 +55,10 @@ preconditions:
     message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/repair-replicas --input image=${{ dtr.default_image(state.dtr) }}"
   - check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
     message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/repair-replicas --input join_on=NODE,NODE"
+  - check: products.options_problem(inputs.join_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}."
+  - check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
+    message: "The removal of the unhealthy replicas would delete these volumes, which can have the only copy of images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then: quorate run dtr/repair-replicas --input local_images=copied. If the images are stored elsewhere: --input local_images=elsewhere"
 
 steps:
   - id: remove

@@ -17,7 +17,29 @@ cases:
     world: worlds/msr-gone.yaml
     expect: { order: ["destroy[node4].replica", restore, "join[node7].replica"], state: [ state.dtr.version == "2.9.29", state.dtr.quorum.held ] }
 
-  - name: volumes with images are not deleted if nobody has said that this is safe
+  - name: the replica that was backed up keeps its images, its ID and its node
+    set: { dtr.image_volumes: { bbb20e1c15b6: node5 }, backup.replica: bbb20e1c15b6 }
+    expect: { state: [ 'dtr.has_images(state.dtr, "bbb20e1c15b6", "node5")', state.dtr.replicas.bbb20e1c15b6.node == "node5" ] }
+
+  - name: a restore on another node than that of the images is refused
+    set: { dtr.image_volumes: { bbb20e1c15b6: node5 }, backup.replica: bbb20e1c15b6 }
+    inputs: { file: /backups/dtr.tar, node: node4 }
+    expect: { verdict: refused, message: --input replica=bbb20e1c15b6 --input node=node5 }
+
+  - name: images of a second replica must be copied first
+    set: { dtr.image_volumes: { aaa10e1c15b6: node4, bbb20e1c15b6: node5 } }
+    expect: { verdict: refused, message: "images: dtr-registry-bbb20e1c15b6 on node5. Copy the images first" }
+
+  - name: images that belong to no replica any more are not ignored
+    set: { dtr.image_volumes: { ddd40e1c15b6: node7 } }
+    expect: { verdict: refused, message: would not use the images in the volume dtr-registry-ddd40e1c15b6 on node7 }
+
+  - name: the volume of a replica is also protected if it is named as the storage
+    set: { dtr.image_volumes: { bbb20e1c15b6: node5 } }
+    inputs: { file: /backups/dtr.tar, storage: dtr-registry-bbb20e1c15b6 }
+    expect: { verdict: refused, message: would delete these volumes }
+
+  - name: volumes with images are not deleted without the input local_images
     set: &images { dtr.image_volumes: { bbb20e1c15b6: node5 } }
     expect: { verdict: refused, message: "dtr-registry-bbb20e1c15b6 on node5" }
 
@@ -205,3 +227,7 @@ cases:
   - name: if DTR loses its quorum at the end, this is reported
     happen: { "join[node8].ready": { dtr.quorum.held: false } }
     expect: { exit: 11, message: DTR is not healthy }
+
+  - name: a wrong option of a tool is refused before the first change
+    inputs: { file: /backups/dtr.tar, join_on: [node7, node8], join_options: { --debug: true } }
+    expect: { verdict: refused, message: "An input has a wrong option: the option '--debug'" }

@@ -4,9 +4,10 @@ version: 1.0.0
 title: Restore DTR from a backup
 description: |
   Use this runbook if all replicas or their volumes are lost. The runbook destroys the remains of the old replicas, installs DTR from a backup of the same
-  version, with the same storage, and lets new replicas join. The backup contains no images. If the old replicas have images in their own volumes, the restore
-  would delete them, so it is refused until you have copied them. The users come from UCP, and the vulnerability database must be downloaded again. All changes that were made after the backup
-  are lost, so try dtr/emergency-repair first.
+  version, with the same storage, and lets new replicas join. The ports and the external URL of DTR stay the same.
+  The backup contains no images. If the replica that was backed up has images in its volume dtr-registry-ID, this volume is kept and used again. If other
+  replicas have images in their volumes, the restore is refused until you have copied them. The users come from UCP, and the vulnerability database must be
+  downloaded again. All changes that were made after the backup are lost, so try dtr/emergency-repair first.
 source: { document: disaster-recovery, section: All replicas are unhealthy }
 requires: [swarm.quorum]
 
@@ -23,9 +24,14 @@ inputs:
     type: image
     default: ${{ dtr.backup_image(state.backup.version) }}
     description: The image of DTR's tool, in the version of the backup; quorate does not pull it
+  replica:
+    type: string
+    pattern: "^[0-9a-f]{12}$"
+    default: ${{ dtr.backed_up_replica(state.dtr, state.backup.node, state.backup.replica) }}
+    description: The ID of the replica that was backed up, which the restored replica gets; without it, a new ID
   node:
     type: node
-    default: ${{ dtr.best_restore_node(state.dtr, site.nodes) }}
+    default: ${{ dtr.best_restore_node(state.dtr, site.nodes, inputs.replica) }}
     description: The node that gets the restored replica
   replicas:
     type: integer
@@ -51,14 +57,26 @@ inputs:
     enum: [unknown, elsewhere, copied]
     default: unknown
     description: "Why the volumes dtr-registry-ID of the old replicas can be deleted: their images are stored elsewhere, or were copied. After they were copied, the run waits until the images are in the volume of the new replica"
-  replica:
+  external_url:
     type: string
-    default: ${{ dtr.backed_up_replica(state.dtr, state.backup.node) }}
-    description: The ID of the replica that was backed up, which the restored replica gets; without it, a new ID
+    default: ${{ dtr.external_url(site, inputs.node) }}
+    description: The URL at which clients reach DTR; by default, DTR's URL in the site
+  http_port:
+    type: integer
+    min: 1
+    max: 65535
+    default: ${{ dtr.old_ports(state.dtr, state.backup).http }}
+    description: The published HTTP port of the replicas; by default, their old port if quorate knows it, otherwise 80
+  https_port:
+    type: integer
+    min: 1
+    max: 65535
+    default: ${{ dtr.old_ports(state.dtr, state.backup).https }}
+    description: The published HTTPS port of the replicas; by default, their old port if quorate knows it, otherwise 443
   restore_options:
     type: map
     default: {}
-    description: "More options of the tool that restores DTR, such as { dtr-external-url: dtr.example, replica-https-port: 4443 }"
+    description: "More options of the tool that restores DTR, such as { nfs-options: nfsvers=4 }"
   join_options:
     type: map
     default: {}
@@ -103,10 +121,12 @@ preconditions:
     message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/restore-from-backup --input file=BACKUP --input replicas=${{ inputs.replicas + 1 }}"
   - check: 1 + count(inputs.join_on) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Name more nodes: quorate run dtr/restore-from-backup --input file=BACKUP --input join_on=NODE,NODE"
-  - check: inputs.local_images ~= "unknown" or inputs.storage ~= "default" or dtr.image_volumes(state.dtr) == ""
-    message: "The restore would delete these volumes, which can have the only copy of the images: ${{ dtr.image_volumes(state.dtr) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then: quorate run dtr/restore-from-backup --input file=BACKUP --input local_images=copied. If the images are stored elsewhere: --input local_images=elsewhere"
+  - check: inputs.local_images ~= "unknown" or not dtr.is_local_storage(inputs.storage) or dtr.images_problem(state.dtr, inputs.replica, inputs.node) == ""
+    message: ${{ dtr.images_problem(state.dtr, inputs.replica, inputs.node) }}
   - check: inputs.local_images ~= "copied" or inputs.replica ~= nil
     message: "The images must be in the volume of the replica that was backed up, but the ID of this replica is not known. Name it: quorate run dtr/restore-from-backup --input file=BACKUP --input local_images=copied --input replica=ID"
+  - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}."
 
 steps:
   - id: destroy
@@ -114,10 +134,13 @@ steps:
     for_each: ${{ dtr.leftovers(state.dtr) }}
     steps:
       - id: replica
-        title: Destroy the remains of the replica ${{ item.id }} on ${{ item.node or "an unknown node" }}
+        title: Destroy the remains of the replica ${{ item.id }} on ${{ item.node or "an unknown node" }}${{ inputs.local_images == "unknown" and item.id == inputs.replica and dtr.has_images(state.dtr, item.id, inputs.node) and ", but keep its images" or "" }}
         if: swarm.quorum()
         uses: dtr.destroy
-        with: { replica: "${{ item.id }}", image: "${{ inputs.image }}" }
+        with:
+          replica: ${{ item.id }}
+          image: ${{ inputs.image }}
+          keep_images: ${{ inputs.local_images == "unknown" and item.id == inputs.replica and dtr.has_images(state.dtr, item.id, inputs.node) }}
         timeout: 10m
 
   - id: images
@@ -141,6 +164,9 @@ steps:
       storage: ${{ inputs.storage }}
       version: ${{ state.backup.version }}
       image: ${{ inputs.image }}
+      external_url: ${{ inputs.external_url }}
+      http_port: ${{ inputs.http_port }}
+      https_port: ${{ inputs.https_port }}
       options: ${{ inputs.restore_options }}
     timeout: 60m
 

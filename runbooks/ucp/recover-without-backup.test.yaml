@@ -339,3 +339,7 @@ cases:
   - name: an engine without the image is refused
     set: { docker.nodes.node1.images: {} }
     expect: { verdict: refused, message: does not have the image docker/ucp:3.2.5 }
+
+  - name: a wrong option of a tool is refused before the first change
+    inputs: { file: /backups/ucp.tar, restore_options: { --debug: true } }
+    expect: { verdict: refused, message: "An input has a wrong option: the option '--debug'" }

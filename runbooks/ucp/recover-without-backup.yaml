@@ -58,6 +58,10 @@ inputs:
     type: boolean
     default: true
     description: Copy the survivor's swarm folder before a new cluster is forced, if quorate can run commands on that machine
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. Machines that replace a lost node need them here"
   outside:
     type: list
     items: node
@@ -78,7 +82,7 @@ preconditions:
   - check: state.ucp.installed
     message: "UCP is not installed (${{ state.ucp.why }}), so there is no data to recover. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: ucp.has_lost_quorum(state.ucp) or not state.swarm.quorum.held
-    message: "UCP has its quorum (${{ ucp.picture(state.ucp) }}), so it must not be rebuilt. If a manager is off, start it. If it cannot work again, remove it from the swarm (docker node demote NODE, then docker node rm NODE). To add a machine, run docker swarm join-token manager on a manager, and then the printed command on the machine. Then make a backup: quorate run ucp/backup --input file=FILE"
+    message: "UCP has its quorum (${{ ucp.picture(state.ucp) }}), so it must not be rebuilt. If a manager is off, start it. To replace a faulty manager: quorate run ucp/replace-manager"
   - check: ucp.has_data(state.ucp, state.swarm, inputs.survivor)
     message: "${{ inputs.survivor }} is not a manager that answers and has UCP's data (${{ ucp.picture(state.ucp) }}), so UCP cannot be recovered from it. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: state.swarm.quorum.held or swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
@@ -93,6 +97,8 @@ preconditions:
     message: "The file ${{ inputs.file }} exists already, and a new backup would replace it. If an earlier attempt made this file, it may be the only complete backup of UCP, so restore it (quorate run ucp/restore-from-backup --input file=${{ inputs.file }}). Otherwise, choose another file: quorate run ucp/recover-without-backup --input file=FILE (with docker-enterprise/recover: --input ucp_file=FILE)"
   - check: inputs.file ~= inputs.file_after
     message: "The second backup would replace the first backup, ${{ inputs.file }}. Choose another file for the second backup: quorate run ucp/recover-without-backup --input file=${{ inputs.file }} --input file_after=FILE"
+  - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}."
 
 steps:
   - id: force
@@ -105,6 +111,7 @@ steps:
       grace: ${{ inputs.grace }}
       autolock: ${{ inputs.autolock }}
       copy_aside: ${{ inputs.copy_aside }}
+      data_path_addr: ${{ inputs.data_path_addr }}
 
   - id: heals
     title: Wait until UCP has its quorum again by itself
@@ -129,7 +136,7 @@ steps:
         title: Join ${{ item }} as a worker, so that UCP is uninstalled there too
         for_each: ${{ ucp.unreachable_leftovers(state.ucp, state.swarm) }}
         uses: swarm.join
-        with: { node: "${{ item }}", role: worker, left: "${{ not contains(inputs.outside, item) }}" }
+        with: { node: "${{ item }}", role: worker, left: "${{ not contains(inputs.outside, item) }}", data_path_addr: "${{ inputs.data_path_addr[item] }}" }
         timeout: 4m
 
       - id: settled
@@ -188,7 +195,7 @@ steps:
           - id: join
             if: ucp.way_to_rejoin(state.swarm, item) == "join"
             uses: swarm.join
-            with: { node: "${{ item }}", role: manager }
+            with: { node: "${{ item }}", role: manager, data_path_addr: "${{ inputs.data_path_addr[item] }}" }
             timeout: 4m
           - id: promote
             if: ucp.way_to_rejoin(state.swarm, item) == "promote"

@@ -75,7 +75,7 @@ preconditions:
   - check: ucp.problem_summary(state.ucp) ~= "" or inputs.though_healthy
     message: "UCP is healthy (${{ ucp.picture(state.ucp) }}), so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
-    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If it cannot work again, remove it from the swarm (docker node demote NODE, then docker node rm NODE). To add a machine, run docker swarm join-token manager on a manager, and then the printed command on the machine. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If it cannot work again, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: ucp.can_restore(state.swarm, inputs.node)
     message: "UCP cannot be restored on ${{ inputs.node }}. Choose a manager of the swarm that answers. If there is no swarm, choose a machine that has no state of an old swarm: quorate run ucp/restore-from-backup --input file=BACKUP --input node=NODE"
   - check: ucp.version_of(inputs.image) ~= ""
@@ -88,6 +88,8 @@ preconditions:
     message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which is needed to uninstall the existing UCP, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input uninstall_image=IMAGE"
   - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
     message: "Some machines that are in no swarm have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead: run docker swarm join-token worker on a manager, and then the printed command on each machine."
+  - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}."
 
 steps:
   - id: settled

@@ -1,6 +1,6 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
-local products, text = library "products", library "text"
+local address, products, text = library "address", library "products", library "text"
 local functions = {}
 
 -- Chooses the replica through which other replicas are removed and joined (--existing-replica-id). This is a healthy replica of the group with the quorum, if
@@ -25,24 +25,6 @@ local function best(d)
   if not best_id then return { id = "", node = "" } end
   return { id = best_id, node = d.replicas[best_id].node }
 end
-
-functions.after_copying = func {
-  summary = "after_copying(dtr, id, node) → the predicted state of DTR after the images were copied into the volume dtr-registry-ID on the node",
-  call = function(d, id, node)
-    d = copy(d)
-    d.image_volumes = d.image_volumes or {}
-    d.image_volumes[id] = node
-    return d
-  end,
-}
-
-functions.backed_up_replica = func {
-  summary = "backed_up_replica(dtr, node) → ID of the old replica on the node where a backup was made; nil if nothing is left of this replica",
-  call = function(d, node)
-    local x = find(dtr.leftovers(d), function(x) return x.node ~= nil and x.node == node end)
-    return x and x.id
-  end,
-}
 
 functions.backup_image = func {
   summary = "backup_image(version) → the image that restores a backup of this version, such as \"mirantis/dtr:2.9.29\"; \"docker/dtr:\" if the version is " ..
@@ -84,10 +66,11 @@ functions.best_repair_candidate = func {
   end,
 }
 
--- A node that had a replica and answers comes first, so that DTR keeps its address.
+-- The node with the images of the replica comes first. Then a node that had a replica and answers is chosen, so that DTR keeps its address.
 functions.best_restore_node = func {
-  summary = "best_restore_node(dtr, nodes) → name of the node for a restored replica; nil if no node is known to answer",
-  call = function(d, nodes)
+  summary = "best_restore_node(dtr, nodes, id) → name of the node for the restored replica with this ID; nil if no node is known to answer",
+  call = function(d, nodes, id)
+    if id and (d.image_volumes or {})[id] then return d.image_volumes[id] end
     for _, x in pairs(d.replicas) do
       if x.answers and x.node then return x.node end
     end
@@ -124,6 +107,16 @@ functions.default_image = func {
   end,
 }
 
+functions.external_url = func {
+  summary = "external_url(site, node) → DTR's URL in the site, for a replica that is restored on this node; nil if the URL has the address of another node",
+  call = function(site, node)
+    local url = site.dtr and site.dtr.url
+    local host = url and string.match(url, "^https://([^/]+)")
+    if not host or any(site.nodes, function(n, name) return name ~= node and address.same_host(n.address, host) end) then return nil end
+    return "https://" .. host
+  end,
+}
+
 functions.format_age = func {
   summary = "format_age(seconds) → \"40 s\", \"12 min\", \"5 h\", \"9 days\"",
   call = function(seconds)
@@ -133,11 +126,6 @@ functions.format_age = func {
     if s < 172800 then return (s // 3600) .. " h" end
     return (s // 86400) .. " days"
   end,
-}
-
-functions.has_images = func {
-  summary = "has_images(dtr, id, node) → whether the volume dtr-registry-ID on the node has data",
-  call = function(d, id, node) return d.image_volumes ~= nil and d.image_volumes[id] == node end,
 }
 
 functions.has_replica = func {
@@ -171,24 +159,13 @@ functions.ids = func {
   end,
 }
 
--- Before a restore, `dtr.destroy` must delete all replicas and volumes in this list.
-functions.image_volumes = func {
-  summary = "image_volumes(dtr) → \"dtr-registry-ID on node4, …\": the volumes that can have images, and that a restore would delete, or \"\"",
-  call = function(d)
-    local r = list{}
-    for _, x in ipairs(dtr.leftovers(d)) do
-      if d.image_volumes and d.image_volumes[x.id] then r[#r + 1] = "dtr-registry-" .. x.id .. " on " .. d.image_volumes[x.id] end
-    end
-    return table.concat(r, ", ")
-  end,
-}
-
 functions.is_installed = func {
   public = true,
   summary = "is_installed(dtr) → whether a replica of DTR was found; false if it is not known",
   call = function(d) return lib.installed(d) end,
 }
 
+-- Before a restore, `dtr.destroy` must delete all replicas and volumes in this list.
 functions.leftovers = func {
   summary = "leftovers(dtr) → list of { id, node }: first the former replicas with volumes, then the current replicas that answer",
   call = function(d)
@@ -229,6 +206,14 @@ functions.nodes_without_replica = func {
       if name ~= first.node and not dtr.has_replica(d, name) then r[#r + 1] = name end
     end
     return r
+  end,
+}
+
+functions.old_ports = func {
+  summary = "old_ports(dtr, backup) → { http, https }: the published ports of the old replicas, else the ports in the manifest of the backup",
+  call = function(d, backup)
+    local r = find(d.replicas, function(x) return x.port ~= nil end) or {}
+    return { http = r.http_port or backup.http_port, https = r.port or backup.https_port }
   end,
 }
 

@@ -240,7 +240,7 @@ internal.build_state = func {
       if f then r.containers = count(f.containers) end
       if f and not up(f, "rethinkdb") then r.stopped = true end
       if f and seen.nodes[f.node] then
-        r.port, r.version = f.port, f.version
+        r.port, r.http_port, r.version = f.port, f.http_port, f.version
         r.image = f.image and f.version and f.image .. ":" .. f.version or nil
         r.address = seen.nodes[f.node].address and f.port and seen.nodes[f.node].address .. ":" .. f.port or seen.nodes[f.node].address
       end
@@ -293,7 +293,7 @@ internal.build_state = func {
 -- Fields of `spec`:
 -- - command: the tool's command
 -- - argv: list of its arguments, without secrets
--- - options: map of the options that the site adds to the arguments
+-- - with: the inputs of the action, of which `options` and `args` are added to the arguments
 -- - via: ID of the replica whose node and version are used if `on` and `image` are not given
 -- - on: node on which the tool runs
 -- - image: image of the tool
@@ -365,7 +365,8 @@ end
 internal.run_tool = func {
   summary = "run_tool(ctx, spec) → the result of docker.run, once spec.holds accepts the state of DTR; for the function 'run' of actions",
   call = function(ctx, spec)
-    local env, d, refused = of_site(ctx), spec.seen or dtr.observe(ctx), products.refused_option(spec.options)
+    local env, d = of_site(ctx), spec.seen or dtr.observe(ctx)
+    local more, refused = products.site_arguments(spec.with or {})
     if refused then return ctx.fail(spec.command .. ": " .. refused) end
     local at, other = next(d.busy or {})
     if at then
@@ -383,7 +384,7 @@ internal.run_tool = func {
     local what = on .. ": " .. image .. " " .. spec.command
     local argv = list{ spec.command }
     for _, word in ipairs(spec.argv) do argv[#argv + 1] = word end
-    lib.options(argv, spec.options)
+    for _, word in ipairs(more) do argv[#argv + 1] = word end
     ctx.log(what .. ": " .. table.concat(argv, " "))
     clear(ctx, on)
     local r = docker.run(products.unconfined(ctx, on), on, { name = name, image = image, argv = argv, env = env, stdin = spec.stdin, stdout = spec.stdout,

@@ -416,6 +416,12 @@ end
 -- Adds options to the arguments of DTR's tool, in the order of their names. Options with the value false are left out.
 lib.options = products.add_options
 
+-- Adds the settings of a new replica to the arguments of the tool, except for settings that the site has given in `options` or `args`.
+function lib.add_settings(argv, with, settings)
+  for _, word in ipairs(products.site_arguments(with) or {}) do settings[string.match(word, "^%-%-([^=]+)") or ""] = nil end
+  return lib.options(argv, settings)
+end
+
 -- The images that an action needs: { [node] = image }. Actions use this function as `images`. The image must be on the node on which DTR's tool runs, and on
 -- the node that gets a replica.
 function lib.images(state, with)

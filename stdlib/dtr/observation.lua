@@ -55,7 +55,8 @@ local function container(to, node, c)
   r.tag, r.image = r.tag or tag, r.image or base
   if component == "nginx" then
     for _, p in ipairs(c.Ports or {}) do
-      if p.PrivatePort == 443 and math.tointeger(p.PublicPort) and p.PublicPort > 0 then r.port = math.tointeger(p.PublicPort) end
+      local key = p.PrivatePort == 443 and "port" or p.PrivatePort == 80 and "http_port"
+      if key and math.tointeger(p.PublicPort) and p.PublicPort > 0 then r[key] = math.tointeger(p.PublicPort) end
     end
   end
 end
@@ -306,8 +307,10 @@ observation.observe = func {
       return ctx.fail(why)
     end
     local d = dtr.build_state(seen)
-    if d.quorum.held then return d end
-    seen.sizes = ask_sizes(ctx, found) -- a restore would delete these volumes
+    -- The engine reads all folders of a volume for its size. So quorate only asks for the volumes that a removal or a restore would delete.
+    local at_risk = filter(found, function(_, id) return not d.quorum.held or d.replicas[id] ~= nil and d.replicas[id].health ~= "healthy" end)
+    if d.quorum.held and not next(at_risk) then return d end
+    seen.sizes = ask_sizes(ctx, at_risk)
     if not next(d.replicas) and not d.leftovers then
       seen.swarm = ask_swarm(ctx, engines)
       seen.other, seen.url_healthy = ask_others(ctx, engines)

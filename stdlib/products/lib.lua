@@ -170,27 +170,73 @@ end
 
 -- ---- options of the tools ---------------------------------------------------------------------------------------------------
 
--- Adds options to the arguments of a tool, in the order of their names. Options with the value false are left out.
+-- Adds options to the arguments of a tool, in the order of their names. An option with the value false is left out, and an option with a list is repeated.
 function lib.add_options(argv, options)
-  for name, value in pairs(options or {}) do
-    if value ~= false then argv[#argv + 1] = "--" .. name end
-    if value ~= false and value ~= true then argv[#argv + 1] = tostring(value) end
+  for name, given in pairs(options or {}) do
+    for _, value in ipairs(type(given) == "table" and given or { given }) do
+      if value ~= false then argv[#argv + 1] = "--" .. name end
+      if value ~= false and value ~= true then argv[#argv + 1] = tostring(value) end
+    end
   end
   return argv
 end
 
--- Options that a site cannot add to the arguments of a tool, because quorate sets them itself, or because every user of the node could read their values.
-local reserved = { "^id$", "^ucp%-", "^dtr%-key$", "passphrase$", "password$", "^unlock%-key$", "replica%-ids?$", "^interactive$", "^file$", "^yes$", "^y$" }
+-- Options that a site cannot add to the arguments of a tool, as Lua patterns.
+local reserved = {
+  { why = "every user of the node could read its value", names = { "^dtr%-key$", "passphrase$", "password$", "^unlock%-key$" } },
+  { why = "quorate controls this setting itself", names = { "^id$", "^ucp%-", "replica%-ids?$", "^interactive$", "^i$", "^file$", "^yes$", "^y$", "^prune$" } },
+  { why = "it can cause a split brain", names = { "^unsafe%-join$" } },
+}
 
--- Why an option cannot be added to the arguments of a tool; nil if it can be added.
-function lib.refused_option(options)
-  for name in pairs(options or {}) do
-    if not string.find(name, "^[a-z][a-z0-9-]*$") or any(reserved, function(pattern) return string.find(name, pattern) ~= nil end) then
-      return "the option '" .. name .. "' is not accepted. Write options without --, such as { unmanaged-cni: true }. quorate sets IDs, files and the " ..
-        "address of UCP itself, and does not put secrets among the arguments, because every user of the node could read them"
+local function is_table(value) return type(value) == "table" end
+
+-- The arguments that a site adds to a tool with the inputs `options` and `args` of an action. → a list; nil and the reason if an argument is not accepted
+function lib.site_arguments(with)
+  for name, value in pairs(with.options or {}) do
+    if not string.find(name, "^[a-z][a-z0-9-]*$") then
+      return nil, "the option '" .. string.match(name, "^[^=]*") .. "' is not accepted. Write options without --, such as { unmanaged-cni: true }"
+    elseif is_table(value) and (count(value) ~= #value or any(value, is_table)) then
+      return nil, "the value of the option '" .. name .. "' is not accepted. Write a text, a number, true, or a list of texts"
     end
   end
-  return nil
+  local argv = lib.add_options(list{}, with.options)
+  for _, word in ipairs(with.args or {}) do argv[#argv + 1] = word end
+  for _, word in ipairs(argv) do
+    local name = string.match(word, "^%-%-?([^=]+)") or ""
+    local row = find(reserved, function(row) return any(row.names, function(pattern) return string.find(name, pattern) ~= nil end) end)
+    if row then return nil, "the option '" .. name .. "' is not accepted, because " .. row.why end
+  end
+  return argv
+end
+
+-- Wraps the effect of an action that starts a tool, so that a plan reports arguments that are not accepted.
+function lib.tool_effect(effect)
+  return function(state, with, before)
+    if with.args or with.options and next(with.options) then
+      local _, why = lib.site_arguments(with)
+      if why then return false, why end
+    end
+    return effect(state, with, before)
+  end
+end
+
+-- ---- engines ----------------------------------------------------------------------------------------------------------------
+
+-- Deletes containers and then volumes of a node, by name. Names that do not exist are ignored, so that an interrupted step can be repeated.
+function lib.delete(ctx, node, containers, volumes)
+  local function delete(what, path)
+    local answer
+    -- The engine answers 409 while it removes the container for an earlier request, or while a container uses the volume.
+    for _ = 1, 10 do
+      answer = ctx.docker(node):delete(path, { timeout = 120 })
+      if answer.ok or answer.status == 404 then return end
+      if answer.status ~= 409 then break end
+      ctx.sleep(2)
+    end
+    ctx.fail(node .. ": quorate could not delete the " .. what .. ": " .. tostring(answer.message), { unknown = answer.unknown })
+  end
+  for _, name in ipairs(containers) do delete("container " .. name, "/containers/" .. name .. "?force=1") end
+  for _, name in ipairs(volumes) do delete("volume " .. name, "/volumes/" .. name) end
 end
 
 -- On an engine with SELinux, the containers of the tools need the option `label=disable`

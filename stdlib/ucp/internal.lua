@@ -33,7 +33,7 @@ internal.instance_id = func {
 -- - node: node on which the tool runs
 -- - image: image of the tool
 -- - argv: list of its arguments, without secrets
--- - options: map of the options that the site adds to the arguments
+-- - with: the inputs of the action, of which `options` and `args` are added to the arguments
 -- - binds: further mounts, such as "/var/log:/var/log"
 -- - stdin, stdout: paths of the files for the tool's input and output
 -- - quiet: whether the engine must not log the output
@@ -96,13 +96,13 @@ end
 internal.run_tool = func {
   summary = "run_tool(ctx, spec) → the result of docker.run, and the state of UCP once spec.holds accepts it; for the function 'run' of actions",
   call = function(ctx, spec)
-    local refused = products.refused_option(spec.options)
+    local more, refused = products.site_arguments(spec.with or {})
     if refused then return ctx.fail(spec.command .. ": " .. refused) end
     make_room(ctx, spec.seen or ucp.observe(ctx))
     local what = spec.node .. ": " .. spec.image .. " " .. spec.command
     local argv = list{ spec.command }
     for _, word in ipairs(spec.argv or list{}) do argv[#argv + 1] = word end
-    products.add_options(argv, spec.options)
+    for _, word in ipairs(more) do argv[#argv + 1] = word end
     local binds = list{ socket }
     for _, bind in ipairs(spec.binds or list{}) do binds[#binds + 1] = bind end
     ctx.log(what .. (#argv > 1 and ": " .. table.concat(argv, " ") or ""))

@@ -1,8 +1,8 @@
 -- Helpers for the Lua files of the family ucp. probes/cluster.lua declares the schema of `state.ucp`.
 --
 -- UCP has two databases on the swarm's managers: ucp-kv (etcd) and ucp-auth-store (RethinkDB)
--- (https://docs.mirantis.com/mke/current/ops/tshoot-cluster/tshoot-configs.html). Each database needs a majority of its own members. quorate assumes that a
--- lost manager stays a member of both databases until UCP is restored.
+-- (https://docs.mirantis.com/mke/current/ops/tshoot-cluster/tshoot-configs.html). Each database needs a majority of its own members. quorate assumes that
+-- UCP removes a demoted manager from both databases while they have their quorum. Without the quorum, a lost manager stays a member until UCP is restored.
 
 local address, docker, products, swarm = library "address", library "docker", library "products", library "swarm"
 
@@ -142,8 +142,7 @@ function lib.advice(u)
     return "If managers are off, start them. If UCP still has no quorum, restore a backup (quorate run ucp/restore-from-backup --input file=BACKUP). " ..
       "If you have no backup: quorate run ucp/recover-without-backup --input file=FILE"
   end
-  return "UCP still has its quorum. If a manager is off, start it. If it cannot work again, remove it from the swarm " ..
-    "(docker node demote NODE, then docker node rm NODE)"
+  return "UCP still has its quorum. If a manager is off, start it. To replace a faulty manager: quorate run ucp/replace-manager"
 end
 
 -- The swarm's records of nodes that are not ready, and whose engines do not answer. The list is sorted by name.

@@ -95,8 +95,8 @@ rules.uninstall_with_dead_nodes = rule {
     if by == "event" or not before or not before.ucp or not before.swarm or not before.swarm.quorum.held then return nil end
     local gone = lib.installed(before.ucp) and not lib.installed(state.ucp)
     for node, m in pairs(before.ucp.managers) do
-      local now = state.ucp.managers[node]
-      if lives(m) and (not now or (now.answers and now.kv == "absent")) then gone = true end
+      local now, e = state.ucp.managers[node], before.swarm.engines[node]
+      if lives(m) and e and e.control and (not now or (now.answers and now.kv == "absent")) then gone = true end
     end
     if not gone then return nil end
     for id, n in pairs(before.swarm.nodes) do

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # UCP runs on three managers. UCP is backed up, damaged and restored. After that, two managers lose power permanently, and UCP is recovered on the
-# remaining one.
+# remaining one. The swarm has its own port and its own addresses for the traffic of containers.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -9,7 +9,7 @@ load scenario
 setup_file() {
 	lab_claim "$QUORATE"
 	[[ -z $WHY_NOT ]] || return 0
-	lab_up 3
+	lab_up 3 --addresses
 	"$lab" enterprise ucp
 }
 teardown_file() { lab_close; }
@@ -40,19 +40,27 @@ ping_of() { curl -sk -m 8 -o /dev/null -w '%{http_code}' "https://10.99.$QUORATE
 	rest_depends
 	damage_ucp node1 node2 node3
 	until_ 60 same 500 ping_of node1
-	LIMIT=300 quorate_as restore run ucp/restore-from-backup --yes --input "file=$BATS_FILE_TMPDIR/ucp.tar"
+	quorate_as restore run ucp/restore-from-backup --yes --input "file=$BATS_FILE_TMPDIR/ucp.tar"
 	exits restore 0
 	for node in node1 node2 node3; do until_ 60 same 200 ping_of "$node"; done
 	jq -n --arg p "$(<"$QUORATE_LAB/ucp/password")" '{username: "admin", password: $p}' |
 		curl -sfk -d @- "https://10.99.$QUORATE_LAB_NET.1/auth/login" | jq -e .auth_token
 }
 
-@test "UCP is recovered on the remaining manager, and backed up again" {
+@test "UCP is recovered on the remaining manager, new machines join with the swarm's port and their addresses, and UCP is backed up again" {
+	local data=10.98.$QUORATE_LAB_NET node
 	"$lab" kill node2 node3
-	LIMIT=300 quorate_as recover run ucp/recover-without-backup --yes --attest node2,node3 --input grace=5s --input replacements=1s --input copy_aside=false \
-		--input "file=$BATS_FILE_TMPDIR/left.tar"
-	exits recover 11
-	says recover 'The swarm has only 1 of 3 managers'
-	same 200 ping_of node1
+	export LIMIT=1200
+	quorate_start recover run ucp/recover-without-backup --yes --attest node2,node3 --input grace=5s --input replacements=5m --input copy_aside=false \
+		--input "file=$BATS_FILE_TMPDIR/left.tar" --input "data_path_addr={node2: $data.2, node3: $data.3}"
+	once recover 600 test -s "$BATS_FILE_TMPDIR/left.tar"
+	replace node2 node3
+	"$lab" enterprise images
+	quorate_end recover
+	exits recover 0
+	for node in node1 node2 node3; do
+		until_ 60 same 200 ping_of "$node"
+		same "$data.${node#node} 2400" jq -r '.DataPathAddr + " " + (.ListenAddr | sub(".*:"; ""))' "$QUORATE_LAB/$node/data/swarm/docker-state.json"
+	done
 	[[ -s $BATS_FILE_TMPDIR/left.tar && -s $BATS_FILE_TMPDIR/left.tar.after ]]
 }

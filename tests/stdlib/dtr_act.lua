@@ -30,7 +30,7 @@ end
 
 -- Runs an action. o: looks (the states that it observes; the last one is repeated), tool (result of docker.run), archive (result of ctx.archive), site
 -- (replaces ctx.site), old ("running" or "exited": a container of the tool exists already).
--- → { outputs | failed, unknown, calls (of the tool), words (arguments of the first call), kept (backups), deleted (container), seconds }
+-- → { outputs | failed, unknown, calls (of the tool), words (arguments of the first call), kept (backups), deleted (paths), seconds }
 local function run(name, with, o)
   local got, clock, looks = { calls = {}, kept = {} }, 0, 0
   local ctx = { run = {}, nodes = { node1 = {}, node2 = {}, node3 = {}, node4 = {} },
@@ -47,7 +47,7 @@ local function run(name, with, o)
       assert(path == "/containers/quorate-dtr-tool/json", path)
       if not o.old then return { ok = false, status = 404, message = "No such container" } end
       return { ok = true, status = 200, body = { Id = "old", Args = { "remove" }, State = { Running = o.old == "running", ExitCode = 1 } } }
-    end, delete = function(_, path) got.deleted = path return { ok = true, status = 204 } end }
+    end, delete = function(_, path) got.deleted = (got.deleted and got.deleted .. " " or "") .. path return { ok = true, status = 204 } end }
   end
   function ctx.archive() return o.archive or { ok = true, first = "dtr-backup-v2.6.4/", format = "tar" } end
   function docker.run(_, on, spec)
@@ -365,6 +365,41 @@ test("reconfigure changes the storage only if the settings say what happens to t
   for _, migrated in ipairs{ true, false } do
     same(false, refused("2.7.0", { ["nfs-storage-url"] = "nfs://h/p", ["storage-migrated"] = migrated }))
   end
+end)
+
+test("each action passes args to the tool, and its plan refuses a password among them", function()
+  for name, with in pairs{ remove = { replicas = list{ c } }, join = { node = "node4" }, destroy = { replica = c }, emergency_repair = { replica = a },
+                           backup = { file = "f" }, reconfigure = { settings = {} }, restore = { file = "f", node = "node4" } } do
+    with.existing_replica, with.args = a, list{ "--nocolor" }
+    has(run(name, with, { looks = { name == "restore" and state() or three } }).words, " --nocolor")
+    with.args = list{ "--ucp-password=x" }
+    has(select(2, dtr[name].effect({ dtr = E.copy(three) }, with)), "not accepted")
+  end
+end)
+
+test("a new replica gets the ports of the existing one, unless the site names others, and a backup records them", function()
+  local own = { looks = { state({ a, "node1", { a }, { port = 4443, http_port = 8080 } }) } }
+  has(run("join", { node = "node3", existing_replica = a }, own).words, a .. " --replica-http-port 8080 --replica-https-port 4443")
+  has(run("join", { node = "node3", existing_replica = a, args = list{ "--replica-https-port=5443" } }, own).words, "8080 --replica-https-port=5443")
+  local manifest = run("backup", { file = "f", existing_replica = a }, own).kept[1].manifest
+  same(a, manifest.replica)
+  same(8080, dtr.old_ports(state(), manifest).http)
+  same(4443, dtr.old_ports(state(), manifest).https)
+end)
+
+test("the URL in the site is the external URL, unless it has the address of another node", function()
+  local function url(text, node) return dtr.external_url({ dtr = { url = text }, nodes = { node1 = { address = "10.0.0.1" }, node2 = {} } }, node) end
+  same("https://dtr.example:4443", url("https://dtr.example:4443/", "node1"))
+  same("https://10.0.0.1:4443", url("https://10.0.0.1:4443", "node1"))
+  same(nil, url("https://10.0.0.1:4443", "node2"))
+end)
+
+test("dtr.destroy with keep_images deletes all parts of the replica except the volume with the images", function()
+  local r = run("destroy", { replica = c, keep_images = true }, { looks = { three } })
+  same(0, #r.calls)
+  has(r.deleted, "/containers/dtr-registry-" .. c)
+  has(r.deleted, "/volumes/dtr-rethink-" .. c)
+  same(nil, (r.deleted:find("/volumes/dtr-registry-" .. c, 1, true)))
 end)
 
 H.run()

@@ -91,7 +91,7 @@ test("volumes without images are left out, if the engine reports their sizes", f
   local function lost(size)
     local there = listing("dtr", "docker/", "2.6.4", "replica", a)
     local df = { Volumes = list{ { Name = "dtr-registry-" .. a, UsageData = { Size = size } } } }
-    return dtr.image_volumes(world({ node1 = { containers = there.containers, volumes = there.volumes, answers = { ["/system/df?type=volume"] = df } } }, {}))
+    return dtr.image_volumes((world({ node1 = { containers = there.containers, volumes = there.volumes, answers = { ["/system/df?type=volume"] = df } } }, {})))
   end
   same("", lost(0))
   same("dtr-registry-" .. a .. " on node1", lost(4096))

@@ -64,10 +64,35 @@ end)
 test("options are added in the order of their names, but no secrets and nothing that quorate sets", function()
   same("restore --debug --san a.example", table.concat(products.add_options(list{ "restore" }, { san = "a.example", debug = true, pull = false }), " "))
   same("id", table.concat(products.add_options(list{ "id" }, nil), " "))
-  same(nil, products.refused_option{ ["unmanaged-cni"] = true, ["replica-https-port"] = 4443, ["dtr-external-url"] = "x" })
-  for _, name in ipairs{ "id", "passphrase", "admin-password", "registry-password", "ucp-ca", "dtr-key", "existing-replica-id", "unlock-key", "--san" } do
-    assert(products.refused_option{ [name] = "x" }:find("'" .. name .. "' is not accepted", 1, true), name)
+  for _, name in ipairs{ "id", "passphrase", "admin-password", "ucp-ca", "dtr-key", "existing-replica-id", "unlock-key", "unsafe-join", "prune" } do
+    for _, with in ipairs{ { options = { [name] = "hunter2" } }, { args = list{ "--" .. name, "hunter2" } }, { args = list{ "-" .. name .. "=hunter2" } } } do
+      local argv, why = products.site_arguments(with)
+      assert(not argv and why:find("'" .. name .. "' is not accepted", 1, true) and not why:find("hunter2"), name)
+    end
   end
+  same(nil, (products.site_arguments{ options = { ["--san"] = "x" } }))
+  same(nil, (products.site_arguments{ options = { san = { a = "b" } } }))
+end)
+
+test("an option with a list is repeated, and args follow the options unchanged", function()
+  local argv = products.site_arguments{ options = { san = list{ "a", "b" }, ["unmanaged-cni"] = true }, args = list{ "--include-logs=false", "a b" } }
+  same("--san|a|--san|b|--unmanaged-cni|--include-logs=false|a b", table.concat(argv, "|"))
+end)
+
+test("a deletion ignores missing containers, waits for a volume in use, and reports other errors", function()
+  local function delete(...)
+    local statuses, n = { ... }, 0
+    local engine = { delete = function()
+      n = n + 1
+      local status = statuses[math.min(n, #statuses)]
+      return { ok = status == 204, status = status, message = "status " .. status }
+    end }
+    local ctx = { docker = function() return engine end, sleep = function() end, fail = function(text) error(text, 0) end }
+    return select(2, pcall(products.delete, ctx, "node1", { "c" }, { "v" })) or n
+  end
+  same(3, delete(404, 409, 204))
+  same("node1: quorate could not delete the volume v: status 409", delete(204, 409))
+  same("node1: quorate could not delete the container c: status 500", delete(500))
 end)
 
 test("on an engine with SELinux, the tool's container is not confined", function()

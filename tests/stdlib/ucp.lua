@@ -124,7 +124,7 @@ test("with one of three managers lost, UCP is unhealthy but keeps its quorum, an
   same(true, state.ucp.quorum.held)
   local ok, why = holds("healthy", state)
   same(false, ok)
-  assert(why:find("node3", 1, true) and why:find("docker node demote", 1, true) and not why:find("restore", 1, true), why)
+  assert(why:find("node3", 1, true) and why:find("ucp/replace-manager", 1, true) and not why:find("restore", 1, true), why)
   same(nil, ucp.healthy_at_end.finally(state))
   same("UCP 3.2.5: node1, node2; no answer: node3. ucp-kv on 2 of 3 managers, 2 needed: quorum", picture(state))
 end)

@@ -282,4 +282,20 @@ test("while the tool runs, the outcome is pending", function()
   same("pending", ucp.restore.done({ ucp = busy, swarm = { engines = {} } }, { node = "node1" }))
 end)
 
+test("each action passes args to the tool", function()
+  for name, first in pairs{ backup = well, uninstall = well, restore = none } do
+    has(run(name, { node = "node1", file = "/b.tar", args = list{ "--jsonlog" } }, { looks = { first } }).words, " --jsonlog")
+  end
+end)
+
+test("the databases of a node are only deleted outside the swarm, and only while a majority of the managers is healthy", function()
+  local function delete(u, local_state) return run("delete_databases", { node = "node3" }, { looks = { u }, swarm = { LocalNodeState = local_state } }) end
+  local three = state("3.8.10", { "node1", "node2", "node3" })
+  has(table.concat(delete(three, "inactive").removed, " "), "ucp-auth-store?force=1 node3/volumes/ucp-kv node3/volumes/ucp-auth-store-data")
+  same(0, #delete(three, "active").removed)
+  same(0, #delete(three, nil).removed)
+  three.managers.node2.ping = "silent"
+  has(delete(three, "inactive").failed, "too few other managers are healthy")
+end)
+
 H.run()

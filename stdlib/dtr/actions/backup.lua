@@ -13,17 +13,18 @@ return action {
                offline = { type = "boolean", default = false, description = "stop the database during the backup, for a consistent dump" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the existing replica" } },
   outputs  = { file = { type = "path", description = "path of the backup" } },
   changes  = list{},
   on_unknown = "again",
 
-  effect = function(state, with, before)
+  effect = products.tool_effect(function(state, with, before)
     local d = lib.was(state, before)
     local r = d and d.replicas[with.existing_replica]
     if r and r.health ~= "healthy" then return false end
     return { file = with.file }
-  end,
+  end),
 
   images = lib.images,
 
@@ -36,7 +37,7 @@ return action {
         (healthy and ". Use a healthy replica for the backup: " .. healthy.id or
           ". No replica is healthy, so repair DTR first: quorate run dtr/emergency-repair"))
     end
-    local made = dtr.run_tool(ctx, { command = "backup", via = id, on = with.on, image = with.image, options = with.options, seen = d, stdout = part,
+    local made = dtr.run_tool(ctx, { command = "backup", via = id, on = with.on, image = with.image, with = with, seen = d, stdout = part,
       quiet = true, timeout = 4 * 3600,
       argv = lib.options(list{ "--existing-replica-id", id }, { ["offline-backup"] = with.offline == true }),
       advice = with.file .. " was not changed." })
@@ -45,8 +46,8 @@ return action {
     if not version then
       return ctx.fail(part .. " is not a backup of DTR: " .. tostring(archive.ok and "it begins with " .. tostring(archive.first) or archive.message))
     end
-    local kept, why = docker.keep(ctx, part, with.file, { kind = "dtr", version = version, node = r.node, address = r.address, created = ctx.now() },
-      made.sha256)
+    local kept, why = docker.keep(ctx, part, with.file, { kind = "dtr", version = version, node = r.node, address = r.address, created = ctx.now(),
+      replica = id, http_port = r.http_port, https_port = r.port }, made.sha256)
     if not kept then return ctx.fail(part .. ": the backup was written, but could not be checked or renamed: " .. tostring(why)) end
     return { file = with.file }
   end,

@@ -3,22 +3,44 @@
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-cli-reference/dtr-cli-destroy.html). So use this action only to delete all replicas
 -- before a restore. In a running cluster, use `dtr.remove`.
 
+local products = library "products"
+
+-- The names that the containers or volumes of a replica can have. `what`: "containers" or "volumes"
+local function names(what, id)
+  local r = list{}
+  for _, rows in ipairs{ products.dtr[what], products.dtr["old_" .. what] } do
+    for _, row in ipairs(rows) do r[#r + 1] = "dtr-" .. row.value .. "-" .. id end
+  end
+  return r
+end
+
+-- DTR's tool has no option that keeps a volume. So quorate deletes the other parts through the engine.
+local function destroy_except_images(ctx, d, id, node)
+  if lib.busy(d) then return ctx.fail("DTR's tool runs on " .. next(d.busy) .. ". Wait until this tool has ended") end
+  if not node then return ctx.fail("it is not known on which node the replica " .. id .. " runs. Add all nodes of DTR to the site") end
+  products.delete(ctx, node, names("containers", id), filter(names("volumes", id), function(name) return name ~= "dtr-registry-" .. id end))
+  return {}
+end
+
 return action {
   summary  = "Delete a replica's containers and volumes; the other replicas still count it as a member",
   describe = "destroy the DTR replica ${replica}",
   inputs   = { replica = { type = "string", required = true, description = "ID of the replica" },
+               keep_images = { type = "boolean", default = false, description = "keep the volume dtr-registry-ID; DTR's tool is not used" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the replica" } },
   changes  = { "dtr" },
-  destroys = "the containers and volumes of the replica, and the images in its volume dtr-registry-ID if DTR stores them there",
+  destroys = "the containers and volumes of the replica, also dtr-registry-ID with its images unless the step keeps them",
   no_return = true,
   on_unknown = "check",
   membership = "dtr",
 
-  effect = function(state, with, before)
+  effect = products.tool_effect(function(state, with, before)
     local old = lib.was(state, before)
     local r = old.replicas[with.replica]
+    if not with.keep_images and (old.image_volumes or {})[with.replica] then state.dtr.image_volumes[with.replica] = nil end
     if not r and old.leftovers and old.leftovers[with.replica] then
       state.dtr.leftovers[with.replica] = nil
       lib.tally(state.dtr, lib.view(state.dtr), "predicted")
@@ -30,7 +52,7 @@ return action {
     d.replicas[with.replica] = nil
     lib.recount(d, was)
     lib.haunt(d, with.replica)
-  end,
+  end),
 
   outcomes = {
     volumes_only = function(state, with, before)
@@ -66,7 +88,8 @@ return action {
       return ctx.fail("the replica " .. id .. " does not answer (" .. tostring(r.why) .. "), so it cannot be deleted now. " ..
         "To remove only its membership, use dtr.remove.")
     end
-    dtr.run_tool(ctx, { command = "destroy", via = id, on = with.on or left, image = with.image, options = with.options, seen = d,
+    if with.keep_images then return destroy_except_images(ctx, d, id, left or r.node) end
+    dtr.run_tool(ctx, { command = "destroy", via = id, on = with.on or left, image = with.image, with = with, seen = d,
       argv = list{ "--replica-id", id }, within = 120,
       advice = "To see what is left, run `docker ps -a` and `docker volume ls`" .. lib.where(r and r.node or left) .. ", and look for names that end in -" ..
         id .. ".",

@@ -4,6 +4,8 @@
 -- Replicas that do not answer could return as the old cluster, so each of these replicas needs an attestation. Another replica is tried only after the tool has
 -- certainly failed.
 
+local products = library "products"
+
 -- The effect of an emergency repair. `clear`: whether the tool removes the containers of the other replicas that answer.
 local function repair(state, before, with, clear)
   local was, d = lib.before(lib.was(state, before)), state.dtr
@@ -34,6 +36,7 @@ return action {
                prune = { type = "boolean", default = false, description = "delete the volumes of all other replicas too, with the images in them" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the replica" } },
   changes  = { "dtr" },
   destroys = "the membership of every other replica, and the data that only those replicas have",
@@ -46,10 +49,10 @@ return action {
     return lib.absent(state.dtr, with.replica)
   end,
 
-  effect = function(state, with, before)
+  effect = products.tool_effect(function(state, with, before)
     if not can(lib.was(state, before), with) then return false end
     repair(state, before, with, true)
-  end,
+  end),
 
   outcomes = {
     fails_on_replica = function(state, with, before)
@@ -92,7 +95,7 @@ return action {
         "restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP")
     end
     local argv = lib.options(list{ "--existing-replica-id", id, "--yes" }, { ["overlay-subnet"] = with.overlay_subnet, prune = with.prune == true })
-    dtr.run_tool(ctx, { command = "emergency-repair", via = id, on = with.on, image = with.image, options = with.options, seen = d, argv = argv,
+    dtr.run_tool(ctx, { command = "emergency-repair", via = id, on = with.on, image = with.image, with = with, seen = d, argv = argv,
       advice = "When the tool has certainly ended, try another replica. If no replica can be repaired, restore a backup: quorate run " ..
         "dtr/restore-from-backup --input file=BACKUP",
       holds = function(now)

@@ -2,6 +2,8 @@
 -- During a network cut, the new replica can join the side with fewer replicas, which can cause a split brain
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html). `--unsafe-join` is never used.
 
+local products = library "products"
+
 local as_it_was, remember, through, on, add, recount, future_id = lib.was, lib.before, lib.through, lib.on, lib.add, lib.recount, lib.future_id
 
 local function new_id(with)
@@ -46,9 +48,10 @@ return action {
                existing_replica = { type = "string", required = true, description = "ID of a healthy replica" },
                replica = { type = "string", pattern = "^[0-9a-f]{12}$", description = "ID of the new replica; default: a random ID" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
-               http_port = { type = "integer", min = 1, max = 65535, description = "published HTTP port; default: 80" },
-               https_port = { type = "integer", min = 1, max = 65535, description = "published HTTPS port; default: 443" },
+               http_port = { type = "integer", min = 1, max = 65535, description = "published HTTP port; default: the port of the existing replica" },
+               https_port = { type = "integer", min = 1, max = 65535, description = "published HTTPS port; default: the port of the existing replica" },
                options = { type = "map", description = "more options of the tool, such as { skip-network-test: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the existing replica" } },
   outputs  = { replica = { type = "string", description = "ID of the new replica" } },
   changes  = { "dtr" },
@@ -57,7 +60,7 @@ return action {
   settle   = "5m",
   shows    = "1m",
 
-  effect = function(state, with, before)
+  effect = products.tool_effect(function(state, with, before)
     local old = as_it_was(state, before)
     local was, i, side = start(old, with)
     if not was then return false end
@@ -70,7 +73,7 @@ return action {
     add(d, was, new_id(with), with.node, i, side or own)
     recount(d, was)
     return { replica = new_id(with) }
-  end,
+  end),
 
   outcomes = {
     minority = function(state, with, before)
@@ -118,8 +121,10 @@ return action {
         (#old.members > 0 and "Remove it first (dtr.remove)" or "It is not a member of the cluster, so destroy it first (dtr.destroy)"))
     end
     local argv = list{ "--ucp-node", lib.host_name(ctx, with.node), "--existing-replica-id", with.existing_replica }
-    lib.options(argv, { ["replica-id"] = with.replica, ["replica-http-port"] = with.http_port, ["replica-https-port"] = with.https_port })
-    dtr.run_tool(ctx, { command = "join", via = with.existing_replica, on = with.on, image = with.image, options = with.options, seen = d, argv = argv,
+    local existing = d.replicas[with.existing_replica] or {}
+    lib.add_settings(argv, with, { ["replica-id"] = with.replica, ["replica-http-port"] = with.http_port or existing.http_port,
+      ["replica-https-port"] = with.https_port or existing.port })
+    dtr.run_tool(ctx, { command = "join", via = with.existing_replica, on = with.on, image = with.image, with = with, seen = d, argv = argv,
       advice = "If " .. with.node .. " has a new replica now, delete it before the next attempt. Use dtr.remove if the replica is a member, otherwise " ..
         "dtr.destroy.",
       holds = function(now)

@@ -4,7 +4,11 @@
 local products = library "products"
 
 -- Why this release of DTR would drop all tags with these settings; nil if it keeps them. A release that is not known is treated like 2.6.4.
-local function lost_tags(version, settings)
+local function lost_tags(version, with)
+  local settings = with.settings
+  if any(with.args or {}, function(word) return string.find(word, "^%-[%w-]*storage") ~= nil end) then
+    return "a change of the storage can drop all tags. Write its options under 'settings' instead of 'args', so that quorate can check them"
+  end
   if dtr.storage_change_drops_tags(version, settings["nfs-storage-url"]) then
     return "DTR " .. version .. " drops all tags when nfs-storage-url is reconfigured; upgrade to 2.6.4 or later first"
   end
@@ -21,6 +25,7 @@ return action {
   describe = "reconfigure DTR: ${settings}",
   inputs   = { existing_replica = { type = "string", required = true, description = "ID of a healthy replica" },
                settings = { type = "map", required = true, description = "options and their values, such as { log-level: info }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the existing replica" } },
   changes  = { "dtr" },
@@ -28,21 +33,21 @@ return action {
   membership = "dtr",
   settle   = "5m",
 
-  effect = function(state, with)
+  effect = products.tool_effect(function(state, with)
     local r = state.dtr.replicas[with.existing_replica]
-    local why = lost_tags(r and r.version, with.settings)
+    local why = lost_tags(r and r.version, with)
     if why then return false, why end
-  end,
+  end),
 
   images = lib.images,
 
   run = function(ctx, with)
     local d, id = dtr.observe(ctx), with.existing_replica
     local r = d.replicas[id]
-    local why = products.refused_option(with.settings) or lost_tags(r and r.version, with.settings)
+    local why = lost_tags(r and r.version, with)
     if why then return ctx.fail(why) end
     dtr.run_tool(ctx, { command = "reconfigure", via = id, on = with.on, image = with.image, seen = d,
-      argv = list{ "--existing-replica-id", id }, options = with.settings,
+      argv = list{ "--existing-replica-id", id }, with = { options = with.settings, args = with.args },
       holds = function(now)
         local here = now.replicas[id]
         return here ~= nil and here.health == "healthy", "the replica " .. id .. " is " .. (here and here.health or "missing")

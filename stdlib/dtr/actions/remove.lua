@@ -2,6 +2,8 @@
 -- The tool needs a healthy replica and a majority. Remove unhealthy replicas before you join new ones
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html).
 
+local products = library "products"
+
 local as_it_was, remember, through, drop, recount = lib.was, lib.before, lib.through, lib.drop, lib.recount
 
 -- The replicas to remove that are still in the state, whether they are members or not. → list of IDs
@@ -32,6 +34,7 @@ return action {
                replicas = { type = "list", items = "string", required = true, description = "IDs of the replicas to remove" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the existing replica" } },
   changes  = { "dtr" },
   destroys = "the containers and volumes of the replicas that are removed, and the images in their volumes dtr-registry-ID if DTR stores them there",
@@ -40,9 +43,9 @@ return action {
   membership = "dtr",
   settle   = "2m",
 
-  effect = function(state, with, before)
+  effect = products.tool_effect(function(state, with, before)
     return remove(state, before, with, victims(as_it_was(state, before), with), true)
-  end,
+  end),
 
   outcomes = {
     partial = function(state, with, before)
@@ -87,7 +90,7 @@ return action {
       return ctx.fail("the replica " .. with.existing_replica .. " cannot be removed, because it is also " ..
         "'existing_replica'. Set 'existing_replica' to a healthy replica that stays")
     end
-    dtr.run_tool(ctx, { command = "remove", via = with.existing_replica, on = with.on, image = with.image, options = with.options, seen = d, within = 120,
+    dtr.run_tool(ctx, { command = "remove", via = with.existing_replica, on = with.on, image = with.image, with = with, seen = d, within = 120,
       argv = list{ "--existing-replica-id", with.existing_replica, "--replica-ids", table.concat(ids, ",") },
       advice = "Check which replicas are left (quorate diagnose). If there is no healthy majority: quorate run dtr/emergency-repair",
       holds = function(now)

@@ -69,6 +69,7 @@ return action {
                http_port = { type = "integer", min = 1, max = 65535, description = "published HTTP port; default: 80" },
                https_port = { type = "integer", min = 1, max = 65535, description = "published HTTPS port; default: 443" },
                options = { type = "map", description = "more options of the tool, such as { nfs-options: nfsvers=4 }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the new replica" } },
   outputs  = { replica = { type = "string", description = "ID of the new replica" } },
   changes  = { "dtr" },
@@ -83,10 +84,10 @@ return action {
     return lib.absent(state.dtr)
   end,
 
-  effect = function(state, with, before)
+  effect = products.tool_effect(function(state, with, before)
     if install(state, before, with, "present") == false then return false end
     return { replica = new_id(with) }
-  end,
+  end),
 
   outcomes = {
     wrong_version = function() end,
@@ -137,10 +138,10 @@ return action {
         ". Destroy each replica first (dtr.destroy)")
     end
     local argv = lib.options(list{ "--ucp-node", lib.host_name(ctx, with.node) }, storage(with))
-    lib.options(argv, { ["replica-id"] = with.replica or string.format("%012x", ctx.now()), ["dtr-external-url"] = with.external_url,
+    lib.add_settings(argv, with, { ["replica-id"] = with.replica or string.format("%012x", ctx.now()), ["dtr-external-url"] = with.external_url,
       ["replica-http-port"] = with.http_port, ["replica-https-port"] = with.https_port })
     local found
-    dtr.run_tool(ctx, { command = "restore", on = with.on or with.node, image = image, options = with.options, seen = d, stdin = with.file, argv = argv,
+    dtr.run_tool(ctx, { command = "restore", on = with.on or with.node, image = image, with = with, seen = d, stdin = with.file, argv = argv,
       timeout = 4 * 3600,
       advice = "If the node has a new replica now, destroy it before the next attempt (dtr.destroy).",
       holds = function(now)

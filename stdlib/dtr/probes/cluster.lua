@@ -12,6 +12,7 @@ local function moving(entry) entry.moves = true return entry end -- DTR changes 
 local replica = { type = "map", keys = {
   node = text("inventory name of the replica's node; absent if it is not known"), address = text("address and port of the replica's nginx"),
   port = number("published port of the replica's nginx"), why = evidence(text("the reason for the value of `health`")),
+  http_port = evidence(number("published HTTP port of the replica's nginx")),
   answers = flag("the engine of the replica's node answers, or other replicas report the replica as healthy"),
   stopped = flag("the replica's database does not run, so the replica does not count for the quorum"),
   containers = evidence(number("number of the replica's containers, running or not; 0 if the replica has only volumes")),

@@ -25,18 +25,19 @@ return action {
                image = { type = "image", required = true, description = "UCP's tool in the installed version, such as docker/ucp:3.2.5" },
                file = { type = "path", required = true, description = "path of the new tar file, which is not encrypted" },
                id = { type = "string", description = "UCP's ID, for versions up to 3.1; default: the ID of the installed UCP" },
-               options = { type = "map", description = "more options of the tool, such as { debug: true }" } },
+               options = { type = "map", description = "more options of the tool, such as { debug: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" } },
   outputs  = { file = { type = "path", description = "path of the backup" } },
   needs    = { "swarm" },
   changes  = { "ucp" },
   on_unknown = "again",
   settle   = "2m",
 
-  effect = function(state, with)
+  effect = products.tool_effect(function(state, with)
     local u, m = state.ucp, state.ucp.managers[with.node]
     if not lib.installed(u) or not m or m.kv == "absent" or not lib.can_manage(state.swarm, with.node) then return false end
     return { file = with.file }
-  end,
+  end),
 
   outcomes = {
     fails = function(state, with)
@@ -64,7 +65,7 @@ return action {
     local argv, why = options(ctx, with, u)
     if not argv then return ctx.fail(node .. ": " .. why) end
     local crashed = not (u.quorum.held and u.auth.held) and products.value(products.ucp.backup_after_crash, tag or m.version) == false
-    local r = ucp.run_tool(ctx, { command = "backup", node = node, image = with.image, argv = argv, options = with.options, seen = u, stdout = part,
+    local r = ucp.run_tool(ctx, { command = "backup", node = node, image = with.image, argv = argv, with = with, seen = u, stdout = part,
       quiet = true,
       timeout = 4 * 3600, advice = with.file .. " was not changed" ..
         (crashed and ". From UCP 3.2 on, a backup without a quorum is not guaranteed. Start the missing managers, or restore an older backup" or "") })

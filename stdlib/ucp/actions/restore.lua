@@ -3,6 +3,8 @@
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/admin/disaster-recovery/restore-ucp.html). Machines that do not answer and were possibly
 -- managers could return with the old UCP, so each of these machines needs an attestation.
 
+local products = library "products"
+
 -- Whether the restore creates a swarm (true) or uses the existing swarm (false); nil if UCP cannot be restored on this node.
 local function makes_swarm(state, with)
   local u, s = state.ucp, state.swarm
@@ -46,6 +48,7 @@ return action {
                file = { type = "path", exists = true, required = true, description = "tar file of a backup; decrypt an encrypted backup first" },
                version = { type = "string", description = "version of the backup, if it is known" },
                options = { type = "map", description = "more options of the tool, such as { san: ucp.example }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                host_address = { type = "address", description = "the node's address for a new swarm; default: the address in the inventory" } },
   outputs  = { id = { type = "string", description = "UCP's instance ID" }, node_id = { type = "string", description = "the node's ID in the swarm" },
                cluster_id = { type = "string", description = "ID of the swarm" } },
@@ -61,9 +64,9 @@ return action {
     return lib.absent(state, with.node)
   end,
 
-  effect = function(state, with)
+  effect = products.tool_effect(function(state, with)
     return install(state, with, "running", "running")
-  end,
+  end),
 
   outcomes = {
     refused = function() end,
@@ -123,7 +126,7 @@ return action {
       return ctx.fail(node .. ": in a swarm, UCP can only be restored on a manager, and the swarm must have its quorum" ..
         ((swarm.Error or "") ~= "" and ": " .. swarm.Error or ""))
     end
-    local _, now = ucp.run_tool(ctx, { command = "restore", node = node, image = with.image, argv = argv, options = with.options, seen = u, stdin = with.file,
+    local _, now = ucp.run_tool(ctx, { command = "restore", node = node, image = with.image, argv = argv, with = with, seen = u, stdin = with.file,
       timeout = 4 * 3600, within = 900,
       advice = "If parts of UCP are installed now, uninstall UCP before the next attempt (ucp.uninstall).",
       holds = function(state)

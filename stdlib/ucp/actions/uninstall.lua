@@ -23,6 +23,7 @@ return action {
                image = { type = "image", required = true, description = "UCP's tool in the installed version, such as docker/ucp:3.2.5" },
                id = { type = "string", description = "UCP's ID; default: the output of the image's `id` command, or the swarm's cluster ID" },
                options = { type = "map", description = "more options of the tool, such as { unmanaged-cni: true }" },
+               args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                only_ready = { type = "boolean", default = false, description = "check the nodes first, and do not start while a node is not ready" } },
   needs    = { "swarm" },
   changes  = { "ucp" },
@@ -36,11 +37,11 @@ return action {
     return lib.absent(state, with.node)
   end,
 
-  effect = function(state, with)
+  effect = products.tool_effect(function(state, with)
     local s = state.swarm
     if not lib.can_manage(s, with.node) or not calm(s) then return false end
     lib.take_away(state, function(node) return reached(s, node) end, true)
-  end,
+  end),
 
   outcomes = {
     stuck = function(state, with)
@@ -89,7 +90,7 @@ return action {
     for name in pairs(ctx.nodes) do asks[name] = function() return ctx.docker(name):get("/info", { timeout = 30 }) end end
     local reach = map(ctx.all(asks), function(info) return info.ok and info.body.Swarm ~= nil and members[info.body.Swarm.NodeID or ""] == true end)
     local bind = products.value(products.ucp.uninstall_binds, lib.image_version(with.image) or u.version)
-    ucp.run_tool(ctx, { command = "uninstall-ucp", node = node, image = with.image, argv = list{ "--id", id }, options = with.options, timeout = 1800,
+    ucp.run_tool(ctx, { command = "uninstall-ucp", node = node, image = with.image, argv = list{ "--id", id }, with = with, timeout = 1800,
       binds = bind and list{ bind } or nil,
       advice = "To see what is left on a node: docker ps -a --filter name=ucp-; docker volume ls --filter name=ucp-. " ..
         "Try again when every node of the swarm is ready.",
