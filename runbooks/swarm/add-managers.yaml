@@ -23,12 +23,16 @@ inputs:
     type: string
     default: zone
     description: The node label in which the managers should differ
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them"
 
 state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
@@ -50,7 +54,7 @@ steps:
     steps:
       - id: leave
         if: item.way == "rejoin"
-        title: Let the worker ${{ item.name }} leave the swarm, because the manager through which it joined is gone or not known
+        title: Let the worker ${{ item.name }} leave the swarm, because the manager through which it joined is gone or not known; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -58,13 +62,20 @@ steps:
         if: item.way == "rejoin"
         title: Delete the old record of ${{ item.name }}
         uses: swarm.remove_node
-        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
+        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
         timeout: 3m
       - id: join
         if: item.way ~= "promote"
         title: Join ${{ item.name }} with the role manager
         uses: swarm.join
-        with: { node: "${{ item.name }}", role: manager, labels: "${{ item.labels }}", availability: "${{ item.availability }}", left: "${{ item.way == 'rejoin' }}" }
+        with:
+          node: ${{ item.name }}
+          role: manager
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: ${{ item.way == 'rejoin' }}
+          listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
       - id: promote
         if: item.way == "promote"
@@ -78,6 +89,15 @@ steps:
         every: 2s
         timeout: 1m
         message: Waiting until every manager names the same leader, and the leader reaches ${{ item.name }}.
+
+  - id: services
+    title: Wait until every service has its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
 
 postconditions:
   - check: state.swarm.quorum.voters % 2 == 1

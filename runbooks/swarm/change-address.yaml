@@ -32,12 +32,16 @@ inputs:
     items: node
     default: []
     description: Workers that join again even if they reach the managers, because their machines have new addresses
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them. Name the addresses that have changed"
 
 state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: seen(state.swarm.quorum, "held") ~= nil
     message: ${{ swarm.quorum_problem(state.swarm) }}.
@@ -80,7 +84,7 @@ steps:
         timeout: 1m
         message: "${{ item.name }} is still a manager, because another manager was not available. When all managers are available, run on a manager: docker node demote ${{ item.node_id }}"
       - id: leave
-        title: Remove ${{ item.name }} from the swarm
+        title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -115,6 +119,7 @@ steps:
           advertise_addr: ${{ item.address }}
           left: true
           old_addresses: true
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
 
   - id: restore
@@ -137,7 +142,7 @@ steps:
     for_each: ${{ swarm.stranded_workers(state.swarm, inputs.workers) }}
     steps:
       - id: leave
-        title: Remove ${{ item.name }} from the swarm
+        title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -149,8 +154,23 @@ steps:
       - id: join
         title: Join ${{ item.name }} again as a worker
         uses: swarm.join
-        with: { node: "${{ item.name }}", role: worker, labels: "${{ item.labels }}", availability: "${{ item.availability }}", left: true }
+        with:
+          node: ${{ item.name }}
+          role: worker
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: true
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
+
+  - id: services
+    title: Wait until every service has its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
 
   - id: agreed
     title: "Make sure that every manager names the same leader. After that, remove the old addresses: ${{ steps.old_addresses.outputs.remove }}"
@@ -162,4 +182,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, or the leader does not reach every manager.
+    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.

@@ -25,6 +25,25 @@ cases:
       order: ["remove[node4]", "remove[node5]"]
       state: count(state.swarm.nodes) == 4
 
+  - name: the input does not replace the attestation
+    inputs: { nodes: [node5] }
+    expect: { exit: 5, never: ["remove[node5]"] }
+
+  - name: the input does not replace the attestation if another machine answers at the address
+    set: { <<: *records, swarm.nodes.eeee5node4oldeeeeeeeeeeee.host: db4 }
+    inputs: { nodes: [node4] }
+    expect: { exit: 5, never: ["remove[node4]"] }
+
+  - name: the input accepts only nodes with an old record
+    inputs: { nodes: [node2, node5, nod6] }
+    expect: { verdict: refused, message: "no old record of node2, nod6" }
+
+  - name: the record of an engine with an error stays
+    set:
+      swarm.engines.node4: { answers: true, control: false, local_state: error, error: certificate not valid after, address: 10.0.0.4, host: node4, swarm_dir: present, members: {} }
+      swarm.nodes.dddd4node4ddddddddddddddd.state: down
+    expect: { verdict: refused, message: There is no old record to delete }
+
   - name: a machine with another host name could be another machine behind the same address
     set: { <<: *records, swarm.nodes.eeee5node4oldeeeeeeeeeeee.host: db4 }
     expect: { verdict: refused, message: "These nodes are down, but could return: node4, node5" }

@@ -8,21 +8,30 @@ description: |
   The labels of a node are lost with its record, so the plan shows them. The runbook never deletes the record of a manager that counts for the quorum.
   swarm/replace-manager replaces lost managers.
 
+inputs:
+  nodes:
+    type: list
+    items: string
+    default: []
+    description: Nodes that are down, and whose records are deleted, too. The plan asks for an attestation for each node that could return
+
 state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.old_records(state.swarm, run.attested)) > 0
+  - check: count(swarm.without_old_record(state.swarm, inputs.nodes)) == 0
+    message: "The swarm has no old record of ${{ table.concat(swarm.without_old_record(state.swarm, inputs.nodes), ', ') }}. Name only nodes that are down and do not count for the quorum. To list the nodes, run docker node ls on a manager."
+  - check: count(swarm.old_records(state.swarm, run.attested, inputs.nodes)) > 0
     message: ${{ swarm.why_no_old_records(state.swarm) }}
 
 steps:
   - id: remove
     title: Delete the old record ${{ item.node_id }} of ${{ item.name }}${{ item.contents }}
-    for_each: ${{ swarm.old_records(state.swarm, run.attested) }}
+    for_each: ${{ swarm.old_records(state.swarm, run.attested, inputs.nodes) }}
     uses: swarm.remove_node
-    with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
+    with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", may_return: "${{ not item.certain }}" }
     timeout: 3m

@@ -17,6 +17,10 @@ inputs:
     type: node
     default: ${{ merge.default_keep(state.swarm) }}
     description: A manager of the swarm to keep. There is a default only if at most one of the swarms has services
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -62,7 +66,15 @@ steps:
       - id: join
         title: Join ${{ item.name }} to the swarm of ${{ inputs.keep }} as a ${{ item.role }}
         uses: swarm.join
-        with: { node: "${{ item.name }}", role: "${{ item.role }}", labels: "${{ item.labels }}", availability: "${{ item.availability }}", left: true, via: "${{ inputs.keep }}" }
+        with:
+          node: ${{ item.name }}
+          role: ${{ item.role }}
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: true
+          via: ${{ inputs.keep }}
+          listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
 
   - id: last
@@ -84,7 +96,15 @@ steps:
       - id: join
         title: "Join ${{ item.name }} to the swarm of ${{ inputs.keep }} as a ${{ state.swarm.quorum.voters % 2 == 0 and 'manager' or 'worker, because ' .. 1 + state.swarm.quorum.voters .. ' managers tolerate no more failures than ' .. state.swarm.quorum.voters }}"
         uses: swarm.join
-        with: { node: "${{ item.name }}", role: "${{ state.swarm.quorum.voters % 2 == 0 and 'manager' or 'worker' }}", labels: "${{ item.labels }}", availability: "${{ item.availability }}", left: true, via: "${{ inputs.keep }}" }
+        with:
+          node: ${{ item.name }}
+          role: ${{ state.swarm.quorum.voters % 2 == 0 and 'manager' or 'worker' }}
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: true
+          via: ${{ inputs.keep }}
+          listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
 
   - id: services
@@ -108,6 +128,6 @@ postconditions:
   - check: count(merge.apart(state.swarm, inputs.keep)) == 0
     message: "These machines are not in the swarm of ${{ inputs.keep }}: ${{ table.concat(merge.apart(state.swarm, inputs.keep), ', ') }}. If the state of their old swarm is not needed, run docker swarm leave --force on each of them, and let them join."
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, or the leader does not reach every manager.
+    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"

@@ -5,7 +5,7 @@ title: Renew the certificates of the nodes
 description: |
   Each node of a swarm has a certificate, by default for three months, and renews it by itself. If this has failed, the runbook renews the certificates of all
   nodes by a rotation of the swarm's CA. The services continue to run. The join tokens change, so scripts need the new ones (docker swarm join-token).
-  A node whose certificate has expired cannot renew it. Such nodes leave the swarm and join again, one at a time. This has a cost: each node gets a new node
+  A node whose certificate has expired cannot renew it. These nodes leave the swarm and join again, one at a time. This has a cost: each node gets a new node
   ID, and its tasks stop and start again, there or on other nodes.
 routine: true
 
@@ -19,12 +19,16 @@ inputs:
     type: boolean
     default: ${{ count(inputs.expired) == 0 }}
     description: Whether the certificates of all nodes are renewed. The default is yes if no certificate has expired
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them"
 
 state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
@@ -39,7 +43,7 @@ steps:
     for_each: ${{ swarm.node_records(state.swarm, inputs.expired) }}
     steps:
       - id: leave
-        title: Remove ${{ item.name }} from the swarm. It gets a new node ID, and its tasks restart
+        title: Remove ${{ item.name }} from the swarm. It gets a new node ID, and ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}" }
         timeout: 5m
@@ -53,12 +57,19 @@ steps:
       - id: remove
         title: Delete the old record of ${{ item.name }}
         uses: swarm.remove_node
-        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
+        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
         timeout: 3m
       - id: join
         title: Join ${{ item.name }} again, with the role ${{ item.role }}
         uses: swarm.join
-        with: { node: "${{ item.name }}", role: "${{ item.role }}", labels: "${{ item.labels }}", availability: "${{ item.availability }}", left: true }
+        with:
+          node: ${{ item.name }}
+          role: ${{ item.role }}
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: true
+          listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
 
   - id: renew
@@ -66,6 +77,15 @@ steps:
     if: inputs.rotate
     uses: swarm.renew_certificates
     timeout: 6m
+
+  - id: services
+    title: Wait until every service has its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
 
   - id: agreed
     title: Make sure that every manager names the same leader
@@ -77,4 +97,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, or the leader does not reach every manager.
+    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.

@@ -43,6 +43,18 @@ cases:
     fail: { "replace[node3].leave": ghost }
     expect: { exit: 0, state: state.swarm.quorum.voters == 3 }
 
+  - name: if a manager has left by force and joined again, only its old record is deleted, even if it leads now
+    world: worlds/healthy.yaml
+    set:
+      swarm.managers.old1: { name: node1, host: node1, addr: "10.0.0.1:2377", answers: false, in_raft: true, reachability: reachable, members: [] }
+      swarm.nodes.old1: { name: node1, host: node1, role: manager, in_raft: true, state: down, availability: active, labels: {}, addr: 10.0.0.1, ghost: true }
+      swarm.quorum: { held: true, voters: 4, needed: 3, answering: 4, why: 3 of 4 managers answer }
+    attest: []
+    expect:
+      order: ["replace[node1].remove"]
+      never: ["replace[node1].leave", "replace[node1].machine", "replace[node1].join"]
+      state: state.swarm.quorum.voters == 3 and state.swarm.nodes.old1 == nil
+
   - name: if the engine does not leave, its record stays
     set: *broken
     attest: []

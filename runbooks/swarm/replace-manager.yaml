@@ -5,6 +5,7 @@ title: Replace managers that are lost or broken
 description: |
   The swarm has its quorum, but a manager is lost, or its engine cannot take part in the swarm any more. The runbook removes the manager from the swarm. Then its
   machine, or a new machine with the same name, joins as a manager with the same labels and availability. Managers are replaced one at a time.
+  If the machine has joined again already, the runbook only deletes its old record.
   A manager that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
@@ -27,15 +28,15 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(inputs.managers) > 0
     message: No manager is lost or broken, so there is nothing to replace. quorate diagnose lists all faults of the swarm.
-  - check: count(swarm.manager_records(state.swarm, inputs.managers)) == count(inputs.managers)
+  - check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
     message: "Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}."
-  - check: not contains(inputs.managers, swarm.leader_name(state.swarm))
+  - check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
     message: "${{ swarm.leader_name(state.swarm) }} leads the swarm. First demote it on another manager (docker node demote), then replace it."
 
 steps:
@@ -45,7 +46,7 @@ steps:
     steps:
       - id: leave
         if: swarm.has_old_state(state.swarm, item.name, item.node_id)
-        title: Remove ${{ item.name }} from the swarm
+        title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}" }
         timeout: 5m
@@ -57,12 +58,12 @@ steps:
         message: Waiting until the swarm reports the old node ${{ item.name }} as down.
         effect: { swarm: "${{ swarm.after_node_down(state.swarm, item.node_id) }}" }
       - id: remove
-        title: Delete the old record of ${{ item.name }}
+        title: Delete the old record of ${{ item.name }}${{ swarm.record_contents(state.swarm, item.node_id) }}
         uses: swarm.remove_node
-        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
+        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: "${{ steps.leave.ok and not steps.leave.skipped }}" }
         timeout: 3m
       - id: machine
-        if: not swarm.can_join(state.swarm, item.name)
+        if: state.swarm.engines[item.name] ~= nil and swarm.node_id(state.swarm, item.name) == "" and not swarm.can_join(state.swarm, item.name)
         title: Wait for an empty machine in place of ${{ item.name }}
         wait_for: swarm.can_join(state.swarm, item.name)
         every: 3s
@@ -103,6 +104,6 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, or the leader does not reach every manager.
+    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
   - check: state.swarm.quorum.voters % 2 == 1
-    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than ${{ state.swarm.quorum.voters - 1 }}. Add a manager (docker node promote NODE)."
+    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than ${{ state.swarm.quorum.voters - 1 }}. Add a manager: quorate run swarm/add-managers"

@@ -72,3 +72,8 @@ cases:
   - name: a split brain is refused
     world: worlds/two-leaders.yaml
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
+
+  - name: a service that does not get its tasks does not stop the run
+    happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
+    fail: { services: timeout }
+    expect: { exit: 0, order: [services] }

@@ -16,7 +16,7 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: count(swarm.locked_engines(state.swarm)) > 0
     message: No engine is locked. quorate diagnose lists all faults of the swarm.
@@ -54,6 +54,24 @@ steps:
     every: 2s
     timeout: 1m
     message: Waiting until every manager names the same leader.
+    on_failure: continue
+
+  - id: nodes
+    title: Wait until the nodes are ready
+    wait_for: swarm.has_quorum(state.swarm) and swarm.workers_ready(state.swarm)
+    every: 2s
+    timeout: 1m
+    message: Waiting until every node whose engine answers has connected to the managers.
+    effect: { swarm: "${{ swarm.after_workers_ready(state.swarm) }}" }
+    on_failure: continue
+
+  - id: services
+    title: Wait until every service has its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
     on_failure: continue
 
 postconditions:

@@ -166,12 +166,12 @@ local function machines(s, keep, last)
   local homes = lib.homes(s)
   for name, e in pairs(leader and s.engines or {}) do
     if homes[name] == leader and (e.node_id == leader) == last then
-      local n, tasks = one.nodes[e.node_id], list{}
+      local tasks = list{}
       for service, x in pairs(one.services) do
         if x.spread[e.node_id] then tasks[#tasks + 1] = service .. " " .. x.spread[e.node_id] end
       end
-      r[#r + 1] = { name = name, node_id = e.node_id, role = e.control and "manager" or "worker", labels = copy(n.labels or {}), availability = n.availability or "active",
-                    tasks = #tasks > 0 and "its tasks end: " .. table.concat(tasks, ", ") or "it runs no tasks" }
+      r[#r + 1] = swarm_lib.node_item(one, name, e.node_id, { role = e.control and "manager" or "worker",
+        tasks = #tasks > 0 and "its tasks end: " .. table.concat(tasks, ", ") or "it runs no tasks" })
     end
   end
   return sorted(r, function(x) return (x.role == "worker" and "1 " or "2 ") .. x.name end)

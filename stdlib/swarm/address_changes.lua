@@ -5,10 +5,7 @@
 
 local address = library "address"
 
-local function new_item(s, name, id, old, new)
-  local n = s.nodes[id] or {}
-  return { name = name, node_id = id, old = old, address = address.host(new), labels = copy(n.labels or {}), availability = n.availability or "active" }
-end
+local function new_item(s, name, id, old, new) return lib.node_item(s, name, id, { old = old, address = address.host(new) }) end
 
 -- The managers to change, the leader last. If no address is given, the site has the new addresses. Nothing is known about machines that do not answer.
 local function find_managers(s, addresses)

@@ -10,8 +10,7 @@ local function left_over(s)
   local r = list{}
   for id, n in pairs(s.nodes) do
     if id ~= s.leader and not n.in_raft and (n.role == "manager" or n.ghost) then
-      r[#r + 1] = { name = lib.label(n, id), node_id = id, labels = copy(n.labels or {}), availability = n.availability or "active",
-                    role = n.role }
+      r[#r + 1] = lib.node_item(s, lib.label(n, id), id, { role = n.role })
     end
   end
   return sorted(r, function(x) return x.name .. " " .. x.node_id end)
@@ -94,15 +93,16 @@ functions.broken_managers = func {
   public = true,
   summary = "broken_managers(swarm) → sorted names of the managers that are lost, whose engine cannot take part in the swarm any more, or whose machine was replaced",
   call = function(s)
-    local r = list{}
+    local names = {}
     for id, m in pairs(s.managers) do
       local e = m.name and s.engines[m.name]
       local gone = not e or not e.answers and not e.refuses
-      if id ~= s.leader and not lib.is_available(m) and (gone or e.answers and (e.local_state == "error" or e.local_state == "inactive" or e.node_id and e.node_id ~= id)) then
-        r[#r + 1] = lib.label(m, id)
-      end
+      local broken = not lib.is_available(m) and (gone or e.answers and (e.local_state == "error" or e.local_state == "inactive"))
+      -- A new manager at the same address can answer in place of the old one, so the leader may report the old one as reachable.
+      local replaced = lib.is_replaced(s, id, m) and (not lib.is_available(m) or swarm.node_state(s, id) == "down")
+      if id ~= s.leader and (broken or replaced) then names[lib.label(m, id)] = true end
     end
-    return sorted(r)
+    return keys(names)
   end,
 }
 
@@ -229,22 +229,9 @@ functions.machines_back = func {
     if s.split then return true end
     local names = {}
     for _, x in ipairs(left_over(s)) do
-      local e = s.engines[x.name]
-      if e and e.answers and (e.node_id == x.node_id or (e.local_state == "inactive" and e.swarm_dir ~= "present")) then names[x.name] = true end
+      if x.role == "manager" and (swarm.has_engine(s, x.name, x.node_id) or swarm.can_join(s, x.name)) then names[x.name] = true end
     end
     return s.quorum.voters + count(names) >= wanted
-  end,
-}
-
-functions.manager_records = func {
-  summary = "manager_records(swarm, names) → the managers with these names, as a list of {name, node_id, labels, availability}",
-  call = function(s, names)
-    local r = list{}
-    for id, m in pairs(s.managers) do
-      local n, name = s.nodes[id] or {}, lib.label(m, id)
-      if contains(names, name) then r[#r + 1] = { name = name, node_id = id, labels = copy(n.labels or {}), availability = n.availability or "active" } end
-    end
-    return sorted(r, "name")
   end,
 }
 

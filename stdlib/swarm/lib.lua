@@ -64,6 +64,13 @@ function lib.label(record, id)
   return record.name or (not record.shared_host and record.host) or id
 end
 
+-- An item for `for_each` with the settings that a node needs to join again: { name, node_id, labels, availability }, and the fields of `more`.
+function lib.node_item(s, name, id, more)
+  local n, item = s.nodes[id] or {}, more or {}
+  item.name, item.node_id, item.labels, item.availability = name, id, copy(n.labels or {}), n.availability or "active"
+  return item
+end
+
 local function find_names(s)
   local r = {}
   for name, e in pairs(s.engines) do

@@ -15,6 +15,20 @@ services.has_all_tasks = func {
   end,
 }
 
+-- The text never says that a node has no tasks, because the swarm can start tasks there until the node leaves. Without a quorum, the tasks are not known.
+services.task_loss = func {
+  public = true,
+  summary = "task_loss(swarm, name) → a text for the title of a step in which this node leaves the swarm, such as \"its tasks end: web 2\"",
+  call = function(s, name)
+    local id, tasks = (s.engines[name] or {}).node_id, list{}
+    for service, x in pairs(id and seen(s, "services") or {}) do
+      local n = (x.spread or {})[id]
+      if n then tasks[#tasks + 1] = service .. " " .. n .. (x.local_volume and " (its local volumes stay on " .. name .. ")" or "") end
+    end
+    return "its tasks end" .. (#tasks > 0 and ": " .. table.concat(tasks, ", ") or "")
+  end,
+}
+
 -- Docker 1.13 and later can restart the tasks of a service with `docker service update --force`. With an earlier version, the service has to be scaled up and
 -- down again (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 services.rebalance_method = func {

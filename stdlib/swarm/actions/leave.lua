@@ -24,7 +24,7 @@ end
 local function left(s, e)
   local id = e.node_id
   e.local_state, e.control, e.node_id, e.error, e.leader, e.cluster_id = "inactive", false, nil, nil, nil, nil
-  e.members = {}
+  e.members, e.cert_expires, e.joined_through, e.addresses = {}, nil, nil, nil
   if e.swarm_dir ~= "unknown" then e.swarm_dir = "empty" end
   local n = id and s.nodes[id]
   if n then n.in_raft, n.state, n.ghost, n.why = false, "down", true, "its engine has left the swarm" end
@@ -96,13 +96,13 @@ return action {
 
   before = function(state, with)
     local e = state.swarm.engines[with.node]
-    return { node_id = e and e.node_id or "" }
+    return { node_id = e and e.node_id or "", addresses = e and e.addresses and copy(e.addresses) }
   end,
 
   done = function(state, with, before)
     local e = state.swarm.engines[with.node]
     if not e or not e.answers then return "pending" end
-    if e.local_state == "inactive" then return { node_id = before and before.node_id or "", addresses = {} } end
+    if e.local_state == "inactive" then return { node_id = before and before.node_id or "", addresses = copy(before and before.addresses or {}) } end
     return false
   end,
 

@@ -1,14 +1,12 @@
 -- Make a node a manager: POST /nodes/{id}/update with Role "manager". Promote one node at a time, because each promotion changes the membership of Raft.
 
-local address = library "address"
-
 local function promoted(s, id)
   local n = s.nodes[id]
   if not n or not lib.decides(s) or n.state ~= "ready" then return false end
   if s.managers[id] then return true end
   n.role, n.in_raft = "manager", true
-  lib.set_member(s, id, { name = n.name, host = n.host, addr = address.with_port(n.addr, 2377) })
   local e = lib.engine_of(s, id)
+  lib.set_member(s, id, { name = n.name, host = n.host, addr = swarm.manager_address(s, n.addr, e and e.addresses and e.addresses.listen_addr) })
   if e then
     e.control = true
     e.members = map(s.managers, function(m) return m.addr end)

@@ -31,6 +31,7 @@ return action {
   inputs   = { node_id = { type = "string", required = true, description = "ID of the record" },
                name = { type = "string", description = "name of the node, for messages" },
                left = { type = "boolean", default = false, description = "the node has just left the swarm, so it cannot return with its old state" },
+               may_return = { type = "boolean", description = "the node needs an attestation, even if the engine of its machine is in no swarm or is another node" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   changes  = { "swarm" },
   destroys = "the node's record with its labels",
@@ -41,7 +42,8 @@ return action {
     local one, s = merge.state_of_one(state, with), state.swarm
     local n = one and one.swarm.nodes[with.node_id]
     local e = n and n.name and s.engines[n.name]
-    if with.left or not n or n.ghost or lib.engine_of(s, with.node_id) or (e and e.answers and e.local_state == "inactive") then return {} end
+    if with.left or not n or lib.engine_of(s, with.node_id) then return {} end
+    if not with.may_return and (n.ghost or e and e.answers and e.local_state == "inactive") then return {} end
     return { [lib.label(n, with.node_id)] = "its record is removed; it is a " .. tostring(n.role) .. " " .. lib.last_seen(s, n) }
   end,
 

@@ -49,6 +49,9 @@ return action {
     for id, n in pairs(s.nodes) do
       if n.state ~= "ready" then return false, lib.label(n, id) .. " is " .. n.state .. ", so it cannot renew its certificate" end
     end
+    for _, e in pairs(s.engines) do
+      if e.node_id and s.nodes[e.node_id] then e.cert_expires = nil end -- the swarm chooses the new time
+    end
   end,
 
   run = function(ctx)

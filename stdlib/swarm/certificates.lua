@@ -1,9 +1,25 @@
+-- Functions for the runbook swarm/renew-certificates.
+
+local certificates = {}
+
+-- An engine that starts with an expired certificate is in the state "error", and its error contains "not valid after" (validateCertificateChain in
+-- https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
+certificates.expired_nodes = func {
+  public = true,
+  summary = "expired_nodes(swarm) → sorted names of the engines that report that their certificate has expired",
+  call = function(s)
+    return sorted(keys(filter(s.engines, function(e)
+      return e.answers and e.local_state == "error" and string.find(tostring(e.error), "not valid after", 1, true) ~= nil
+    end)))
+  end,
+}
+
 -- A node with a valid certificate must not leave the swarm, because it loses its node ID. If the clock of a machine is wrong, its engine can call a valid
 -- certificate expired.
 
 local most_apart = 60 * 60 * 1000 -- ms; new certificates are also valid for the last hour (CertBackdate in https://github.com/moby/swarmkit/blob/master/ca/certificates.go)
 
-return func {
+certificates.obstacle_to_renewal = func {
   summary = "obstacle_to_renewal(swarm, expired, rotate) → why the certificates cannot be renewed now, and what to do; \"\" if they can. expired: names of the nodes that join again; rotate: whether the CA is rotated",
   call = function(s, expired, rotate)
     for name, e in pairs(s.engines) do
@@ -26,3 +42,5 @@ return func {
     return ""
   end,
 }
+
+return certificates

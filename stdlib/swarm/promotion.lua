@@ -1,10 +1,31 @@
+-- Functions for runbooks that add managers.
+
+local address = library "address"
+local promotion = {}
+
+promotion.next_manager_count = func {
+  public = true,
+  summary = "next_manager_count(swarm) → the smallest odd number of managers with which the swarm tolerates more failures than now",
+  call = function(s)
+    local voters = seen(s.quorum, "voters") or 1 -- if the number is not known, runbooks must not add managers anyway
+    return voters + 1 + voters % 2
+  end,
+}
+
+-- New managers listen on the port of the leader, unless a step gives another address.
+promotion.manager_address = func {
+  summary = "manager_address(swarm, host[, listen_addr]) → the address and port at which a new manager will be reached; for predictions",
+  call = function(s, host, listen_addr)
+    local leader = s.leader and s.managers[s.leader]
+    return address.with_port(host, string.match(listen_addr or leader and leader.addr or "", ":(%d+)$") or "2377")
+  end,
+}
+
 -- Chooses the machines that become managers.
 --
 -- After its promotion, a worker connects to the address through which it joined the swarm. If no manager has this address any more, the promotion fails, and the
--- engine cannot take part in the swarm (seen on Docker Engine 20.10.24). So such a worker has to leave and join again. This also applies if the address is not
+-- engine cannot take part in the swarm (seen on Docker Engine 20.10.24). Then the worker has to leave and join again. This also applies if the address is not
 -- known.
-
-local address = library "address"
 
 -- In the order of preference. A machine whose swarm folder quorate cannot read needs an attestation before it joins.
 local effort = { promote = 1, join = 2, rejoin = 3, join_unseen = 4 }
@@ -22,7 +43,7 @@ end
 local function candidate(s, name, named)
   local e = s.engines[name]
   if swarm.can_join(s, name) then
-    return { name = name, node_id = "", labels = {}, availability = "active", way = "join", effort = e.swarm_dir == "empty" and effort.join or effort.join_unseen }
+    return lib.node_item(s, name, "", { way = "join", effort = e.swarm_dir == "empty" and effort.join or effort.join_unseen })
   end
   local id = e.node_id
   local n = id and s.nodes[id]
@@ -30,10 +51,10 @@ local function candidate(s, name, named)
   if lib.engine_names(s)[id] ~= name or (s.clones and s.clones[id]) then return nil end
   local way = joined_through_manager(s, e) and "promote" or "rejoin"
   if way == "rejoin" and not named and may_keep_data(s, id) then return nil end
-  return { name = name, node_id = id, labels = copy(n.labels or {}), availability = n.availability or "active", way = way, effort = effort[way] }
+  return lib.node_item(s, name, id, { way = way, effort = effort[way] })
 end
 
-return func {
+promotion.new_managers = func {
   public = true,
   summary = "new_managers(swarm, wanted, names, label) → the machines that become managers until the swarm has `wanted`, as a list of {name, node_id, labels, availability, way}; way: promote, join or rejoin. names: the machines to choose from, or an empty list. The managers should differ in this label",
   call = function(s, wanted, names, label)
@@ -57,3 +78,5 @@ return func {
     return r
   end,
 }
+
+return promotion

@@ -1,0 +1,112 @@
+-- Functions that select the records of nodes for the steps of runbooks.
+
+local records = {}
+
+records.node_records = func {
+  summary = "node_records(swarm, names) → the nodes with these names, as a list of {name, node_id, role, labels, availability}; without the records of former nodes",
+  call = function(s, names)
+    local r = list{}
+    for id, n in pairs(s.nodes) do
+      local name = lib.label(n, id)
+      if contains(names, name) and not n.ghost then r[#r + 1] = lib.node_item(s, name, id, { role = n.role }) end
+    end
+    return sorted(r, "name")
+  end,
+}
+
+-- A worker looks for the managers at the addresses that it knows. If all managers have changed their addresses while the worker did not reach them, it does not
+-- find them any more, and has to join again.
+records.stranded_workers = func {
+  summary = "stranded_workers(swarm[, names]) → the workers whose engines answer, but which the swarm does not reach, and the workers with these names, as a list of {name, node_id, labels, availability}",
+  call = function(s, names)
+    local r = list{}
+    for name, e in pairs(s.engines) do
+      local n = e.answers and e.node_id and s.nodes[e.node_id]
+      if n and not n.in_raft and n.role == "worker" and (n.state ~= "ready" or contains(names or {}, name)) then
+        r[#r + 1] = lib.node_item(s, name, e.node_id)
+      end
+    end
+    return r
+  end,
+}
+
+-- A record can only be deleted without an attestation if its node certainly does not exist any more. This is the case if the machine of the record answers, has
+-- the same host name, and is now another node or has an empty swarm folder. Several machines can share one address behind NAT, so the address alone is not
+-- enough.
+
+local function is_certain(s, id, n)
+  local e = n.name and s.engines[n.name]
+  return lib.is_replaced(s, id, n) and n.host ~= nil and e.host == n.host
+end
+
+-- What is lost with the record, as " (labels: zone=b; tasks ran there: web)", or "".
+local function contents(n)
+  local parts, labels = list{}, list{}
+  for k, v in pairs(n.labels or {}) do labels[#labels + 1] = v == "" and k or k .. "=" .. v end
+  if #labels > 0 then parts[1] = "labels: " .. table.concat(labels, ", ") end
+  local services = n.last_services or list{}
+  if #services > 0 then parts[#parts + 1] = "tasks ran there: " .. table.concat(sorted(services), ", ") end
+  return #parts > 0 and " (" .. table.concat(parts, "; ") .. ")" or ""
+end
+
+records.old_records = func {
+  public = true,
+  summary = "old_records(swarm[, attested[, named]]) → the records of nodes that are down and certainly do not exist any more, or are in one of the two lists; without `attested`, all records that can be deleted with an attestation. Members of Raft are never included. A list of {name, node_id, contents, certain}",
+  call = function(s, attested, named)
+    local r, names = list{}, lib.engine_names(s)
+    for id, n in pairs(s.nodes) do
+      local e, name, certain = n.name and s.engines[n.name], lib.label(n, id), is_certain(s, id, n)
+      -- An engine that is locked or has an error does not report its node ID, so this record may be its own.
+      local runs = names[id] ~= nil or e ~= nil and (e.refuses == true or e.answers and not e.node_id and e.local_state ~= "inactive")
+      local chosen = certain or not attested or contains(attested, name) or contains(named or {}, name)
+      if n.state == "down" and not n.in_raft and not s.managers[id] and not runs and chosen then
+        r[#r + 1] = { name = name, node_id = id, contents = contents(n), certain = certain }
+      end
+    end
+    return sorted(r, function(x) return x.name .. " " .. x.node_id end)
+  end,
+}
+
+records.without_old_record = func {
+  summary = "without_old_record(swarm, names) → the names for which old_records has no record",
+  call = function(s, names)
+    local old = {}
+    for _, x in ipairs(swarm.old_records(s)) do old[x.name] = true end
+    return filter(names, function(name) return not old[name] end)
+  end,
+}
+
+-- The message of swarm/clean-nodes if it has nothing to delete.
+records.why_no_old_records = func {
+  summary = "why_no_old_records(swarm) → one line that says why no record can be deleted, and which records need an attestation",
+  call = function(s)
+    local names = {}
+    for _, x in ipairs(swarm.old_records(s)) do names[x.name] = true end
+    names = keys(names)
+    if #names == 0 then return "There is no old record to delete. If a manager is lost, use swarm/replace-manager." end
+    return "These nodes are down, but could return: " .. table.concat(names, ", ") .. ". Start them if you can. If a machine can never start again with its " ..
+      "old data, delete its record: quorate run swarm/clean-nodes --attest " .. table.concat(names, ",")
+  end,
+}
+
+-- A manager that leaves by force and joins again has two records with one name. Then only the old record is returned.
+records.manager_records = func {
+  summary = "manager_records(swarm, names) → the managers with these names, as a list of {name, node_id, labels, availability}",
+  call = function(s, names)
+    local r = list{}
+    for _, name in ipairs(names) do
+      local named = filter(s.managers, function(m, id) return lib.label(m, id) == name end)
+      for id in pairs(any(r, function(x) return x.name == name end) and {} or named) do
+        if count(named) == 1 or not lib.engine_of(s, id) then r[#r + 1] = lib.node_item(s, name, id) end
+      end
+    end
+    return sorted(r, "name")
+  end,
+}
+
+records.record_contents = func {
+  summary = "record_contents(swarm, node_id) → the labels and former tasks of a record, such as \" (labels: zone=b)\", or \"\"",
+  call = function(s, id) return contents(s.nodes[id] or {}) end,
+}
+
+return records
