@@ -5,8 +5,12 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load crash
 
-setup_file() { lab_claim "$QUORATE"; }
+setup_file() {
+	lab_claim "$QUORATE"
+	crash_seed
+}
 teardown_file() { lab_close; }
 setup() {
 	lab_need
@@ -44,6 +48,9 @@ obey() {
 	done <"$BATS_TEST_TMPDIR/commands"
 }
 
+asks_for_addresses() { cat "$BATS_FILE_TMPDIR"/part?.out | grep '^{"type":"note".*ip address add' >"$BATS_FILE_TMPDIR/note.out"; }
+add_old_addresses() { until_ 100 asks_for_addresses && obey note add; }
+
 advertised() { nodes_of "$(voice)" 'select(.ManagerStatus) | "\(.Description.Hostname) \(.ManagerStatus.Addr)"' | sort; }
 at_new_addresses() { local node; for node; do echo "$node $(new_address "$node"):2377"; done; }
 states() { nodes_of "$(voice)" .Status.State | sort -u; }
@@ -78,6 +85,8 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	until_ 60 same ready states
 	one_leader
 	until_ 60 tasks_run web 4
+	nothing_left_for swarm/change-address
+	cli_shows "node1 node2 node3" node4
 	docker_on node4 swarm leave
 	docker_on node4 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "$(new_address node1):2377"
 	until_ 30 same "node1 node2 node3 node4" eval 'reachable_managers | xargs'
@@ -85,7 +94,7 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	says_not well 'advertises'
 }
 
-@test "a single manager keeps its state, and its worker finds it again" {
+@test "a single manager keeps its state, and its worker finds it again, although quorate is killed three times" {
 	lab_up 2 --workers 1
 	"$lab" service web 2
 	docker_on node1 node update --label-add zone=a node1
@@ -93,15 +102,15 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	until_ 60 same "down ready" eval 'nodes_of node1 .Status.State | sort | xargs'
 	quorate_as diagnose diagnose
 	says diagnose 'plan swarm/change-address'
-	quorate_start change run swarm/change-address --yes --input prefix=25
-	once change 200 says change 'ip address add'
-	obey change add
-	quorate_end change
-	exits change 0
-	obey change del
+	meanwhile add_old_addresses
+	run_killed swarm/change-address --input prefix=25
+	exits killed 0
+	obey killed del
 	same "$(at_new_addresses node1)" advertised
 	same "manager active a" label_of node1
 	until_ 60 same ready states
 	until_ 60 tasks_run web 2
+	nothing_left_for swarm/change-address
+	cli_shows node1 node2
 	same worker eval 'label_of node2 | cut -d" " -f1'
 }

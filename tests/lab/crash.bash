@@ -164,6 +164,15 @@ run_killed() {
 	rm "$BATS_FILE_TMPDIR"/part?.out
 }
 
+# meanwhile COMMAND...: runs a command in the background, for the work that a person does during a run. lab_close ends the command.
+meanwhile() {
+	(
+		echo "$BASHPID" >"$BATS_FILE_TMPDIR/meanwhile.pid"
+		"$@" || true
+		rm "$BATS_FILE_TMPDIR/meanwhile.pid"
+	) >"$BATS_FILE_TMPDIR/meanwhile.out" 2>&1 </dev/null 3>&- &
+}
+
 # nothing_left_for RUNBOOK: succeeds if diagnose finds no fault, and no warning that names this runbook.
 nothing_left_for() {
 	quorate_as diagnosis diagnose -o json

@@ -4,9 +4,13 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load crash
 load return
 
-setup_file() { lab_claim "$QUORATE"; }
+setup_file() {
+	lab_claim "$QUORATE"
+	crash_seed
+}
 teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
@@ -15,7 +19,16 @@ two_leaders() { [[ $(leaders | grep -vc '^none:') = 2 ]]; }
 merged() { one_leader && same 3 count reachable_managers && same "" ghosts && same "" half_managers; }
 swarm_changes() { "$lab" changes | grep -E ' /(v[0-9.]+/)?(swarm|nodes|services)' || true; }
 role_of() { nodes_of node1 "select(.Description.Hostname == \"$1\") | .Spec.Role"; }
-left() { [[ $(swarm_of "$1" .LocalNodeState) = inactive ]]; }
+
+split_swarm() {
+	"$lab" kill node2 node3
+	until_ 60 no_quorum node1
+	docker_on node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
+	until_ 60 noticed
+	docker_on node1 node rm node2 node3
+	"$lab" start node2 node3
+	until_ 60 two_leaders
+}
 
 # own_swarm MANAGER WORKER: these two machines leave the swarm by force, and form a new one.
 own_swarm() {
@@ -29,13 +42,7 @@ own_swarm() {
 	rest_depends
 	lab_up 5 --workers 2
 	"$lab" service web 4
-	"$lab" kill node2 node3
-	until_ 60 no_quorum node1
-	docker_on node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
-	until_ 60 noticed
-	docker_on node1 node rm node2 node3
-	"$lab" start node2 node3
-	until_ 60 two_leaders
+	split_swarm
 	docker_on node2 node update --label-add zone=b node3
 	docker_on node2 service create --detach --no-resolve-image --name report "$("$lab" image)"
 	"$lab" mark
@@ -64,6 +71,8 @@ own_swarm() {
 	quorate_as merge run swarm/merge --input keep=node1 --yes
 	exits merge 0
 	says merge 'services report'
+	nothing_left_for swarm/merge
+	cli_shows "node1 node2 node3" "node4 node5"
 	merged
 	same b nodes_of node1 'select(.Description.Hostname == "node3") | .Spec.Labels.zone'
 	until_ 30 tasks_run web 4
@@ -76,16 +85,25 @@ own_swarm() {
 	until_ 30 tasks_run report 1
 }
 
-@test "a swarm without services is merged by default, also after quorate was killed" {
+@test "a swarm without services is merged by default, although quorate is killed three times" {
 	own_swarm node5 node4
-	quorate_start killed run swarm/merge --yes
-	once killed 120 left node4
-	kill -9 "$(pgrep -P "$(<"$BATS_FILE_TMPDIR/killed.pid")")"
-	until_ 10 quorate_ended killed
-	quorate_as resumed resume last --yes
-	exits resumed 0
+	run_killed swarm/merge
+	exits killed 0
+	nothing_left_for swarm/merge
+	cli_shows "node1 node2 node3" "node4 node5"
 	merged
 	same worker role_of node4
 	same worker role_of node5 # four managers tolerate no more failures than three
 	until_ 30 tasks_run web 4
+}
+
+@test "two swarms with one ID are merged, although quorate is killed three times" {
+	lab_up 3
+	"$lab" service web 2
+	split_swarm
+	run_killed swarm/merge --input keep=node1
+	exits killed 0
+	nothing_left_for swarm/merge
+	cli_shows "node1 node2 node3"
+	merged
 }

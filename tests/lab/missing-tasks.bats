@@ -4,9 +4,11 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load crash
 
 setup_file() {
 	lab_claim "$QUORATE"
+	crash_seed
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 3 --workers 1
 	docker_on node1 network create -d overlay --subnet 10.77.0.0/29 small >/dev/null
@@ -35,7 +37,7 @@ service() {
 tasks_of() { docker_on node1 service ps --no-trunc --format '{{.DesiredState}} {{.CurrentState}} {{.Error}}' "$1"; }
 waits_for_causes() {
 	tasks_of zoned | grep -q 'no suitable node' && tasks_of port | grep -q 'already in use' && tasks_of noimage | grep -q 'No such image' &&
-		tasks_of full | grep -q 'New' && [[ $(tasks_of ended | grep -c '^Shutdown Rejected') = 2 ]]
+		tasks_of full | grep -q 'New' && gave_up ended
 }
 services_changed() { "$lab" changes | grep -v /volumes/ || true; }
 
@@ -75,10 +77,26 @@ explains() { flat "$1" | grep -qF -- "$2" || { echo "$1 does not contain: $2"; r
 	tasks_run ended 1
 	tasks_run zoned 2
 	services_changed | grep -c '/services/.*/update' | grep -qx 1
+	nothing_left_for swarm/repair-services
+	cli_shows "node1 node2" node3
 }
 
 @test "without missing tasks, there is nothing to repair" {
 	quorate_as healthy run swarm/repair-services --yes
 	exits healthy 4
 	says healthy 'nothing to repair'
+}
+
+gave_up() { [[ $(tasks_of "$1" | grep -c '^Shutdown Rejected') = 2 ]]; }
+
+@test "each service is restarted once, although quorate is killed three times" {
+	local name
+	for name in mail shop; do IMAGE=late/app:2 service "$name" 1 --restart-max-attempts 1 --restart-delay 1s --constraint node.hostname==node1; done
+	for name in mail shop; do until_ 60 gave_up "$name"; done
+	docker_on node1 tag "$("$lab" image)" late/app:2
+	run_killed swarm/repair-services --input services=mail,shop --input patience=1s
+	exits killed 0
+	nothing_left_for swarm/repair-services
+	cli_shows "node1 node2" node3
+	same $'1\n1' docker_on node1 service inspect mail shop --format '{{.Spec.TaskTemplate.ForceUpdate}}'
 }

@@ -4,11 +4,13 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load crash
 
 setup_file() {
 	lab_claim "$QUORATE"
+	crash_seed
 	[[ -z $WHY_NOT ]] || return 0
-	lab_up 4 --workers 1
+	lab_up 3
 	"$lab" service web 4
 	docker_on node1 node update --label-add zone=c node3
 	"$lab" kill node3
@@ -45,7 +47,7 @@ is_down() { [[ $(docker_on "$(voice)" node inspect "$1" --format '{{.Status.Stat
 	exits run 0
 	says_not run 'differs from the prediction'
 }
-removed() { [[ $(docker_on "$(voice)" node ls -q | wc -l) = 3 ]]; }
+removed() { [[ $(docker_on "$(voice)" node ls -q | wc -l) = 2 ]]; }
 
 @test "all engines name the same leader" { one_leader; }
 @test "three managers are reachable" { same "node1 node2 node3" eval 'reachable_managers | xargs'; }
@@ -56,7 +58,37 @@ removed() { [[ $(docker_on "$(voice)" node ls -q | wc -l) = 3 ]]; }
 }
 
 @test "diagnose finds no fault, and no lost manager" {
-	quorate_as after diagnose
-	exits after 0
-	says_not after 'replace-manager'
+	nothing_left_for swarm/replace-manager
+	cli_shows "node1 node2 node3"
+}
+
+replace_when_removed() { until_ 200 removed && replace node3; }
+
+@test "a lost manager is replaced, although quorate is killed three times" {
+	rest_depends
+	"$lab" kill node3
+	until_ 60 is_down node3
+	"$lab" mark
+	meanwhile replace_when_removed
+	run_killed swarm/replace-manager --attest node3 --input replacements=5m
+	exits killed 0
+	nothing_left_for swarm/replace-manager
+	cli_shows "node1 node2 node3"
+	same "map[zone:c]" docker_on node1 node inspect node3 --format '{{.Spec.Labels}}'
+	same 1 requests node3 ' POST .*/swarm/join'
+}
+
+@test "a manager that has left by force and joined again loses only its old record" {
+	local old
+	old=$(swarm_of node3 .NodeID)
+	docker_on node3 swarm leave --force
+	docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "10.99.$QUORATE_LAB_NET.1:2377"
+	until_ 60 is_down "$old"
+	docker_on node1 node ls | sed 's/^/# /' >&3
+	"$lab" mark
+	quorate_as twice run swarm/replace-manager --yes
+	exits twice 0
+	same 0 requests node3 ' POST .*/swarm/'
+	nothing_left_for swarm/replace-manager
+	cli_shows "node1 node2 node3"
 }

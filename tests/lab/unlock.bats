@@ -4,8 +4,12 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load crash
 
-setup_file() { lab_claim "$QUORATE"; }
+setup_file() {
+	lab_claim "$QUORATE"
+	crash_seed
+}
 teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
@@ -31,8 +35,9 @@ key_hidden() {
 	says diagnose 'quorate plan swarm/unlock'
 	quorate_as one run swarm/unlock --yes
 	exits one 0
-	until_ 30 one_leader
-	same $'node1\nnode2\nnode3' reachable_managers
+	nothing_left_for swarm/unlock
+	cli_shows "node1 node2 node3" node4
+	one_leader
 	key_hidden
 }
 
@@ -55,10 +60,11 @@ key_hidden() {
 	locked node2
 }
 
-@test "all managers are unlocked with the key from a file" {
-	quorate_as all run swarm/unlock --yes --input key_file="$QUORATE_LAB/unlock-key"
-	exits all 0
-	until_ 30 one_leader
-	same $'node1\nnode2\nnode3' reachable_managers
+@test "all managers are unlocked with the key from a file, although quorate is killed three times" {
+	run_killed swarm/unlock --input key_file="$QUORATE_LAB/unlock-key"
+	exits killed 0
+	nothing_left_for swarm/unlock
+	cli_shows "node1 node2 node3" node4
+	one_leader
 	key_hidden
 }

@@ -1,0 +1,24 @@
+# shellcheck shell=bash disable=SC2154
+# expire.bash: lets the certificate of a node expire.
+
+certificate() { echo "$QUORATE_LAB/$1/data/swarm/certificates/swarm-node.crt"; }
+
+# expire NODE: gives the swarm a CA whose key is known, and replaces the node's certificate by an expired one of this CA.
+expire() {
+	local dir=$BATS_FILE_TMPDIR/ca key subject
+	mkdir -p "$dir"
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=swarm-ca -days 3650 -keyout "$dir/ca.key" -out "$dir/ca.pem"
+	docker_on "$(voice)" swarm ca --rotate --quiet --ca-cert "$dir/ca.pem" --ca-key "$dir/ca.key"
+	"$lab" stop "$1"
+	key=$(dirname "$(certificate "$1")")/swarm-node.key
+	grep -v ': ' "$key" | sed '/^$/d' >"$dir/node.key" # openssl does not read the engine's own headers
+	subject=$(openssl x509 -noout -subject -nameopt compat -in "$(certificate "$1")")
+	openssl req -new -key "$dir/node.key" -subj "/${subject#subject=/}" -out "$dir/node.csr"
+	: >"$dir/index"
+	printf '%s\n' '[ca]' 'default_ca = own' '[own]' "database = $dir/index" "new_certs_dir = $dir" 'default_md = sha256' 'policy = any' \
+		'rand_serial = yes' '[any]' 'organizationName = supplied' 'organizationalUnitName = supplied' 'commonName = supplied' >"$dir/ca.cnf"
+	openssl ca -batch -notext -config "$dir/ca.cnf" -cert "$dir/ca.pem" -keyfile "$dir/ca.key" -startdate 20200101000000Z -enddate 20200401000000Z \
+		-in "$dir/node.csr" -out "$(certificate "$1")"
+	"$lab" start "$1"
+}
+expired() { [[ $(raft_state "$1") = 'error '*'not valid after'* ]]; }
