@@ -41,8 +41,8 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms
-    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: not swarm.two_swarms and state.swarm.others == nil
+    message: ${{ merge.why_first(state.swarm) }}
   - check: seen(state.swarm.quorum, "held") ~= nil
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: swarm.address_changes(state.swarm, inputs.addresses).obstacle == ""

@@ -42,7 +42,7 @@ cases:
     set:
       swarm.engines.node4: { answers: true, control: false, local_state: error, error: certificate not valid after, address: 10.0.0.4, host: node4, swarm_dir: present, members: {} }
       swarm.nodes.dddd4node4ddddddddddddddd.state: down
-    expect: { verdict: refused, message: There is no old record to delete }
+    expect: { verdict: refused, message: "could return: node5" }
 
   - name: a machine with another host name could be another machine behind the same address
     set: { <<: *records, swarm.nodes.eeee5node4oldeeeeeeeeeeee.host: db4 }

@@ -28,8 +28,8 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms
-    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: not swarm.two_swarms and state.swarm.others == nil
+    message: ${{ merge.why_first(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)

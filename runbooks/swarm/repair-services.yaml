@@ -26,8 +26,8 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms
-    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: not swarm.two_swarms and state.swarm.others == nil
+    message: ${{ merge.why_first(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0

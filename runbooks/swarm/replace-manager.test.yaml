@@ -134,3 +134,9 @@ cases:
     world: worlds/two-leaders.yaml
     attest: []
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
+
+  - name: a second swarm with another ID is refused, because the steps would not know which swarm to change
+    world: worlds/two-leaders.yaml
+    set: { swarm.split: false }
+    attest: []
+    expect: { verdict: refused, message: "different swarms, which node1 and node2 lead" }

@@ -16,8 +16,8 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms
-    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: not swarm.two_swarms and (state.swarm.others == nil or inputs.key_file ~= nil)
+    message: ${{ merge.why_first(state.swarm) }}
   - check: count(swarm.locked_engines(state.swarm)) > 0
     message: No engine is locked. quorate diagnose lists all faults of the swarm.
   - check: swarm.obstacle_to_unlocking(state.swarm) == ""

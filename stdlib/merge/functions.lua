@@ -93,6 +93,24 @@ functions.choices = func {
   end,
 }
 
+-- Actions without the input `via` fail if the site has several swarms (see swarm.lib.spokesman), so runbooks refuse before their first step.
+functions.why_first = func {
+  summary = "why_first(swarm) → the message of a runbook that needs a site with only one swarm",
+  call = function(s)
+    if s.split then return swarm.problem_summary(s) end
+    return "The machines of the site are in different swarms, which " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
+      " lead. Use a site file with the machines of one swarm, or merge the swarms: quorate plan swarm/merge"
+  end,
+}
+
+-- Whether an engine is locked or has an error, and only the swarm of the leader `home` waits for it. The merge does not change this engine. The runbooks that
+-- repair it need a single swarm, so the merge has to come first.
+local function stays_broken(s, name, home)
+  local state, other = s.engines[name].local_state, opposite(s, home)
+  local function is_its(record) return record.name == name end
+  return (state == "locked" or state == "error") and any(lib.part(s, home).nodes, is_its) and not (other and any(lib.part(s, other).managers, is_its))
+end
+
 -- Why one of the swarms cannot take part, or nil.
 local function unready(s, id)
   local one, name = lib.part(s, id), chosen_by(s, id)
@@ -119,7 +137,7 @@ functions.obstacle = func {
     if not home then return "quorate does not know which swarm " .. keep .. " is in (" .. (e.answers and e.local_state or swarm_lib.no_report(e)) .. "). Name the leader of the swarm to keep" end
     if not e.control then return keep .. " is a worker. Name a manager of the swarm to keep: --input keep=" .. chosen_by(s, home) end
     for name, other in pairs(s.engines) do
-      if other.answers and other.local_state ~= "inactive" and not lib.home(s, name) then
+      if other.answers and other.local_state ~= "inactive" and not lib.home(s, name) and not stays_broken(s, name, home) then
         local why = other.local_state ~= "active" and "its engine is " .. other.local_state or other.control and "it is a manager without a leader" or
           "either both swarms report it as ready, or none"
         return "quorate does not know which swarm " .. name .. " is in (" .. why .. "). Try again in a minute. If this does not change, and the state of " .. name ..
@@ -203,7 +221,9 @@ functions.apart = func {
   summary = "apart(swarm, name) → sorted names of the engines that have the state of a swarm, but are not known to be in the same swarm as this engine",
   call = function(s, name)
     local home = lib.home(s, name)
-    return keys(filter(s.engines, function(e, other) return e.answers and e.local_state ~= "inactive" and (not home or lib.home(s, other) ~= home) end))
+    return keys(filter(s.engines, function(e, other)
+      return e.answers and e.local_state ~= "inactive" and (not home or lib.home(s, other) ~= home and not stays_broken(s, other, home))
+    end))
   end,
 }
 

@@ -2,6 +2,17 @@
 
 local predictions = {}
 
+-- A node that joins can be the node that a task waits for. Other causes, such as a missing image, do not end when the nodes are repaired.
+local function start_tasks(s)
+  for _, service in pairs(s.services) do
+    local blocked = 0
+    for _, p in ipairs(service.problems or list{}) do
+      if p.kind ~= "node" and p.kind ~= "port" and p.kind ~= "update" then blocked = blocked + p.tasks end
+    end
+    service.running = math.min(service.desired, math.max(service.running, service.desired - blocked))
+  end
+end
+
 -- The new machines have the names of the lost machines. The engines of the new machines answer, and are in no swarm.
 predictions.after_machines_back = func {
   summary = "after_machines_back(swarm) → the predicted state after people have replaced the lost machines",
@@ -38,7 +49,7 @@ predictions.after_node_down = func {
   end,
 }
 
--- A node whose state is unknown becomes ready if its engine answers, otherwise down. All tasks of the services run.
+-- A node whose state is unknown becomes ready if its engine answers, otherwise down. The swarm starts the missing tasks.
 predictions.after_node_states_known = func {
   summary = "after_node_states_known(swarm) → the predicted state after a forced cluster has determined the state of each node",
   call = function(s)
@@ -47,7 +58,7 @@ predictions.after_node_states_known = func {
     for id, n in pairs(s.nodes) do
       if n.state == "unknown" then n.state = names[id] and "ready" or "down" end
     end
-    for _, service in pairs(s.services) do service.running = service.desired end
+    start_tasks(s)
     return s
   end,
 }
@@ -74,10 +85,10 @@ predictions.after_old_addresses_added = func {
 }
 
 predictions.after_services_started = func {
-  summary = "after_services_started(swarm) → the predicted state after all tasks of the services have started",
+  summary = "after_services_started(swarm) → the predicted state after the swarm has started the tasks that only waited for a node",
   call = function(s)
     s = copy(s)
-    for _, service in pairs(s.services) do service.running = service.desired end
+    start_tasks(s)
     return s
   end,
 }

@@ -57,7 +57,7 @@ records.old_records = func {
     for id, n in pairs(s.nodes) do
       local e, name, certain = n.name and s.engines[n.name], lib.label(n, id), is_certain(s, id, n)
       -- An engine that is locked or has an error does not report its node ID, so this record may be its own.
-      local runs = names[id] ~= nil or e ~= nil and (e.refuses == true or e.answers and not e.node_id and e.local_state ~= "inactive")
+      local runs = names[id] ~= nil or e ~= nil and (e.refuses == true or not e.node_id and (e.local_state == "error" or e.local_state == "locked"))
       local chosen = certain or not attested or contains(attested, name) or contains(named or {}, name)
       if n.state == "down" and not n.in_raft and not s.managers[id] and not runs and chosen then
         r[#r + 1] = { name = name, node_id = id, contents = contents(n), certain = certain }
