@@ -262,9 +262,6 @@ int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before
 void lock_end(struct app *c, struct execution *e);
 /* Whether the word is the name of a question about the lock that --approve can answer. */
 bool lock_is_question(const char *word);
-/* Makes the plan again after the lock was taken, because another run could have changed the cluster since the first plan. If the plan is still the
- * same, returns 0, and *p has the newest state. If the plan has changed or cannot be made, returns the exit status. The reason was printed or is in c->err. */
-int lock_look_again(struct app *c, struct prepared *p);
 
 /* ---- run.c ---- */
 

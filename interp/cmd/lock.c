@@ -58,6 +58,14 @@ static void ask(struct app *c, struct asker *asker, const struct question *q, st
     w->asking = false;
 }
 
+const struct lock_waiting *lock_ask(struct app *c, struct asker *asker, const struct question *q) {
+    struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting); /* the signal handlers of the loop keep this pointer */
+    *w = (struct lock_waiting){.c = c};
+    loop_signals_end(c->loop, interrupted, w);
+    ask(c, asker, q, w);
+    return w;
+}
+
 static const struct val *names_of(struct app *c, const struct lock_answer *answers, size_t n, enum lock_seen seen) {
     struct val *list = val_list_new(c->arena);
     for (size_t i = 0; i < n; i++)
@@ -303,39 +311,4 @@ void lock_end(struct app *c, struct execution *e) {
     if (b.len)
         lock_say(&b);
     buf_done(&b);
-}
-
-int lock_look_again(struct app *c, struct prepared *p) {
-    struct prepared now;
-    bool same;
-    const bool ok = prepare_again(c, p, &same, &now);
-    if (c->interrupted) {
-        if (ok)
-            prepared_free(&now);
-        return interrupted_before(c);
-    }
-    if (!ok)
-        return EXIT_INVALID;
-    if (same) {
-        prepared_free(&now);
-        return 0;
-    }
-    int status = saved_moved_since(c, p, &now);
-    const char *why = status ? NULL : plan_refusal(c->arena, now.plan);
-    if (why) {
-        struct buf b = BUF_INIT;
-        buf_adds(&b, "quorate: refused, nothing was changed; a new check after taking the lock found: ");
-        lock_visible(&b, why);
-        buf_addc(&b, '\n');
-        lock_say(&b);
-        buf_done(&b);
-        status = EXIT_REFUSED;
-    }
-    if (status) {
-        prepared_free(&now);
-        return status;
-    }
-    prepared_free(p);
-    *p = now;
-    return 0;
 }

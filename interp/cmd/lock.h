@@ -24,6 +24,8 @@ void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `o
  * use. */
 const char *const *lock_inventory(struct app *c);
 struct cluster_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held);
+/* Asks a question after lock_begin and before the run, and waits for the answer or an interrupt. */
+const struct lock_waiting *lock_ask(struct app *c, struct asker *asker, const struct question *q);
 /* Asks a question about the lock. If the answer is no, prints the option that approves the question, and returns false. */
 bool lock_approved(struct app *c, const char *name, const struct buf *text, bool resume, struct asker *asker, struct lock_waiting *w);
 

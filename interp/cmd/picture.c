@@ -1,5 +1,6 @@
 #include "cmd/picture.h"
 
+#include "cmd/suggestion.h"
 #include "ui/plan_screen.h"
 #include "ui/screens.h"
 
@@ -71,16 +72,22 @@ void plan_show(struct app *c, const struct prepared *p, const char *command, str
         if (before || after)
             pictures[w.npictures++] = (struct picture){part, before, after};
     }
+    struct suggestion s;
+    if (p->plan->refused && suggestion_parse(c, p->rb, w.refusal, "plan", &s)) {
+        w.refusal = s.reason;
+        w.condition = s.condition;
+        w.command = s.command;
+    }
     plan_screen(p->plan, c->site, &w, style, out);
 }
 
 struct screen *screen_for(struct app *c, const struct execution *e) {
     if (prints_json(c))
         return screen_json(c->arena, stdout);
-    if (c->opt.verbose || !screen_is_live(stdout))
-        return screen_plain(c->arena, stdout, c->style, c->opt.verbose, c->loop);
     /* for a resumed run, the plan has only the lines from the journal, which are not enough for step numbers */
     const struct live_spec spec = {.out = stdout, .style = c->style, .loop = c->loop, .plan = e->resume ? NULL : e->plan, .state = e->plan->before,
                                    .picture = picture_of_value, .ud = c, .yes = c->opt.yes};
+    if (c->opt.verbose || !screen_is_live(stdout))
+        return screen_with_summary(c->arena, screen_plain(c->arena, stdout, c->style, c->opt.verbose, c->loop), &spec);
     return screen_live(c->arena, &spec);
 }

@@ -1,4 +1,6 @@
 #include "cmd/picture.h"
+#include "cmd/replan.h"
+#include "cmd/suggestion.h"
 
 #include "store/store.h"
 #include "ui/asker.h"
@@ -48,12 +50,14 @@ static bool parallel_of(struct app *c, int *ret) {
     return true;
 }
 
-/* Returns 0 if the plan can be carried out. If the plan is refused, prints the reason and returns the exit status. */
-static int refusal(struct app *c, const struct plan *p, const char *word) {
+int check_runnable(struct app *c, const struct plan *p, const char *word) {
     const char *why = plan_refusal(c->arena, p);
     const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
     if (!why && planned)
         why = arena_printf(c->arena, "%s cannot be carried out yet, only planned and rehearsed", planned->name);
+    struct suggestion s;
+    if (p->refused && suggestion_parse(c, p->rb, why, c->world ? "rehearse" : "run", &s))
+        why = arena_printf(c->arena, "%s %s %s", s.reason, s.condition, s.command);
     if (why) {
         struct buf b = BUF_INIT;
         buf_adds(&b, "quorate: refused, nothing was changed: ");
@@ -111,10 +115,10 @@ int execute(struct app *c, struct execution *e) {
     return !strcmp(code, "plan-used") ? EXIT_REFUSED /* another process has used the plan since saved_begin */ : !strcmp(code, "usage") ? EXIT_USAGE : status;
 }
 
-static int lock_and_execute(struct app *c, struct prepared *p, struct execution *e) {
+static int lock_and_execute(struct app *c, const char *word, struct prepared *p, struct execution *e) {
     int status = lock_begin(c, p->rb, NULL, e);
     if (!status && e->locked)
-        status = lock_look_again(c, p);
+        status = replan(c, word, p, e);
     e->plan = p->plan;
     e->state = p->state;
     if (!status)
@@ -123,11 +127,11 @@ static int lock_and_execute(struct app *c, struct prepared *p, struct execution 
     return status;
 }
 
-static int execute_new(struct app *c, struct prepared *p) {
+static int execute_new(struct app *c, const char *word, struct prepared *p) {
     struct execution e = {.run_id = val_get_str(c->run_val, "id", NULL), .asker = asker_of(c)};
     if (!journal_open(c, JOURNAL_WRITE, &e.store))
         return EXIT_JOURNAL;
-    const int status = e.store->ops->own(e.store, e.run_id, c->err) ? lock_and_execute(c, p, &e) : EXIT_JOURNAL;
+    const int status = e.store->ops->own(e.store, e.run_id, c->err) ? lock_and_execute(c, word, p, &e) : EXIT_JOURNAL;
     e.store->ops->close(e.store);
     return status;
 }
@@ -182,10 +186,10 @@ static int plan_and_execute(struct app *c) {
     }
     int status = saved_moved(c, &p);
     if (!status)
-        status = refusal(c, p.plan, word);
+        status = check_runnable(c, p.plan, word);
     if (!status) {
         show_plan(c, &p);
-        status = execute_new(c, &p);
+        status = execute_new(c, word, &p);
         if (!inject_judge(injections, c->err) || (c->opt.save_world && !capture_save(c, c->opt.save_world)))
             status = EXIT_INVALID;
     }

@@ -1,4 +1,4 @@
-#include "cmd/cmd.h"
+#include "cmd/replan.h"
 
 #include "base/sha256.h"
 #include "store/store.h"
@@ -355,6 +355,17 @@ int saved_moved(struct app *c, const struct prepared *p) {
 int saved_moved_since(struct app *c, const struct prepared *then, const struct prepared *now) {
     const struct saved s = {.lines = normal(c, saved_lines(c->arena, then->plan)), .before = normal(c, then->plan->before)};
     return moved(c, &s, now);
+}
+
+bool plans_differ(struct app *c, const struct prepared *then, const struct prepared *now, struct buf *facts) {
+    struct arena *a = c->arena;
+    const struct saved_change *changes;
+    const struct saved_fact *list;
+    if (!saved_changes(a, normal(c, saved_lines(a, then->plan)), normal(c, saved_lines(a, now->plan)), val_get(c->run_val, "attested"), &changes))
+        return false;
+    const size_t n = saved_facts(a, normal(c, then->plan->before), normal(c, now->plan->before), schemas(c, now->rb), &list);
+    tell_facts(facts, list, n);
+    return true;
 }
 
 /* ---- writing ---- */

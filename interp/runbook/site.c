@@ -291,6 +291,9 @@ static void read_enterprise(struct reading *r, const struct val *site) {
         *u = (struct site_ucp){.url = https_url(r, ucp), .username = val_get_str(ucp, "username", NULL), .ca = path_in(r, ucp, "ca"),
                                .insecure = !val_get_bool(ucp, "verify", true)};
         u->password_from = password_words(r, ucp);
+        if (*u->password_from && !u->username) /* only a warning, because version 0.1.0 accepts this site, and a swarm needs no account */
+            diag_hint(r->err, err_warn(r->err, val_pair(ucp, "password")->mark, "missing-key", "'ucp' has a password but no 'username', so quorate cannot log in"),
+                      "add the name of an administrator, such as username: admin");
         r->site->ucp = u;
     }
     const struct val *dtr = val_get(site, "dtr");

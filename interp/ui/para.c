@@ -64,6 +64,23 @@ void para_add(struct para *p, enum look look, const char *text) {
     arena_free(a);
 }
 
+void para_add_lines(struct para *p, enum look look, const char *text) {
+    struct arena *a = arena_new();
+    for (const char *s = redact_str(a, text); *s;) {
+        const size_t len = strcspn(s, "\n");
+        add_text(p, look, arena_strndup(a, s, len));
+        s += len + strspn(s + len, blanks);
+        if (!*s)
+            break;
+        put_word(p);
+        buf_addc(p->out, '\n');
+        buf_addrep(p->out, ' ', p->hang);
+        p->column = p->hang;
+        p->at_start = true;
+    }
+    arena_free(a);
+}
+
 void para_keep(struct para *p, enum look look, const char *text) {
     struct arena *a = arena_new();
     const char *masked = redact_str(a, text);

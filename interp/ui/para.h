@@ -18,6 +18,8 @@ void para_begin(struct para *p, struct buf *out, struct style s, size_t indent, 
 /* Adds text. Line ends in the text count as spaces, and control characters become visible, so text from other programs cannot begin a new line. A
  * word that is longer than a line is not split. */
 void para_add(struct para *p, enum look look, const char *text);
+/* Works like para_add, but keeps the line breaks inside the text. Each further line has the hanging indent, so it cannot look like a new paragraph. */
+void para_add_lines(struct para *p, enum look look, const char *text);
 /* Adds text that is never wrapped, even if it has spaces, such as a command. */
 void para_keep(struct para *p, enum look look, const char *text);
 /* Continues at this column, or after a space if the line is already longer. */

@@ -217,8 +217,12 @@ static void print_explored(struct arena *a, const struct plan *p, const char *ha
  * nothing is printed. */
 static void print_end(struct arena *a, const struct plan *p, bool unsure, struct style s, struct buf *out) {
     for (size_t i = 0; i < p->npost && !unsure; i++)
-        if (!p->post[i].held && !p->post[i].untold)
-            note(out, s, LOOK_WARN, arena_printf(a, "Expected at the end (exit %d): %s", EXIT_POSTCONDITION, p->post[i].message));
+        if (!p->post[i].held && !p->post[i].untold) {
+            struct para t;
+            para_begin(&t, out, s, 2, strchr(p->post[i].message, '\n') ? 4 : 2);
+            para_add_lines(&t, LOOK_WARN, arena_printf(a, "Expected at the end (exit %d): %s", EXIT_POSTCONDITION, p->post[i].message));
+            para_end(&t);
+        }
 }
 
 /* Returns the numbers of the steps that are planned later, such as "9-12 and 14", or NULL. */
@@ -336,9 +340,18 @@ static void print_disks(struct arena *a, struct decision d, const struct site *s
     print_members(a, d.disks, site, s, out);
 }
 
-static void print_next(const char *command, struct style s, struct buf *out) {
-    buf_adds(out, "\nNEXT  ");
-    command_add(command, 6, s, out);
+static void print_next(const struct plan_words *w, struct style s, struct buf *out) {
+    buf_addc(out, '\n');
+    if (w->condition) {
+        struct para t;
+        para_begin(&t, out, s, 0, 6);
+        para_add(&t, LOOK_PLAIN, "NEXT");
+        para_column(&t, 6);
+        para_add_lines(&t, LOOK_PLAIN, w->condition);
+        para_end(&t);
+    }
+    buf_adds(out, w->condition ? "      " : "NEXT  ");
+    command_add(w->command, 6, s, out);
 }
 
 static void print_untried(struct arena *a, const struct val *members, const struct site *site, struct style s, struct buf *out) {
@@ -411,7 +424,7 @@ void attest_refusal(const struct plan *p, const struct site *site, const char *c
 
 static bool ends_sentence(const char *s) {
     const size_t n = strlen(s);
-    return n && strchr(".!?", s[n - 1]);
+    return n && strchr(".!?\n", s[n - 1]);
 }
 
 static void print_verdict(struct arena *a, const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out) {
@@ -419,7 +432,7 @@ static void print_verdict(struct arena *a, const struct plan *p, const struct si
     para_begin(&t, out, s, 0, 2);
     para_add(&t, w->refusal ? LOOK_BAD : LOOK_BOLD, w->refusal ? "REFUSED:" : "PLAN");
     if (w->refusal)
-        para_add(&t, LOOK_PLAIN, arena_printf(a, " %s%s", w->refusal, ends_sentence(w->refusal) ? "" : "."));
+        para_add_lines(&t, LOOK_PLAIN, arena_printf(a, " %s%s", w->refusal, ends_sentence(w->refusal) ? "" : "."));
     else
         para_add(&t, LOOK_PLAIN, arena_printf(a, " for %s: %s", site ? site->name : "local", p->rb->title ? p->rb->title : p->rb->name));
     if (w->refusal)
@@ -443,6 +456,6 @@ void plan_screen(const struct plan *p, const struct site *site, const struct pla
     if (val_len(p->attests) || val_len(p->attests_later))
         print_decision(a, p, site, w, s, out);
     if (w->command && (w->refusal || !(val_len(p->attests) || val_len(p->attests_later))))
-        print_next(w->command, s, out);
+        print_next(w, s, out);
     arena_free(a);
 }

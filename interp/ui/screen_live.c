@@ -6,7 +6,7 @@
 #include "ui/para.h"
 #include "ui/plan_screen.h"
 #include "ui/plan_steps.h"
-#include "value/redacted.h"
+#include "ui/screen_summary.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,9 +25,8 @@ struct live_screen {
     size_t nsteps;
     const struct run *run;
     struct map *titles, *messages; /* titles: path → title of the step. messages: path → the last note about the step */
-    struct map *before, *now;      /* part of the state → one line of text about the part */
+    struct summary summary;
     int64_t began;                 /* time of the first event, in ms since 1970 */
-    size_t blocked;                /* number of steps that did not begin because of a failure */
     uint64_t timer;
 };
 
@@ -123,7 +122,7 @@ static void add_block(struct arena *a, const struct live_screen *v, struct style
     }
     if (n > most_running)
         para_line(out, s, word_column, word_column, LOOK_PLAIN, arena_printf(a, "and %zu more", n - most_running));
-    for (struct map_iter i = map_iter(v->now); waiting && map_next(&i);)
+    for (struct map_iter i = map_iter(v->summary.now); waiting && map_next(&i);)
         para_line(out, s, word_column, word_column + 5, LOOK_PLAIN, arena_printf(a, "now: %s", (const char *)i.value));
     if (n)
         add_hint(a, v, acting, s, out);
@@ -201,16 +200,6 @@ static void add_question(struct arena *a, const struct live_screen *v, const str
         para_line(out, v->spec.style, word_column, word_column + 2, LOOK_PLAIN, val_get_str(members, members->map.pairs[i].key, ""));
 }
 
-static void observe_part(struct live_screen *v, const char *part, const struct val *value) {
-    const char *text = v->spec.picture ? v->spec.picture(v->spec.ud, part, value) : NULL;
-    if (!text)
-        return;
-    char *copy = arena_strdup(v->arena, text);
-    map_put(v->now, part, copy);
-    if (!map_get(v->before, part))
-        map_put(v->before, part, copy);
-}
-
 static void remember(struct live_screen *v, const struct event *e) {
     if (e->type == EV_STARTED)
         map_put(v->titles, e->path, arena_strdup(v->arena, val_get_str(e->data, "title", e->path)));
@@ -230,9 +219,7 @@ static void add_event(struct arena *a, struct live_screen *v, const struct event
     case EV_ASKED:
         add_question(a, v, e->data, out);
         return;
-    case EV_SKIPPED: /* count blocked steps, because live_done prints their number */
-        v->blocked += val_get_bool(e->data, "blocked", false);
-        return;
+    case EV_SKIPPED:
     case EV_OPENED:
     case EV_STARTED:
     case EV_ANSWERED:
@@ -259,8 +246,7 @@ static void live_event(struct screen *s, const struct event *event, const struct
     struct buf b = BUF_INIT;
     v->run = r;
     remember(v, e);
-    if (event->type == EV_OBSERVED)
-        observe_part(v, val_get_str(event->data, "part", ""), val_get(event->data, "value"));
+    summary_update(&v->summary, event);
     add_event(a, v, e, r, &b);
     if (b.len)
         out_buf(v->spec.out, &b);
@@ -271,68 +257,6 @@ static void live_event(struct screen *s, const struct event *event, const struct
 }
 
 /* ---- the summary at the end ---- */
-
-static void print_row(const char *label, const char *text, struct style s, struct buf *out) {
-    struct para p;
-    para_begin(&p, out, s, 2, 10);
-    para_add(&p, LOOK_BOLD, label);
-    para_column(&p, 10);
-    para_add(&p, LOOK_PLAIN, text);
-    para_end(&p);
-}
-
-static void print_pictures(const char *label, const struct map *pictures, struct style s, struct buf *out) {
-    for (struct map_iter i = map_iter(pictures); map_next(&i); label = "")
-        print_row(label, i.value, s, out);
-}
-
-/* Prints the data that the run has destroyed, or may have destroyed. *ret_final: some of this data cannot be restored. */
-static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final) {
-    struct buf texts = BUF_INIT;
-    *ret_final = false;
-    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
-        const struct item *it = i.value;
-        const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
-        const char *text = d && it->attempt ? val_get_str(d->decl, "destroys", NULL) : NULL;
-        if (!text || (it->outcome != OUT_OK && it->outcome != OUT_UNKNOWN))
-            continue;
-        *ret_final |= val_get_bool(d->decl, "no_return", false);
-        text = it->outcome == OUT_UNKNOWN ? arena_printf(a, "perhaps %s", text) : text;
-        if (!strstr(texts.data, text))
-            buf_printf(&texts, "%s%s", texts.len ? "; " : "", text);
-    }
-    if (texts.len)
-        print_row("gone", texts.data, s, out);
-    buf_done(&texts);
-}
-
-/* Prints what the actions have left behind, such as a copy of a folder. */
-static void print_left(struct arena *a, const struct run *r, struct style s, struct buf *out) {
-    const char *label = "left";
-    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
-        const struct item *it = i.value;
-        const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
-        const char *text = d && it->outcome == OUT_OK ? val_get_str(d->decl, "leaves", NULL) : NULL;
-        if (!text)
-            continue;
-        struct val *names = val_map_new(a);
-        const struct val *maps[] = {it->with, it->outputs};
-        for (size_t m = 0; m < 2; m++)
-            for (size_t n = 0; n < val_len(maps[m]); n++)
-                val_map_set(a, names, maps[m]->map.pairs[n].key, maps[m]->map.pairs[n].val);
-        print_row(label, text_with(a, text, redacted(a, names)), s, out);
-        label = "";
-    }
-}
-
-/* Returns the names of the machines that were attested and must stay off, such as "node1 and node2", or NULL. */
-static const char *attested_text(struct arena *a, const struct live_screen *v, const struct run *r) {
-    struct val *names = val_map_new(a);
-    for (size_t i = 0; i < val_len(r->attested); i++)
-        if (!v->spec.plan || !val_get(v->spec.plan->disks, val_cstr(val_at(r->attested, i))))
-            val_map_set(a, names, val_cstr(val_at(r->attested, i)), val_null());
-    return val_len(names) ? names_text(a, names) : NULL;
-}
 
 static void print_verdict(struct arena *a, const struct live_screen *v, const struct run *r, struct buf *out) {
     static const struct {
@@ -353,8 +277,8 @@ static void print_verdict(struct arena *a, const struct live_screen *v, const st
     buf_addc(out, '\n');
     para_begin(&p, out, v->spec.style, 0, 2);
     para_add(&p, words[i].look, arena_printf(a, "%s:", words[i].word));
-    para_add(&p, LOOK_PLAIN, arena_printf(a, " %s (%s%s)", r->exit_status == EXIT_DONE && r->outcome != OUT_UNDONE ? title : r->message ? r->message : "", took,
-                                          r->exit_status ? arena_printf(a, ", exit %d", r->exit_status) : ""));
+    para_add_lines(&p, LOOK_PLAIN, arena_printf(a, " %s (%s%s)", r->exit_status == EXIT_DONE && r->outcome != OUT_UNDONE ? title : r->message ? r->message : "", took,
+                                                r->exit_status ? arena_printf(a, ", exit %d", r->exit_status) : ""));
     para_end(&p);
     buf_addc(out, '\n');
 }
@@ -364,21 +288,11 @@ static void live_done(struct screen *s, const struct run *r) {
     struct arena *a = arena_new();
     struct buf b = BUF_INIT, next = BUF_INIT;
     const bool real = val_get_bool(r->started, "real", true);
-    bool final;
     if (v->timer)
         loop_timer_stop(v->spec.loop, v->timer);
     v->timer = 0;
     print_verdict(a, v, r, &b);
-    print_pictures("before", v->before, v->spec.style, &b);
-    print_pictures("now", v->now, v->spec.style, &b);
-    print_gone(a, r, v->spec.style, &b, &final);
-    print_left(a, r, v->spec.style, &b);
-    if (v->blocked)
-        print_row("left", arena_printf(a, "%zu step%s did not begin", v->blocked, v->blocked == 1 ? "" : "s"), v->spec.style, &b);
-    const char *lost = final ? attested_text(a, v, r) : NULL;
-    buf_addc(&b, '\n');
-    if (lost)
-        para_line(&b, v->spec.style, 0, 6, LOOK_WARN, arena_printf(a, "NEVER start the old disks of %s again. They would continue the old cluster.", lost));
+    summary_print(&v->summary, r, v->spec.style, &b);
     next_print(r, &next);
     if (!next.len && real)
         buf_printf(&next, "to print a report of the run: quorate report %s\n", r->id);
@@ -397,11 +311,10 @@ struct screen *screen_live(struct arena *a, const struct live_spec *spec) {
     struct live_screen *v = arena_new_of(a, struct live_screen);
     struct plan_step *steps = NULL;
     *v = (struct live_screen){.screen = {.event = live_event, .done = live_done}, .spec = *spec, .arena = a, .titles = map_new(a),
-                              .messages = map_new(a), .before = map_new(a), .now = map_new(a)};
+                              .messages = map_new(a)};
     if (spec->plan)
         v->nsteps = plan_steps(a, spec->plan, &steps);
     v->steps = steps;
-    for (size_t i = 0; i < val_len(spec->state); i++)
-        observe_part(v, spec->state->map.pairs[i].key, spec->state->map.pairs[i].val);
+    summary_init(&v->summary, a, &v->spec);
     return &v->screen;
 }

@@ -24,6 +24,9 @@ struct live_spec {
 /* Returns a screen for a terminal. The screen prints the results of steps, and shows the running steps with a clock below these lines. At the end, the
  * screen prints the state of the cluster before and after the run. */
 struct screen *screen_live(struct arena *a, const struct live_spec *spec);
+/* Returns a screen that passes all events to `lines`. If a real run has destroyed data permanently, this screen also prints the summary of screen_live to
+ * standard error, because the summary names the disks that must never start again. */
+struct screen *screen_with_summary(struct arena *a, struct screen *lines, const struct live_spec *spec);
 /* Whether out is a terminal on which lines can be erased and drawn again. */
 bool screen_is_live(FILE *out);
 /* Prints JSON Lines: first the version record, then each event as it is in the journal. */

@@ -35,11 +35,6 @@ observation.describe_engine = func {
 -- A manager that answers is not lost, even if the swarm has no leader. For example, managers whose addresses have changed do not find each other
 -- (https://github.com/moby/moby/issues/33769).
 
-local function join(names)
-  if #names < 2 then return names[1] end
-  return table.concat(take(names, #names - 1), ", ") .. " and " .. names[#names]
-end
-
 -- Returns a text for each manager whose address differs from the address that the other managers use.
 local function moved(s, names)
   local r = list{}
@@ -58,17 +53,17 @@ local function cut(s, names)
   local found = moved(s, names)
   local enough = "These managers are enough for a quorum, so do not force a new cluster. "
   if #found > 0 then
-    return join(names) .. " answer, but do not find each other: " .. table.concat(found, "; ") .. ". " .. enough .. "Give the machines their old addresses"
+    return text.names(names) .. " answer, but do not find each other: " .. table.concat(found, "; ") .. ". " .. enough .. "Give the machines their old addresses"
   end
   local places = map(names, function(name) return name .. " (" .. s.managers[s.engines[name].node_id].addr .. ")" end)
-  return join(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough .. "Repair the network between " .. join(places)
+  return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough .. "Repair the network between " .. text.names(places)
 end
 
 observation.obstacle_to_forcing = func {
   summary = "obstacle_to_forcing(swarm) → what has to be repaired instead of forcing a new cluster, or \"\" if a new cluster can be forced",
   call = function(s)
     for id, names in pairs(s.clones or {}) do
-      return join(names) .. " seem to be clones: they have the same node ID " .. id .. ". Switch off all but the right one"
+      return text.names(names) .. " seem to be clones: they have the same node ID " .. id .. ". Switch off all but the right one"
     end
     local locked = keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #locked > 0 then return lib.unlock_advice(locked) end
@@ -205,15 +200,22 @@ observation.quorum_problem = func {
 observation.why_not_force = func {
   summary = "why_not_force(swarm) → one line that says why no new cluster is forced while the swarm has its quorum, and what to do instead",
   call = function(s)
-    local q, lost = s.quorum, swarm.lost_managers(s)
+    if not swarm.has_quorum(s) then return swarm.quorum_problem(s) .. "." end
+    local q, lost, broken = s.quorum, swarm.lost_managers(s), swarm.broken_links(s)
     local held = "The swarm has its quorum (" .. q.answering .. " of " .. q.voters .. " managers are available, " .. q.needed .. " are needed)"
-    local broken = swarm.broken_links(s)
-    if #broken > 0 then return held .. ". Forcing a new cluster would remove managers. " .. table.concat(broken, "; ") .. "." end
+    local harm = held .. ". Forcing a new cluster would remove managers. "
+    if #swarm.locked_engines(s) > 0 then return harm .. "Unlock the locked managers: quorate plan swarm/unlock" end
+    if #broken > 0 then return harm .. table.concat(broken, "; ") .. "." end
     if #lost > 0 then
-      return held .. ". Forcing a new cluster would remove managers. Bring " .. table.concat(lost, ", ") ..
-        " back, or demote each lost manager and promote another node. Then use swarm/rebalance to spread the tasks."
+      return harm .. "Bring " .. text.names(lost) .. " back." ..
+        (#swarm.broken_managers(s) > 0 and " If this is not possible: quorate plan swarm/replace-manager" or "")
     end
-    return held .. ", so there is nothing to recover. If its tasks are badly spread, use swarm/rebalance."
+    held = held .. ", so there is nothing to recover."
+    if #swarm.old_records(s) > 0 then return held .. " To delete old records of nodes: quorate plan swarm/clean-nodes" end
+    if q.voters == 1 or q.voters % 2 == 0 then return held .. " To add managers: quorate plan swarm/add-managers" end
+    if not seen(s, "services") then return held end
+    if #swarm.underreplicated_services(s) > 0 then return held .. " To start the missing tasks: quorate plan swarm/repair-services" end
+    return held .. (#swarm.unbalanced_services(s) > 0 and " To distribute the tasks evenly: quorate plan swarm/rebalance" or "")
   end,
 }
 

@@ -1,0 +1,17 @@
+/* suggestion.h: completes the command at the end of the message of a precondition. A runbook does not know the options that the user typed. */
+#ifndef CMD_SUGGESTION_H
+#define CMD_SUGGESTION_H
+
+#include "cmd/cmd.h"
+
+struct suggestion {
+    const char *reason;    /* the first sentence of the message */
+    const char *condition; /* the other sentences up to the command, such as "Choose an odd number:" */
+    const char *command;
+};
+
+/* Returns false unless the message has the form "REASON. CONDITION: quorate run|plan RUNBOOK [--input NAME=VALUE]…". The command gets the user's site,
+ * library and world. If RUNBOOK is `rb`, the command also gets the user's attestations and other inputs. verb: plan, run or rehearse. */
+bool suggestion_parse(struct app *c, const struct runbook *rb, const char *message, const char *verb, struct suggestion *ret);
+
+#endif

@@ -1,0 +1,163 @@
+#include "ui/screen_summary.h"
+
+#include "plan/advise.h"
+#include "ui/out.h"
+#include "ui/para.h"
+#include "ui/plan_screen.h"
+#include "value/redacted.h"
+
+#include <string.h>
+
+/* ---- collecting ---- */
+
+static char *tolerance_text(struct arena *a, const char *part, const struct val *value) {
+    const struct val *q = val_get(value, "quorum");
+    const long long needed = val_get_int(q, "needed", 0), spare = val_get_int(q, "answering", val_get_int(q, "healthy", 0)) - needed;
+    const char *member = val_get(value, "managers") ? "manager" : val_get(value, "replicas") ? "replica" : "member";
+    if (!val_get_bool(q, "held", false) || val_get_bool(value, "split", false) || !needed || spare < 0)
+        return arena_strdup(a, "");
+    if (!spare)
+        return arena_printf(a, "%s loses its quorum if any %s fails", layer_title(part), member);
+    return arena_printf(a, "%s keeps its quorum if %lld %s%s", layer_title(part), spare, member, spare == 1 ? " fails" : "s fail");
+}
+
+static void observe_part(struct summary *v, const char *part, const struct val *value) {
+    const char *text = v->spec->picture ? v->spec->picture(v->spec->ud, part, value) : NULL;
+    map_put(v->tolerance, part, tolerance_text(v->arena, part, value));
+    if (!text)
+        return;
+    char *copy = arena_strdup(v->arena, text);
+    map_put(v->now, part, copy);
+    if (!map_get(v->before, part))
+        map_put(v->before, part, copy);
+}
+
+void summary_init(struct summary *v, struct arena *a, const struct live_spec *spec) {
+    *v = (struct summary){.arena = a, .spec = spec, .before = map_new(a), .now = map_new(a), .tolerance = map_new(a)};
+    for (size_t i = 0; i < val_len(spec->state); i++)
+        observe_part(v, spec->state->map.pairs[i].key, spec->state->map.pairs[i].val);
+}
+
+void summary_update(struct summary *v, const struct event *e) {
+    if (e->type == EV_OBSERVED)
+        observe_part(v, val_get_str(e->data, "part", ""), val_get(e->data, "value"));
+    v->blocked += e->type == EV_SKIPPED && val_get_bool(e->data, "blocked", false);
+}
+
+/* ---- printing ---- */
+
+static void print_row(const char *label, const char *text, struct style s, struct buf *out) {
+    struct para p;
+    para_begin(&p, out, s, 2, 10);
+    para_add(&p, LOOK_BOLD, label);
+    para_column(&p, 10);
+    para_add(&p, LOOK_PLAIN, text);
+    para_end(&p);
+}
+
+static void print_pictures(const char *label, const struct map *pictures, struct style s, struct buf *out) {
+    for (struct map_iter i = map_iter(pictures); map_next(&i);)
+        if (*(const char *)i.value) {
+            print_row(label, i.value, s, out);
+            label = "";
+        }
+}
+
+/* Prints the data that the run has destroyed, or may have destroyed. *ret_final: some of this data cannot be restored. */
+static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final) {
+    struct buf texts = BUF_INIT;
+    *ret_final = false;
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
+        const char *text = d && it->attempt ? val_get_str(d->decl, "destroys", NULL) : NULL;
+        if (!text || (it->outcome != OUT_OK && it->outcome != OUT_UNKNOWN))
+            continue;
+        *ret_final |= val_get_bool(d->decl, "no_return", false);
+        text = it->outcome == OUT_UNKNOWN ? arena_printf(a, "perhaps %s", text) : text;
+        if (!strstr(texts.data, text))
+            buf_printf(&texts, "%s%s", texts.len ? "; " : "", text);
+    }
+    if (texts.len)
+        print_row("gone", texts.data, s, out);
+    buf_done(&texts);
+}
+
+/* Prints what the actions have left behind, such as a copy of a folder. */
+static void print_kept(struct arena *a, const struct run *r, struct style s, struct buf *out) {
+    const char *label = "kept";
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
+        const char *text = d && it->outcome == OUT_OK ? val_get_str(d->decl, "leaves", NULL) : NULL;
+        if (!text)
+            continue;
+        struct val *names = val_map_new(a);
+        const struct val *maps[] = {it->with, it->outputs};
+        for (size_t m = 0; m < 2; m++)
+            for (size_t n = 0; n < val_len(maps[m]); n++)
+                val_map_set(a, names, maps[m]->map.pairs[n].key, maps[m]->map.pairs[n].val);
+        print_row(label, text_with(a, text, redacted(a, names)), s, out);
+        label = "";
+    }
+}
+
+/* Returns the names of the machines that were attested and must stay off, such as "node1 and node2", or NULL. */
+static const char *attested_text(struct arena *a, const struct summary *v, const struct run *r) {
+    struct val *names = val_map_new(a);
+    for (size_t i = 0; i < val_len(r->attested); i++)
+        if (!v->spec->plan || !val_get(v->spec->plan->disks, val_cstr(val_at(r->attested, i))))
+            val_map_set(a, names, val_cstr(val_at(r->attested, i)), val_null());
+    return val_len(names) ? names_text(a, names) : NULL;
+}
+
+bool summary_print(const struct summary *v, const struct run *r, struct style s, struct buf *out) {
+    struct arena *a = arena_new();
+    bool final;
+    print_pictures("before", v->before, s, out);
+    print_pictures("now", v->now, s, out);
+    print_pictures("", v->tolerance, s, out);
+    print_gone(a, r, s, out, &final);
+    print_kept(a, r, s, out);
+    if (v->blocked)
+        print_row("not run", arena_printf(a, "%zu step%s", v->blocked, v->blocked == 1 ? "" : "s"), s, out);
+    const char *lost = final ? attested_text(a, v, r) : NULL;
+    buf_addc(out, '\n');
+    if (lost)
+        para_line(out, s, 0, 6, LOOK_WARN, arena_printf(a, "NEVER start the old disks of %s again. They would continue the old cluster.", lost));
+    arena_free(a);
+    return final;
+}
+
+/* ---- the summary after the lines of another screen ---- */
+
+struct with_summary {
+    struct screen screen, *lines;
+    struct live_spec spec;
+    struct summary summary;
+};
+
+static void pass_event(struct screen *s, const struct event *e, const struct run *r) {
+    struct with_summary *w = (struct with_summary *)s;
+    summary_update(&w->summary, e);
+    w->lines->event(w->lines, e, r);
+}
+
+static void finish(struct screen *s, const struct run *r) {
+    struct with_summary *w = (struct with_summary *)s;
+    struct buf b = BUF_INIT;
+    buf_addc(&b, '\n');
+    if (map_count(w->summary.now) && summary_print(&w->summary, r, style_for(stderr, "never"), &b))
+        out_buf(stderr, &b);
+    buf_done(&b);
+    w->lines->done(w->lines, r);
+}
+
+struct screen *screen_with_summary(struct arena *a, struct screen *lines, const struct live_spec *spec) {
+    if (loop_is_virtual(spec->loop))
+        return lines;
+    struct with_summary *w = arena_new_of(a, struct with_summary);
+    *w = (struct with_summary){.screen = {.event = pass_event, .done = finish}, .lines = lines, .spec = *spec};
+    summary_init(&w->summary, a, &w->spec);
+    return &w->screen;
+}

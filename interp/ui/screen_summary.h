@@ -1,0 +1,21 @@
+/* screen_summary.h: the summary at the end of a run. It shows the cluster before and after the run, the lost data, and the copies that remain. */
+#ifndef UI_SCREEN_SUMMARY_H
+#define UI_SCREEN_SUMMARY_H
+
+#include "ui/screens.h"
+
+struct summary {
+    struct arena *arena;
+    const struct live_spec *spec;
+    struct map *before, *now; /* part of the state → one line of text about the part */
+    struct map *tolerance;    /* part of the state → a text that says how many members can fail; "" if this is not known */
+    size_t blocked;           /* number of steps that did not begin because of a failure */
+};
+
+/* spec must live as long as the summary. */
+void summary_init(struct summary *v, struct arena *a, const struct live_spec *spec);
+void summary_update(struct summary *v, const struct event *e);
+/* Appends the summary. Returns whether the run has destroyed data permanently, or may have done so. */
+bool summary_print(const struct summary *v, const struct run *r, struct style s, struct buf *out);
+
+#endif
