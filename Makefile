@@ -40,9 +40,9 @@ MAIN := $(OUT)/interp/cmd/main.o
 LIB := $(OUT)/libquorate.a
 LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o
 
-# Files to embed in the binary: the library, the runbooks, and texts for `quorate doc` and `quorate new`. They are sorted, so that their order is the same on
-# every machine.
-EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); ls interp/cmd/*.yaml; } 2>/dev/null | LC_ALL=C sort)
+# Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. They are sorted, so that their
+# order is the same on every machine.
+EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); ls interp/cmd/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
 
 UNIT_ALL := $(sort $(wildcard tests/unit/test_*.c))
 UNIT_SRC := $(if $(T),$(sort $(foreach t,$(T),$(wildcard tests/unit/test_*$(t)*.c))),$(UNIT_ALL))
@@ -229,6 +229,16 @@ test-plans: $(OUT)/tests/model/model
 
 test-repair: $(BIN)
 	@tests/run repair repair $(BIN)
+
+# The validator, axe-core and the driver for Chromium come from npm. They need Node.js 20.19 or later.
+build/browser/installed: tests/browser/package.json tests/browser/package-lock.json
+	@command -v npm >/dev/null || .ci/install 'For the HTML pages' nodejs npm
+	$(Q)mkdir -p $(@D) && cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund && touch $(@F)
+
+.PHONY: test-browser
+test-browser: $(BIN) build/browser/installed
+	@command -v "$${CHROMIUM:-chromium}" >/dev/null || .ci/install --no-services 'For the HTML pages' chromium
+	@tests/run browser browser $(BIN)
 
 TORTURE := $(OUT)/tests/torture
 test-torture: $(BIN) $(TORTURE)/torture $(TORTURE)/fault.so

@@ -20,8 +20,8 @@ const struct command_info command_infos[] = {
      (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL, 1, 1, cmd_run},
     {"resume", "RUN", "Continue a run that has not finished or has failed. RUN is the ID of the run, or 'last' for the newest run.",
      LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME, 1, 1, cmd_resume},
-    {"report", "RUN", "Print a report of a run in Markdown. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
-                      "ID of the run, or 'last' for the newest run.", OPT_SITE | OPT_STORE | OPT_VERBOSE, 1, 1, cmd_report},
+    {"report", "RUN", "Print a report of a run in Markdown or HTML. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
+                      "ID of the run, or 'last' for the newest run.", LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_report},
     {"unlock", "[RUN]", "Show who holds the lock of the cluster, or remove the lock. With RUN, the command removes the lock of this run. Do this only if the run "
                         "will never continue.",
      OPT_SITE | OPT_STORE | OPT_YES, 0, 1, cmd_unlock},
@@ -100,6 +100,9 @@ static const struct {
 } outputs[] = {
     {"check", {"text", "json", "github", "sarif", "junit", NULL}},
     {"test", {"text", "tap", "junit", NULL}},
+    {"plan", {"text", "json", "html", NULL}},
+    {"rehearse", {"text", "json", "html", NULL}},
+    {"report", {"markdown", "html", NULL}},
     {"capture", {"yaml", "json", NULL}},
     {"", {"text", "json", NULL}}, /* all other commands */
 };

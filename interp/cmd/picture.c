@@ -1,7 +1,6 @@
 #include "cmd/picture.h"
 
 #include "cmd/suggestion.h"
-#include "ui/plan_screen.h"
 #include "ui/screens.h"
 
 const char *picture_text(struct app *c, const struct model *state, const char *part) {
@@ -63,25 +62,33 @@ static const char *harms_text(struct app *c, const struct plan *p) {
     return text ? arena_printf(c->arena, "%s or %s", text, last) : last;
 }
 
+struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command) {
+    struct plan_words w = {.refusal = refusal_text(c, p), .command = command, .harms = harms_text(c, p)};
+    struct suggestion s;
+    if (p->refused && suggestion_parse(c, p->rb, w.refusal, "plan", &s)) {
+        w.refusal = s.reason;
+        w.condition = s.condition;
+        w.command = s.command;
+    }
+    return w;
+}
+
 void plan_show(struct app *c, const struct prepared *p, const char *command, struct style style, struct buf *out) {
     struct picture *pictures = arena_array(c->arena, struct picture, p->rb->nparts + 1);
-    struct plan_words w = {.pictures = pictures, .refusal = refusal_text(c, p->plan), .command = command, .harms = harms_text(c, p->plan)};
+    struct plan_words w = plan_words_of(c, p->plan, command);
+    w.pictures = pictures;
     for (size_t i = 0; i < p->rb->nparts; i++) {
         const char *part = p->rb->parts[i].name, *before = picture_of_value(c, part, val_get(p->plan->before, part)),
                    *after = picture_of_value(c, part, val_get(p->plan->after, part));
         if (before || after)
             pictures[w.npictures++] = (struct picture){part, before, after};
     }
-    struct suggestion s;
-    if (p->plan->refused && suggestion_parse(c, p->rb, w.refusal, "plan", &s)) {
-        w.refusal = s.reason;
-        w.condition = s.condition;
-        w.command = s.command;
-    }
     plan_screen(p->plan, c->site, &w, style, out);
 }
 
 struct screen *screen_for(struct app *c, const struct execution *e) {
+    if (prints_html(c))
+        return html_screen_new(c);
     if (prints_json(c))
         return screen_json(c->arena, stdout);
     /* for a resumed run, the plan has only the lines from the journal, which are not enough for step numbers */

@@ -3,6 +3,7 @@
 #define CMD_PICTURE_H
 
 #include "cmd/cmd.h"
+#include "ui/plan_screen.h"
 
 /* ---- plan.c ---- */
 
@@ -17,10 +18,21 @@ const char *next_command(struct app *c, const struct plan *p, const char *word);
 /* Calls the library's function PART.picture, which describes a part of the state in one line. Returns NULL if the library does not have this
  * function, or if the function fails. */
 const char *picture_text(struct app *c, const struct model *state, const char *part);
+/* Returns the texts about a plan that all its forms show, without the pictures. */
+struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command);
 /* Appends the short form of the plan (ui/plan_screen.h). command: the next command for the user, or NULL if the run continues by itself. */
 void plan_show(struct app *c, const struct prepared *p, const char *command, struct style style, struct buf *out);
-/* Returns the screen for a run: JSON for -o json, a live screen on a terminal without -v, or else plain lines. */
+/* Returns the screen for a run: the format of -o json or -o html, a live screen on a terminal without -v, or else plain lines. */
 struct screen *screen_for(struct app *c, const struct execution *e);
+
+/* ---- html.c ---- */
+
+/* Whether the output format is HTML (-o html). */
+bool prints_html(const struct app *c);
+void html_print_plan(struct app *c, const struct plan *p, const char *command);
+void html_print_report(struct app *c, struct event *const *events, size_t n); /* n must be at least 1 */
+/* Returns a screen that prints the report when the run has ended. A rehearsal needs this screen, because it keeps no journal. */
+struct screen *html_screen_new(struct app *c);
 
 /* ---- typed.c ---- */
 

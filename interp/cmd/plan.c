@@ -69,6 +69,8 @@ int cmd_plan(struct app *c) {
     if (prints_json(c)) {
         json_version(stdout);
         out_json(stdout, plan_val(c->arena, p.plan, c->site), JSON_COMPACT);
+    } else if (prints_html(c)) {
+        html_print_plan(c, p.plan, next_command(c, p.plan, word));
     } else if (c->opt.verbose) {
         plan_print_text(p.plan, c->site, c->style, &b);
     } else {

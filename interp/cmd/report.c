@@ -1,4 +1,4 @@
-#include "cmd/cmd.h"
+#include "cmd/picture.h"
 
 #include "base/clock.h"
 #include "store/store.h"
@@ -154,9 +154,12 @@ int cmd_report(struct app *c) {
     if (!s)
         return EXIT_INVALID;
     const bool ok = find_run(c, s, c->argv[0], &id) && read_events(c, s, id, &events, &n);
-    if (ok && n) {
-        struct buf b = BUF_INIT;
+    if (ok && n)
         correct_ends(c, events, n);
+    if (ok && n && prints_html(c)) {
+        html_print_report(c, events, n);
+    } else if (ok && n) {
+        struct buf b = BUF_INIT;
         add_head(c, events, n, &b);
         add_events(c, events, n, &b);
         out_buf(stdout, &b);

@@ -1,0 +1,64 @@
+/* history.h: collects the steps, states and decisions of a run from its events. Does not need the runbook, which can have changed after the run. */
+#ifndef UI_HISTORY_H
+#define UI_HISTORY_H
+
+#include "run/event.h"
+#include "ui/html_figure.h"
+
+/* A step instance, with the facts that all its attempts share. */
+struct history_step {
+    const char *title;
+    const struct val *question; /* the data of the last approval.asked */
+    const char *destroys;       /* or NULL */
+    const char *skipped;        /* why the step did not run, or NULL */
+    struct history_entry *last; /* or NULL */
+    size_t acted_number;        /* the number of the last attempt that began. 0: none began */
+    bool is_permanent, is_blocked, is_group, is_rescued;
+    bool has_succeeded; /* the action itself has succeeded, not a rescue or an undo */
+};
+
+/* One recorded state of a part. */
+struct history_state {
+    const struct val *drawing, *attested;
+    int64_t at;
+};
+
+struct history_part {
+    struct history_state first, last;
+    const char *title;
+    bool is_late; /* the first state was recorded after a step had begun */
+};
+
+/* An attempt of a step, a change of the members, or an event of the whole run. */
+struct history_entry {
+    struct history_entry *next;
+    const struct event *event; /* the first event of the entry */
+    struct history_step *step; /* NULL: the entry is not an attempt */
+    const struct event *ended; /* or NULL */
+    struct val *notes, *lines; /* lists of texts */
+    size_t number, depth;
+    const struct val *figure; /* for a change of the members */
+};
+
+struct history {
+    struct history_entry *entries;
+    size_t nattempts;
+    struct map *steps;          /* path → struct history_step */
+    struct map *parts;          /* name → struct history_part, only for parts with a drawing */
+    const struct val *attested; /* a map whose keys are the attested machines, without those whose old data was only given up */
+    struct val *decisions;      /* {decisions: […]} for html/report.html */
+    struct val *remaining;      /* texts about failed postconditions and a kept lock, since the last resume */
+    const struct event *started, *last;
+};
+
+/* n must be at least 1. */
+const struct history *history_read(struct canvas *c, struct event *const *events, size_t n);
+/* The outcome of an attempt. OUT_UNKNOWN if the journal does not have its end. */
+enum outcome history_outcome(const struct history_entry *e);
+/* The time between two events in ms. 0 if the clock was set back. */
+int64_t history_elapsed(const struct event *from, const struct event *to);
+/* "06:01:27" and "2026-12-17", in UTC. */
+const char *history_clock(struct arena *a, int64_t at);
+const char *history_day(struct arena *a, int64_t at);
+
+#endif

@@ -1,0 +1,19 @@
+/* html_pages.h: makes the values for html/page.html from a run or a plan. */
+#ifndef UI_HTML_PAGES_H
+#define UI_HTML_PAGES_H
+
+#include "ui/history.h"
+#include "ui/plan_screen.h"
+
+/* How much a report shows of each step. A step that has ended the run, or whose outcome is unknown, has at least DETAIL_LONG. */
+enum html_detail {
+    DETAIL_ALL,   /* complete values, all notes, and the printed lines */
+    DETAIL_LONG,  /* shortened values, and the last notes */
+    DETAIL_SHORT, /* the same with shorter values */
+    DETAIL_NONE,  /* the same without inputs and outputs */
+};
+const struct val *html_report(struct canvas *c, const struct history *h, enum html_detail detail);
+/* Does not use w->pictures. now: the time of the plan, in ms since 1970. */
+const struct val *html_plan(struct canvas *c, const struct plan *p, const struct site *site, const struct plan_words *w, int64_t now);
+
+#endif
