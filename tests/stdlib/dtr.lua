@@ -338,6 +338,13 @@ test("a repair that finds corrupt volumes loses no data, and the next candidate 
   held(s, 1, 1)
 end)
 
+test("corrupt volumes do not count as a copy of the data", function()
+  local lost = cluster("aaaaa", { down = { c, d, e } })
+  lost.dtr.replicas[a].volumes = "corrupt"
+  same(nil, dtr.last_copy.never(act(lost, "destroy", { replica = a }), lost))
+  same("replica " .. b .. " on node2 had the last good volumes, and loses them", dtr.last_copy.never(act(lost, "destroy", { replica = b }), lost))
+end)
+
 test("a repair of a replica with corrupt volumes fails", function()
   local lost = cluster("aaaaa", { down = { c, d, e } })
   lost.dtr.replicas[a].volumes = "corrupt"

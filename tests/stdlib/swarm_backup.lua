@@ -337,6 +337,22 @@ test("selected services are created only with the objects that they use", functi
   same("services/web", names(swarm.plan_recreation(swarm.portable_objects(r), none, { only = { "web" } }).create))
 end)
 
+test("a replaced service has only the settings of the file, and keeps its counter of forced updates", function()
+  local r = raw()
+  local objects, service = swarm.portable_objects(raw()), r.services[1]
+  service.Version, service.Spec.TaskTemplate.ForceUpdate = { Index = 7 }, 3
+  local want = swarm.to_sorted_json(objects.services)
+  service.Spec.EndpointSpec, service.Spec.TaskTemplate.ContainerSpec.Image = { Ports = list{ { PublishedPort = 8080, TargetPort = 80 } } }, "other"
+  local function read() return E.copy(service) end
+  local one = manager("id1", { ["GET /networks"] = r.networks, ["GET /configs"] = r.configs, ["GET /secrets"] = r.secrets, ["GET /services"] = r.services,
+    ["GET /services/api"] = read, ["GET /services/s1"] = read, ["POST /services/s1/update"] = function(body) service.Spec = E.copy(body) return {} end })
+  E_json.decode = function() return objects end
+  local got = act("recreate", { file = "/o.json", only = list{}, replace = true }, { node1 = one }, { files = { ["/o.json"] = '{"kind": "swarm-objects"}' } })
+  same(nil, got.failed)
+  same(want, swarm.to_sorted_json(swarm.portable_objects(r).services))
+  same(3, service.Spec.TaskTemplate.ForceUpdate)
+end)
+
 test("missing objects are created with IDs instead of names, and one failure does not stop the others", function()
   local made
   local one = manager("id1", { ["GET /networks"] = list{}, ["GET /configs"] = list{}, ["GET /secrets"] = list{}, ["GET /services"] = list{}, ["POST /networks/create"] = { Id = "N" },

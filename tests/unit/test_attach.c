@@ -142,6 +142,8 @@ static void serve(struct server *s, int fd) {
             in_pieces(fd);
         else if (named(request, "cut"))
             say(fd, "\1\0\0\0\0\0\0\11half", 12);
+        else if (named(request, "cut-header"))
+            say(fd, "\1\0\0\0\0\0\0\4half\1\0\0", 15);
         else if (named(request, "over"))
             wait_for_end(fd);
         else if (named(request, "terminal"))
@@ -261,6 +263,7 @@ static void on_done(void *ud, const struct attach_result *r) {
 }
 
 static void start(struct bench *b, struct attach_spec spec) {
+    b->over = false;
     spec.node = "node1";
     spec.line = on_line;
     spec.done = on_done;
@@ -396,10 +399,13 @@ static void a_refusal_is_reported_although_the_connection_stays_open(void **stat
 
 static void an_interrupted_stream_is_a_failure(void **state) {
     struct bench *b = *state;
-    attach(b, (struct attach_spec){.container = "cut"});
-    assert_int_equal(b->failure, HTTP_BROKEN);
-    assert_string_equal(b->message, "the last part of the container's output did not arrive");
-    assert_string_equal(b->kept, "half");
+    static const char *const containers[] = {"cut", "cut-header"};
+    for (size_t i = 0; i < sizeof containers / sizeof *containers; i++) {
+        attach(b, (struct attach_spec){.container = containers[i]});
+        assert_int_equal(b->failure, HTTP_BROKEN);
+        assert_string_equal(b->message, "the last part of the container's output did not arrive");
+        assert_string_equal(b->kept, "half");
+    }
 }
 
 static void a_connection_that_closes_without_an_answer_is_a_failure(void **state) {
