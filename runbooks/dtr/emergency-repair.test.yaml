@@ -48,6 +48,14 @@ cases:
     fail: { "alone.repair[node4].replica": fails_on_replica, "alone.repair[node5].replica": fails_on_replica }
     expect: { order: ["alone.repair[node4].replica", "alone.repair[node5].replica", alone.restore], state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
 
+  - name: the restore uses the named storage, so it does not need the old volumes with images
+    inputs: { backup: /backups/dtr.tar, replicas: 1, storage: images }
+    set:
+      dtr.image_volumes: { bbb20e1c15b6: node5 }
+      backup: { file: /backups/dtr.tar, found: true, readable: true, why: "a backup of dtr 2.7.6", kind: dtr, format: tar, encrypted: false, version: 2.7.6, unlock_key: false, age: 86400, bytes: 10, entries: 4, manifest: true }
+    fail: { "alone.repair[node4].replica": fails_on_replica, "alone.repair[node5].replica": fails_on_replica }
+    expect: { exit: 0, order: [alone.restore], state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
+
   - name: if every repair and the restore fail, the run fails
     inputs: { backup: /backups/dtr.tar, replicas: 1 }
     set: { backup: { file: /backups/dtr.tar, found: true, readable: false, why: "/backups/dtr.tar is damaged or cut off", kind: unknown, encrypted: false, unlock_key: false, age: 86400, manifest: false } }
