@@ -69,6 +69,7 @@ steps:
       existing_replica: ${{ dtr.best_healthy_replica(state.dtr).id }}
       replicas: ${{ dtr.ids(dtr.unhealthy_replicas(state.dtr)) }}
       image: ${{ inputs.image }}
+      protect_images: ${{ inputs.local_images == "unknown" }}
     timeout: 15m
 
   - id: join

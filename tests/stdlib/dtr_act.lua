@@ -402,4 +402,14 @@ test("dtr.destroy with keep_images deletes all parts of the replica except the v
   same(nil, (r.deleted:find("/volumes/dtr-registry-" .. c, 1, true)))
 end)
 
+test("dtr.remove with protect_images refuses images that the plan did not see, for example on a machine that has returned", function()
+  local d, with = E.copy(three), { existing_replica = a, replicas = list{ c }, protect_images = true }
+  d.image_volumes = { [a] = "node1" }
+  assert(run("remove", with, { looks = { d, two } }).outputs)
+  d.image_volumes[c] = "node3"
+  local r = run("remove", with, { looks = { d } })
+  has(r.failed, "dtr-registry-" .. c .. " on node3")
+  same(0, #r.calls)
+end)
+
 H.run()

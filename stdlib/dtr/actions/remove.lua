@@ -32,6 +32,7 @@ return action {
   describe = "remove the DTR replicas ${replicas}",
   inputs   = { existing_replica = { type = "string", required = true, description = "ID of a healthy replica to keep" },
                replicas = { type = "list", items = "string", required = true, description = "IDs of the replicas to remove" },
+               protect_images = { type = "boolean", default = false, description = "fail if a volume dtr-registry-ID of these replicas can have images" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
                args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
@@ -89,6 +90,11 @@ return action {
     if contains(ids, with.existing_replica) then
       return ctx.fail("the replica " .. with.existing_replica .. " cannot be removed, because it is also " ..
         "'existing_replica'. Set 'existing_replica' to a healthy replica that stays")
+    end
+    local volumes = with.protect_images and dtr.image_volumes(d, map(ids, function(id) return { id = id } end)) or ""
+    if volumes ~= "" then
+      return ctx.fail("no replica was removed, because these volumes can have the only copy of images: " .. volumes .. ". For the next steps: quorate plan " ..
+        "dtr/repair-replicas")
     end
     dtr.run_tool(ctx, { command = "remove", via = with.existing_replica, on = with.on, image = with.image, with = with, seen = d, within = 120,
       argv = list{ "--existing-replica-id", with.existing_replica, "--replica-ids", table.concat(ids, ",") },
