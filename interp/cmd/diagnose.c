@@ -89,10 +89,10 @@ static const char *command_for(struct app *c, const struct diagnosis *d, const s
     return s;
 }
 
-/* The command that repairs a finding. NULL: no runbook repairs it, or the runbook cannot be used now. */
+/* The command that repairs a finding. NULL: no runbook repairs it, the runbook cannot be used now, or another layer must be repaired first. */
 static const char *repair_command(struct app *c, const struct diagnosis *d, const struct finding *f) {
     const bool can = f && f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
-    return can ? command_for(c, d, f->repair, f->inputs) : NULL;
+    return can && (!d->first->fault || !strcmp(f->layer, d->first->layer)) ? command_for(c, d, f->repair, f->inputs) : NULL;
 }
 
 /* ---- text ---- */
@@ -185,13 +185,24 @@ static bool is_unneeded(const struct diagnosis *d, const char *layer) {
     return false;
 }
 
+static bool is_healthy(const struct diagnosis *d, const char *layer) {
+    for (size_t k = 0; k < d->found.nconditions; k++) {
+        const struct def *def = d->found.conditions[k].def;
+        if (!strcmp(def->family, layer) && !strcmp(def->name + strlen(layer), ".healthy"))
+            return d->found.conditions[k].holds;
+    }
+    return false;
+}
+
 static void print_screen(struct app *c, const struct diagnosis *d, struct buf *b) {
     struct layer_line *layers = arena_array(c->arena, struct layer_line, d->seen.n + 1);
-    struct findings_words w = {.site = c->site->name, .probed = d->anything, .layers = layers, .first = d->first, .command = repair_command(c, d, d->first)};
+    struct findings_words w = {.site = c->site->name, .probed = d->anything, .layers = layers, .first = d->first, .command = repair_command(c, d, d->first),
+                               .in_doubt = val_len(d->wrong) > 0};
     for (size_t i = 0; i < d->seen.n; i++) {
         const struct seen *s = &d->seen.parts[i];
         if (s->how == SEEN_UNOBSERVED || (s->how == SEEN_PROBED && !is_unneeded(d, s->part.name) && (picture_text(c, d->seen.state, s->part.name) || val_get(s->val, "quorum"))))
-            layers[w.nlayers++] = (struct layer_line){.title = layer_title(s->part.name), .picture = s->val ? picture_of(c, d->seen.state, s) : NULL, .why = s->why};
+            layers[w.nlayers++] = (struct layer_line){.title = layer_title(s->part.name), .picture = s->val ? picture_of(c, d->seen.state, s) : NULL, .why = s->why,
+                                                      .healthy = is_healthy(d, s->part.name)};
     }
     struct buf at = BUF_INIT;
     time_print(&at, clock_system()->wall_ms(clock_system()));
@@ -240,6 +251,7 @@ static void print_finding(struct app *c, const struct diagnosis *d, const struct
         val_map_set(a, m, "evidence", f->evidence);
     set_text(a, m, "advice", f->advice);
     set_text(a, m, "runbook", f->repair ? f->repair->name : NULL);
+    set_text(a, m, "refused", f->refused ? f->refused->name : NULL);
     if (f->inputs)
         val_map_set(a, m, "inputs", f->inputs);
     set_text(a, m, "command", repair_command(c, d, f));

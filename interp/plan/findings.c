@@ -22,7 +22,8 @@ struct look {
 
 /* ---- definitions ---- */
 
-/* The highest layer that a definition reads. *ret_there: the state has all parts that the definition reads, and quorate could observe them. */
+/* The layer of a definition: the highest part that it reads. For a finding, the part with the name of its family has priority.
+ * *ret_there: the state has all parts that the definition reads, and quorate could observe them. */
 static const char *layer_of(const struct look *k, const struct def *d, bool *ret_there) {
     const struct val *needs = val_get(d->decl, "needs");
     const char *layer = NULL;
@@ -34,7 +35,7 @@ static const char *layer_of(const struct look *k, const struct def *d, bool *ret
         if (part && (!layer || layer_cmp(part, layer) > 0))
             layer = part;
     }
-    return layer;
+    return d->kind == DEF_FINDING && names_has(needs, d->family) ? d->family : layer;
 }
 
 static const char *reason(enum call_result r, const struct call_signal *sig, const struct err *faults) {
@@ -97,20 +98,40 @@ static const struct advice *advice_for(const struct look *k, const char *name, c
     return advise_one(k->arena, k->advisor, k->spec, name, inputs);
 }
 
+static bool applies(const struct advice *a) {
+    return a && (a->kind == ADVICE_APPLIES || a->kind == ADVICE_ANYTIME);
+}
+
+/* Chooses the first repair that applies, or else the last one. fix: a map or a list of maps. Returns false if a repair has a wrong form. */
+static bool choose_repair(const struct look *k, const struct val *fix, struct finding *f) {
+    const size_t n = val_is(fix, VAL_LIST) ? val_len(fix) : fix != NULL;
+    for (size_t i = 0; i < n && !applies(f->repair); i++) {
+        const struct val *one = val_is(fix, VAL_LIST) ? val_at(fix, i) : fix, *inputs = val_get(one, "inputs");
+        const char *runbook = val_get_str(one, "runbook", NULL);
+        if (!runbook || (val_len(inputs) && !val_is(inputs, VAL_MAP)))
+            return false;
+        f->inputs = val_len(inputs) ? inputs : NULL;
+        f->repair = advice_for(k, runbook, f->inputs);
+        if (!f->repair)
+            err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist", f->code, runbook);
+    }
+    if (f->repair && f->repair->kind == ADVICE_NOT) { /* then the runbook's own message says what to do instead */
+        f->advice = f->advice ? f->advice : f->repair->message;
+        f->refused = f->repair;
+        f->repair = NULL;
+    } else if (f->repair && !applies(f->repair) && !f->advice) {
+        f->advice = arena_printf(k->arena, "quorate cannot check whether %s applies: %s", f->repair->name, f->repair->message);
+    }
+    return true;
+}
+
 /* Adds an entry of the list that `when` has returned. Returns false if the entry has a wrong form. */
 static bool add_entry(struct look *k, const struct def *d, const char *layer, const struct val *v) {
-    const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault")), *what = val_get_str(v, "what", NULL);
-    const struct val *fix = val_get(v, "fix"), *evidence = val_get(v, "evidence"), *inputs = val_get(fix, "inputs");
-    const char *runbook = val_get_str(fix, "runbook", NULL);
-    if (!val_is(v, VAL_MAP) || !what || (fix && !runbook) || (evidence && !val_is(evidence, VAL_LIST)))
+    const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault"));
+    struct finding f = {.code = d->name, .layer = layer, .fault = strcmp(severity, "warning") != 0, .what = val_get_str(v, "what", NULL),
+                        .evidence = val_get(v, "evidence"), .advice = val_get_str(v, "advice", NULL)};
+    if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !choose_repair(k, val_get(v, "fix"), &f))
         return false;
-    struct finding f = {.code = d->name, .layer = layer, .fault = !strcmp(severity, "fault"), .what = what, .evidence = evidence,
-                        .advice = val_get_str(v, "advice", NULL), .inputs = val_len(inputs) ? inputs : NULL};
-    f.repair = runbook ? advice_for(k, runbook, f.inputs) : NULL;
-    if (f.repair && f.repair->kind == ADVICE_NOT) { /* then the runbook's own message says what to do instead */
-        f.advice = f.advice ? f.advice : f.repair->message;
-        f.repair = NULL;
-    }
     add(k, d, f);
     return true;
 }
@@ -214,17 +235,13 @@ struct findings findings_look(struct arena *a, struct loader *ld, const struct a
     return to;
 }
 
-static bool can_repair(const struct finding *f) {
-    return f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
-}
-
 const struct finding *findings_first(const struct findings *f) {
     const struct finding *fault = NULL;
     for (size_t i = 0; i < f->n && !fault; i++)
         fault = f->list[i].fault ? &f->list[i] : NULL;
     for (size_t i = 0; i < f->n; i++) {
         const struct finding *one = &f->list[i];
-        if (can_repair(one) && (!fault || (one->fault && !strcmp(one->layer, fault->layer))))
+        if (applies(one->repair) && (!fault || (one->fault && !strcmp(one->layer, fault->layer))))
             return one;
     }
     return fault;

@@ -22,6 +22,7 @@ struct finding {
     const struct val *evidence; /* a list of texts, or NULL */
     const char *advice;       /* what a person can do, or NULL */
     const struct advice *repair; /* the runbook that repairs the fault, and whether it applies now; or NULL */
+    const struct advice *refused; /* the runbook for this fault, if one of its preconditions does not hold. `repair` is then NULL */
     const struct val *inputs; /* the inputs for this runbook, or NULL */
 };
 

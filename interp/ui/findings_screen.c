@@ -26,23 +26,23 @@ static void count(struct buf *b, size_t n, const char *word) {
 }
 
 static void print_verdict(const struct findings *f, const struct findings_words *w, struct style s, struct buf *out) {
-    size_t faults = 0, silent = 0;
+    size_t faults = 0;
     for (size_t i = 0; i < f->n; i++)
         faults += f->list[i].fault;
-    for (size_t i = 0; i < w->nlayers; i++)
-        silent += !w->layers[i].picture;
     struct buf b = BUF_INIT;
     count(&b, faults, "fault");
     count(&b, f->n - faults, "warning");
     if (!w->probed)
         buf_adds(&b, "nothing was probed, so the state of the cluster is not known");
+    else if (!faults && w->in_doubt)
+        buf_adds(&b, b.len ? ", but not everything is known" : "not known");
     else if (!b.len)
-        buf_adds(&b, silent ? "not known" : "no fault was found");
+        buf_adds(&b, "no fault was found");
     struct para p;
     para_begin(&p, out, s, 0, 2);
     para_add(&p, LOOK_BOLD, w->site);
     para_add(&p, LOOK_PLAIN, ": ");
-    para_add(&p, faults || !w->probed ? LOOK_BAD : f->n || silent ? LOOK_WARN : LOOK_GOOD, b.data);
+    para_add(&p, faults || !w->probed ? LOOK_BAD : f->n || w->in_doubt ? LOOK_WARN : LOOK_GOOD, b.data);
     if (w->at) {
         char at[24]; /* "2026-03-01 12:00 UTC" */
         const size_t width = style_width(s) < 80 ? style_width(s) : 80, n = (size_t)snprintf(at, sizeof at, "%.10s %.5s UTC", w->at, w->at + 11);
@@ -74,10 +74,20 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
     if (!advice && !w->command)
         return;
     buf_addc(out, '\n');
+    const char *refusal = advice && w->first->refused && !strstr(w->first->refused->message, advice) ? w->first->refused->message : NULL;
     if (advice)
-        entry(out, s, LOOK_BOLD, w->command ? "FIRST" : "NEXT", advice, false);
+        entry(out, s, LOOK_BOLD, w->command || refusal ? "FIRST" : "NEXT", advice, false);
+    if (refusal)
+        entry(out, s, LOOK_BOLD, "ELSE", refusal, false);
     if (w->command)
         entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
+}
+
+/* Returns a text such as "UCP 3.2.5 is healthy: …". The picture can begin with the name and the version of the product. */
+static const char *layer_text(struct arena *a, const struct layer_line *l) {
+    const char *text = strncmp(l->picture, l->title, strlen(l->title)) ? arena_printf(a, "%s: %s", l->title, l->picture) : l->picture;
+    const size_t name = strcspn(text, ":");
+    return l->healthy && text[name] ? arena_printf(a, "%.*s is healthy%s", (int)name, text, text + name) : text;
 }
 
 void findings_screen(const struct findings *f, const struct findings_words *w, struct style s, struct buf *out) {
@@ -94,7 +104,7 @@ void findings_screen(const struct findings *f, const struct findings_words *w, s
         if (!l->picture)
             entry(out, s, LOOK_WARN, "UNKNOWN", arena_printf(a, "%s could not be probed: %s", l->title, l->why), false);
         else if (!faults)
-            entry(out, s, LOOK_GOOD, "now", strncmp(l->picture, l->title, strlen(l->title)) ? arena_printf(a, "%s: %s", l->title, l->picture) : l->picture, false);
+            entry(out, s, LOOK_GOOD, "now", layer_text(a, l), false);
     }
     for (size_t i = 0; i < val_len(f->unchecked); i++)
         entry(out, s, LOOK_DIM, "unknown", val_cstr(val_at(f->unchecked, i)), false);

@@ -10,6 +10,7 @@ struct layer_line {
     const char *title;   /* "Swarm" */
     const char *picture; /* the state of the layer in one line. NULL: quorate could not probe the layer */
     const char *why;     /* why quorate could not probe the layer */
+    bool healthy; /* the capability LAYER.healthy holds */
 };
 
 struct findings_words {
@@ -20,6 +21,7 @@ struct findings_words {
     size_t nlayers;
     const struct finding *first;     /* see findings_first */
     const char *command; /* the command that plans the repair of `first`, or NULL */
+    bool in_doubt; /* the exit status is not 0. Without a fault, a layer or a capability could not be checked */
 };
 
 void findings_screen(const struct findings *f, const struct findings_words *w, struct style s, struct buf *out);

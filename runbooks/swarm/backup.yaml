@@ -41,18 +41,18 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: swarm.is_working_manager(state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a reachable manager (${{ swarm.picture(state.swarm) }}). Choose another manager: quorate run swarm/backup --input file=FILE --input node=NODE"
+    message: "${{ inputs.node }} is not a reachable manager (${{ swarm.picture(state.swarm) }}). Choose another manager: quorate run swarm/backup --input node=NODE"
   - check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-    message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. Choose another manager: quorate run swarm/backup --input file=FILE --input node=NODE"
+    message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. Choose another manager: quorate run swarm/backup --input node=NODE"
   - check: swarm.keeps_quorum_without(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
     message: Without ${{ inputs.node }}, the swarm would lose its quorum (${{ swarm.picture(state.swarm) }}). Start the missing managers first. If no manager is missing, add one (docker node promote NODE).
   - check: state.swarm.quorum.voters > 1 or inputs.outage
-    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage: quorate run swarm/backup --input file=FILE --input outage=true --accept-risk swarm.held_quorum"
+    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage: quorate run swarm/backup --input outage=true --accept-risk swarm.held_quorum"
 
 steps:
   - id: room

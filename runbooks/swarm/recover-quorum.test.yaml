@@ -37,14 +37,36 @@ cases:
       order: [force, "return[node2].leave", "return[node2].down", "return[node2].remove", "return[node2].join", calm, "replace[node3].remove"]
       state: [ state.swarm.quorum.voters == 5 ]
 
-  - name: with managers=1, no further manager joins
+  - name: with managers=1, an old manager joins as a worker
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     inputs: { managers: 1 }
     expect:
       order: ["return[node2].remove", "replace[node3].remove"]
-      never: ["return[node2].join", "replace[node3].join"]
-      state: [ state.swarm.quorum.voters == 1 ]
+      never: ["replace[node3].join"]
+      state: [ state.swarm.quorum.voters == 1, "state.swarm.nodes[state.swarm.engines.node2.node_id].role == 'worker'" ]
+
+  - name: an old manager that is named under join does not join as a worker first
+    world: worlds/seven-lost-four.yaml
+    attest: [node4, node5, node6, node7]
+    inputs: { managers: 1, join: [node2, node3] }
+    expect: { never: [return.join], state: [ state.swarm.quorum.voters == 3 ] }
+
+  - name: a worker whose swarm data was cleared joins again with its labels
+    happen:
+      calm:
+        swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
+        swarm.nodes.dddd4node4ddddddddddddddd: &cleared { name: node4, host: node4, role: worker, in_raft: false, state: down, ghost: true, labels: { zone: b }, availability: active }
+    expect:
+      exit: 0
+      state: [ state.swarm.quorum.voters == 3, "state.swarm.nodes[state.swarm.engines.node4.node_id].labels.zone == 'b'" ]
+
+  - name: a worker that may have swarm data does not join, and the run does not stop for it
+    happen:
+      calm:
+        swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: unknown, members: {} }
+        swarm.nodes.dddd4node4ddddddddddddddd: *cleared
+    expect: { exit: 0, order: ["replace[node4].remove"], never: ["replace[node4].join"] }
 
   - name: a machine that has already left the old swarm does not leave again
     world: worlds/seven-lost-four.yaml

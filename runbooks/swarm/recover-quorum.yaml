@@ -6,6 +6,7 @@ description: |
   The swarm cannot elect a leader, because too few managers are available. It is best if the missing managers come back, so the runbook first waits for
   them. If the missing managers do not come back, the runbook forces a new cluster from one survivor. The other old managers that answer leave the swarm and
   join again, one at a time. The records of lost machines are removed, and empty machines join in their place until there are enough managers.
+  Old managers that are not needed as managers join as workers. Workers whose swarm data was cleared also join again.
   Each manager that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with its old state.
   Otherwise, these managers could continue the old swarm beside the new one.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
@@ -56,9 +57,9 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: not state.swarm.quorum.held
+  - check: swarm.no_quorum
     message: ${{ swarm.why_not_force(state.swarm) }}
   - check: swarm.obstacle_to_forcing(state.swarm) == ""
     message: ${{ swarm.obstacle_to_forcing(state.swarm) }}.
@@ -117,7 +118,7 @@ steps:
     steps:
       - id: leave
         if: swarm.has_engine(state.swarm, item.name, item.node_id)
-        title: Remove ${{ item.name }} from the old swarm
+        title: Remove ${{ item.name }} from the old swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -134,12 +135,12 @@ steps:
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
         timeout: 3m
       - id: join
-        title: Join ${{ item.name }} again, with the role manager
-        if: state.swarm.quorum.voters < inputs.managers and item.role == "manager"
+        title: Join ${{ item.name }} again, with the role ${{ state.swarm.quorum.voters < inputs.managers and item.role or "worker" }}
+        if: state.swarm.quorum.voters < inputs.managers or not contains(inputs.join, item.name)
         uses: swarm.join
         with:
           node: ${{ item.name }}
-          role: manager
+          role: ${{ state.swarm.quorum.voters < inputs.managers and item.role or "worker" }}
           labels: ${{ item.labels }}
           availability: ${{ item.availability }}
           left: true
@@ -179,7 +180,7 @@ steps:
     steps:
       - id: leave
         if: swarm.has_engine(state.swarm, item.name, item.node_id) and item.role == "manager"
-        title: Remove ${{ item.name }} from the old swarm
+        title: Remove ${{ item.name }} from the old swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -196,12 +197,15 @@ steps:
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
         timeout: 3m
       - id: join
-        title: Join the new ${{ item.name }} with the role manager
-        if: state.swarm.quorum.voters < inputs.managers and item.role == "manager" and swarm.can_join(state.swarm, item.name)
+        title: Join the new ${{ item.name }} with the role ${{ state.swarm.quorum.voters < inputs.managers and item.role or "worker" }}
+        # A machine joins as a worker only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
+        if: >-
+          swarm.can_join(state.swarm, item.name) and (state.swarm.quorum.voters < inputs.managers and item.role == "manager" or
+          not contains(inputs.join, item.name) and (not steps.leave.skipped or item.role == "worker" and state.swarm.engines[item.name].swarm_dir == "empty"))
         uses: swarm.join
         with:
           node: ${{ item.name }}
-          role: manager
+          role: ${{ state.swarm.quorum.voters < inputs.managers and item.role or "worker" }}
           labels: ${{ item.labels }}
           availability: ${{ item.availability }}
           left: ${{ steps.leave.ok and not steps.leave.skipped }}
@@ -256,7 +260,7 @@ postconditions:
   - check: swarm.managers_agree(state.swarm)
     message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error.
   - check: state.swarm.quorum.voters >= inputs.managers
-    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. To add a machine, run docker swarm join-token manager on a manager, and then the printed command on the machine. To promote a worker, run docker node promote NODE on a manager.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until their swarm data is deleted (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
+    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until their swarm data is deleted (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
   - check: state.swarm.quorum.voters % 2 == 1
     message: "An even number of managers (${{ state.swarm.quorum.voters }}) tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager, or demote one (docker node demote NODE)."
   - check: count(swarm.underreplicated_services(state.swarm)) == 0

@@ -8,6 +8,14 @@ unreachable:
   "start: locked": there is no leader when the restored engine starts, so the unlock key cannot be checked
 
 cases:
+  - name: if the restored manager advertises another address than the site has, the run stops
+    happen: { address: { swarm.engines.node1.site_address: 10.0.0.9 } }
+    expect: { exit: 1, message: address, never: [unlock] }
+
+  - name: if the machine lacks the address in the backup, the run stops before a new cluster is forced
+    happen: { address: { swarm.engines.node1.error: "listen tcp 10.0.0.9:2377: bind: cannot assign requested address" } }
+    expect: { exit: 1, message: address, never: [unlock] }
+
   - name: the backup is restored, and a new cluster is forced from it
     expect:
       verdict: safe

@@ -71,7 +71,7 @@ preconditions:
     message: "${{ state.backup.why }}${{ state.backup.encrypted and '. Decrypt it first: gpg --decrypt BACKUP > FILE' or '' }}"
   - check: state.backup.kind == "swarm"
     message: "${{ inputs.file }} is not a backup of a swarm (${{ state.backup.why }}). Choose another file: quorate run swarm/restore --input file=FILE"
-  - check: not state.swarm.split
+  - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: not swarm.has_quorum(state.swarm)
     message: The swarm has its quorum (${{ swarm.picture(state.swarm) }}), so there is nothing to restore. A restore would undo all changes that were made after the backup.
@@ -80,15 +80,15 @@ preconditions:
   - check: state.swarm.engines[inputs.node].answers
     message: ${{ swarm.describe_engine(state.swarm, inputs.node) }}. Start the engine first, because quorate must read its version and its data folder.
   - check: inputs.address ~= "" and inputs.engine ~= ""
-    message: "${{ inputs.file }} does not say at which address and by which engine version it was made. If you know the address and the version: quorate run swarm/restore --input file=${{ inputs.file }} --input node=NODE --input address=ADDRESS --input engine=VERSION"
+    message: "${{ inputs.file }} does not say at which address and by which engine version it was made. If you know the address and the version: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
   - check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)
     message: The backup was made at the address ${{ inputs.address }}, but ${{ inputs.node }} has ${{ site.nodes[inputs.node].address and 'the address ' .. site.nodes[inputs.node].address or 'no address in the site file' }}. With another address, other managers could not join, and the swarm would lose its quorum. Give the machine the old address, also in the site file.
   - check: inputs.engine == state.swarm.engines[inputs.node].version
     message: The backup was made by engine ${{ inputs.engine }}, but ${{ inputs.node }} has engine ${{ state.swarm.engines[inputs.node].version }}. Install engine ${{ inputs.engine }} on ${{ inputs.node }}.
   - check: not state.backup.unlock_key or inputs.only_manager
-    message: "The swarm was autolocked, so the backup of one of several managers is not enough. A single manager cannot be unlocked without a leader, and forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each. If this was the only manager: quorate run swarm/restore --input file=FILE --input only_manager=true"
+    message: "The swarm was autolocked, so the backup of one of several managers is not enough. A single manager cannot be unlocked without a leader, and forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each. If this was the only manager: quorate run swarm/restore --input only_manager=true"
   - check: inputs.managers % 2 == 1
-    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/restore --input file=${{ inputs.file }} --input managers=${{ inputs.managers + 1 }}"
+    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/restore --input managers=${{ inputs.managers + 1 }}"
 
 steps:
   - id: unpack
@@ -115,6 +115,13 @@ steps:
     with: { node: "${{ inputs.node }}", command: "${{ inputs.start_engine }}", root: "${{ steps.stop.outputs.root }}", restored: true, locked: "${{ state.backup.unlock_key }}" }
     timeout: 5m
 
+  - id: address
+    title: Make sure that ${{ inputs.node }} has the address of the restored manager
+    wait_for: swarm.restored_address_problem(state.swarm, inputs.node) == ""
+    every: 2s
+    timeout: 5s
+    message: ${{ swarm.restored_address_problem(state.swarm, inputs.node) }}
+
   - id: unlock
     title: "Wait until a new cluster can be forced on the restored manager${{ state.backup.unlock_key and ' (the swarm was autolocked: run docker swarm unlock on ' .. inputs.node .. ' with the unlock key that was valid when the backup was made)' or '' }}"
     wait_for: state.swarm.engines[inputs.node].local_state ~= "locked" and state.swarm.engines[inputs.node].control
@@ -139,4 +146,4 @@ postconditions:
   - check: swarm.problem_summary(state.swarm) == ""
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.voters >= inputs.managers
-    message: "The swarm is restored, but it has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. To add a machine, run docker swarm join-token manager on a manager, and then the printed command on the machine. To promote a worker, run docker node promote NODE on a manager. Then rotate the join tokens (docker swarm join-token --rotate manager, and the same for worker). If the swarm is autolocked, also rotate the unlock key (docker swarm unlock-key --rotate)."
+    message: "The swarm is restored, but it has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers. Then rotate the join tokens (docker swarm join-token --rotate manager, and the same for worker). If the swarm is autolocked, also rotate the unlock key (docker swarm unlock-key --rotate)."

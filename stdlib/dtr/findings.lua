@@ -2,6 +2,18 @@
 
 local findings = {}
 
+findings.two_clusters = finding {
+  summary = "Two groups of DTR's replicas each have a quorum",
+  severity = "fault",
+  needs = { "dtr" },
+  when = function(state)
+    local d = state.dtr
+    if lib.missing(d) or not d.quorum.held or not lib.rivals(d, lib.view(d)) then return nil end
+    return list{ { what = "Two groups of DTR's replicas each have a quorum", evidence = list{ dtr.picture(d) },
+                   advice = "Both groups accept changes. Choose the group to keep, and stop the replicas of the other group" } }
+  end,
+}
+
 findings.no_quorum = finding {
   summary = "DTR has no quorum",
   severity = "fault",
@@ -9,7 +21,8 @@ findings.no_quorum = finding {
   when = function(state)
     local d = state.dtr
     if lib.missing(d) or d.quorum.held then return nil end
-    return list{ { what = "DTR has no quorum", evidence = list{ tostring(d.quorum.why) }, fix = { runbook = "dtr/emergency-repair" } } }
+    return list{ { what = "DTR has no quorum", evidence = list{ tostring(d.quorum.why) },
+                   advice = d.cut and "Repair the network between the replicas" or nil, fix = { runbook = "dtr/emergency-repair" } } }
   end,
 }
 
@@ -29,7 +42,23 @@ findings.replica_unhealthy = finding {
     end
     if #bad == 0 then return nil end
     return list{ { what = #bad == 1 and "A replica of DTR is not healthy" or #bad .. " replicas of DTR are not healthy", evidence = bad,
-                   advice = #off > 0 and "If you can, start " .. table.concat(sorted(off), " and ") or nil, fix = { runbook = "dtr/repair-replicas" } } }
+                   advice = #off > 0 and "If you can, start " .. table.concat(sorted(off), " and ") or d.cut and "Repair the network between the replicas" or nil,
+                   fix = { runbook = "dtr/repair-replicas" } } }
+  end,
+}
+
+findings.even_replicas = finding {
+  summary = "The number of replicas does not protect DTR well",
+  severity = "warning",
+  needs = { "dtr" },
+  when = function(state)
+    local d = state.dtr
+    if lib.missing(d) or not d.quorum.held then return nil end
+    local n = d.quorum.voters
+    if d.quorum.healthy < n or (n > 1 and n % 2 == 1) then return nil end
+    return list{ { what = n == 1 and "DTR has only one replica. If this replica is lost, DTR needs a restore" or
+                     "DTR has " .. n .. " replicas. This even number tolerates no more failures than " .. n - 1,
+                   advice = "Add " .. (n == 1 and "two replicas" or "a replica") .. " with the command join of DTR's tool" } }
   end,
 }
 

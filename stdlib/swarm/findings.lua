@@ -1,17 +1,10 @@
--- The faults and risks that `quorate diagnose` looks for in a swarm. Each cause is reported once, so most findings only apply if the swarm has its quorum:
--- without a leader, swarm.no_quorum describes all managers.
+-- The faults and risks that `quorate diagnose` looks for in the quorum and the nodes of a swarm. Each cause is reported once, so most findings only apply if
+-- the swarm has its quorum: without a leader, swarm.no_quorum describes all managers.
 
 local address = library "address"
 local findings = {}
 
--- ---- texts -----------------------------------------------------------------------------------------------------------
-
-local most = 5 -- longer lists of names are cut, because a swarm can have hundreds of workers
-
-local list_names = library "text".names
-local function names_text(names) return list_names(names, most) end
-
-local function plural(n, one, many) return n == 1 and one or many end
+local names_text, plural = library "text".few_names, library "text".plural
 
 local function has_quorum(s) return seen(s.quorum, "held") == true and not s.split end
 
@@ -71,6 +64,7 @@ findings.no_quorum = finding {
     if next(s.clones or {}) ~= nil then return list{ found } end -- swarm.clones has the advice
     if obstacle ~= "" then
       found.advice = obstacle
+      found.fix = #swarm.locked_engines(s) > 0 and { runbook = "swarm/unlock" } or nil
     elseif #swarm.survivors(s) == 0 then
       found.advice = "Start the engine of a manager. If no manager can start, restore a backup: quorate plan swarm/restore --input file=FILE"
     else
@@ -82,6 +76,9 @@ findings.no_quorum = finding {
   end,
 }
 
+-- See https://github.com/moby/moby/issues/37941.
+local too_large = "The store of the swarm is too large for the answers of this engine. Do not force a new cluster. Upgrade the engines, or remove unused objects"
+
 findings.quorum_unknown = finding {
   summary = "quorate cannot find out whether the swarm has its quorum",
   severity = "fault",
@@ -90,7 +87,8 @@ findings.quorum_unknown = finding {
     local s = state.swarm
     local held, why = seen(s.quorum, "held")
     if held ~= nil or s.split or any(s.engines, is_broken) then return nil end -- swarm.engine_error and swarm.locked report broken engines
-    return list{ { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) } } }
+    return list{ { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) },
+                   advice = string.find(tostring(why), "larger than max", 1, true) and too_large or nil } }
   end,
 }
 
@@ -118,12 +116,18 @@ findings.even_managers = finding {
 -- ---- managers and workers --------------------------------------------------------------------------------------------
 
 -- The advice for a node whose engine reports an error in its swarm part.
-local function advice_for_error(name, text)
+local function advice_for_error(name, text, can_replace)
+  local missing = swarm.missing_address(text)
+  if missing then return "Give " .. name .. " the address " .. missing .. " again, and restart its engine" end
+  if can_replace then return "If you can, repair the cause that the engine of " .. name .. " reports" end
   if string.find(text, "certificate", 1, true) and (string.find(text, "expired", 1, true) or string.find(text, "not valid after", 1, true)) then
     return "The certificate of " .. name .. " is not valid any more. If the swarm has other managers that work, let " .. name .. " leave and join again"
   end
   return "Repair the cause that the engine of " .. name .. " reports. If this is not possible, remove " .. name .. " from the swarm, and let it join again"
 end
+
+-- If the swarm has UCP, its runbook is better, because it also protects the quorum of UCP's databases.
+local replace_manager = list{ { runbook = "ucp/replace-manager" }, { runbook = "swarm/replace-manager" } }
 
 local in_doubt = "So it is not known whether the swarm has its quorum"
 
@@ -133,13 +137,15 @@ findings.engine_error = finding {
   needs = { "swarm" },
   when = function(state)
     local s, r = state.swarm, list{}
-    local held = seen(s.quorum, "held")
+    local held, expired, managers = seen(s.quorum, "held"), swarm.expired_nodes(s), has_quorum(s) and swarm.broken_managers(s) or list{}
+    local waits_for_quorum = held == false or held == nil and #swarm.locked_engines(s) > 0
     for name, e in pairs(s.engines) do
       local evidence = list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil }
-      if e.answers and e.local_state == "error" then
-        r[#r + 1] = { what = name .. " cannot take part in the swarm", evidence = evidence,
-                      advice = held ~= false and advice_for_error(name, evidence[1]) or nil }
-      elseif e.answers and e.local_state == "pending" and held ~= false and e.node_id ~= s.leader then
+      if e.answers and e.local_state == "error" and not contains(expired, name) then -- else swarm.certificate reports it
+        local replace = contains(managers, name)
+        r[#r + 1] = { what = name .. " cannot take part in the swarm", evidence = evidence, fix = replace and replace_manager or nil,
+                      advice = held ~= false and advice_for_error(name, evidence[1], replace) or nil }
+      elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader then
         r[#r + 1] = { what = name .. " is not connected to the swarm yet", evidence = evidence,
                       advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers" }
       end
@@ -159,8 +165,7 @@ findings.locked = finding {
     local held, names = seen(s.quorum, "held"), keys(filter(state.swarm.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #names == 0 or held == false then return nil end -- swarm.no_quorum gives the same advice
     return list{ { what = names_text(names) .. plural(#names, " is", " are") .. " locked", evidence = held == nil and list{ in_doubt } or nil,
-                   advice = not has_quorum(s) and lib.unlock_advice(names) ..
-                     ". quorate can do this, too: quorate run swarm/unlock --input key_file=FILE" or nil,
+                   advice = not has_quorum(s) and lib.unlock_advice(names) or nil,
                    fix = { runbook = "swarm/unlock" } } }
   end,
 }
@@ -192,7 +197,7 @@ findings.manager_unavailable = finding {
       local evidence = map(silent, function(x) return x.text end)
       evidence[#evidence + 1] = counts[1]
       r[#r + 1] = { what = plural(#silent, "The manager " .. names .. " is", "The managers " .. names .. " are") .. " not available", evidence = evidence,
-                    advice = "If you can, start " .. names, fix = { runbook = "swarm/replace-manager" } }
+                    advice = "If you can, start " .. names, fix = replace_manager }
     end
     return r
   end,
@@ -203,22 +208,25 @@ findings.worker_unavailable = finding {
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
-    local s, silent, cut, r = state.swarm, list{}, list{}, list{}
+    local s, silent, cut, places, r = state.swarm, list{}, list{}, list{}, list{}
     for id, n in pairs(has_quorum(s) and s.nodes or {}) do
       local e = n.name and s.engines[n.name]
-      if not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
+      if n.role ~= "manager" and not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
         local names = e and (e.answers and e.node_id == id or e.refuses) and cut or silent
+        if names == cut and e.address and e.site_address and not address.same_host(e.address, e.site_address) then
+          places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address .. ". If its address has changed, let it " ..
+            "leave and join again"
+        end
         if not (e and e.answers and e.control) then names[#names + 1] = lib.label(n, id) end -- else swarm.other_swarm reports it
       end
     end
     if #silent > 0 then
       r[#r + 1] = { what = plural(#silent, "The worker ", "The workers ") .. names_text(silent) .. plural(#silent, " is", " are") .. " down",
-                    advice = "If you can, start " .. names_text(silent) .. ". To remove the records of workers that can never return: quorate run " ..
-                      "swarm/clean-nodes --attest " .. table.concat(silent, ",") }
+                    advice = "If you can, start " .. names_text(silent), fix = { runbook = "swarm/clean-nodes", inputs = { nodes = silent } } }
     end
     if #cut > 0 then
       r[#r + 1] = { what = "The leader cannot reach " .. names_text(cut) .. ", although " .. plural(#cut, "its engine answers", "their engines answer") ..
-                      " quorate", advice = "Repair the network between the managers and " .. names_text(cut) }
+                      " quorate", evidence = #places > 0 and take(places, 5) or nil, advice = "Repair the network between the managers and " .. names_text(cut) }
     end
     return r
   end,
@@ -261,15 +269,18 @@ findings.stale_record = finding {
     for _, x in ipairs(has_quorum(s) and swarm.old_records(s) or {}) do old[x.node_id] = x end
     for id, n in pairs(has_quorum(s) and s.nodes or {}) do
       local x = old[id]
-      local delete = x and "quorate run swarm/clean-nodes --attest " .. x.name or
-        (n.in_raft and "docker node demote " .. id .. ", then " or "") .. "docker node rm --force " .. id
-      if n.ghost then
-        local found = { what = "An old record of " .. lib.label(n, id) .. " is left", evidence = list{ tostring(n.why), "node ID " .. id } }
-        if x and x.certain then found.fix = { runbook = "swarm/clean-nodes" } else found.advice = "If the old node can never return, remove its record: " .. delete end
-        r[#r + 1] = found
-      elseif n.role == "manager" and not n.in_raft and not (n.name and s.engines[n.name] and is_broken(s.engines[n.name])) then
-        r[#r + 1] = { what = lib.label(n, id) .. " has the role of a manager, but does not take part in decisions", evidence = list{ "node ID " .. id },
-                      advice = "If the machine is lost, remove its record: " .. delete .. ". Otherwise, demote the node and promote it again" }
+      local e, name = n.name and s.engines[n.name], lib.label(n, id)
+      local clean = x and { runbook = "swarm/clean-nodes", inputs = not x.certain and { nodes = list{ x.name } } or nil }
+      local by_hand = "If the old node can never return, remove its record: docker node rm --force " .. id
+      if n.ghost and n.in_raft then
+        r[#r + 1] = { what = "The manager " .. name .. " has left the swarm, but still counts for the quorum", evidence = list{ tostring(n.why), "node ID " .. id },
+                      fix = replace_manager }
+      elseif n.ghost then
+        r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
+                      advice = not clean and by_hand or nil }
+      elseif n.role == "manager" and not n.in_raft and not (e and is_broken(e)) then
+        r[#r + 1] = { what = name .. " has the role of a manager, but does not take part in decisions", evidence = list{ "node ID " .. id }, fix = clean,
+                      advice = not clean and by_hand .. ". Otherwise, demote the node and promote it again" or nil }
       end
     end
     return r
@@ -335,131 +346,6 @@ findings.wrong_address = finding {
                    advice = swarm.address_changes(s).obstacle ~= "" and "Give " .. names_text(names) .. plural(#names, " its old address", " their old addresses") ..
                      ". Until then, no machine can join through " .. plural(#names, "this manager", "these managers") or nil,
                    fix = { runbook = "swarm/change-address" } } }
-  end,
-}
-
--- ---- machines --------------------------------------------------------------------------------------------------------
-
--- The swarm renews the certificate of a node long before it expires, by default every three months
--- (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). So a certificate that expires soon shows that the renewal has failed.
-local soon = 14 * 24 * 60 * 60 * 1000 -- ms
-
--- A node that is ready still has a connection to the managers, so it does not have to leave the swarm. The certificate may be valid, and a clock wrong.
-local function is_ready(s, name)
-  return any(s.nodes, function(n) return n.name == name and not n.ghost and n.state == "ready" end)
-end
-
-findings.certificate = finding {
-  summary = "The certificate of a node has expired or expires soon",
-  severity = "fault",
-  needs = { "swarm" },
-  when = function(state, now)
-    local s, r, blind = state.swarm, list{}, list{}
-    local today, refused = swarm.parse_time(now), swarm.expired_nodes(s)
-    for name, e in pairs(s.engines) do
-      local text = e.answers and seen(e, "cert_expires")
-      local ends = text and swarm.parse_time(text)
-      if ends and today and ends - today < soon then
-        local over, known = ends <= today, contains(refused, name)
-        r[#r + 1] = { severity = over and "fault" or "warning",
-                      what = "The certificate of " .. name .. (over and " has expired" or " expires in less than 14 days"),
-                      evidence = list{ "valid until " .. text .. "; the swarm has not renewed it" },
-                      advice = not known and "Check that " .. name .. " reaches the managers, and that the clocks are right. Then restart the engine of " ..
-                        name or nil,
-                      fix = { runbook = "swarm/renew-certificates",
-                              inputs = over and not known and not is_ready(s, name) and { expired = list{ name } } or nil } }
-      elseif e.answers and e.local_state ~= "inactive" and not ends then
-        blind[#blind + 1] = name
-      end
-    end
-    if #blind == 0 then return r end
-    return r, list{ "when the " .. plural(#blind, "certificate", "certificates") .. " of " .. names_text(sorted(blind)) ..
-                    plural(#blind, " expires", " expire") .. ", because quorate cannot read files there" }
-  end,
-}
-
-local most_apart = 5000 -- ms
-
-findings.clock = finding {
-  summary = "The clocks of the machines differ",
-  severity = "warning",
-  needs = { "swarm" },
-  when = function(state)
-    local offsets, r = list{}, list{}
-    for name, e in pairs(state.swarm.engines) do
-      local ms = e.answers and seen(e, "clock_offset_ms")
-      if ms then offsets[#offsets + 1] = { name = name, ms = ms } end
-    end
-    -- The clock of quorate's own machine can be wrong, too. So each clock is compared with the middle one.
-    local middle = #offsets > 0 and sorted(offsets, "ms")[(#offsets + 1) // 2].ms or 0
-    for _, o in ipairs(offsets) do
-      local apart = o.ms - middle
-      if apart > most_apart or apart < -most_apart then
-        local size = apart < 0 and -apart or apart
-        local text = size >= 7200000 and (size + 1800000) // 3600000 .. " hours" or size // 1000 .. " s"
-        r[#r + 1] = { what = "The clock of " .. o.name .. " is " .. text .. (apart < 0 and " behind" or " ahead of") .. " the others",
-                      advice = "Set the clock of " .. o.name .. ", and let it follow a time server. With a wrong clock, certificates are refused" }
-      end
-    end
-    return r
-  end,
-}
-
-findings.disk = finding {
-  summary = "The disk of an engine is nearly full",
-  severity = "warning",
-  needs = { "swarm" },
-  when = function(state)
-    local r = list{}
-    for name, e in pairs(state.swarm.engines) do
-      local free = e.answers and seen(e, "disk_free_percent")
-      if free and free < 10 then
-        r[#r + 1] = { what = name .. " has only " .. free .. " % of its disk free",
-                      advice = "Delete files on " .. name .. " that are not needed. An engine with a full disk cannot store its state" }
-      end
-    end
-    return r
-  end,
-}
-
--- ---- services --------------------------------------------------------------------------------------------------------
-
-findings.tasks_missing = finding {
-  summary = "Services lack tasks",
-  severity = "fault",
-  needs = { "swarm" },
-  when = function(state)
-    local s = state.swarm
-    if not has_quorum(s) then return nil end
-    if not seen(s, "services") then
-      local _, why = seen(s, "services")
-      return nil, list{ "the services: " .. tostring(why) }
-    end
-    local short, reasons = swarm.underreplicated_services(s), list{}
-    if #short == 0 then return nil end
-    for name, service in pairs(s.services) do
-      local lacks = service.mode ~= "job" and service.running < service.desired
-      for _, text in ipairs(lacks and service.waiting or list{}) do reasons[#reasons + 1] = name .. ": " .. text end
-    end
-    local found = { what = plural(#short, "This service lacks tasks: ", "These services lack tasks: ") .. names_text(short), evidence = take(reasons, most) }
-    if #swarm.stuck_services(s) > 0 then
-      found.fix = { runbook = "swarm/repair-services" }
-    else
-      found.advice = "To see each cause and the next command: quorate plan swarm/repair-services"
-    end
-    return list{ found }
-  end,
-}
-
-findings.uneven_tasks = finding {
-  summary = "The tasks of a service are unevenly distributed",
-  severity = "warning",
-  needs = { "swarm" },
-  when = function(state)
-    local s = state.swarm
-    local names = has_quorum(s) and seen(s, "services") and swarm.unbalanced_services(s) or list{}
-    if #names == 0 then return nil end
-    return list{ { what = "The tasks of " .. names_text(names) .. " are unevenly distributed over the nodes", fix = { runbook = "swarm/rebalance" } } }
   end,
 }
 

@@ -111,6 +111,26 @@ observation.picture = func {
   end,
 }
 
+-- An engine that must listen at an address that its machine does not have reports this error (seen on Docker Engine 20.10.24).
+observation.missing_address = func {
+  summary = "missing_address(error) → the address that the machine lacks according to this error of its engine, or nil",
+  call = function(message) return address.host(string.match(message or "", "listen tcp (%S+): bind: cannot assign requested address")) end,
+}
+
+-- The address in a backup is only certain when an engine has started with this backup. A locked engine reports no address.
+observation.restored_address_problem = func {
+  summary = "restored_address_problem(swarm, name) → what to do if the restored manager has another address than its machine, or \"\"",
+  call = function(s, name)
+    local e = s.engines[name]
+    local missing, m = swarm.missing_address(e.error), e.node_id and s.managers[e.node_id]
+    local wanted = missing or m and address.host(m.addr) or address.host(e.address)
+    local in_site = not wanted or not e.site_address or address.same_host(wanted, e.site_address)
+    if in_site and not missing then return "" end
+    return "The backup was made at the address " .. wanted .. ". Give " .. name .. " this address" .. (in_site and "" or ", also in the site file") ..
+      (missing and ", and restart its engine" or "") .. ". Then continue the run: quorate resume last --retry"
+  end,
+}
+
 observation.preflight_warnings = func {
   public = true,
   summary = "preflight_warnings(swarm) → sorted list of warnings about clocks, disk space and engine versions, as far as they are known",

@@ -21,4 +21,9 @@ function lib.names(names, most)
   return table.concat(take(names, #names - 1), ", ") .. " and " .. names[#names]
 end
 
+-- At most five names, because a swarm can have hundreds of workers.
+function lib.few_names(names) return lib.names(names, 5) end
+
+function lib.plural(n, one, many) return n == 1 and one or many end
+
 return lib

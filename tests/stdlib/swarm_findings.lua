@@ -102,7 +102,19 @@ test("an old record is only deleted without a question if its machine is another
     end
   end
   same("swarm/clean-nodes", repair("stale_record", rejoined("w1")))
-  same("If the old node can never return, remove its record: quorate run swarm/clean-nodes --attest w1", repair("stale_record", rejoined("w2")))
+  same(nil, swarm.stale_record.when(state(rejoined("w1")))[1].fix.inputs)
+  same("w1", swarm.stale_record.when(state(rejoined("w2")))[1].fix.inputs.nodes[1])
+end)
+
+test("a broken manager is replaced, unless only its certificate has expired", function()
+  local function broken(error)
+    return function(s)
+      s.engines.node3 = { answers = true, local_state = "error", error = error, members = {} }
+      s.managers.id3.answers, s.managers.id3.reachability = false, "unreachable"
+    end
+  end
+  same("swarm/replace-manager", swarm.engine_error.when(state(broken("wal: max entry size limit exceeded")))[1].fix[2].runbook)
+  same("certificate fault: The certificate of node3 has expired", only(broken("certificate (1 - x) not valid after Mon, 02 Feb 2026")))
 end)
 
 test("more managers are suggested if there are enough machines", function()

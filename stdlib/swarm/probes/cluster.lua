@@ -388,6 +388,7 @@ return probe {
       cert_expires = evidence(text("time when the node certificate expires")),
       key_locked = flag("the key of the node is encrypted, because the swarm is autolocked"),
       joined_through = evidence(text("address of the manager through which the engine joined the swarm")),
+      addresses = evidence{ type = "map", of = text("address"), description = "listen_addr and data_path_addr of the engine, if quorate can read its files" },
       leader = text("ID of the leader that the engine names"),
       members = { type = "map", of = text("address"), description = "the managers that the engine knows, by ID" } }, "by name in the site"),
     gone = evidence(map_of({

@@ -1,0 +1,91 @@
+-- The faults and risks of the machines of a swarm: certificates, clocks and disks.
+
+local names_text, plural = library "text".few_names, library "text".plural
+local findings = {}
+
+-- The swarm renews the certificate of a node long before it expires, by default every three months
+-- (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). So a certificate that expires soon shows that the renewal has failed.
+local soon = 14 * 24 * 60 * 60 * 1000 -- ms
+
+-- A node that is ready still has a connection to the managers, so it does not have to leave the swarm. The certificate may be valid, and a clock wrong.
+local function is_ready(s, name)
+  return any(s.nodes, function(n) return n.name == name and not n.ghost and n.state == "ready" end)
+end
+
+findings.certificate = finding {
+  summary = "The certificate of a node has expired or expires soon",
+  severity = "fault",
+  needs = { "swarm" },
+  when = function(state, now)
+    local s, r, blind = state.swarm, list{}, list{}
+    local today, refused = swarm.parse_time(now), swarm.expired_nodes(s)
+    for name, e in pairs(s.engines) do
+      local text = e.answers and seen(e, "cert_expires")
+      local ends = text and swarm.parse_time(text)
+      if contains(refused, name) then
+        r[#r + 1] = { what = "The certificate of " .. name .. " has expired", evidence = list{ lib.own_words(tostring(e.error)) },
+                      fix = { runbook = "swarm/renew-certificates" } }
+      elseif ends and today and ends - today < soon then
+        local over = ends <= today
+        r[#r + 1] = { severity = over and "fault" or "warning",
+                      what = "The certificate of " .. name .. (over and " has expired" or " expires in less than 14 days"),
+                      evidence = list{ "valid until " .. text .. "; the swarm has not renewed it" },
+                      advice = "Check that " .. name .. " reaches the managers, and that the clocks are right. Then restart the engine of " .. name,
+                      fix = { runbook = "swarm/renew-certificates",
+                              inputs = over and not is_ready(s, name) and { expired = list{ name } } or nil } }
+      elseif e.answers and e.local_state ~= "inactive" and not ends then
+        blind[#blind + 1] = name
+      end
+    end
+    if #blind == 0 then return r end
+    return r, list{ "when the " .. plural(#blind, "certificate", "certificates") .. " of " .. names_text(sorted(blind)) ..
+                    plural(#blind, " expires", " expire") .. ", because quorate cannot read files there" }
+  end,
+}
+
+local most_apart = 5000 -- ms
+
+findings.clock = finding {
+  summary = "The clocks of the machines differ",
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state)
+    local offsets, r, blind = list{}, list{}, list{}
+    for name, e in pairs(state.swarm.engines) do
+      local ms = e.answers and seen(e, "clock_offset_ms")
+      if ms then offsets[#offsets + 1] = { name = name, ms = ms } elseif e.answers then blind[#blind + 1] = name end
+    end
+    -- The clock of quorate's own machine can be wrong, too. So each clock is compared with the middle one.
+    local middle = #offsets > 0 and sorted(offsets, "ms")[(#offsets + 1) // 2].ms or 0
+    for _, o in ipairs(offsets) do
+      local apart = o.ms - middle
+      if apart > most_apart or apart < -most_apart then
+        local size = apart < 0 and -apart or apart
+        local text = size >= 7200000 and (size + 1800000) // 3600000 .. " hours" or size // 1000 .. " s"
+        r[#r + 1] = { what = "The clock of " .. o.name .. " is " .. text .. (apart < 0 and " behind" or " ahead of") .. " the others",
+                      advice = "Set the clock of " .. o.name .. ", and let it follow a time server. With a wrong clock, certificates are refused" }
+      end
+    end
+    return r, #blind > 0 and list{ plural(#blind, "the clock of ", "the clocks of ") .. names_text(blind) } or nil
+  end,
+}
+
+findings.disk = finding {
+  summary = "The disk of an engine is nearly full",
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state)
+    local r, blind = list{}, list{}
+    for name, e in pairs(state.swarm.engines) do
+      local free = e.answers and seen(e, "disk_free_percent")
+      if e.answers and not free then blind[#blind + 1] = name end
+      if free and free < 10 then
+        r[#r + 1] = { what = name .. " has only " .. free .. " % of its disk free",
+                      advice = "Delete files on " .. name .. " that are not needed. An engine with a full disk cannot store its state" }
+      end
+    end
+    return r, #blind > 0 and list{ "the free disk space of " .. names_text(blind) } or nil
+  end,
+}
+
+return findings
