@@ -307,6 +307,9 @@ bool read_records(struct app *c, struct store *s, const char *id, bool whole, st
 bool read_events(struct app *c, struct store *s, const char *id, struct event ***ret, size_t *ret_n);
 /* Adds the error that a run has no records, because its process ended before it could write the first record, or has only just begun. */
 void no_records(struct app *c, const char *id);
+/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the events can be replayed, which gives the times and
+ * outcomes of the steps. */
+const struct runbook *runbook_then(struct app *c, const struct event *first);
 /* Corrects the cause of a failure in `events`, if the runbook has not changed. The journal stays the same. Versions up to 0.1.0 could record the wrong
  * step as the cause. */
 void correct_ends(struct app *c, struct event **events, size_t n);

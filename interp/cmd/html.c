@@ -5,6 +5,7 @@
 #include "ui/html.h"
 #include "ui/html_pages.h"
 #include "ui/out.h"
+#include "ui/screens.h"
 #include "value/redacted.h"
 
 #include <string.h>
@@ -50,14 +51,28 @@ void html_print_plan(struct app *c, const struct plan *p, const char *command) {
     buf_done(&b);
 }
 
+/* The journal does not name the action of a step. So only an unchanged runbook can say what the actions have left behind. */
+static const struct val *find_kept(struct app *c, struct event *const *events, size_t n) {
+    const struct runbook *rb = runbook_then(c, events[0]);
+    if (!rb)
+        return NULL;
+    struct run *r = run_new(c->arena, "", rb);
+    struct err *errors = err_new(c->arena);
+    for (size_t i = 0; i < n; i++)
+        if (events[i]->type != EV_OBSERVED && !run_apply(r, events[i], errors))
+            return NULL;
+    return kept_texts(c->arena, r);
+}
+
 void html_print_report(struct app *c, struct event *const *events, size_t n) {
     struct canvas canvas = {.arena = c->arena, .describe = describe_part, .ud = c};
     const struct history *h = history_read(&canvas, events, n);
+    const struct val *kept = find_kept(c, events, n);
     const size_t max_bytes = bytes_per_step * (h->nattempts > min_steps ? h->nattempts : min_steps);
     struct buf b = BUF_INIT;
     for (enum html_detail detail = c->opt.verbose ? DETAIL_ALL : DETAIL_LONG;; detail++) {
         buf_clear(&b);
-        html_render(embedded_files, html_report(&canvas, h, detail), &b);
+        html_render(embedded_files, html_report(&canvas, h, kept, detail), &b);
         if (b.len <= max_bytes || detail == DETAIL_ALL || detail == DETAIL_NONE)
             break;
     }

@@ -16,9 +16,7 @@ static const char *when(struct arena *a, int64_t at) {
     return s;
 }
 
-/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the events can be replayed, which gives the times and
- * outcomes of the steps. */
-static const struct runbook *runbook_then(struct app *c, const struct event *first) {
+const struct runbook *runbook_then(struct app *c, const struct event *first) {
     const struct runbook *rb;
     const char *name = val_get_str(first->data, "runbook", ""), *digest = val_get_str(first->data, "digest", "");
     const char *const names[] = {name, val_get_str(first->data, "file", name)};

@@ -12,7 +12,8 @@ enum html_detail {
     DETAIL_SHORT, /* the same with shorter values */
     DETAIL_NONE,  /* the same without inputs and outputs */
 };
-const struct val *html_report(struct canvas *c, const struct history *h, enum html_detail detail);
+/* kept: the result of kept_texts (screens.h), or NULL. */
+const struct val *html_report(struct canvas *c, const struct history *h, const struct val *kept, enum html_detail detail);
 /* Does not use w->pictures. now: the time of the plan, in ms since 1970. */
 const struct val *html_plan(struct canvas *c, const struct plan *p, const struct site *site, const struct plan_words *w, int64_t now);
 

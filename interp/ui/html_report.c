@@ -64,6 +64,14 @@ static void add_summary(const struct report *r, const struct history_part *part)
         html_add(a, r->page, "summary", NULL, arena_printf(a, "%s%s", before, after));
 }
 
+/* Does not repeat a message that the unfolded step or the list of the remaining work has. */
+static const char *result_message(const struct report *r) {
+    const char *message = val_get_str(r->h->last->data, "message", "");
+    if (r->blamed && r->status == EXIT_UNKNOWN)
+        return "quorate does not know whether this step was done";
+    return r->status == EXIT_POSTCONDITION && names_has(r->h->remaining, message) ? exits_text(r->status) : message;
+}
+
 static void add_result(const struct report *r) {
     enum { any = -2 };
     static const struct {
@@ -95,9 +103,8 @@ static void add_result(const struct report *r) {
         add_summary(r, it.value);
     if (r->blamed)
         html_add(a, r->page, "summary", arena_printf(a, "Step %zu", r->blamed->number), html_sentence(a, r->blamed->step->title));
-    const char *message = r->blamed && r->status == EXIT_UNKNOWN ? "quorate does not know whether this step was done" : val_get_str(last->data, "message", NULL);
     if (r->status != no_status)
-        html_add(a, r->page, "summary", arena_printf(a, "Exit status %d", r->status), html_sentence(a, message));
+        html_add(a, r->page, "summary", arena_printf(a, "Exit status %d", r->status), html_sentence(a, result_message(r)));
     html_add(a, r->page, "facts", "Began", arena_printf(a, "%s %s UTC", history_day(a, first->at), history_clock(a, first->at)));
     html_add(a, r->page, "facts", r->status == no_status ? "Last record after" : "Took", duration_text(a, history_elapsed(first, last)));
     html_add(a, r->page, "facts", "Account", val_get_str(about, "user", "not recorded"));
@@ -319,7 +326,7 @@ static void add_skipped(const struct report *r, bool is_blocked, const char *lab
     }
 }
 
-const struct val *html_report(struct canvas *c, const struct history *h, enum html_detail detail) {
+const struct val *html_report(struct canvas *c, const struct history *h, const struct val *kept, enum html_detail detail) {
     struct arena *a = c->arena;
     const struct val *end = h->last->type == EV_RUN_ENDED ? h->last->data : NULL;
     const struct history_step *blamed = map_get(h->steps, val_get_str(end, "step", ""));
@@ -330,6 +337,8 @@ const struct val *html_report(struct canvas *c, const struct history *h, enum ht
         r.open = r.open->next;
     add_result(&r);
     add_tasks(&r);
+    for (size_t i = 0; i < val_len(kept); i++)
+        add_task(&r, html_sentence(a, arena_printf(a, "Kept %s", val_cstr(val_at(kept, i)))), NULL);
     add_losses(&r);
     for (struct map_iter it = map_iter(h->parts); map_next(&it);)
         add_part(&r, c, it.value);

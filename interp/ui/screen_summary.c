@@ -83,9 +83,8 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
     buf_done(&texts);
 }
 
-/* Prints what the actions have left behind, such as a copy of a folder. */
-static void print_kept(struct arena *a, const struct run *r, struct style s, struct buf *out) {
-    const char *label = "kept";
+const struct val *kept_texts(struct arena *a, const struct run *r) {
+    struct val *texts = val_list_new(a);
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value;
         const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
@@ -97,9 +96,15 @@ static void print_kept(struct arena *a, const struct run *r, struct style s, str
         for (size_t m = 0; m < 2; m++)
             for (size_t n = 0; n < val_len(maps[m]); n++)
                 val_map_set(a, names, maps[m]->map.pairs[n].key, maps[m]->map.pairs[n].val);
-        print_row(label, text_with(a, text, redacted(a, names)), s, out);
-        label = "";
+        val_list_add(a, texts, val_str(a, text_with(a, text, redacted(a, names))));
     }
+    return texts;
+}
+
+static void print_kept(struct arena *a, const struct run *r, struct style s, struct buf *out) {
+    const struct val *texts = kept_texts(a, r);
+    for (size_t i = 0; i < val_len(texts); i++)
+        print_row(i ? "" : "kept", val_cstr(val_at(texts, i)), s, out);
 }
 
 /* Returns the names of the machines that were attested and must stay off, such as "node1 and node2", or NULL. */

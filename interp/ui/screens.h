@@ -46,6 +46,8 @@ bool wait_ran_out(const struct item *it, const char *message);
 void event_line(const struct event *e, const struct run *r, struct style style, bool verbose, struct buf *out);
 /* Appends the commands that continue a failed or interrupted run, or that roll it back, one on each line. Appends nothing if no command applies. */
 void next_print(const struct run *r, struct buf *out);
+/* Returns a list of texts about the things that the actions have left behind, such as a copy of a folder. */
+const struct val *kept_texts(struct arena *a, const struct run *r);
 /* Prints the version record, with which all JSON Lines output begins. */
 void json_version(FILE *out);
 

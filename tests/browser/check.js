@@ -27,9 +27,13 @@ async function inspect(withAxe) {
   return problems;
 }
 
-async function check(page, file, withAxe) {
+async function validate(file) {
   const report = await validator.validateString(fs.readFileSync(file, 'utf8'));
-  const problems = report.results.flatMap((r) => r.messages.map((m) => `invalid HTML in line ${m.line}: ${m.message}`));
+  return report.results.flatMap((r) => r.messages.map((m) => `invalid HTML in line ${m.line}: ${m.message}`));
+}
+
+async function check(page, file, withAxe) {
+  const problems = await validate(file);
   const url = pathToFileURL(file).href;
   const listeners = Object.entries({
     console: (message) => problems.push(`console: ${message.text()}`),
@@ -64,13 +68,15 @@ async function main(folder) {
   const kinds = ['invalid HTML', 'console', 'request', 'overflow', 'foreign element', 'direction mark', 'failed drawing', 'axe color-contrast'];
   print('the checks find each fault of faulty.html', kinds.filter((kind) => !found.some((text) => text.startsWith(kind))));
 
-  // axe-core takes most of the time, so it checks only one of the pages that differ in nothing but their texts.
+  // axe-core takes most of the time, so it checks only one of the pages that differ in nothing but their texts. Most plans are refused
+  // and look alike, so Chromium also opens only one of these plans. It opens every report.
   const markups = new Set();
   const names = fs.readdirSync(folder).sort();
   for (const name of names) {
     const file = path.resolve(folder, name);
     const markup = fs.readFileSync(file, 'utf8').replace(/>\s*[^<\s][^<]*/g, '>x');
-    print(name, await check(page, file, !markups.has(markup)));
+    const isNew = !markups.has(markup);
+    print(name, isNew || !name.endsWith('-plan.html') ? await check(page, file, isNew) : await validate(file));
     markups.add(markup);
   }
   if (!names.length) print('pages', ['no page was made']);
