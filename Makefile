@@ -42,7 +42,7 @@ LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o
 
 # Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. They are sorted, so that their
 # order is the same on every machine.
-EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); ls interp/cmd/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
+EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); find interp/cmd/skeleton -type f; ls interp/cmd/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
 
 UNIT_ALL := $(sort $(wildcard tests/unit/test_*.c))
 UNIT_SRC := $(if $(T),$(sort $(foreach t,$(T),$(wildcard tests/unit/test_*$(t)*.c))),$(UNIT_ALL))
@@ -64,7 +64,7 @@ WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat
 OPTIMIZED := $(filter -O1 -O2 -O3 -Os,$(CFLAGS))
 HARDEN := -fPIE -fstack-protector-strong $(if $(SAN),,$(if $(OPTIMIZED),-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2))
 SANFLAGS := $(if $(SAN),-O1 -fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer)
-BASEFLAGS := -std=gnu11 -Iinterp -ffile-prefix-map=$(CURDIR)=.
+BASEFLAGS := -std=gnu11 -Iinterp "-ffile-prefix-map=$$PWD=."
 ALL_CFLAGS = $(BASEFLAGS) $(WARN) $(HARDEN) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS) $(SANFLAGS)
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(CFLAGS) $(SANFLAGS) $(LDFLAGS)
 ALL_LIBS = $(PKG_LIBS) -ldl -lm -lpthread $(LDLIBS)
@@ -77,7 +77,7 @@ say = @$(if $(V),:,printf '  %-5s %s\n' '$(1)' '$(2)')
 .PHONY: all
 all: $(BIN)
 
-$(BIN): $(MAIN) $(LIB)
+$(BIN): $(MAIN) $(OUT)/build/commit.o $(LIB)
 	$(call say,LINK,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
@@ -117,18 +117,58 @@ $(OUT)/flags: FORCE
 	$(call remember,'$(CC) $(filter-out -Werror,$(ALL_CFLAGS))')
 $(OUT)/objects.list: FORCE
 	$(call remember,$(LIBOBJ))
+# Without its own .git, the source folder could be inside the repository of another project.
+COMMIT = $(or $(if $(wildcard .git),$(shell git describe --always --abbrev=12 --dirty --exclude='*' 2>/dev/null)),unknown)
+build/commit.c: FORCE
+	$(call remember,'const char build_commit[] = "$(COMMIT)";')
 build/embedded.list: FORCE
 	$(call remember,$(EMBED))
 
 -include $(OBJ:.o=.d) $(TEST_OBJ:.o=.d)
 
-.PHONY: install uninstall clean
+# --- installation --------------------------------------------------------------------------------------------------
+
+.PHONY: install uninstall portable deb clean
 install: $(BIN)
-	install -d $(DESTDIR)$(PREFIX)/bin
-	install -m 755 $(BIN) $(DESTDIR)$(PREFIX)/bin/quorate
+	$(Q)interp/packaging/files install $(BIN) "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
 uninstall:
-	rm -f $(DESTDIR)$(PREFIX)/bin/quorate
+	$(Q)interp/packaging/files uninstall "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
+
+# The second make starts after the packages are installed. It builds both files if both are wanted, so that two makes never write the same object.
+.PHONY: packages
+portable deb: packages
+	@:
+packages: deps-package
+	@+$(MAKE) $(if $(filter portable,$(MAKECMDGOALS)),build/portable/quorate) $(if $(filter deb,$(MAKECMDGOALS)),build/quorate.deb)
+
+build/quorate.deb: $(BIN) LICENSE $(wildcard interp/packaging/* *.md runbooks/*.md stdlib/*.md)
+	$(call say,DEB,$@)
+	$(Q)interp/packaging/deb $(BIN) $@
+
+# These objects come before $(LIB), so the linker does not use the normal ones. All other objects are the same in both programs.
+PORTABLE_OBJ := $(patsubst %.c,$(OUT)/portable/%.o,$(shell grep -l '"io/linkage.h"' $(SRC) /dev/null))
+$(PORTABLE_OBJ): private BASEFLAGS += -DQUORATE_PORTABLE
+$(PORTABLE_OBJ): $(OUT)/portable/%.o: %.c $(OUT)/flags
+	@mkdir -p $(@D)
+	$(call say,CC,$@)
+	$(Q)$(compile)
+-include $(PORTABLE_OBJ:.o=.d)
+
+build/portable/libcurl.a: FORCE
+	@mkdir -p $(@D)
+	$(Q)folder=$$(JOBS=$(JOBS) interp/packaging/libcurl) && { cmp -s "$$folder/libcurl.a" $@ || cp "$$folder/libcurl.a" $@; }
+
+# jansson has an internal function with the same name as a function of base/utf8.c.
+build/portable/libjansson.a: FORCE
+	@mkdir -p $(@D)
+	$(Q)objcopy --redefine-sym utf8_encode=jansson_utf8_encode "$$(pkg-config --variable=libdir jansson)/libjansson.a" $@
+
+# The linker warns about each function of glibc that can load a shared library. interp/io/linkage.c prevents this loading, so sed hides these warnings.
+build/portable/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) build/portable/libcurl.a build/portable/libjansson.a
+	$(call say,LINK,$@)
+	$(Q)set -o pipefail; LC_ALL=C $(CC) -static-pie -s -Wl,--gc-sections $(filter-out -pie,$(ALL_LDFLAGS)) -o $@ $^ \
+		$$(pkg-config --static --libs $(PKGS:libuv=libuv-static) libarchive openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d' >&2
 
 clean:
 	rm -rf build
@@ -142,9 +182,14 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 DEPS_ETCD := etcd-server etcd-client
 DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg shellcheck clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent
 
-.PHONY: deps deps-test deps-lab
+DEPS_PACKAGE := dpkg-dev cmake libssl-dev libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
+DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base
+
+.PHONY: deps deps-package deps-test deps-lab
 deps:
 	@.ci/install 'To build' $(foreach p,$(DEPS),'$(p)')
+deps-package: deps
+	@.ci/install 'To build the package and the portable file' $(DEPS_PACKAGE)
 deps-test: deps
 	@.ci/install 'To test' $(foreach p,$(DEPS_TEST),'$(p)')
 	@.ci/install --no-services 'To test' $(DEPS_ETCD)
@@ -246,6 +291,12 @@ test-torture: $(BIN) $(TORTURE)/torture $(TORTURE)/fault.so
 
 test-lab: $(BIN)
 	@tests/run lab lab $(BIN)
+
+.PHONY: test-install
+test-install: deps-package
+	@.ci/install --no-services 'To test the installation' $(DEPS_INSTALL_TEST)
+	@+$(MAKE) build/portable/quorate build/quorate.deb
+	@tests/run install install $(BIN)
 
 test-store: $(BIN)
 	@tests/run store store $(BIN)
@@ -362,7 +413,9 @@ define HELP
   make lint            layers, warnings, clang-tidy, shellcheck, luac, sizes
   make bench           what planning costs: exploration, its growth, whole processes
   make objs            compile all sources without linking; DIRS="base value" limits the folders
-  make install         PREFIX=/usr/local DESTDIR=
+  make install         the program, manual pages, completions and schemas; PREFIX=/usr/local DESTDIR=; also: make uninstall
+  make deb             build/quorate.deb, a Debian package with the same files
+  make portable        build/portable/quorate, one static file that needs no libraries
   make deps deps-test deps-lab   install missing packages
 
 Long tests. Run a test after a change in its folders. SEED=N or QUORATE_SEED=N repeats a random test:

@@ -23,7 +23,8 @@ int app_report(struct app *c) {
         const char *code;
         int status;
     } special[] = {{"usage", EXIT_USAGE},        {"journal", EXIT_JOURNAL},  {"plan-stale", EXIT_MOVED}, {"plan-used", EXIT_REFUSED},
-                 {"git-required", EXIT_REFUSED}, {"run-held", EXIT_LOCKED}, {"spool", EXIT_JOURNAL},    {"spool-conflict", EXIT_JOURNAL}};
+                 {"git-required", EXIT_REFUSED}, {"run-held", EXIT_LOCKED}, {"spool", EXIT_JOURNAL},    {"spool-conflict", EXIT_JOURNAL},
+                 {"no-library", EXIT_JOURNAL}};
     for (const struct diag *d = c->err->first; d; d = d->next)
         for (size_t i = 0; i < sizeof special / sizeof *special; i++)
             if (d->severity == SEV_ERROR && !strcmp(d->code, special[i].code))
@@ -232,7 +233,17 @@ bool app_engines(struct app *c) {
     c->clock = clock_system();
     c->loop = loop_new(c->clock);
     add_engines(c);
-    return true;
+    return app_require_http(c);
+}
+
+bool app_require_http(struct app *c) {
+    bool has_engine = !c->site->src;
+    for (size_t i = 0; i < c->site->nnodes; i++)
+        has_engine |= c->site->nodes[i].engines && *c->site->nodes[i].engines;
+    if (c->world || !has_engine || http_load_library(c->http))
+        return true;
+    diag_hint(c->err, err_add(c->err, mark_none(), "no-library", HTTP_LIBRARY_MISSING), "or use quorate's portable file, which needs no libraries");
+    return false;
 }
 
 void app_close(struct app *c) {

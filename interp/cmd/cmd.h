@@ -104,6 +104,11 @@ struct option_info {
 extern const struct option_info option_infos[]; /* ends with {0} */
 /* Returns the output formats of a command, ended by NULL. The first format is the default. */
 const char *const *output_words(const struct command_info *cmd);
+/* Returns the command with this name. For an unknown name, prints an error and returns NULL. */
+const struct command_info *command_named(const char *name);
+bool command_accepts(const struct command_info *cmd, const struct option_info *o);
+/* Returns the length of the first sentence of cmd->text. */
+size_t command_summary_len(const struct command_info *cmd);
 
 /* ---- app.c ---- */
 
@@ -114,6 +119,8 @@ bool app_language(struct app *c);
 bool app_world(struct app *c, bool may_change);
 /* Prepares the loop and the engines of the real cluster, but no runner. On failure, returns false with an error in c->err. */
 bool app_engines(struct app *c);
+/* Returns false with an error in c->err if the site has engines and libcurl is missing. Without this check, all machines would seem to be down. */
+bool app_require_http(struct app *c);
 void app_close(struct app *c);
 /* Prints the messages in c->err to standard error. Returns the exit status for the errors, or 0 without errors. */
 int app_report(struct app *c);
@@ -163,7 +170,7 @@ void secret_hide(struct app *c, const char *from);
 bool credentials(struct app *c, const struct val **ret);
 /* Reads the password of UCP and adds it to the value of `site` for tasks. Does nothing with --world, or if the runbook uses neither UCP nor DTR,
  * because the user should not have to type a password that is not needed. rb: NULL if the command runs all probes. Call this function after app_world.
- * On failure, returns false with an error in c->err. */
+ * If probes will run, calls app_require_http first. On failure, returns false with an error in c->err. */
 bool credentials_for(struct app *c, const struct runbook *rb);
 
 /* ---- journal.c ---- */
@@ -347,6 +354,8 @@ const struct val *git_of(struct app *c, const struct runbook *rb);
  * true`, git verify-commit must also accept these commits. If a requirement is not met, returns false with an error (code git-required), and the caller must run
  * nothing, not even the site's probes. */
 bool git_required(struct app *c, const struct runbook *rb);
+/* Creates a repository in a folder that is not in a repository yet. Returns NULL, or the reason for a failure. */
+const char *git_init(struct arena *a, const char *dir);
 /* Adds the files of a folder from the commit of --rev, once under each prefix (the list ends with NULL). Does not change the work tree. */
 bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, struct mark at);
 
@@ -379,5 +388,7 @@ int new_site(struct app *c); /* called by cmd_new */
 int cmd_doc(struct app *c);
 int cmd_schema(struct app *c);
 int cmd_completion(struct app *c);
+int cmd_man(struct app *c);
+void version_print(void);
 
 #endif

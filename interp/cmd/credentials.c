@@ -79,6 +79,8 @@ static bool runbook_needs(struct app *c, const struct runbook *rb) {
 bool credentials_for(struct app *c, const struct runbook *rb) {
     const struct site_ucp *u = c->site->ucp;
     struct arena *a = c->arena;
+    if ((!rb || rb->nparts) && !app_require_http(c)) /* do not ask for a password that quorate cannot send */
+        return false;
     if (c->world || !u || !*u->password_from || (rb && !runbook_needs(c, rb)))
         return true;
     const struct val *ucp = val_get(c->task_world.site, "ucp");

@@ -55,6 +55,14 @@ static const char *ask(struct arena *a, const char *const *argv) {
     return ask_with(a, argv, NULL, 0).text;
 }
 
+const char *git_init(struct arena *a, const char *dir) {
+    const char *const find[] = {"git", "-C", dir, "rev-parse", "--git-dir", NULL}, *const init[] = {"git", "-C", dir, "init", "--quiet", NULL};
+    if (ask(a, find))
+        return NULL;
+    const struct answer w = ask_with(a, init, NULL, 0);
+    return w.text ? NULL : w.why;
+}
+
 /* ---- the files of a commit ---- */
 
 /* The reason for a refusal begins with this text if quorate does not know whether the files have changed. */

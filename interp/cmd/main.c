@@ -40,13 +40,15 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
     {"capture", "", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows.",
      LANGUAGE | OPT_OUTPUT | OPT_WORLD, 0, 0, cmd_capture},
-    {"new", "FILE.yaml | site [FILE.yaml]", "Create a runbook with its tests, or the site file of a swarm. 'new site' asks an engine which machines the swarm has.",
+    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or the site file of a swarm. 'new site' asks an engine which machines the swarm has. "
+                                                "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
      OPT_FROM, 1, 2, cmd_new},
     {"export", "RUN", "Print a run as a file for quorate import. The file has a checksum. RUN is the ID of the run, or 'last' for the newest run.",
      OPT_SITE | OPT_STORE, 1, 1, cmd_export},
     {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, both must be the same.", OPT_SITE | OPT_STORE, 1, 1, cmd_import},
     {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
     {"schema", "[runbook|test]", "Print the JSON Schema of runbooks or of their tests. Editors can use this schema.", 0, 0, 1, cmd_schema},
+    {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
     {0},
 };
 
@@ -83,7 +85,7 @@ const struct option_info option_infos[] = {
     {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit status 10 if the plan changes something"},
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
-     "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST; default: the engine that docker uses"},
+     "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST; default without DIR: the engine that docker uses"},
     {"source", 0, NULL, OPT_SOURCE, KIND_FLAG, offsetof(struct options, source), "print the Lua or YAML text"},
     {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format; the first format is the default"},
     {"verbose", 'v', NULL, OPT_VERBOSE, KIND_FLAG, offsetof(struct options, verbose), "show more details"},
@@ -114,10 +116,14 @@ const char *const *output_words(const struct command_info *cmd) {
     return outputs[i].words;
 }
 
+bool command_accepts(const struct command_info *cmd, const struct option_info *o) {
+    return !o->bit || (o->bit & cmd->options);
+}
+
 static void print_options(FILE *out, const struct command_info *cmd) {
     for (int i = 0; i < noptions; i++) {
         const struct option_info *o = &option_infos[i];
-        if (o->bit && !(o->bit & cmd->options))
+        if (!command_accepts(cmd, o))
             continue;
         char left[64];
         int n = snprintf(left, sizeof left, "--%s%s%s", o->name, o->arg ? " " : "", o->arg ? o->arg : "");
@@ -130,10 +136,9 @@ static void print_options(FILE *out, const struct command_info *cmd) {
     }
 }
 
-/* Returns the length of the first sentence. */
-static size_t first_sentence(const char *text) {
-    const char *end = strstr(text, ". ");
-    return end ? (size_t)(end + 1 - text) : strlen(text);
+size_t command_summary_len(const struct command_info *cmd) {
+    const char *end = strstr(cmd->text, ". ");
+    return end ? (size_t)(end + 1 - cmd->text) : strlen(cmd->text);
 }
 
 static void print_help(FILE *out, const struct command_info *cmd) {
@@ -145,7 +150,7 @@ static void print_help(FILE *out, const struct command_info *cmd) {
     }
     out_adds(out, "usage: quorate COMMAND [WORD...] [OPTION...]\n\nRunbooks for clusters that have lost their quorum.\n\n");
     for (const struct command_info *i = command_infos; i->name; i++)
-        out_printf(out, "  %-10s %.*s\n", i->name, (int)first_sentence(i->text), i->text);
+        out_printf(out, "  %-10s %.*s\n", i->name, (int)command_summary_len(i), i->text);
     out_adds(out, "\nFor the options of a command: quorate COMMAND --help. For the version: quorate --version.\n\nexit status:\n");
     for (const struct exit_info *e = exits; e->text; e++)
         out_printf(out, "  %3d  %s\n", e->status, e->text);
@@ -161,7 +166,7 @@ static void words_add(struct arena *a, struct words *w, const char *s) {
 
 static bool take_option(struct app *c, const struct command_info *cmd, const struct option_info *o, const char *arg) {
     void *at = (char *)&c->opt + o->at;
-    if (o->bit && !(o->bit & cmd->options)) {
+    if (!command_accepts(cmd, o)) {
         struct buf b = BUF_INIT;
         for (const struct command_info *i = command_infos; i->name; i++)
             if (o->bit & i->options)
@@ -229,7 +234,7 @@ static bool read_options(struct app *c, const struct command_info *cmd, int argc
     return true;
 }
 
-static const struct command_info *command_named(const char *name) {
+const struct command_info *command_named(const char *name) {
     const char *names[32];
     size_t n = 0;
     for (const struct command_info *i = command_infos; i->name; i++) {
@@ -282,7 +287,7 @@ int main(int argc, char **argv) {
         return told(argc < 2 ? EXIT_USAGE : EXIT_DONE);
     }
     if (!strcmp(argv[1], "--version") || !strcmp(argv[1], "version")) {
-        out_adds(stdout, "quorate " QUORATE_VERSION "\n");
+        version_print();
         return told(EXIT_DONE);
     }
     const struct command_info *cmd = command_named(argv[1]);

@@ -2,6 +2,7 @@
 
 #include "base/redact.h"
 #include "cmd/cmd.h"
+#include "cmd/new_repository.h"
 #include "io/engine_choice.h"
 #include "ui/out.h"
 #include "value/file.h"
@@ -204,10 +205,14 @@ static void print_table(const struct machines *all, struct buf *out) {
     }
 }
 
-static const char *site_name(struct arena *a, const char *file, const struct machine *first) {
-    const char *last = strrchr(file, '/'), *base = last ? last + 1 : file;
-    const size_t n = strcspn(base, ".");
-    return strcmp(file, "-") && n && strncmp(base, "site.", 5) ? arena_strndup(a, base, n) : arena_printf(a, "swarm-of-%s", first->name);
+/* Returns the name of the file or folder, without its ending. If that name says nothing about the site, uses the name of the first machine. */
+static const char *site_name(struct arena *a, const char *target, const struct machine *first) {
+    const char *base = target;
+    for (const char *p = target; *p; p++)
+        if (*p == '/' && p[1] && p[1] != '/')
+            base = p + 1;
+    const char *name = arena_strndup(a, base, strcspn(base, "./"));
+    return *name && strcmp(name, "-") && strcmp(name, "site") ? name : arena_printf(a, "swarm-of-%s", first->name);
 }
 
 /* Returns a sentence about facts that could be missing in the file, or NULL. */
@@ -222,43 +227,63 @@ static const char *missing_text(const struct search *s) {
     return arena_printf(s->c->arena, "Workers could be missing, because no manager could list the nodes: %s", s->nodes_why ? s->nodes_why : "no manager answers");
 }
 
-static int write_site(struct search *s, const char *file) {
+static bool names_folder(const char *target) {
+    const char *dot = strrchr(target, '.');
+    return strcmp(target, "-") && (!dot || (strcmp(dot, ".yaml") && strcmp(dot, ".yml")));
+}
+
+static int write_site(struct search *s, const char *target) {
     struct app *c = s->c;
-    const bool piped = !strcmp(file, "-");
-    const char *missing = missing_text(s);
+    const bool piped = !strcmp(target, "-"), is_folder = names_folder(target);
+    const char *missing = missing_text(s), *file = is_folder ? path_join(c->arena, target, "site.yaml") : target;
     struct buf text = BUF_INIT, table = BUF_INIT;
-    machines_print(&s->all, site_name(c->arena, file, s->all.items[0]), missing, &s->tls, &text);
+    machines_print(&s->all, site_name(c->arena, target, s->all.items[0]), missing, &s->tls, &text);
     print_table(&s->all, &table);
     struct site *site;
     bool ok = true;
     if (piped)
         out_buf(stdout, &text);
     else
-        ok = file_write_there(file, 0644, text.data, text.len, c->err) && site_load(c->arena, file, engines_check_url, &site, c->err);
+        ok = (is_folder ? repository_write(c, target, text.data) : file_write_there(file, 0644, text.data, text.len, c->err)) &&
+             site_load(c->arena, file, engines_check_url, &site, c->err);
     if (ok) {
         FILE *to = piped ? stderr : stdout;
         if (missing)
             out_printf(to, "%s\n", missing);
         out_buf(to, &table);
-        if (!piped)
+        if (is_folder) {
+            repository_finish(c, target);
+        } else if (!piped) {
             out_printf(to, "%s was created. If an engine does not answer, correct its URL in this file. Then run:\n", file);
-        if (!piped)
             out_printf(to, "  quorate diagnose --site %s\n", arena_shell_word(c->arena, file));
+        }
     }
     buf_done(&text);
     buf_done(&table);
     return app_report(c);
 }
 
-static bool file_fits(struct app *c, const char *file) {
-    const char *dot = strrchr(file, '.');
+/* Creates a repository without asking an engine. The example nodes have no URL, because an example address could belong to a real machine. */
+static int write_example(struct app *c, const char *dir) {
+    static const char head[] = "# Replace the name and the nodes. `quorate new site - --from ENGINE` prints them for your swarm. `quorate doc site` lists all keys.\n"
+                               "site: example\n"
+                               "nodes:\n"
+                               "  node1: {}                    # such as { engine: \"ssh://root@10.0.0.1\", address: 10.0.0.1 }\n"
+                               "  node2: {}\n"
+                               "  node3: {}\n";
+    if (repository_write(c, dir, head)) {
+        out_adds(stdout, "The nodes are examples, because you did not name an engine with --from.\n");
+        repository_finish(c, dir);
+    }
+    return app_report(c);
+}
+
+static bool check_target(struct app *c, const char *target) {
     struct stat st;
-    if (!strcmp(file, "-"))
-        return true;
-    if (!dot || (strcmp(dot, ".yaml") && strcmp(dot, ".yml")))
-        err_add(c->err, mark_none(), "usage", "'%s' is not a valid name for a site file: it must end in .yaml, or be '-' for standard output", file);
-    else if (!lstat(file, &st))
-        diag_hint(c->err, err_add(c->err, mark_none(), "file", "'%s' exists already", file), "choose another file: quorate new site FILE.yaml");
+    if (names_folder(target))
+        return repository_check_folder(c, target);
+    if (strcmp(target, "-") && !lstat(target, &st))
+        diag_hint(c->err, err_add(c->err, mark_none(), "file", "'%s' exists already", target), "choose another file: quorate new site FILE.yaml");
     return !c->err->nerrors;
 }
 
@@ -270,12 +295,14 @@ static const char *absolute(struct arena *a, const char *path) {
 }
 
 int new_site(struct app *c) {
-    const char *file = c->argc > 1 ? c->argv[1] : path_yaml(c->arena, "site"), *why;
+    const char *target = c->argc > 1 ? c->argv[1] : path_yaml(c->arena, "site"), *why;
     const char *const from[] = {c->opt.from, NULL};
     struct search s = {.c = c, .all = {.arena = c->arena}};
     const struct engine_spec *first = &c->choice;
-    if (!file_fits(c, file))
+    if (!check_target(c, target))
         return app_report(c);
+    if (names_folder(target) && !c->opt.from)
+        return write_example(c, target);
     if (c->opt.from && !endpoint_parse(c->arena, c->opt.from, &s.from, &why)) {
         redact_url(c->opt.from);
         struct diag *d = err_add(c->err, mark_none(), "usage", "'%s' is not the URL of an engine: %s", c->opt.from, why);
@@ -289,5 +316,5 @@ int new_site(struct app *c) {
     if (!app_engines(c) || !endpoint_parse(c->arena, first->endpoints[0], &s.from, &why))
         return app_report(c);
     s.tls = (struct tls_files){absolute(c->arena, first->ca), absolute(c->arena, first->cert), absolute(c->arena, first->key), first->insecure};
-    return search(&s) ? write_site(&s, file) : app_report(c);
+    return search(&s) ? write_site(&s, target) : app_report(c);
 }

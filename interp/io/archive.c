@@ -1,8 +1,9 @@
 #include "io/archive.h"
 
+#include "io/linkage.h"
+
 #include <archive.h>
 #include <archive_entry.h>
-#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
@@ -21,10 +22,9 @@ enum { gzip_window = 15 + 16 }; /* reads gzip with any window (inflateInit2 in z
 #define ARCHIVE_FUNCTIONS(X)                                                                                                           \
     X(archive_read_new) X(archive_read_support_filter_gzip) X(archive_read_support_format_tar) X(archive_read_support_format_zip)     \
     X(archive_read_open_filename) X(archive_read_next_header) X(archive_read_data) X(archive_entry_pathname) X(archive_error_string)   \
-    X(archive_filter_bytes) X(archive_read_free) X(inflateInit2_) X(inflate) X(inflateReset) X(inflateEnd)
+    X(archive_filter_bytes) X(archive_read_free) X(inflateInit2_) X(inflate) X(inflateReset) X(inflateEnd) X(archive_version_number) X(zlibVersion)
 
 struct library {
-    void *handle;
 #define X(name) __typeof__(&name) name;
     ARCHIVE_FUNCTIONS(X)
 #undef X
@@ -32,16 +32,25 @@ struct library {
 
 /* dlsym also finds the functions of zlib, because libarchive is linked with zlib (dlsym(3)). */
 static bool load(struct library *l) {
-    l->handle = dlopen("libarchive.so.13", RTLD_NOW | RTLD_LOCAL);
-    if (!l->handle)
+    static const char *const files[] = {"libarchive.so.13", NULL};
+    void *handle = linkage_open(files);
+    if (!handle)
         return false;
 #define X(name)                                                                                                                        \
-    *(void **)&l->name = dlsym(l->handle, #name);                                                                                      \
+    l->name = LINKAGE_FUNCTION(handle, name);                                                                                          \
     if (!l->name)                                                                                                                      \
         return false;
     ARCHIVE_FUNCTIONS(X)
 #undef X
     return true;
+}
+
+const char *archive_library_version(struct arena *a) {
+    struct library l;
+    if (!load(&l))
+        return NULL;
+    const int n = l.archive_version_number();
+    return arena_printf(a, "%d.%d.%d (zlib/%s)", n / 1000000, n / 1000 % 1000, n % 1000, l.zlibVersion());
 }
 
 /* ---- detecting the format ---- */
@@ -275,7 +284,7 @@ void archive_read(struct arena *a, const char *path, struct archive_member *memb
         return;
     }
     if (!load(&l)) {
-        ret->why = "libarchive cannot be loaded: install libarchive13";
+        ret->why = ARCHIVE_LIBRARY_MISSING;
         return;
     }
     struct reading r = {.l = &l, .arena = a, .path = path, .report = ret, .members = members, .nmembers = n, .data = arena_alloc(a, block)};

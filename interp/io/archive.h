@@ -28,4 +28,8 @@ struct archive_report {
  * blocks, so do not call it on the thread of the event loop. */
 void archive_read(struct arena *a, const char *path, struct archive_member *members, size_t n, struct archive_report *ret);
 
+#define ARCHIVE_LIBRARY_MISSING "install the package libarchive13: quorate cannot load libarchive.so.13"
+/* Returns the versions of libarchive and zlib, or NULL if libarchive cannot be loaded. */
+const char *archive_library_version(struct arena *a);
+
 #endif

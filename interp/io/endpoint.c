@@ -144,7 +144,7 @@ static void ssh_ended(void *ud, const struct process_result *r) {
     e->ssh = NULL;
     e->ended = true;
     if (r->error)
-        snprintf(e->why, sizeof e->why, "ssh could not be started: %s", r->error);
+        snprintf(e->why, sizeof e->why, "quorate needs the program ssh (package openssh-client), but could not start it: %s", r->error);
     else if (*e->said)
         snprintf(e->why, sizeof e->why, "%s%s", strncmp(e->said, "ssh: ", 5) ? "ssh: " : "", e->said);
     else if (r->signal)

@@ -1,9 +1,9 @@
 #include "io/http_priv.h"
 
 #include "base/arena.h"
+#include "io/linkage.h"
 
 #include <ctype.h>
-#include <dlfcn.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,22 +13,33 @@ static const size_t default_body = (size_t)64 << 20;
 static int on_socket(CURL *easy, curl_socket_t fd, int what, void *ud, void *socket_ud);
 static int on_timer_wanted(CURLM *multi, long ms, void *ud);
 
-static bool load(struct http *h) {
-    if (h->tried)
-        return h->multi != NULL;
-    h->tried = true;
-    static const char *const names[] = {"libcurl.so.4", "libcurl-gnutls.so.4"};
-    for (size_t i = 0; !h->library && i < sizeof names / sizeof *names; i++)
-        h->library = dlopen(names[i], RTLD_NOW | RTLD_LOCAL);
-    if (!h->library)
+static bool load_functions(struct curl *curl) {
+    static const char *const files[] = {"libcurl.so.4", "libcurl-gnutls.so.4", NULL};
+    void *library = linkage_open(files);
+    if (!library)
         return false;
 #define X(name)                                                                                                                        \
-    *(void **)&h->curl.name = dlsym(h->library, #name);                                                                                \
-    if (!h->curl.name)                                                                                                                 \
+    curl->name = LINKAGE_FUNCTION(library, name);                                                                                      \
+    if (!curl->name)                                                                                                                   \
         return false;
     CURL_FUNCTIONS(X)
 #undef X
-    if (h->curl.curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
+    return true;
+}
+
+const char *http_library_version(struct arena *a) {
+    struct curl curl;
+    if (!load_functions(&curl))
+        return NULL;
+    const curl_version_info_data *info = curl.curl_version_info(CURLVERSION_NOW);
+    return arena_printf(a, "%s (%s)", info->version, info->ssl_version ? info->ssl_version : "no TLS");
+}
+
+bool http_load_library(struct http *h) {
+    if (h->tried)
+        return h->multi != NULL;
+    h->tried = true;
+    if (!load_functions(&h->curl) || h->curl.curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return false;
     h->multi = h->curl.curl_multi_init();
     if (!h->multi)
@@ -280,7 +291,7 @@ static void on_soon(void *ud) {
     struct http_request *r = ud;
     r->soon = 0;
     const char *file = *r->from.error ? r->from.error : r->answer.to.error;
-    finish(r, r->cancelled ? HTTP_CANCELLED : r->early, r->cancelled ? "cancelled" : *file ? file : "libcurl cannot be loaded: install libcurl4");
+    finish(r, r->cancelled ? HTTP_CANCELLED : r->early, r->cancelled ? "cancelled" : *file ? file : HTTP_LIBRARY_MISSING);
 }
 
 struct http_request *http_start(struct http *h, const struct http_spec *spec) {
@@ -293,7 +304,7 @@ struct http_request *http_start(struct http *h, const struct http_spec *spec) {
     h->all = r;
     http_file_init(&r->from);
     const bool files = (!spec->body_file || http_file_send(&r->from, spec->body_file)) && (!spec->to_file || http_file_take(&r->answer.to, spec->to_file));
-    if (!files || !load(h)) {
+    if (!files || !http_load_library(h)) {
         r->early = files ? HTTP_UNAVAILABLE : HTTP_FILE;
         r->soon = loop_timer(h->loop, 0, on_soon, r);
         return r;

@@ -62,8 +62,15 @@ struct http_spec {
     void *ud;
 };
 
+#define HTTP_LIBRARY_MISSING "install the package libcurl4: quorate cannot load libcurl.so.4"
+struct arena;
+/* Returns the versions of libcurl and of its TLS library, or NULL if libcurl cannot be loaded. */
+const char *http_library_version(struct arena *a);
+
 struct http *http_new(struct loop *l);
 void http_free(struct http *h);
+/* Returns false if libcurl cannot be loaded. The first request also calls this function. */
+bool http_load_library(struct http *h);
 /* Copies everything in spec. Never returns NULL: the callback `done` gets all errors. */
 struct http_request *http_start(struct http *h, const struct http_spec *spec);
 void http_cancel(struct http_request *r); /* calls `done` with HTTP_CANCELLED */

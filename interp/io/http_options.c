@@ -1,6 +1,7 @@
 #include "io/http_priv.h"
 
 #include "base/arena.h"
+#include "io/linkage.h"
 
 #include <string.h>
 #include <strings.h>
@@ -64,8 +65,11 @@ static void set_body(struct http_request *r, const struct http_spec *spec) {
 }
 
 static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec) {
-    if (spec->ca)
-        SET(CURLOPT_CAINFO, spec->ca);
+    const struct ca_paths machine = linkage_find_ca();
+    if (spec->ca || machine.file)
+        SET(CURLOPT_CAINFO, spec->ca ? spec->ca : machine.file);
+    if (machine.folder)
+        SET(CURLOPT_CAPATH, machine.folder);
     if (spec->cert)
         SET(CURLOPT_SSLCERT, spec->cert);
     if (spec->key)

@@ -12,7 +12,7 @@
 
 #define CURL_FUNCTIONS(X)                                                                                                              \
     X(curl_global_init) X(curl_easy_init) X(curl_easy_setopt) X(curl_easy_getinfo) X(curl_easy_cleanup) X(curl_easy_strerror)          \
-    X(curl_slist_append) X(curl_slist_free_all) X(curl_multi_init) X(curl_multi_setopt) X(curl_multi_add_handle)                       \
+    X(curl_slist_append) X(curl_slist_free_all) X(curl_multi_init) X(curl_multi_setopt) X(curl_multi_add_handle) X(curl_version_info)  \
     X(curl_easy_send) X(curl_easy_recv) X(curl_multi_remove_handle) X(curl_multi_socket_action) X(curl_multi_assign) X(curl_multi_info_read) X(curl_multi_cleanup)
 
 /* curl.h also defines macros with these names, which check types. dlsym needs the functions. */
@@ -29,7 +29,6 @@ struct curl {
 struct http {
     struct loop *loop;
     struct curl curl;
-    void *library;
     CURLM *multi;
     bool tried;
     uint64_t timer;

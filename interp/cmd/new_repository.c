@@ -1,0 +1,76 @@
+#include "cmd/new_repository.h"
+
+#include "cmd/embedded.h"
+#include "ui/out.h"
+#include "value/file.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+/* Returns the path of an embedded file in the new repository, or NULL if the file does not belong there. */
+static const char *skeleton_path(const struct embedded_file *f) {
+    static const char prefix[] = "interp/cmd/skeleton/";
+    return strncmp(f->name, prefix, sizeof prefix - 1) ? NULL : f->name + sizeof prefix - 1;
+}
+
+bool repository_check_folder(struct app *c, const char *dir) {
+    if (!*dir)
+        err_add(c->err, mark_none(), "usage", "the name of the folder is empty");
+    for (const struct embedded_file *f = embedded_files; f->name && !c->err->nerrors; f++) {
+        if (!skeleton_path(f))
+            continue;
+        const char *path = path_join(c->arena, dir, skeleton_path(f));
+        struct stat st;
+        if (!lstat(path, &st))
+            diag_hint(c->err, err_add(c->err, mark_none(), "file", "'%s' exists already", path), "choose another folder: quorate new site DIR");
+        else if (errno != ENOENT)
+            err_add(c->err, mark_none(), "file", "quorate cannot create '%s': %s", path, strerror(errno));
+    }
+    return !c->err->nerrors;
+}
+
+/* Creates the missing folders above a file, and appends their paths to `created`. */
+static bool create_parents(struct app *c, const char *path, struct val *created) {
+    for (const char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
+        const char *folder = arena_strndup(c->arena, path, (size_t)(slash - path));
+        if (!mkdir(folder, 0777)) {
+            val_list_add(c->arena, created, val_str(c->arena, folder));
+        } else if (errno != EEXIST) {
+            err_add(c->err, mark_none(), "file", "quorate cannot create the folder '%s': %s", folder, strerror(errno));
+            return false;
+        }
+    }
+    return true;
+}
+
+bool repository_write(struct app *c, const char *dir, const char *site_head) {
+    struct val *created = val_list_new(c->arena);
+    for (const struct embedded_file *f = embedded_files; f->name; f++) {
+        const char *name = skeleton_path(f);
+        if (!name)
+            continue;
+        const char *path = path_join(c->arena, dir, name);
+        const char *text = arena_printf(c->arena, "%s%s", strcmp(name, "site.yaml") ? "" : site_head, (const char *)f->data);
+        if (!create_parents(c, path, created) || !file_write_there(path, 0644, text, strlen(text), c->err)) {
+            for (size_t i = val_len(created); i-- > 0;)
+                (void)remove(val_cstr(val_at(created, i)));
+            return false;
+        }
+        val_list_add(c->arena, created, val_str(c->arena, path));
+    }
+    return true;
+}
+
+void repository_finish(struct app *c, const char *dir) {
+    const char *why = git_init(c->arena, dir);
+    out_printf(stdout, "quorate created these files in %s:\n", dir);
+    for (const struct embedded_file *f = embedded_files; f->name; f++)
+        if (skeleton_path(f))
+            out_printf(stdout, "  %s\n", skeleton_path(f));
+    if (why)
+        out_printf(stdout, "The files work without git, but 'git init' failed: %s\n", why);
+    out_adds(stdout, "Check the nodes in site.yaml. Then run:\n");
+    out_printf(stdout, "  cd %s%s\n", *dir == '-' ? "./" : "", arena_shell_word(c->arena, dir));
+    out_adds(stdout, "  quorate test\n  quorate diagnose\n");
+}

@@ -1,0 +1,15 @@
+/* new_repository.h: creates the repository of `quorate new site DIR` from the files in interp/cmd/skeleton, which the binary contains. */
+#ifndef CMD_NEW_REPOSITORY_H
+#define CMD_NEW_REPOSITORY_H
+
+#include "cmd/cmd.h"
+
+/* Checks that no new file would replace an existing one. On failure, returns false with an error in c->err. */
+bool repository_check_folder(struct app *c, const char *dir);
+/* Writes all files. site_head: the beginning of site.yaml, with the name and the nodes. On failure, removes the new files and folders, and returns false with
+ * an error in c->err. */
+bool repository_write(struct app *c, const char *dir, const char *site_head);
+/* Makes the folder a git repository if possible. Prints the files and the next commands. */
+void repository_finish(struct app *c, const char *dir);
+
+#endif

@@ -1,0 +1,25 @@
+/* linkage.h: the differences between the normal program and the portable file. The normal program loads libcurl and libarchive at their first use. The
+ * portable file is static and contains both. For the portable file, make compiles each file that includes this header again, with QUORATE_PORTABLE. */
+#ifndef IO_LINKAGE_H
+#define IO_LINKAGE_H
+
+/* Loads the first shared library in `files` that exists, and returns its handle, or NULL. The list ends with NULL. Always succeeds in the portable file. */
+void *linkage_open(const char *const *files);
+
+/* Returns a pointer to a function of the library, or NULL. */
+#ifdef QUORATE_PORTABLE
+#define LINKAGE_FUNCTION(handle, name) (&(name))
+#else
+#include <dlfcn.h>
+#define LINKAGE_FUNCTION(handle, name) ((__typeof__(&(name)))dlsym(handle, #name))
+#endif
+
+/* The CA certificates of this machine. NULL: use the default of libcurl. */
+struct ca_paths {
+    const char *file, *folder;
+};
+struct ca_paths linkage_find_ca(void);
+
+extern const char linkage_name[]; /* "static" or "dynamic" */
+
+#endif
