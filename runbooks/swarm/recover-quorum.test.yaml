@@ -83,6 +83,10 @@ cases:
     expect:
       order: ["replace[node2].leave", "replace[node2].down", "replace[node2].remove", "replace[node2].join"]
 
+  - name: a manager whose engine has an error leaves and joins again
+    set: { swarm.engines.node2: { answers: true, local_state: error, error: broken log, control: false, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
+    expect: { exit: 0, order: ["replace[node2].leave", "replace[node2].join"] }
+
   - name: additional machines join, and machines that are members already are left alone
     set:
       swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }

@@ -179,7 +179,7 @@ steps:
     for_each: ${{ swarm.leftover_nodes(state.swarm) }}
     steps:
       - id: leave
-        if: swarm.has_engine(state.swarm, item.name, item.node_id) and item.role == "manager"
+        if: swarm.has_old_state(state.swarm, item.name, item.node_id) and item.role == "manager"
         title: Remove ${{ item.name }} from the old swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }

@@ -221,6 +221,9 @@ local function read_managers(names, engines, main)
     managers[id] = { name = name, host = host or (mine and e.host) or nil, addr = addr, answers = mine and e.control,
                      reachability = record and record.ManagerStatus.Reachability or "unknown", in_raft = true,
                      members = mine and keys(e.members) or list{}, leader = mine and e.leader or nil }
+    -- If a manager leaves by force and joins again at the same address, the leader lists the old member as down and reachable (seen on Docker Engine
+    -- 20.10.24). The old member has no vote any more.
+    if record and (record.Status or {}).State == "down" and e and e.answers and e.node_id and not mine then managers[id].reachability = "unreachable" end
   end
   mark_shared(managers)
   return managers
