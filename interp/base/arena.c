@@ -66,6 +66,14 @@ void *mem_realloc(void *p, size_t size) {
     return q;
 }
 
+void *mem_grow(void *list, size_t n, size_t *cap, size_t size) {
+    if (n < *cap)
+        return list;
+    list = mem_realloc(list, (n * 2 + 16) * size);
+    *cap = n * 2 + 16;
+    return list;
+}
+
 char *mem_strdup(const char *s) {
     const size_t n = strlen(s) + 1;
     return memcpy(mem_alloc(n), s, n);
@@ -196,4 +204,12 @@ char *arena_printf(struct arena *a, const char *fmt, ...) {
 
 size_t arena_used(const struct arena *a) {
     return a->total;
+}
+
+void *arena_grow(struct arena *a, const void *list, size_t n, size_t *cap, size_t size) {
+    if (n < *cap)
+        return (void *)list;
+    void *more = arena_alloc(a, (n * 2 + 4) * size);
+    *cap = n * 2 + 4;
+    return n ? memcpy(more, list, n * size) : more;
 }

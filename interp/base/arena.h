@@ -31,11 +31,19 @@ size_t arena_used(const struct arena *a); /* bytes allocated since arena_new or 
 #define arena_new_of(a, type) ((type *)arena_alloc((a), sizeof(type)))
 #define arena_array(a, type, n) ((type *)arena_alloc((a), sizeof(type) * (size_t)(n)))
 
+/* Returns an array with the n elements of `list` and room for one more. *cap: the number of elements that fit. */
+void *arena_grow(struct arena *a, const void *list, size_t n, size_t *cap, size_t size);
+/* Appends an element to a growing array, and returns its address. The other elements can move. The arguments are evaluated several times. */
+#define arena_push(a, list, n, cap) ((list) = arena_grow((a), (list), (n), &(cap), sizeof *(list)), &(list)[(n)++])
+
 /* Heap memory for data that must live longer than an arena, or that often grows. If memory runs out, mem_alloc, mem_realloc and mem_strdup call
  * mem_none. */
 void *mem_alloc(size_t size); /* zeroed */
 void *mem_realloc(void *p, size_t size);
 char *mem_strdup(const char *s);
+/* Like arena_grow and arena_push, for an array on the heap. */
+void *mem_grow(void *list, size_t n, size_t *cap, size_t size);
+#define mem_push(list, n, cap) ((list) = mem_grow((list), (n), &(cap), sizeof *(list)), &(list)[(n)++])
 /* Prints the reason on standard error and ends the process with status 9. Used for errors after which no caller can continue. */
 _Noreturn void mem_die(const char *why);
 /* Ends the process because memory ran out, unless mem_on_none has set a function. Also called when a library reports that memory ran out. */

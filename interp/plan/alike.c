@@ -50,14 +50,7 @@ void alike_use(struct alike *k, const struct val *v) {
 }
 
 void alike_use_text(struct alike *k, const char *text) {
-    if (k->ntexts == k->cap) {
-        const char **more = arena_array(k->arena, const char *, k->cap * 2 + 4);
-        if (k->ntexts)
-            memcpy(more, k->texts, k->ntexts * sizeof *more);
-        k->texts = more;
-        k->cap = k->cap * 2 + 4;
-    }
-    k->texts[k->ntexts++] = text;
+    *arena_push(k->arena, k->texts, k->ntexts, k->cap) = text;
 }
 
 size_t alike_named(const struct alike *k) {

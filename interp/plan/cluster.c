@@ -93,11 +93,7 @@ const struct cluster *cluster_intern(struct cluster_set *s, struct model *m) {
     *c = (struct cluster){.model = m, .key = k};
     *slot = c;
     model_keep(m, s->parts, s->arena);
-    if (s->n == s->cap) {
-        s->cap = s->cap ? s->cap * 2 : 64;
-        s->all = mem_realloc(s->all, s->cap * sizeof *s->all);
-    }
-    s->all[s->n++] = c;
+    *mem_push(s->all, s->n, s->cap) = c;
     return c;
 }
 
@@ -228,14 +224,7 @@ static void occur(struct cluster_set *s, struct cluster *c, const struct def *e,
     const struct cluster *to = cluster_intern(s, m);
     if (to == c)
         return;
-    if (o->n == o->cap) {
-        struct occurrence *more = arena_array(s->arena, struct occurrence, o->cap * 2 + 4);
-        if (o->n)
-            memcpy(more, o->list, o->n * sizeof *more);
-        o->list = more;
-        o->cap = o->cap * 2 + 4;
-    }
-    o->list[o->n++] = (struct occurrence){.event = e, .text = choice_text(s->arena, e, choice), .to = to};
+    *arena_push(s->arena, o->list, o->n, o->cap) = (struct occurrence){.event = e, .text = choice_text(s->arena, e, choice), .to = to};
 }
 
 static void occur_each(struct cluster_set *s, struct cluster *c, const struct def *e, const struct val *choices, const struct val *likes,

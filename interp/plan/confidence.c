@@ -1,6 +1,12 @@
-#include "plan/predict_priv.h"
+#include "plan/predict.h"
 
 #include <string.h>
+
+static void mark_put(struct arena *a, struct map *marks, const char *name, enum known k) {
+    enum known *mark = arena_new_of(a, enum known);
+    *mark = k;
+    map_put(marks, name, mark);
+}
 
 static enum known part_known(const struct prediction *w, const char *part) {
     const enum known *k = map_get(w->parts, part);
@@ -16,23 +22,16 @@ static enum known any_part_known(const struct prediction *w) {
 }
 
 void part_taint(struct prediction *w, const char *part, enum known k) {
-    enum known *slot = map_get(w->parts, part);
-    if (!slot) {
-        slot = arena_new_of(w->arena, enum known);
-        *slot = KNOWN_PROBED;
-        map_put(w->parts, part, slot);
-    }
-    if (k > *slot)
-        *slot = k;
+    mark_put(w->arena, w->parts, part, known_worst(k, part_known(w, part)));
 }
 
-const struct result *result_of(const struct frame *f, const char *id) {
-    for (; f; f = f->parent) {
-        const struct result *r = map_get(f->results, id);
-        if (r)
-            return r;
-    }
-    return NULL;
+enum known result_known(const struct prediction *w, const char *path) {
+    const enum known *k = path ? map_get(w->results, path) : NULL;
+    return k ? *k : KNOWN_UNKNOWN;
+}
+
+void result_mark(struct prediction *w, const char *path, enum known k) {
+    mark_put(w->arena, w->results, path, k);
 }
 
 enum known known_worst(enum known a, enum known b) {
@@ -58,10 +57,11 @@ static void known_see(void *ud, const struct expr *e) {
         else if (!strcmp(root, "item") || !strcmp(root, "index"))
             k = s->f->item_known;
         else if (!strcmp(root, "steps")) {
-            const struct result *res = name ? result_of(s->f, name) : NULL;
-            k = res ? res->known : KNOWN_UNKNOWN; /* steps[…] can read any step */
+            const struct item *own;
+            const struct fan *step = name ? origin_find(s->f->at, name, &own) : NULL;
+            k = step ? result_known(s->w, own ? own->path : step->path) : KNOWN_UNKNOWN; /* steps[…] can read any step */
         }
-        const struct val *needs = capability_needs(s->w->ld, r);
+        const struct val *needs = capability_needs(s->w->ev.ld, r);
         for (size_t n = 0; n < val_len(needs); n++)
             k = known_worst(k, part_known(s->w, val_cstr(val_at(needs, n))));
         if (k > s->known)
@@ -82,16 +82,3 @@ enum known known_tmpl(const struct prediction *w, const struct frame *f, const s
         tmpl_each(t, known_see, &s);
     return s.known;
 }
-
-enum known predict_known(struct prediction *w, const struct check *c, const struct bind *bind) {
-    if (c->capability) {
-        enum known k = KNOWN_PROVED;
-        const struct val *needs = val_get(c->capability->decl, "needs");
-        for (size_t i = 0; i < val_len(needs); i++)
-            k = known_worst(k, part_known(w, val_cstr(val_at(needs, i))));
-        return k;
-    }
-    struct frame f = {.bind = bind, .results = map_new(w->arena)};
-    return known_expr(w, &f, c->expr);
-}
-

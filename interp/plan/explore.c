@@ -16,31 +16,23 @@ static struct key node_key(const struct machine *m) {
     struct key k = key_of("node");
     key_add_ptr(&k, m->at);
     key_add(&k, (uint64_t)m->events);
-    xlist_key(&k, m->root);
+    progress_key(&k, m->root);
     return k;
 }
 
 static uint32_t record_add(struct search *s, uint32_t parent, const struct machine *m) {
-    if (s->n == s->cap) {
-        s->cap = s->cap ? s->cap * 2 : 1024;
-        s->records = mem_realloc(s->records, s->cap * sizeof *s->records);
-    }
-    struct record *r = &s->records[s->n];
+    struct record *r = mem_push(s->records, s->n, s->cap);
     *r = (struct record){.parent = parent, .nnotes = (uint32_t)m->nnotes, .at = m->at};
     if (m->nnotes) {
         struct note *notes = arena_array(s->set->arena, struct note, m->nnotes);
         memcpy(notes, m->notes, m->nnotes * sizeof *notes);
         r->notes = notes;
     }
-    return (uint32_t)s->n++;
+    return (uint32_t)s->n - 1;
 }
 
 static void level_add(struct level *l, const struct machine *m, uint32_t record) {
-    if (l->n == l->cap) {
-        l->cap = l->cap ? l->cap * 2 : 64;
-        l->nodes = mem_realloc(l->nodes, l->cap * sizeof *l->nodes);
-    }
-    l->nodes[l->n++] = (struct node){.root = xlist_copy(l->arena, m->root), .at = m->at, .record = record, .events = m->events};
+    *mem_push(l->nodes, l->n, l->cap) = (struct node){.root = progress_copy(l->arena, m->root), .at = m->at, .record = record, .events = m->events};
 }
 
 static void level_free(struct level *l) {
@@ -51,13 +43,6 @@ static void level_free(struct level *l) {
 
 /* ---- one state ---- */
 
-static bool accepted(const struct search *s, const char *rule) {
-    for (const char *const *p = s->spec->accepted; p && *p; p++)
-        if (!strcmp(*p, rule))
-            return true;
-    return false;
-}
-
 /* Records the rules that the transition has broken. Returns whether all these rules are accepted. Otherwise the search does not continue from
  * the new state. */
 static bool judge(struct search *s, const struct cluster *from, uint32_t parent) {
@@ -67,7 +52,7 @@ static bool judge(struct search *s, const struct cluster *from, uint32_t parent)
     bool go_on = true;
     for (size_t i = 0; i < n; i++) {
         tell_breach(s, &b[i], parent, m->notes, m->nnotes, from, m->at, false);
-        go_on &= accepted(s, b[i].rule->name);
+        go_on &= rule_is_accepted(s->spec->accepted, b[i].rule);
     }
     return go_on;
 }
@@ -85,7 +70,7 @@ static void arrived(struct search *s, const struct node *from) {
     if (*slot)
         return;
     *slot = s;
-    level_add(m->at == from->at ? &s->now : &s->next, m, record_add(s, from->record, m));
+    level_add(m->at == from->at ? &s->same : &s->next, m, record_add(s, from->record, m));
 }
 
 /* Handles a state in which no step can start or end. After a run without failures and events, each `finally` rule that held at the start must
@@ -113,8 +98,8 @@ static uint64_t work_done(const struct search *s) {
 
 static size_t bytes_kept(const struct search *s) {
     const size_t used = sandbox_used(s->spec->ld->sandbox);
-    return (used > s->used ? used - s->used : 0) + arena_used(s->set->arena) + arena_used(s->now.arena) + arena_used(s->next.arena) +
-           s->cap * sizeof *s->records;
+    return (used > s->used ? used - s->used : 0) + arena_used(s->set->arena) + arena_used(s->now.arena) + arena_used(s->same.arena) +
+           arena_used(s->next.arena) + s->cap * sizeof *s->records;
 }
 
 /* Returns the number by which the limits for time and memory are divided. The first search, without failures and events (calm), gets only a quarter
@@ -159,7 +144,7 @@ static void expand(struct search *s, const struct node *from) {
     machine_look(m, from->at, from->events);
     note_error(s, from);
     do {
-        m->root = xlist_copy(m->scratch, from->root);
+        m->root = progress_copy(m->scratch, from->root);
         m->at = from->at;
         m->events = from->events;
         m->nnotes = 0;
@@ -191,6 +176,7 @@ static void first_state(struct search *s) {
 
 static void search_free(struct search *s) {
     level_free(&s->now);
+    level_free(&s->same);
     level_free(&s->next);
     arena_free(s->machine.scratch);
     s->machine.scratch = NULL;
@@ -206,27 +192,19 @@ static void search(struct search *s, bool calm) {
     s->out->ends = 0;
     s->machine.scratch = arena_new();
     s->now.arena = arena_new();
+    s->same.arena = arena_new();
+    s->next.arena = arena_new();
     first_state(s);
     while (s->now.n && !s->err->nerrors && !s->out->limit) {
-        s->next.arena = arena_new();
-        for (size_t i = 0; i < s->now.n && !s->err->nerrors && !over_limit(s); i++) { /* expand can add states to s->now */
-            const struct node from = s->now.nodes[i];
-            expand(s, &from);
-        }
+        for (size_t i = 0; i < s->now.n && !s->err->nerrors && !over_limit(s); i++)
+            expand(s, &s->now.nodes[i]);
+        struct level *nearest = s->same.n ? &s->same : &s->next;
+        const struct level empty = {.arena = arena_new()};
         level_free(&s->now);
-        s->now = s->next;
-        s->next = (struct level){0};
+        s->now = *nearest;
+        *nearest = empty;
     }
     search_free(s);
-}
-
-static const struct val *attested_map(struct arena *a, const struct val *run) {
-    const struct val *names = val_get(run, "attested");
-    struct val *m = val_map_new(a);
-    for (size_t i = 0; i < val_len(names); i++)
-        if (val_cstr(val_at(names, i)))
-            val_map_set(a, m, val_cstr(val_at(names, i)), val_bool(a, true));
-    return m;
 }
 
 /* Puts `finally` rules last, because they often fail as a result of another broken rule. */
@@ -243,7 +221,7 @@ static const struct explore_breach *by_weight(struct arena *a, const struct expl
 static void result(struct search *s) {
     struct explored *out = s->out;
     out->states = s->n;
-    out->breaches = by_weight(s->arena, out->breaches, out->nbreaches);
+    out->breaches = by_weight(s->arena, s->breaches, out->nbreaches);
     out->clusters = s->set->n;
     out->bounded = s->machine.bounded;
     if (!out->limit)
@@ -294,7 +272,7 @@ static void search_all(void *ud) {
     struct search *s = ud;
     find_alike(s);
     s->start = cluster_intern(s->set, model_clone(s->spec->state));
-    s->start = cluster_attested(s->set, s->start, attested_map(s->arena, s->spec->run));
+    s->start = cluster_attested(s->set, s->start, names_as_set(s->arena, val_get(s->spec->run, "attested")));
     search(s, true);
     const char *limit = s->out->limit;
     s->out->limit = NULL;

@@ -15,10 +15,10 @@ struct record {
     const struct cluster *at;
 };
 
-struct level { /* all states that are reached after the same number of changes of the cluster. A level is freed as a whole */
+struct level { /* states that are reached after the same number of changes of the cluster. A level is freed as a whole */
     struct arena *arena;
     struct node {
-        struct xlist *root;
+        struct item *root;
         const struct cluster *at;
         uint32_t record;
         int events;
@@ -32,7 +32,10 @@ struct search {
     struct machine machine;
     struct cluster_set *set;
     const struct cluster *start;
-    struct level now, next;
+    /* now: the states from which the search continues now.
+     * same, next: the new states without and with one more change of the cluster. */
+    struct level now, same, next;
+    struct explore_breach *breaches; /* out->nbreaches entries, in the order in which they were found */
     struct table *seen;      /* the keys of all states that were reached */
     struct record *records;
     size_t n, cap;

@@ -1,99 +1,89 @@
-#include "plan/explore_state.h"
+#include "plan/explore_step.h"
 
 #include <string.h>
 
-bool xitem_is_fragile(const struct xitem *it) {
-    const struct step *st = it->of->list->steps[it->of->fan];
-    return it->of->list->fragile || (st->nrescue && !it->rescuing) || st->continue_on_failure || (st->for_each && (st->try_each || st->max_failures));
+/* Copies and compares the progress of the steps. Of steps and items that are over, only the results that an expression reads count. So two sequences of steps
+ * with the same results lead to the same state. Equal values (cluster_val) and equal paths are stored once, and are compared by address. */
+
+static void copy_inside(struct arena *a, struct item *it);
+
+/* Gives an open fan its own copies of the items that are not over. */
+static void copy_items(struct arena *a, struct fan *to, const struct fan *from) {
+    const size_t parallel = (size_t)from->step->parallel;
+    to->items = arena_array(a, struct item, parallel < from->count ? parallel : from->count);
+    if (from->results)
+        to->results = memcpy(arena_array(a, const struct val *, from->count), from->results, from->count * sizeof *from->results);
+    for (size_t i = 0; i < from->nitems; i++)
+        if (from->items[i].status != ITEM_OVER) {
+            struct item *it = &to->items[to->nitems++];
+            *it = from->items[i];
+            it->fan = to;
+            copy_inside(a, it);
+        }
 }
 
-struct xlist *xlist_list(struct arena *a, struct xitem *owner, struct step *const *steps, size_t n, bool first_of) {
-    struct xlist *l = arena_alloc(a, sizeof *l + n * sizeof *l->fans);
-    l->owner = owner;
-    l->steps = steps;
-    l->n = n;
-    l->first_of = first_of;
-    l->fragile = first_of || (owner && xitem_is_fragile(owner));
-    for (size_t i = 0; i < n; i++)
-        l->fans[i].waits = first_of ? 0 : (uint32_t)steps[i]->nneeds;
-    return l;
-}
-
-/* ---- copies ---- */
-
-static struct xlist *copy_list(struct arena *a, const struct xlist *from, struct xitem *owner);
-
-static struct xopen *copy_open(struct arena *a, const struct xopen *from, struct xlist *list) {
-    struct xopen *o = arena_new_of(a, struct xopen);
-    *o = *from;
-    o->list = list;
-    o->items = arena_array(a, struct xitem *, from->n.all + 1);
-    if (from->vals) {
-        o->vals = arena_array(a, const struct val *, from->n.all + 1);
-        memcpy(o->vals, from->vals, from->n.all * sizeof *o->vals);
-    }
-    for (size_t i = 0; i < from->n.all; i++) {
-        if (!from->items[i])
-            continue;
-        struct xitem *it = arena_new_of(a, struct xitem);
-        *it = *from->items[i];
-        it->of = o;
-        if (it->inside)
-            it->inside = copy_list(a, it->inside, it);
-        o->items[i] = it;
-    }
-    return o;
-}
-
-static struct xlist *copy_list(struct arena *a, const struct xlist *from, struct xitem *owner) {
-    const size_t size = sizeof *from + from->n * sizeof *from->fans;
-    struct xlist *l = arena_alloc(a, size);
-    memcpy(l, from, size);
-    l->owner = owner;
-    for (size_t i = 0; i < l->n; i++)
-        if (l->fans[i].open)
-            l->fans[i].open = copy_open(a, l->fans[i].open, l);
-    return l;
-}
-
-struct xlist *xlist_copy(struct arena *a, const struct xlist *l) {
-    return copy_list(a, l, NULL);
-}
-
-/* ---- keys ---- */
-
-static void open_key(struct key *k, const struct xopen *o) {
-    key_add_ptr(k, o->list_val);
-    key_add(k, o->n.all << 32 | o->n.begun << 1 | o->dropped);
-    for (size_t i = 0; i < step_outcomes; i++)
-        key_add(k, o->ended[i]);
-    key_add_ptr(k, o->winner);
-    for (size_t i = 0; i < o->n.all; i++) {
-        if (o->vals)
-            key_add_ptr(k, o->vals[i]);
-        const struct xitem *it = o->items[i];
-        if (!it)
-            continue;
-        key_add(k, (uint64_t)i << 40 | (uint64_t)it->status << 33 | (uint64_t)it->effected << 32 | (uint64_t)it->rescuing << 31 | (uint64_t)it->attempt);
-        key_add_ptr(k, it->item);
-        key_add_ptr(k, it->with);
-        key_add_ptr(k, it->outputs);
-        key_add_ptr(k, it->inputs);
-        key_add_ptr(k, it->begun);
-        if (it->inside)
-            xlist_key(k, it->inside);
+static void copy_inside(struct arena *a, struct item *it) {
+    const struct fan *from = it->fans;
+    it->fans = arena_array(a, struct fan, it->nfans);
+    for (size_t i = 0; i < it->nfans; i++) {
+        struct fan *f = &it->fans[i];
+        *f = from[i];
+        f->owner = it;
+        f->list = it->fans;
+        f->failed_need = f->failed_need ? &it->fans[f->failed_need - from] : NULL;
+        f->winner = f->items = NULL;
+        f->results = NULL;
+        f->nitems = 0;
+        if (f->status == FAN_OPEN)
+            copy_items(a, f, &from[i]);
     }
 }
 
-void xlist_key(struct key *k, const struct xlist *l) {
-    key_add(k, (uint64_t)l->n << 32 | (uint64_t)l->bad << 3 | (uint64_t)l->unknown << 2 | (uint64_t)l->refused << 1 | (uint64_t)l->any_ok);
-    key_add(k, l->alt);
-    for (size_t i = 0; i < l->n; i++) {
-        const struct xfan *f = &l->fans[i];
-        /* f->end is left out, because its consequences are in f->val, in need_failed of other fans, and in the list */
-        key_add(k, (uint64_t)f->status << 40 | (uint64_t)f->need_failed << 39 | f->waits);
-        key_add_ptr(k, f->val);
-        if (f->open)
-            open_key(k, f->open);
+struct item *progress_copy(struct arena *a, const struct item *root) {
+    struct item *copy = arena_new_of(a, struct item);
+    *copy = *root;
+    copy_inside(a, copy);
+    return copy;
+}
+
+void item_values_key(struct key *k, const struct item *it) {
+    key_add(k, (uint64_t)it->index << 1 | it->rescuing);
+    key_add_ptr(k, it->item);
+    key_add_ptr(k, it->with);
+    key_add_ptr(k, it->outputs);
+    key_add_ptr(k, it->inputs);
+}
+
+static void items_key(struct key *k, const struct fan *f) {
+    key_add_ptr(k, f->list_recorded);
+    key_add(k, (uint64_t)f->begun << 1 | (f->already && item_has_alternatives(f->owner)));
+    for (size_t i = 0; f->over && i < step_outcomes; i++)
+        key_add(k, f->ended[i]);
+    for (size_t i = 0; f->results && i < f->begun; i++)
+        key_add_ptr(k, f->results[i]);
+    struct key sum = {{0}}; /* a sum, because the order of the items in the array does not matter */
+    for (const struct item *it = f->items; it < f->items + f->nitems; it++)
+        if (it->status != ITEM_OVER) {
+            struct key one = key_of("item");
+            key_add(&one, (uint64_t)it->retries << 8 | (uint64_t)it->status << 1 | it->effected);
+            key_add_ptr(&one, it->begun);
+            item_values_key(&one, it);
+            progress_key(&one, it);
+            sum.h[0] += one.h[0];
+            sum.h[1] += one.h[1];
+        }
+    key_add_key(k, sum);
+}
+
+void progress_key(struct key *k, const struct item *it) {
+    key_add(k, (uint64_t)inside_outcome(it) << 1 | it->inside_over);
+    for (size_t i = 0; i < it->nfans; i++) {
+        const struct fan *f = &it->fans[i];
+        /* f->outcome is left out, because its consequences are in f->result, in failed_need of other fans, and in inside_outcome */
+        key_add(k, (uint64_t)f->status << 1 | (f->status == FAN_WAITING && f->failed_need));
+        if (f->result)
+            key_add_ptr(k, f->result);
+        if (f->status == FAN_OPEN)
+            items_key(k, f);
     }
 }

@@ -31,11 +31,11 @@ bool machine_next(struct machine *m) {
     return false;
 }
 
-enum outcome machine_end(const struct xitem *it, enum outcome end) {
-    const struct step *st = item_step(it);
-    const struct xlist *l = it->of->list;
-    const bool more = it->attempt + 1 < st->retry.attempts || (st->nrescue && !it->rescuing) ||
-                      (st->try_each && it->index + 1 < it->of->n.all) || (l->first_of && l->alt + 1 < l->n);
+enum outcome machine_end(const struct item *it, enum outcome end) {
+    const struct step *st = it->fan->step;
+    const struct fan *f = it->fan;
+    const bool more = after_attempt(it, OUT_FAILED, NULL) != AFTER_OVER || (st->try_each && it->index < f->count) ||
+                      (item_has_alternatives(f->owner) && f + 1 < f->list + f->nlist);
     return end == OUT_FAILED && (st->continue_on_failure || more) ? OUT_OK : end;
 }
 
@@ -45,17 +45,10 @@ void machine_note(struct machine *m, const char *step, const char *how, const ch
     m->notes[m->nnotes++] = (struct note){.step = step, .how = how, .outcome = outcome, .end = end, .after = m->at};
 }
 
-void machine_miss(struct machine *m, const struct xitem *it, const char *how, const char *outcome, enum outcome end, const struct cluster *after) {
+void machine_miss(struct machine *m, const struct item *it, const char *how, const char *outcome, enum outcome end, const struct cluster *after) {
     if (!m->tells)
         return;
-    if (m->nmissed == m->capmissed) {
-        struct note *more = arena_array(m->scratch, struct note, m->capmissed * 2 + 8);
-        if (m->nmissed)
-            memcpy(more, m->missed, m->nmissed * sizeof *more);
-        m->missed = more;
-        m->capmissed = m->capmissed * 2 + 8;
-    }
-    m->missed[m->nmissed++] = (struct note){.step = it->path, .how = how, .outcome = outcome, .end = machine_end(it, end), .after = after};
+    *arena_push(m->scratch, m->missed, m->nmissed, m->capmissed) = (struct note){.step = it->path, .how = how, .outcome = outcome, .end = machine_end(it, end), .after = after};
 }
 
 /* ---- names ---- */
@@ -74,21 +67,6 @@ const char *machine_path(struct machine *m, const char *owner, const struct step
     return *slot;
 }
 
-const struct step *item_step(const struct xitem *it) {
-    return it->of->list->steps[it->of->fan];
-}
-
-bool item_is_home(const struct xitem *it) {
-    return item_step(it)->kind == STEP_RUNBOOK && !it->rescuing;
-}
-
-struct xitem *item_home(const struct xitem *it) {
-    struct xitem *o = it->of->list->owner;
-    while (o && !item_is_home(o))
-        o = o->of->list->owner;
-    return o;
-}
-
 bool machine_reads(const struct machine *m, const struct step *st) {
     return map_get(m->read, st->id) || map_get(m->read, "");
 }
@@ -99,40 +77,32 @@ enum { max_moves = 256 };
 
 /* The items that can start or end now. */
 struct moves {
-    struct xitem *items[max_moves];
+    struct item *items[max_moves];
     size_t n;
     bool more;     /* there are more than max_moves items */
     size_t active; /* the number of items that are running or ready to start, including items that must wait for another item */
 };
 
-static const char *membership(const struct xitem *it) {
-    const struct step *st = item_step(it);
-    return st->def ? val_get_str(st->def->decl, "membership", NULL) : NULL;
-}
-
-static void find_items(struct xlist *l, struct moves *mv) {
-    for (size_t i = l->from; i < l->n; i++) {
-        struct xopen *o = l->fans[i].open;
-        for (size_t k = 0; o && k < o->n.all; k++) {
-            struct xitem *it = o->items[k];
-            if (!it)
+static void find_items(const struct item *owner, struct moves *mv) {
+    for (const struct fan *f = owner->fans; f < owner->fans + owner->nfans; f++)
+        for (struct item *it = f->items; f->status == FAN_OPEN && it < f->items + f->nitems; it++) {
+            if (it->status == ITEM_OVER)
                 continue;
-            if (it->inside)
-                find_items(it->inside, mv);
+            if (it->status == ITEM_INSIDE)
+                find_items(it, mv);
             else if (mv->n < max_moves)
                 mv->items[mv->n++] = it;
             else
                 mv->more = true;
         }
-    }
 }
 
 /* Whether the item cannot start yet, because a running action changes the same membership. */
-static bool held_by_other(const struct moves *mv, const struct xitem *it) {
-    const char *mine = membership(it);
+static bool held_by_other(const struct moves *mv, const struct item *it) {
+    const char *mine = step_membership(it->fan->step);
     for (size_t i = 0; mine && i < mv->n; i++)
-        if (mv->items[i] != it && mv->items[i]->status == XITEM_ACTING) {
-            const char *other = membership(mv->items[i]);
+        if (mv->items[i] != it && mv->items[i]->status == ITEM_ACTING) {
+            const char *other = step_membership(mv->items[i]->fan->step);
             if (other && !strcmp(mine, other))
                 return true;
         }
@@ -146,17 +116,17 @@ static void find_moves(struct machine *m, struct moves *mv) {
     if (mv->more)
         m->limit = "256 steps at once";
     size_t n = 0, waits = 0;
-    struct xitem *all[max_moves];
+    struct item *all[max_moves];
     for (size_t i = 0; i < mv->n; i++) {
-        struct xitem *it = mv->items[i];
-        if (it->status == XITEM_READY && held_by_other(mv, it))
+        struct item *it = mv->items[i];
+        if (item_is_ready(it) && held_by_other(mv, it))
             continue;
-        waits += it->status == XITEM_WAITING;
+        waits += it->fan->step->kind == STEP_WAIT;
         all[n++] = it;
     }
     mv->n = 0;
     for (size_t i = 0; i < n; i++)
-        if (!m->calm || waits == n || all[i]->status != XITEM_WAITING)
+        if (!m->calm || waits == n || all[i]->fan->step->kind != STEP_WAIT)
             mv->items[mv->n++] = all[i];
 }
 
@@ -175,15 +145,16 @@ static void go_on(struct machine *m) {
     find_moves(m, &mv);
     if (!mv.n)
         return;
-    struct xitem *it = mv.items[machine_choose(m, (unsigned)mv.n)];
+    struct item *it = mv.items[machine_choose(m, (unsigned)mv.n)];
     m->alone = mv.active == 1;
-    if (it->status == XITEM_READY) {
+    if (item_is_ready(it)) {
         item_begin(m, it);
-        if (it->status == XITEM_ACTING && m->alone)
+        if (it->status == ITEM_ACTING && m->alone)
             item_finish(m, it);
     } else {
         item_finish(m, it);
     }
+    machine_end_groups(m);
 }
 
 void machine_look(struct machine *m, const struct cluster *at, int events) {
@@ -193,7 +164,7 @@ void machine_look(struct machine *m, const struct cluster *at, int events) {
 }
 
 bool machine_step(struct machine *m) {
-    const unsigned can_go_on = m->root->over < m->root->n;
+    const unsigned can_go_on = !m->root->inside_over;
     m->nowhere = false;
     m->nmissed = m->capmissed = 0;
     if (!can_go_on && !m->noccurrences)
@@ -207,8 +178,9 @@ bool machine_step(struct machine *m) {
 }
 
 void machine_start(struct machine *m) {
-    const struct step *root = m->spec->rb->root;
-    m->root = xlist_list(m->scratch, NULL, root->children, root->nchildren, false);
+    m->root = arena_new_of(m->scratch, struct item);
+    *m->root = (struct item){.path = "", .rb = m->spec->rb, .inputs = bind_inputs(m->spec->bind)};
+    item_enter(&(struct agenda){.arena = m->scratch}, m->root);
 }
 
 /* ---- setup: finds the steps whose results are read by expressions ---- */

@@ -8,8 +8,9 @@
 #ifndef PLAN_EXPLORE_STEP_H
 #define PLAN_EXPLORE_STEP_H
 
-#include "plan/explore_state.h"
+#include "plan/cluster.h"
 #include "plan/explore.h"
+#include "steps/keys.h"
 
 enum { max_choices = 64, max_notes = 16 };
 
@@ -39,7 +40,7 @@ struct machine {
     size_t noccurrences;
     const char *limit;       /* a transition has reached this limit, so some paths were not tried. NULL: no limit was reached */
     /* the data of the current transition */
-    struct xlist *root;
+    struct item *root;
     const struct cluster *at;
     int events;
     struct note notes[max_notes];
@@ -48,9 +49,8 @@ struct machine {
     size_t nmissed, capmissed;
     bool tells;              /* machine_miss records failures */
     bool nowhere;            /* the transition leads to no new state, because the search omits all its outcomes */
-    struct look *looks;      /* a queue of checks: whether a step can start, or whether a list has ended */
-    size_t nlooks, caplooks, looked; /* looked: how many of `looks` were checked */
-    struct xitem **quiet;    /* quiet acts that can start */
+    struct agenda agenda;
+    struct item **quiet;    /* quiet acts that can start */
     size_t nquiet, capquiet;
     size_t busy;             /* the number of other acts and waits that can start or are running */
     bool alone;              /* no other act or wait can start or is running */
@@ -69,7 +69,7 @@ void machine_look(struct machine *m, const struct cluster *at, int events);
 /* Makes one transition: changes m->root, m->at and m->events from one state to the next. Returns false if nothing more can happen. */
 bool machine_step(struct machine *m);
 /* Records a possible failure of an act or a wait. The result of the exploration lists this failure, even if the search does not continue after it. */
-void machine_miss(struct machine *m, const struct xitem *it, const char *how, const char *outcome, enum outcome end, const struct cluster *after);
+void machine_miss(struct machine *m, const struct item *it, const char *how, const char *outcome, enum outcome end, const struct cluster *after);
 /* Returns the current choice, a number from 0 to n-1. n must be at least 1. */
 unsigned machine_choose(struct machine *m, unsigned n);
 /* Prepares the next sequence of choices. Returns false if all sequences were tried. */
@@ -79,26 +79,34 @@ bool machine_next(struct machine *m);
 
 /* The result of a step for the run. Returns OUT_OK after a failure if `on_failure` allows the failure, or if a retry, a rescue, another item of try_each
  * or an alternative can still follow. */
-enum outcome machine_end(const struct xitem *it, enum outcome end);
+enum outcome machine_end(const struct item *it, enum outcome end);
 void machine_note(struct machine *m, const char *step, const char *how, const char *outcome, enum outcome end);
 const char *machine_path(struct machine *m, const char *owner, const struct step *st, const struct val *list, size_t index);
 /* Whether an expression reads the result of the step. */
 bool machine_reads(const struct machine *m, const struct step *st);
 
-/* explore_eval.c: evaluates expressions, and stores the results.
- * from: the item that has the expression. NULL: the expression is at the top level.
- * list: the list in which steps.ID is looked up first. NULL: the steps inside the item. */
-struct scope machine_scope(struct machine *m, const struct xitem *from, const struct xlist *list);
-enum call_result machine_test(struct machine *m, const struct expr *e, const struct xitem *from, const struct xlist *list, bool *ret);
-/* keep: the result can contain unknown values. Without `keep`, an unknown value leads to CALL_UNKNOWN. */
-enum call_result machine_value(struct machine *m, const struct tmpl *t, bool keep, const struct xitem *from, const struct xlist *list,
-                               const struct val **ret);
-/* The same as machine_value with `keep`, for a value that is needed only once. The value is in the scratch arena, and is not stored. */
-enum call_result machine_value_once(struct machine *m, const struct tmpl *t, const struct xitem *from, const struct val **ret);
-/* A key of all data on which the value of this template depends. */
-struct key machine_value_key(struct machine *m, const struct tmpl *t, const struct xitem *from);
-/* The value of steps.ID after the item has ended. it: the item. NULL: the value has no outputs and no inputs. */
-const struct val *machine_item_val(struct machine *m, const struct xitem *it, enum outcome end);
+/* Whether a failure of this item, or of a step inside it, can be tolerated, or can start a rescue or an alternative. Other failures only block other
+ * steps. */
+bool item_is_fragile(const struct item *it);
+/* Whether the item is an act that can start, or can be repeated after a failure. */
+bool item_is_ready(const struct item *it);
+
+/* explore_state.c */
+/* Makes a deep copy of the tree, without the items that are over. */
+struct item *progress_copy(struct arena *a, const struct item *root);
+/* Adds to the key all data of the steps inside an item that can influence the later steps of the run. */
+void progress_key(struct key *k, const struct item *it);
+/* Adds to the key the values of an item that expressions can read. */
+void item_values_key(struct key *k, const struct item *it);
+
+/* explore_eval.c: evaluates expressions, and stores the results. */
+/* The evaluator for a state of the cluster. Its results are in the scratch arena. */
+struct evaluator machine_evaluator(const struct machine *m, const struct cluster *at);
+/* Evaluates a key of a step, or returns the stored result. e, t: the expression or the template of this key; the other one is NULL. The value is stored
+ * with cluster_val. The result has no `why`. */
+struct evaluated machine_eval(struct machine *m, eval_fn *key, struct origin o, const struct expr *e, const struct tmpl *t);
+/* A key of all data on which the value of this expression or template depends. */
+struct key machine_eval_key(struct machine *m, struct origin o, const struct expr *e, const struct tmpl *t);
 
 /* explore_act.c: the possible outcomes of an act. */
 struct act_end {
@@ -111,30 +119,25 @@ struct act_ends {
     struct act_end *ends;
     size_t n;
 };
-const struct act_ends *machine_act_ends(struct machine *m, struct xitem *it);
+const struct act_ends *machine_act_ends(struct machine *m, struct item *it);
 /* The state after the `effect` of the step. Effects that cannot be evaluated are left out. */
-const struct cluster *machine_effects(struct machine *m, const struct xitem *it, const struct cluster *c);
+const struct cluster *machine_effects(struct machine *m, const struct item *it, const struct cluster *c);
 
 /* explore_item.c */
-/* Starts an item with the status XITEM_READY. */
-void item_begin(struct machine *m, struct xitem *it);
-/* Ends an item with the status XITEM_ACTING or XITEM_WAITING. Chooses one of its possible outcomes. */
-void item_finish(struct machine *m, struct xitem *it);
+/* Starts an item that is new, or repeats an act. */
+void item_begin(struct machine *m, struct item *it);
+/* Ends an item with the status ITEM_ACTING. Chooses one of its possible outcomes. */
+void item_finish(struct machine *m, struct item *it);
 /* Ends a quiet act successfully, and records its possible failures. Returns false if the inputs of the act are wrong or cannot be computed. */
-bool item_pass(struct machine *m, struct xitem *it);
+bool item_pass(struct machine *m, struct item *it);
 /* Ends an item after the steps inside it have ended. */
-void item_inside_over(struct machine *m, struct xitem *it);
+void item_inside_over(struct machine *m, struct item *it);
 /* explore_follow.c */
 /* Starts steps and ends lists until only acts and waits remain. If only quiet acts remain, ends these too. */
 void machine_settle(struct machine *m);
-/* Makes the list of the steps inside an item. machine_settle starts these steps later. */
-struct xlist *machine_inside(struct machine *m, struct xitem *it, struct step *const *steps, size_t n, bool first_of);
-/* Ends an item. The last item also ends its fan, which can end the lists and items around the fan. */
-void item_over(struct machine *m, struct xitem *it, enum outcome end);
-const struct step *item_step(const struct xitem *it);
-/* Whether the item runs the steps of another runbook. */
-bool item_is_home(const struct xitem *it);
-/* The item that runs the runbook in which this step is written. NULL: the step is in the main runbook. */
-struct xitem *item_home(const struct xitem *it);
+/* Ends the items whose steps have ended in this transition, unless an expression reads the state at their end. */
+void machine_end_groups(struct machine *m);
+/* Ends an attempt (item_end), and stores the results that expressions read. */
+void machine_end_attempt(struct machine *m, struct item *it, enum outcome end);
 
 #endif

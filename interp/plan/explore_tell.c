@@ -13,14 +13,7 @@ struct lines {
 };
 
 static void line(struct lines *l, const char *text) {
-    if (l->n == l->cap) {
-        const char **more = arena_array(l->arena, const char *, l->cap * 2 + 8);
-        if (l->n)
-            memcpy(more, l->list, l->n * sizeof *more);
-        l->list = more;
-        l->cap = l->cap * 2 + 8;
-    }
-    l->list[l->n++] = text;
+    *arena_push(l->arena, l->list, l->n, l->cap) = text;
 }
 
 static void well_over(struct lines *l) {
@@ -74,35 +67,21 @@ const char *tell_path(const struct search *s, uint32_t at, const struct note *la
     return text;
 }
 
-static bool is_accepted(const struct search *s, const char *rule) {
-    for (const char *const *p = s->spec->accepted; p && *p; p++)
-        if (!strcmp(*p, rule))
-            return true;
-    return false;
-}
-
 void tell_breach(struct search *s, const struct breach *b, uint32_t parent, const struct note *last, size_t nlast,
                  const struct cluster *from, const struct cluster *to, bool finally) {
     struct explored *out = s->out;
     for (size_t i = 0; i < out->nbreaches; i++)
-        if (out->breaches[i].rule == b->rule && out->breaches[i].finally == finally)
+        if (s->breaches[i].rule == b->rule && s->breaches[i].finally == finally)
             return; /* the search is breadth-first, so the recorded path is the shortest */
-    if (out->nbreaches == s->cap_breaches) {
-        struct explore_breach *more = arena_array(s->arena, struct explore_breach, s->cap_breaches * 2 + 4);
-        if (out->nbreaches)
-            memcpy(more, out->breaches, out->nbreaches * sizeof *more);
-        out->breaches = more;
-        s->cap_breaches = s->cap_breaches * 2 + 4;
-    }
     struct lines l = {.arena = s->arena, .well = BUF_INIT};
     const size_t changes = path_lines(s, parent, last, nlast, &l);
-    struct explore_breach *to_fill = (struct explore_breach *)(uintptr_t)&out->breaches[out->nbreaches++];
+    struct explore_breach *to_fill = arena_push(s->arena, s->breaches, out->nbreaches, s->cap_breaches);
     *to_fill = (struct explore_breach){.rule = b->rule, .message = arena_strdup(s->arena, b->message), .path = l.list, .npath = l.n,
                                        .length = changes + !finally,
                                        .step = nlast ? arena_strdup(s->arena, last[nlast - 1].step) : NULL,
                                        .before = arena_strdup(s->arena, cluster_picture(s->set, from)),
                                        .after = arena_strdup(s->arena, cluster_picture(s->set, to)), .finally = finally,
-                                       .from = from->model, .to = to->model, .accepted = is_accepted(s, b->rule->name)};
+                                       .from = from->model, .to = to->model, .accepted = rule_is_accepted(s->spec->accepted, b->rule)};
 }
 
 /* ---- failures, and the state after them ---- */
@@ -117,14 +96,7 @@ void tell_fails(struct search *s, const struct note *notes, size_t n) {
         if (map_get(s->failed, key))
             continue;
         map_put(s->failed, key, s);
-        if (out->nfails == s->cap_fails) {
-            struct explore_fail *more = arena_array(s->arena, struct explore_fail, s->cap_fails * 2 + 8);
-            if (out->nfails)
-                memcpy(more, out->fails, out->nfails * sizeof *more);
-            out->fails = more;
-            s->cap_fails = s->cap_fails * 2 + 8;
-        }
-        out->fails[out->nfails++] = (struct explore_fail){.step = arena_strdup(s->arena, note->step),
+        *arena_push(s->arena, out->fails, out->nfails, s->cap_fails) = (struct explore_fail){.step = arena_strdup(s->arena, note->step),
                                                           .how = arena_strdup(s->arena, note->how),
                                                           .outcome = note->outcome,
                                                           .picture = arena_strdup(s->arena, cluster_picture(s->set, note->after)),

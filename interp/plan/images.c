@@ -82,14 +82,7 @@ static void add(struct found *f, const char *node, const char *image, const stru
         im->needed |= needed;
         return;
     }
-    if (p->nimages == f->cap) {
-        f->cap = f->cap ? 2 * f->cap : 8;
-        struct plan_image *more = arena_array(f->arena, struct plan_image, f->cap);
-        if (p->nimages)
-            memcpy(more, p->images, p->nimages * sizeof *more);
-        p->images = more;
-    }
-    p->images[p->nimages++] =
+    *arena_push(f->arena, p->images, p->nimages, f->cap) =
         (struct plan_image){.node = node, .image = image, .path = l->path, .maybe = l->will != WILL_RUN, .needed = needed, .there = there_for(f, node, image, l)};
 }
 

@@ -21,7 +21,7 @@ const char *path_step(struct arena *a, const char *owner, const struct step *st)
     return *owner ? arena_printf(a, "%s.%s", owner, st->id) : st->id;
 }
 
-/* The KEY of an item (see path_item), or NULL if the item has no usable key. */
+/* The KEY of an item (see path_item), or NULL if the item has no key. */
 static const char *item_key(struct arena *a, const struct val *item) {
     static const char *const keys[] = {"node", "name", "id", "node_id"};
     if (val_is(item, VAL_INT))
@@ -29,6 +29,10 @@ static const char *item_key(struct arena *a, const struct val *item) {
     const char *key = val_cstr(item);
     for (size_t i = 0; !key && i < sizeof keys / sizeof *keys; i++)
         key = val_cstr(val_get(item, keys[i]));
+    return key;
+}
+
+static const char *usable_key(const char *key) {
     /* a key must not look like a part of a path, and must not break lines */
     if (!key || !*key || strlen(key) > 64 || key[strcspn(key, "[]#\n\r\t\x1b")])
         return NULL;
@@ -37,7 +41,7 @@ static const char *item_key(struct arena *a, const struct val *item) {
 }
 
 const char *path_item(struct arena *a, const char *path, const struct val *list, size_t index) {
-    const char *key = item_key(a, val_at(list, index));
+    const char *key = usable_key(item_key(a, val_at(list, index)));
     for (size_t i = 0; key && i < index; i++) {
         const char *other = item_key(a, val_at(list, i));
         if (other && !strcmp(other, key))
@@ -140,6 +144,21 @@ bool names_has(const struct val *list, const char *name) {
         if (s && !strcmp(s, name))
             return true;
     }
+    return false;
+}
+
+const struct val *names_as_set(struct arena *a, const struct val *list) {
+    struct val *set = val_map_new(a);
+    for (size_t i = 0; i < val_len(list); i++)
+        if (val_cstr(val_at(list, i)))
+            val_map_set(a, set, val_cstr(val_at(list, i)), val_bool(a, true));
+    return set;
+}
+
+bool rule_is_accepted(const char *const *accepted, const struct def *rule) {
+    for (; accepted && *accepted; accepted++)
+        if (!strcmp(*accepted, rule->name))
+            return true;
     return false;
 }
 
@@ -280,24 +299,19 @@ bool plan_make(struct arena *a, const struct plan_spec *spec, const struct plan 
     struct plan *p = arena_new_of(a, struct plan);
     const struct runbook *rb = spec->rb;
     *p = (struct plan){.rb = rb, .inputs = bind_inputs(spec->bind), .bind = spec->bind};
-    struct model *state = model_clone(spec->state);
-    struct prediction *w = predict_new(a, spec->ld, state, spec->site, spec->run);
-    struct scope sc = {.lib = spec->ld->lib, .state = state, .inputs = p->inputs, .site = spec->site, .run = spec->run};
-    bool ok = state_val(a, state, rb, &p->before, err) && plan_checks(a, spec->ld, rb, false, &sc, KNOWN_PROBED, &p->pre, &p->npre, err);
+    struct evaluator ev = {.arena = a, .ld = spec->ld, .state = model_clone(spec->state), .site = spec->site, .run = spec->run, .predicts = true, .err = err};
+    struct item root = {.path = spec->path ? spec->path : "", .rb = rb, .inputs = p->inputs};
+    const struct scope sc = eval_scope(&ev, origin_of_runbook(&root));
+    bool ok = state_val(a, ev.state, rb, &p->before, err) && plan_checks(a, spec->ld, rb, false, &sc, KNOWN_PROBED, &p->pre, &p->npre, err);
     for (size_t i = 0; ok && i < p->npre; i++)
         p->refused |= !p->pre[i].held;
     if (ok && !p->refused) {
-        ok = predict_runbook(w, rb, spec->bind, spec->path ? spec->path : "", err) && state_val(a, state, rb, &p->after, err) &&
-             plan_checks(a, spec->ld, rb, true, &sc, KNOWN_PREDICTED, &p->post, &p->npost, err);
-        for (size_t i = 0; ok && i < p->npost; i++)
-            p->post[i].known = predict_known(w, &rb->post[i], spec->bind);
-        p->nlines = predict_lines(w, &p->lines);
-        p->attests = predict_attests(w, &p->attested, &p->attests_later, &p->disks);
+        ok = predict_runbook(&ev, &root, p) && state_val(a, ev.state, rb, &p->after, err);
         plan_images(a, spec->state, p);
         plan_means(a, spec->ld->here, spec->site, p);
         count_acts(p);
     }
-    model_free(state);
+    model_free(ev.state);
     if (ok)
         *ret = p;
     return ok;

@@ -131,6 +131,10 @@ const char *text_with(struct arena *a, const char *text, const struct val *value
 const char *step_title(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope, const struct val *with);
 /* Whether a list of strings contains the name. */
 bool names_has(const struct val *list, const char *name);
+/* Converts a list of names to a map {name: true}, which is the form of state.attested. */
+const struct val *names_as_set(struct arena *a, const struct val *list);
+/* Whether the operator has accepted the risk of this rule. accepted: a list of names that ends with NULL; or NULL. */
+bool rule_is_accepted(const char *const *accepted, const struct def *rule);
 /* *ret_missing: the members that need an attestation before this action and are not in `attested`: {member: why}; or NULL. If the action has no
  * `attests`, *ret_missing is not written. So the caller must set *ret_missing to NULL first. Returns false if `attests` raised an error, or reads a fact
  * that is not known (code unobserved). In a run, the action must not start after such an error. */

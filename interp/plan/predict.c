@@ -1,375 +1,277 @@
-#include "plan/predict_priv.h"
+#include "plan/predict.h"
 
-#include <assert.h>
 #include <string.h>
 
-struct prediction *predict_new(struct arena *a, struct loader *ld, struct model *state, const struct val *site, const struct val *run) {
-    struct prediction *w = arena_new_of(a, struct prediction);
-    *w = (struct prediction){.arena = a, .ld = ld, .state = state, .parts = map_new(a), .site = site, .run = run,
-                       .attests = val_map_new(a), .attested = val_map_new(a),
-                       .attests_later = val_map_new(a), .disks = val_map_new(a)};
-    return w;
+bool predict_has_errors(const struct prediction *w) {
+    return w->ev.err->nerrors > w->errors;
 }
 
-size_t predict_lines(const struct prediction *w, struct plan_line **ret) {
-    *ret = w->lines;
-    return w->nlines;
+struct evaluated predict_quietly(const struct prediction *w, const struct frame *f, eval_fn *key) {
+    struct evaluator ev = w->ev;
+    ev.err = ev.invalid = NULL;
+    return key(&ev, f->at);
 }
 
-const struct val *predict_attests(const struct prediction *w, const struct val **ret_attested, const struct val **ret_later, const struct val **ret_disks) {
-    *ret_disks = w->disks;
-    *ret_attested = w->attested;
-    *ret_later = w->attests_later;
-    return w->attests;
-}
+/* ---- lines ---- */
 
-/* ---- scope and lines ---- */
-
-static const struct val *scope_step(void *ud, struct arena *a, const char *id) {
-    (void)a;
-    const struct result *r = result_of(ud, id);
-    return r ? r->val : NULL;
-}
-
-struct scope frame_scope(const struct prediction *w, struct frame *f) {
-    return (struct scope){.lib = w->ld->lib, .state = w->state, .inputs = f->inputs, .site = w->site, .run = w->run,
-                          .item = f->item, .index = f->index, .step = scope_step, .ud = f};
-}
-
-struct plan_line *line_add(struct prediction *w, const struct frame *f, const struct step *st, const char *path, enum will will,
-                                  enum known known) {
-    if (w->nlines == w->cap) {
-        size_t cap = w->cap ? w->cap * 2 : 32;
-        struct plan_line *lines = arena_array(w->arena, struct plan_line, cap);
-        if (w->nlines)
-            memcpy(lines, w->lines, w->nlines * sizeof *lines);
-        w->lines = lines;
-        w->cap = cap;
-    }
-    struct plan_line *l = &w->lines[w->nlines++];
-    bool runs = will == WILL_RUN || will == WILL_WAIT || will == WILL_EACH || will == WILL_TIME_OUT;
-    *l = (struct plan_line){.path = path, .step = st, .depth = f->depth, .will = will, .known = known, .late = w->late > 0};
-    if (f->maybe && runs) {
-        l->will = WILL_MAYBE;
-        l->known = KNOWN_UNKNOWN;
-    }
+struct plan_line *line_add(struct prediction *w, const struct frame *f, enum will will, enum known known, const struct val *with) {
+    const struct step *st = f->at.fan->step;
+    const struct scope sc = eval_scope(&w->ev, f->at);
+    const bool maybe = f->maybe && (will == WILL_RUN || will == WILL_WAIT || will == WILL_EACH);
+    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the title describes an item that runs */
+    struct plan_line *l = arena_push(w->arena, w->lines, w->nlines, w->cap);
+    *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
+                            .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late,
+                            .title = untitled ? st->id : step_title(w->arena, w->ev.ld, st, &sc, with)};
     return l;
 }
 
-const struct val *result_val(struct prediction *w, enum outcome end, const struct val *outputs, const struct val *with) {
-    struct val *v = val_map_new(w->arena);
-    val_map_set(w->arena, v, "ok", val_bool(w->arena, end == OUT_OK));
-    val_map_set(w->arena, v, "failed", val_bool(w->arena, end == OUT_FAILED));
-    val_map_set(w->arena, v, "skipped", val_bool(w->arena, end == OUT_SKIPPED));
-    val_map_set(w->arena, v, "outputs", outputs ? outputs : val_map_new(w->arena));
-    val_map_set(w->arena, v, "with", with ? with : val_map_new(w->arena));
-    return v;
+/* Adds the line of a step or an item that runs only if `other` fails. The plan ignores its effect, but the exploration does not. A step that never runs with
+ * these inputs is skipped. For example, a step that restores a backup does not run if the inputs name no backup. */
+static void predict_else(struct prediction *w, const struct frame *f, const char *other) {
+    const struct expr *cond = f->at.fan->step->cond;
+    bool reads_more = false;
+    for (size_t i = 0; cond && i < cond->nrefs; i++)
+        reads_more |= strcmp(cond->refs[i].names[0], "inputs") != 0;
+    const struct evaluated r = reads_more ? (struct evaluated){.ok = true} : predict_quietly(w, f, eval_if);
+    if (!r.ok && r.status == CALL_OK)
+        line_add(w, f, WILL_SKIP, KNOWN_PROVED, NULL)->why = r.why;
+    else
+        line_add(w, f, WILL_ELSE, KNOWN_ASSUMED, NULL)->why = arena_printf(w->arena, "only if '%s' fails", other);
 }
 
-const struct val *result_unknown(struct prediction *w, const char *path) {
-    struct val *v = val_map_new(w->arena);
-    static const char *const hows[] = {"ok", "failed", "skipped", "outputs", "with", "items"};
-    for (size_t i = 0; i < sizeof hows / sizeof *hows; i++)
-        val_map_set(w->arena, v, hows[i], val_unknown(w->arena, arena_printf(w->arena, "%s.%s", path, hows[i])));
-    return v;
+/* The same for all steps inside an item that have not begun. */
+static void predict_else_inside(struct prediction *w, struct frame f, const struct item *it, const char *other) {
+    for (struct fan *fan = it->fans; fan < it->fans + it->nfans; fan++)
+        if (fan->status == FAN_WAITING) {
+            fan->path = path_step(w->arena, it->path, fan->step);
+            f.at = origin_of_fan(fan);
+            predict_else(w, &f, other);
+        }
 }
 
-static struct result predict_step(struct prediction *w, struct frame *f, const struct step *st, struct err *err);
+/* ---- one item ---- */
 
-static struct result *arena_result(struct prediction *w, const struct val *v, enum known known) {
-    struct result *r = arena_new_of(w->arena, struct result);
-    *r = (struct result){.val = v, .end = OUT_OK, .known = known};
+/* Makes the value of steps.ID for a step or an item whose outcome is only known during the run. */
+static const struct val *unknown_value(struct arena *a, const char *path, const struct val *element) {
+    static const char *const fields[] = {"ok", "failed", "skipped", "outputs", "with", "items", "item"};
+    struct val *v = val_map_new(a);
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
+        val_map_set(a, v, fields[i], val_unknown(a, arena_printf(a, "%s.%s", path, fields[i])));
+    return element ? val_map_with(a, v, "item", element) : v;
+}
+
+/* Adds the lines of the rescue steps of an item with the result r. Returns the result after the rescue. */
+static struct result predict_rescue(struct prediction *w, struct frame f, struct item *it, struct result r) {
+    result_mark(w, it->path, r.known);
+    if (after_attempt(it, r.end, NULL) == AFTER_RESCUE) {
+        item_end(&w->agenda, it, r.end, AFTER_RESCUE);
+        return predict_inside(w, f, it) == OUT_OK ? (struct result){OUT_OK, known_worst(r.known, KNOWN_ASSUMED)} : r;
+    }
+    struct item failed = *it;
+    item_end(&w->agenda, &failed, OUT_FAILED, AFTER_RESCUE);
+    f.depth++;
+    predict_else_inside(w, f, &failed, it->path);
     return r;
 }
 
-/* Sorts the steps of a list so that each step comes after the steps that it needs. Other steps keep their order. The function is not recursive,
- * because chains of steps can be long. */
-static const struct step **order_of(struct arena *a, struct step *const *steps, size_t n) {
-    const struct step **order = arena_array(a, const struct step *, n + 1);
-    struct map *placed = map_new(a);
-    struct todo {
-        const struct step *st;
-        size_t need;
-    } *stack = arena_array(a, struct todo, n + 1);
-    size_t out = 0;
-    for (size_t i = 0; i < n; i++) {
-        size_t top = 0;
-        if (!map_get(placed, steps[i]->id))
-            stack[top++] = (struct todo){.st = steps[i]};
-        while (top) {
-            struct todo *t = &stack[top - 1];
-            const struct step *missing = NULL;
-            for (; t->need < t->st->nneeds && !missing; t->need++)
-                if (!map_get(placed, t->st->needs[t->need]->id))
-                    missing = t->st->needs[t->need];
-            if (missing) {
-                assert(top <= n); /* graph_load refuses cycles */
-                stack[top++] = (struct todo){.st = missing};
-                continue;
-            }
-            map_put(placed, t->st->id, (void *)(uintptr_t)t->st);
-            order[out++] = t->st;
-            top--;
-        }
+static struct result predict_maybe(struct prediction *w, struct frame f, struct item it, const char *why);
+
+/* Adds the lines of an item with all its attempts and its rescue steps, but does not end the item. */
+static struct result predict_item(struct prediction *w, const struct frame *f, struct item *it) {
+    const struct step *st = it->fan->step;
+    const struct evaluated needed = eval_unless(&w->ev, f->at);
+    if (needed.status == CALL_ERROR)
+        return result_open;
+    if (needed.status != CALL_OK && !f->maybe)
+        return predict_maybe(w, *f, *it, arena_printf(w->arena, "its 'unless' depends on a fact that is not known yet: %s", needed.detail));
+    if (needed.status == CALL_OK && !needed.ok) {
+        struct plan_line *l = line_add(w, f, WILL_ALREADY, known_worst(f->known, known_expr(w, f, st->unless)), NULL);
+        l->why = arena_printf(w->arena, "its 'unless' is true: %s", st->unless->text);
+        return (struct result){OUT_SKIPPED, l->known};
     }
-    assert(out == n);
-    return order;
+    const size_t at = w->nlines;
+    struct result r = predict_attempt(w, f, it);
+    while (after_attempt(it, r.end, NULL) == AFTER_RETRY) {
+        item_end(&w->agenda, it, r.end, AFTER_RETRY);
+        w->nlines = at; /* one line stands for all attempts */
+        r = predict_attempt(w, f, it);
+    }
+    return st->nrescue && !predict_has_errors(w) ? predict_rescue(w, *f, it, r) : r;
 }
 
-bool predict_list(struct prediction *w, struct frame *f, struct step *const *steps, size_t n, bool *ret_failed, struct err *err) {
-    const struct step **order = order_of(w->arena, steps, n);
-    size_t errors = err->nerrors;
-    *ret_failed = false;
-    for (size_t i = 0; i < n && err->nerrors == errors; i++) {
-        struct result *r = arena_new_of(w->arena, struct result);
-        *r = predict_step(w, f, order[i], err);
-        map_put(f->results, order[i]->id, r);
-        *ret_failed |= r->failed;
-    }
-    return err->nerrors == errors;
-}
-
-struct result predict_maybe(struct prediction *w, struct frame *f, struct item it, const char *why, struct err *err) {
-    struct model *kept = w->state;
-    struct map *parts = w->parts;
-    w->state = model_clone(kept);
-    w->parts = map_new(w->arena);
-    struct frame in = *f;
-    in.parent = f;
-    in.results = map_new(w->arena);
-    in.maybe = true;
-    it.f = &in;
-    size_t at = w->nlines;
-    (void)predict_item(w, &it, err);
+/* Adds the lines of an item if only the run can decide whether the item is skipped. The predicted state stays the same, but the parts that the item could
+ * change get the mark KNOWN_UNKNOWN. why: the reason, for people. */
+static struct result predict_maybe(struct prediction *w, struct frame f, struct item it, const char *why) {
+    struct model *kept = w->ev.state;
+    struct map *parts = w->parts, *touched = map_new(w->arena);
+    const size_t at = w->nlines;
+    w->ev.state = model_clone(kept);
+    w->parts = touched;
+    f.at = origin_of_item(&it);
+    f.maybe = true;
+    (void)predict_item(w, &f, &it);
     if (at < w->nlines && !w->lines[at].why)
         w->lines[at].why = why;
-    model_free(w->state);
-    struct map *touched = w->parts;
-    w->state = kept;
+    model_free(w->ev.state);
+    w->ev.state = kept;
     w->parts = parts;
     for (struct map_iter i = map_iter(touched); map_next(&i);)
         part_taint(w, i.key, KNOWN_UNKNOWN);
-    return (struct result){.val = result_unknown(w, it.path), .end = OUT_OK, .known = KNOWN_UNKNOWN};
+    return result_open;
 }
 
-/* Like predict_maybe, but for a step with for_each or try_each. The path "PATH[?]" stands for all its items. */
-static struct result predict_maybe_items(struct prediction *w, struct frame *f, struct item it, const char *why, struct err *err) {
-    struct frame in = *f;
-    in.item = val_unknown(w->arena, arena_printf(w->arena, "%s.item", it.path));
-    in.index = 1;
-    in.item_known = KNOWN_UNKNOWN;
-    it.path = arena_printf(w->arena, "%s[?]", it.path);
-    return predict_maybe(w, &in, it, why, err);
+/* Ends an item. If its outcome is only known during the run, the plan continues as after a success. */
+static void end_item(struct prediction *w, struct item *it, struct result r) {
+    if (r.end == OUT_NONE)
+        item_set_value(w->arena, it, unknown_value(w->arena, it->path, it->item));
+    item_end(&w->agenda, it, r.end == OUT_NONE ? OUT_OK : r.end, AFTER_OVER);
 }
 
-static struct result skipped(struct prediction *w, struct frame *f, const struct step *st, const char *path, enum will will, enum known known,
-                             const char *why) {
-    struct plan_line *l = line_add(w, f, st, path, will, known);
-    struct scope sc = frame_scope(w, f);
-    l->title = st->for_each ? st->id : step_title(w->arena, w->ld, st, &sc, NULL);
-    l->why = why;
-    return (struct result){.val = result_val(w, OUT_SKIPPED, NULL, NULL), .end = OUT_SKIPPED, .known = known, .failed = will == WILL_NOT};
+/* ---- one step. Each function ends the step, and returns the mark of its result ---- */
+
+/* Adds the line of an item after too many earlier items were predicted to fail. With `parallel`, the last of these items can still be running when this
+ * item begins. */
+static void predict_after_failures(struct prediction *w, const struct frame *f, const struct item *it, enum known known) {
+    const int allowed = it->fan->step->max_failures;
+    if (it->fan->step->parallel > 1)
+        (void)predict_maybe(w, *f, *it, allowed ? arena_printf(w->arena, "only if at most %d items have failed by then", allowed) : "only if no item has failed by then");
+    else
+        line_add(w, f, WILL_NOT, known, NULL)->why = allowed ? arena_printf(w->arena, "more than %d items are predicted to fail", allowed) : "an earlier item is predicted to fail";
 }
 
-/* Whether the step never runs with these inputs. For example, a step that restores a backup does not run if the inputs name no backup. */
-static bool is_ruled_out(struct prediction *w, const struct step *st, const struct scope *sc) {
-    struct call_signal sig = {0};
-    bool yes = true;
-    bool reads_more = false;
-    for (size_t i = 0; st->cond && i < st->cond->nrefs; i++)
-        reads_more |= strcmp(st->cond->refs[i].names[0], "inputs") != 0;
-    return st->cond && !reads_more && expr_test(w->ld->sandbox, st->cond, sc, w->arena, &yes, &sig, err_new(w->arena)) == CALL_OK && !yes;
-}
-
-/* Adds the line of a step that runs only if another step fails. The plan ignores the effect of this step, but the exploration does not. */
-static void predict_else(struct prediction *w, struct frame *f, const struct step *st, const char *path, const char *why) {
-    struct scope sc = frame_scope(w, f);
-    if (is_ruled_out(w, st, &sc)) {
-        (void)skipped(w, f, st, path, WILL_SKIP, KNOWN_PROVED, arena_printf(w->arena, "its 'if' is false: %s", st->cond->text));
-        return;
+static enum known predict_items(struct prediction *w, const struct frame *outer, struct fan *fan) {
+    const struct step *st = fan->step;
+    struct frame f = *outer;
+    struct evaluated again = {.ok = true}; /* `if` in the state after the earlier items */
+    enum known weakest = f.known;
+    line_add(w, outer, WILL_EACH, f.known, NULL)->items = fan->count;
+    f.item_known = f.known;
+    f.depth++;
+    for (size_t i = 0; i < fan->count && !predict_has_errors(w); i++) {
+        struct item *it = &fan->items[fan->nitems++];
+        struct result r = {OUT_SKIPPED, f.known};
+        *it = fan_make_item(fan, i, path_item(w->arena, fan->path, fan->list_recorded, i));
+        f.at = origin_of_item(it);
+        if (i && i % (size_t)st->parallel == 0 && step_checks_again(st)) /* the items of a parallel batch begin in the same state */
+            again = known_expr(w, outer, st->cond) == KNOWN_UNKNOWN ? (struct evaluated){.status = CALL_UNKNOWN} : predict_quietly(w, &f, eval_if_again);
+        if (fan->winner) {
+            predict_else(w, &f, fan->winner->path);
+        } else if (fan_gave_up(fan)) {
+            predict_after_failures(w, &f, it, weakest);
+        } else if (again.ok) {
+            r = predict_item(w, &f, it);
+            weakest = known_worst(weakest, r.known);
+        } else if (again.status != CALL_OK) {
+            r = predict_maybe(w, f, *it, "whether the item begins depends on its 'if', which is checked again then");
+        } else {
+            line_add(w, &f, WILL_SKIP, known_expr(w, outer, st->cond), NULL)->why = arena_printf(w->arena, "its 'if' is false by then: %s", st->cond->text);
+            it->cause = "if";
+        }
+        if (fan->status == FAN_OPEN)
+            end_item(w, it, r);
     }
-    struct plan_line *l = line_add(w, f, st, path, WILL_ELSE, KNOWN_ASSUMED);
-    l->title = step_title(w->arena, w->ld, st, &sc, NULL);
-    l->why = why;
+    return fan->winner ? known_worst(f.known, KNOWN_ASSUMED) : fan->outcome == OUT_FAILED ? weakest : f.known;
 }
 
-void predict_alternatives(struct prediction *w, struct frame *f, struct step *const *steps, size_t n, bool *ret_failed, struct err *err) {
-    const size_t errors = err->nerrors;
-    const char *taken = NULL;
-    *ret_failed = true;
-    for (size_t i = 0; i < n && err->nerrors == errors; i++) {
-        if (taken) {
-            predict_else(w, f, steps[i], path_step(w->arena, f->path, steps[i]), arena_printf(w->arena, "only if '%s' fails", taken));
-            map_put(f->results, steps[i]->id, arena_result(w, result_unknown(w, path_step(w->arena, f->path, steps[i])), KNOWN_ASSUMED));
-            continue;
-        }
-        struct result *r = arena_new_of(w->arena, struct result);
-        *r = predict_step(w, f, steps[i], err);
-        map_put(f->results, steps[i]->id, r);
-        if (r->val && turn_after(r->end, r->done) == TURN_TAKEN) {
-            taken = steps[i]->id;
-            *ret_failed = false;
-        }
+/* For a step whose `if` or list is only known during the run. The path "PATH[?]" stands for all items of a list. */
+static enum known predict_undecided(struct prediction *w, struct frame f, struct fan *fan, const char *why) {
+    struct item it = fan_make_item(fan, 0, fan->path);
+    if (fan->step->for_each) {
+        it.item = val_unknown(w->arena, arena_printf(w->arena, "%s.item", fan->path));
+        it.path = arena_printf(w->arena, "%s[?]", fan->path);
+        f.item_known = KNOWN_UNKNOWN;
     }
+    (void)predict_maybe(w, f, it, why);
+    fan->result = unknown_value(w->arena, it.path, NULL);
+    fan_end(&w->agenda, fan, OUT_OK);
+    return KNOWN_UNKNOWN;
 }
 
-bool predict_rescue(struct prediction *w, struct frame *f, const struct step *st, const char *path, const struct result *r, struct err *err) {
-    struct frame in = *f;
-    in.parent = f;
-    in.results = map_new(w->arena);
-    in.path = path;
-    in.depth++;
-    map_put(f->results, st->id, (void *)(uintptr_t)r);
-    if (r->end == OUT_FAILED) {
-        bool failed;
-        return predict_list(w, &in, st->rescue, st->nrescue, &failed, err) && !failed;
-    }
-    for (size_t i = 0; i < st->nrescue; i++)
-        predict_else(w, &in, st->rescue[i], path_step(w->arena, path, st->rescue[i]), arena_printf(w->arena, "only if '%s' fails", path));
-    return false;
+static enum known predict_skipped(struct prediction *w, const struct frame *f, struct fan *fan, enum known known, const char *why) {
+    fan->blocked = fan->failed_need != NULL;
+    line_add(w, f, fan->blocked ? WILL_NOT : WILL_SKIP, known, NULL)->why = why;
+    fan_end(&w->agenda, fan, OUT_SKIPPED);
+    return known;
 }
 
-/* Whether item i begins after `bad` earlier items were predicted to fail. Up to parallel - 1 earlier items may still be running then, and it is not known
- * which ones. */
-enum begins { BEGINS_NEVER, BEGINS_MAYBE, BEGINS_SURELY };
-static enum begins item_begins(const struct step *st, size_t all, size_t i, size_t bad) {
-    const size_t most = st->try_each ? 0 : (size_t)st->parallel - 1, busy = i < most ? i : most;
-    const struct items late = {.all = all, .begun = i, .over = i, .bad = bad};
-    const struct items early = {.all = all, .begun = i, .over = i - busy, .bad = bad > busy ? bad - busy : 0};
-    return items_may_begin(st, late) ? BEGINS_SURELY : items_may_begin(st, early) ? BEGINS_MAYBE : BEGINS_NEVER;
+static enum known predict_step(struct prediction *w, struct frame f, struct fan *fan) {
+    const struct fan *need = fan->failed_need;
+    f.at = origin_of_fan(fan);
+    if (need)
+        return predict_skipped(w, &f, fan, result_known(w, need->path),
+                               arena_printf(w->arena, need->blocked ? "it needs '%s', which does not run" : "it needs '%s', which is predicted to fail", need->step->id));
+    const struct evaluated cond = eval_if(&w->ev, f.at), r = cond.ok ? eval_items(&w->ev, f.at) : cond;
+    f.known = known_expr(w, &f, fan->step->cond);
+    if (r.status == CALL_ERROR)
+        return KNOWN_UNKNOWN;
+    if (r.status != CALL_OK)
+        return predict_undecided(w, f, fan, arena_printf(w->arena, "%s on a fact that is not known yet: %s",
+                                                         cond.ok ? "the items depend" : "whether the step runs depends", r.detail));
+    if (cond.ok)
+        f.known = known_worst(f.known, known_tmpl(w, &f, fan->step->for_each));
+    if (!r.ok)
+        return predict_skipped(w, &f, fan, f.known, r.why);
+    fan_open(&w->agenda, fan, r.value, SIZE_MAX);
+    if (fan->step->for_each)
+        return predict_items(w, &f, fan);
+    fan->items[fan->nitems++] = fan_make_item(fan, 0, fan->path);
+    f.at = origin_of_item(fan->items);
+    const struct result only = predict_item(w, &f, fan->items);
+    end_item(w, fan->items, only);
+    return only.known;
 }
 
-/* Whether an item of this step begins, according to the `if` in the predicted state. The earlier items can have changed the state. */
-static enum begins if_begins(struct prediction *w, struct frame *f, const struct step *st) {
-    struct scope sc = frame_scope(w, f);
-    struct call_signal sig = {0};
-    bool yes = true;
-    if (!step_checks_again(st))
-        return BEGINS_SURELY;
-    if (known_expr(w, f, st->cond) == KNOWN_UNKNOWN || expr_test(w->ld->sandbox, st->cond, &sc, w->arena, &yes, &sig, err_new(w->arena)) != CALL_OK)
-        return BEGINS_MAYBE;
-    return yes ? BEGINS_SURELY : BEGINS_NEVER;
-}
+/* ---- lists of steps ---- */
 
-static struct result predict_items(struct prediction *w, struct frame *f, const struct step *st, const char *path, enum known known,
-                                const struct val *list, struct err *err) {
-    struct plan_line *l = line_add(w, f, st, path, WILL_EACH, known);
-    l->items = val_len(list);
-    l->title = st->id;
-    struct val *items = val_list_new(w->arena);
-    const struct val *winner = NULL;
-    const char *winner_path = NULL;
-    const size_t errors = err->nerrors, n = val_len(list);
-    size_t ended[step_outcomes] = {0}, bad = 0;
-    enum known weakest = known;
-    enum begins now = BEGINS_SURELY;
-    for (size_t i = 0; i < n && err->nerrors == errors; i++) {
-        struct frame in = *f;
-        in.parent = f;
-        in.results = map_new(w->arena);
-        in.item = val_at(list, i);
-        in.index = (int64_t)i + 1;
-        in.item_known = known;
-        in.depth++;
-        struct item it = {.f = &in, .st = st, .path = path_item(w->arena, path, list, i), .known = known};
-        if (winner) {
-            predict_else(w, &in, st, it.path, arena_printf(w->arena, "only if '%s' fails", winner_path));
-            continue;
-        }
-        const enum begins begins = item_begins(st, n, i, bad);
-        if (begins == BEGINS_NEVER) {
-            (void)skipped(w, &in, st, it.path, WILL_NOT, weakest, st->max_failures ? arena_printf(w->arena, "more than %d items are predicted to fail", st->max_failures)
-                                                                                        : "an earlier item is predicted to fail");
-            continue;
-        }
-        if (begins == BEGINS_MAYBE) {
-            (void)predict_maybe(w, &in, it, st->max_failures ? arena_printf(w->arena, "only if at most %d items have failed by then", st->max_failures)
-                                                                     : "only if no item has failed by then", err);
-            continue;
-        }
-        if (i && i % (size_t)st->parallel == 0) /* the items of a parallel batch begin in the same state */
-            now = if_begins(w, f, st);
-        if (now == BEGINS_NEVER) {
-            const struct result no = skipped(w, &in, st, it.path, WILL_SKIP, known_expr(w, f, st->cond), arena_printf(w->arena, "its 'if' is false by then: %s", st->cond->text));
-            ended[OUT_SKIPPED]++;
-            val_list_add(w->arena, items, val_map_with(w->arena, no.val, "item", in.item));
-            continue;
-        }
-        if (now == BEGINS_MAYBE) {
-            (void)predict_maybe(w, &in, it, "whether the item begins depends on its 'if', which is checked again then", err);
-            continue;
-        }
-        const struct result r = predict_item(w, &it, err);
-        bad += outcome_is_bad(r.end);
-        weakest = known_worst(weakest, r.known);
-        ended[r.end]++;
-        if (r.val)
-            val_list_add(w->arena, items, val_map_with(w->arena, r.val, "item", in.item));
-        if (st->try_each && turn_after(r.end, true) == TURN_TAKEN && r.val) {
-            winner = val_map_with(w->arena, r.val, "item", in.item);
-            winner_path = it.path;
+/* Each step comes after the steps that it needs. Other steps keep their order. The search for needed steps is not recursive, because chains of steps can be
+ * long. The stack is large enough, because graph_load refuses cycles. */
+enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it) {
+    struct todo {
+        struct fan *fan;
+        size_t need;
+    } *stack = arena_array(w->arena, struct todo, it->nfans);
+    f.depth += it->fan != NULL;
+    for (size_t next = 0, top = 0; !it->inside_over && !predict_has_errors(w);) {
+        if (!top)
+            stack[top++] = (struct todo){.fan = &it->fans[next++]};
+        struct fan *fan = stack[top - 1].fan;
+        if (fan->status == FAN_OVER) {
+            top--;
+        } else if (fan_is_due(fan)) {
+            fan->path = path_step(w->arena, it->path, fan->step);
+            result_mark(w, fan->path, predict_step(w, f, fan));
+            w->agenda.n = 0;
+        } else {
+            const struct step *need = fan->step->needs[stack[top - 1].need++];
+            stack[top++] = (struct todo){.fan = item_fan_of(it, need)};
         }
     }
-    if (winner)
-        return (struct result){.val = winner, .end = OUT_OK, .known = known_worst(known, KNOWN_ASSUMED)};
-    const enum outcome o = st->try_each ? ended[OUT_SKIPPED] ? OUT_SKIPPED : OUT_FAILED : items_outcome(st, (struct items){.all = n, .bad = bad}, ended);
-    const struct val *base = result_val(w, o, NULL, NULL);
-    return (struct result){.val = val_map_with(w->arena, base, "items", items), .end = o, .done = true, .known = o == OUT_FAILED ? weakest : known,
-                           .failed = step_blocks(st, o, false)};
+    if (predict_has_errors(w))
+        return OUT_NONE;
+    if (item_has_alternatives(it) && item_chosen_alternative(it))
+        predict_else_inside(w, f, it, item_chosen_alternative(it)->step->id);
+    return inside_outcome(it);
 }
 
-static struct result predict_step(struct prediction *w, struct frame *f, const struct step *st, struct err *err) {
-    const char *path = path_step(w->arena, f->path, st);
-    for (size_t i = 0; i < st->nneeds; i++) {
-        const struct result *r = map_get(f->results, st->needs[i]->id);
-        if (r && r->failed)
-            return skipped(w, f, st, path, WILL_NOT, r->known,
-                           arena_printf(w->arena, r->end == OUT_SKIPPED ? "it needs '%s', which does not run" : "it needs '%s', which is predicted to fail",
-                                        st->needs[i]->id));
-    }
-    struct frame outer = *f; /* a frame without the `item` of this step, because its `if` and its list cannot read this `item` */
-    struct scope sc = frame_scope(w, &outer);
-    struct call_signal sig = {0};
-    struct item it = {.f = f, .st = st, .path = path, .known = known_expr(w, f, st->cond)};
-    if (st->cond) {
-        bool yes = false;
-        switch (expr_test(w->ld->sandbox, st->cond, &sc, w->arena, &yes, &sig, err)) {
-        case CALL_ERROR:
-            return (struct result){.failed = true};
-        case CALL_UNKNOWN:
-        case CALL_UNOBSERVED:
-            return (st->for_each ? predict_maybe_items : predict_maybe)(
-                w, f, it, arena_printf(w->arena, "whether the step runs depends on a fact that is not known yet: %s", sig.text), err);
-        case CALL_OK:
-            if (!yes)
-                return skipped(w, f, st, path, WILL_SKIP, it.known, arena_printf(w->arena, "its 'if' is false: %s", st->cond->text));
-        }
-    }
-    if (!st->for_each)
-        return predict_item(w, &it, err);
-    const struct val *list = NULL;
-    enum known known = known_worst(it.known, known_tmpl(w, f, st->for_each));
-    switch (tmpl_eval(w->ld->sandbox, st->for_each, &sc, false, w->arena, &list, &sig, err)) {
-    case CALL_ERROR:
-        return (struct result){.failed = true};
-    case CALL_UNKNOWN:
-    case CALL_UNOBSERVED:
-        return predict_maybe_items(w, f, it, arena_printf(w->arena, "the items depend on a fact that is not known yet: %s", sig.text), err);
-    case CALL_OK:
-        break;
-    }
-    if (!val_is(list, VAL_LIST)) {
-        err_add(err, tmpl_source(st->for_each)->mark, "not-a-list", "the items of the step '%s' must be a list, not %s", path,
-                val_kind_name(list->kind));
-        return (struct result){.failed = true};
-    }
-    if (!val_len(list))
-        return skipped(w, f, st, path, WILL_SKIP, known, "its list is empty");
-    return predict_items(w, f, st, path, known, list, err);
-}
-
-bool predict_runbook(struct prediction *w, const struct runbook *rb, const struct bind *bind, const char *path, struct err *err) {
-    struct frame f = {.results = map_new(w->arena), .inputs = bind_inputs(bind), .bind = bind, .path = path};
-    bool failed;
-    return predict_list(w, &f, rb->root->children, rb->root->nchildren, &failed, err);
+bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p) {
+    struct arena *a = ev->arena;
+    struct prediction w = {.arena = a, .ev = *ev, .errors = ev->err->nerrors, .agenda.arena = a, .parts = map_new(a), .results = map_new(a)};
+    const struct frame f = {.at = origin_of_runbook(root), .bind = p->bind};
+    w.ev.invalid = ev->err;
+    p->attests = w.attests = val_map_new(a);
+    p->attested = w.attested = val_map_new(a);
+    p->attests_later = w.attests_later = val_map_new(a);
+    p->disks = w.disks = val_map_new(a);
+    item_enter(&w.agenda, root);
+    (void)predict_inside(&w, f, root);
+    ev->state = w.ev.state;
+    p->lines = w.lines;
+    p->nlines = w.nlines;
+    const struct scope sc = eval_scope(ev, f.at);
+    if (predict_has_errors(&w) || !plan_checks(a, ev->ld, p->rb, true, &sc, KNOWN_PREDICTED, &p->post, &p->npost, ev->err))
+        return false;
+    for (size_t i = 0; i < p->npost; i++)
+        p->post[i].known = known_expr(&w, &f, p->rb->post[i].expr);
+    return true;
 }

@@ -1,22 +1,73 @@
-/* predict.h: makes the lines of a plan. To predict the state, quorate goes through the steps of the runbook in the same order as a run. Only plan.c
- * calls these functions. */
+/* predict.h: makes the lines of a plan. Only plan.c, predict*.c and confidence.c use this header.
+ *
+ * The prediction goes once through the tree of steps (steps/tree.h). Each attempt gets its expected outcome, and changes a model of the state. */
 #ifndef PLAN_PREDICT_H
 #define PLAN_PREDICT_H
 
+#include "base/map.h"
 #include "plan/plan.h"
+#include "steps/keys.h"
 
-struct prediction;
+/* Adds the lines, the attestations and the postconditions to the plan. ev->state is replaced by the predicted state. Returns false after an error, for
+ * example in an expression, in an effect or in the inputs of a step. */
+bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p);
 
-/* state: the observed state. predict_runbook applies the effects of the steps to this state. */
-struct prediction *predict_new(struct arena *a, struct loader *ld, struct model *state, const struct val *site, const struct val *run);
-/* Goes through all steps of rb. path: the path of the step that uses this runbook, or "". Returns false after an error, for example in an
- * expression, in an effect or in the inputs of a step. */
-bool predict_runbook(struct prediction *w, const struct runbook *rb, const struct bind *bind, const char *path, struct err *err);
-/* The weakest mark of the facts that a check reads, after the steps so far. */
-enum known predict_known(struct prediction *w, const struct check *c, const struct bind *bind);
-/* *ret: the lines so far. Returns their number. */
-size_t predict_lines(const struct prediction *w, struct plan_line **ret);
-/* Returns plan.attests. *ret_attested: plan.attested. *ret_later: plan.attests_later. *ret_disks: plan.disks. */
-const struct val *predict_attests(const struct prediction *w, const struct val **ret_attested, const struct val **ret_later, const struct val **ret_disks);
+struct prediction {
+    struct arena *arena;
+    struct evaluator ev;
+    size_t errors;        /* the number of errors in ev.err before the prediction */
+    struct agenda agenda; /* not read, because the prediction follows the order of the lines */
+    struct map *parts;    /* part name → enum known *, the mark of the part. Parts that are not in this map are KNOWN_PROBED */
+    struct map *results;  /* path of a step or an item → enum known *, the mark of its result */
+    struct plan_line *lines;
+    size_t nlines, cap;
+    struct val *attests, *attested, *attests_later, *disks; /* see struct plan */
+};
+
+/* The position of the prediction. A step passes a copy to its items and to the steps inside. */
+struct frame {
+    struct origin at;
+    const struct bind *bind; /* the inputs of the runbook */
+    enum known known;        /* the mark of the prediction that the item runs */
+    enum known item_known;   /* the mark of `item` and `index` */
+    unsigned depth;
+    bool maybe;              /* whether these steps run is only known during the run */
+    bool late;               /* see plan_line.late */
+};
+
+/* The predicted result of an item. */
+struct result {
+    enum outcome end; /* OUT_NONE: the outcome is only known during the run, or planning has ended with an error */
+    enum known known;
+};
+static const struct result result_open = {OUT_NONE, KNOWN_UNKNOWN};
+
+/* ---- confidence.c ---- */
+
+/* The weaker of two marks. */
+enum known known_worst(enum known a, enum known b);
+/* The weakest mark of the facts that an expression or a template reads now. KNOWN_PROVED: the expression reads no facts, or is NULL. */
+enum known known_expr(const struct prediction *w, const struct frame *f, const struct expr *e);
+enum known known_tmpl(const struct prediction *w, const struct frame *f, const struct tmpl *t);
+/* Lowers the mark of a part of the state to k, unless the mark is weaker already. */
+void part_taint(struct prediction *w, const char *part, enum known k);
+/* The mark of the result of a step or an item. KNOWN_UNKNOWN: no mark was set. */
+enum known result_known(const struct prediction *w, const char *path);
+void result_mark(struct prediction *w, const char *path, enum known k);
+
+/* ---- predict.c ---- */
+
+bool predict_has_errors(const struct prediction *w);
+/* Evaluates a key, but reports no errors. */
+struct evaluated predict_quietly(const struct prediction *w, const struct frame *f, eval_fn *key);
+/* Adds a line for the step or the item f->at. The address is valid until the next line is added. with: the inputs of the step, or NULL. */
+struct plan_line *line_add(struct prediction *w, const struct frame *f, enum will will, enum known known, const struct val *with);
+/* Adds the lines of the steps inside an item, after item_enter. Returns their outcome. */
+enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it);
+
+/* ---- predict_step.c ---- */
+
+/* Adds the lines of one attempt and of the steps inside it, and applies their effects. */
+struct result predict_attempt(struct prediction *w, const struct frame *f, struct item *it);
 
 #endif

@@ -1,6 +1,5 @@
 #include "run/engine_internal.h"
 
-#include "base/clock.h"
 #include "base/redact.h"
 
 #include <string.h>
@@ -73,61 +72,28 @@ static void act_go(struct live *l, void *arg) {
     r->ops->act(r, call);
 }
 
-/* Returns the timeout that the action declares, or 0. It applies if the step has no `timeout`. */
-static int64_t declared_timeout(const struct step *st) {
-    return st->def ? duration_or(val_get_str(st->def->decl, "timeout", NULL), 0) : 0;
-}
-
-static const struct val *effects_of(struct live *l) {
-    const struct step *st = l->item->fan->step;
-    if (!st->neffects)
-        return NULL;
-    struct val *m = val_map_new(l->x->arena);
-    for (size_t i = 0; i < st->neffects; i++) {
-        const struct val *v;
-        const char *why;
-        if (live_eval(l, st->effects[i].value, &v, &why))
-            val_map_set(l->x->arena, m, st->effects[i].path, val_copy(l->x->arena, v));
-    }
-    return m;
-}
-
 void attempt(struct live *l, const struct val *with) {
     struct exec *x = l->x;
     struct item *it = l->item;
     const struct step *st = it->fan->step;
     struct act_call *call = arena_new_of(x->arena, struct act_call);
-    const char *why;
-    int64_t timeout;
-    if (!live_duration(l, st->timeout, declared_timeout(st), &timeout, &why)) {
-        end_item(l, OUT_FAILED, NULL, arena_printf(x->scratch, "its 'timeout' cannot be used: %s", why), NULL);
+    const struct evaluated timeout = live_eval(l, eval_timeout), before = eval_before(&x->ev, st->def, with);
+    if (!live_require(l, timeout) || !live_require(l, before))
         return;
-    }
-    struct scope sc = scope_from(x, it, NULL);
     struct val *d = event_data(x);
-    field_str(x, d, "title", step_title(x->scratch, x->spec->ld, st, &sc, with));
+    field_str(x, d, "title", live_title(l, with));
     if (with)
         val_map_set(x->scratch, d, "with", with);
-    if (st->def && st->def->fn[FN_BEFORE]) {
-        struct call_signal sig = {0};
-        struct err *errs = err_new(x->scratch);
-        const struct val *before = NULL, *args[] = {with ? with : event_data(x)};
-        enum call_result r = model_call(x->spec->state, st->def, FN_BEFORE, args, 1, x->scratch, &before, NULL, &sig, errs);
-        if (r != CALL_OK) {
-            end_item(l, OUT_FAILED, NULL, eval_why(x, r, &sig, errs), NULL);
-            return;
-        }
-        if (before)
-            val_map_set(x->scratch, d, "before", before);
-    }
-    const struct val *effects = effects_of(l);
+    if (before.value)
+        val_map_set(x->scratch, d, "before", before.value);
+    const struct val *effects = val_copy(x->arena, live_eval(l, eval_effects).value);
     predict(l, with, effects);
     l->lines = 0;
     record_event(x, EV_STARTED, it->path, it->attempt + 1, d);
     /* `with` is copied, because it can be in the scratch arena, which is freed at the end of the turn. */
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt,
                               .with = with ? val_copy(x->arena, with) : NULL, .effect = x->spec->runner->real ? NULL : effects,
-                              .timeout_ms = timeout, .log = logged, .done = acted, .ud = l};
+                              .timeout_ms = timeout.value->integer, .log = logged, .done = acted, .ud = l};
     after_commit(l, act_go, call);
 }
 
@@ -157,10 +123,9 @@ void follow_act(struct live *l) {
     const struct item *it = l->item;
     struct act_call *call = arena_new_of(x->arena, struct act_call);
     const struct val *with = l->item->with;
-    int64_t timeout = 0;
-    const char *why;
     const struct step *st = it->fan->step;
-    (void)live_duration(l, st->timeout, declared_timeout(st), &timeout, &why); /* if the step's `timeout` cannot be evaluated, the declared timeout applies */
+    const struct evaluated own = live_eval(l, eval_timeout);
+    const int64_t timeout = own.ok ? own.value->integer : step_default_timeout(st);
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt, .follow = true,
                               .with = with ? val_copy(x->arena, with) : NULL, .timeout_ms = timeout, .log = logged, .done = followed,
                               .ud = l};

@@ -8,7 +8,7 @@
 
 /* Returns the alternative that determined the outcome of a first_of, or NULL. */
 static const struct fan *last_alternative(const struct item *first_of) {
-    const struct fan *last = run_chosen(first_of);
+    const struct fan *last = item_chosen_alternative(first_of);
     for (size_t i = first_of->nfans; !last && i-- > 0;)
         if (outcome_is_bad(first_of->fans[i].outcome) || first_of->fans[i].blocked)
             last = &first_of->fans[i];
@@ -20,7 +20,7 @@ static bool counts(const struct run *r, const struct fan *f) {
     const struct item *owner = f->owner;
     if (f->list != owner->fans)
         return false; /* rescue or undo steps have replaced the step */
-    if (fold_alternatives(owner) ? last_alternative(owner) != f : !fold_fan_bad(f))
+    if (item_has_alternatives(owner) ? last_alternative(owner) != f : !fan_blocks(f))
         return false;
     if (!owner->fan || owner->undoing)
         return owner->undoing == r->undoing;
@@ -58,7 +58,7 @@ struct blame run_blame(const struct run *r) {
     }
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         const struct fan *f = i.value;
-        if (f->blocked && !f->need_failed && counts(r, f))
+        if (f->blocked && !f->failed_need && counts(r, f))
             return (struct blame){f->path, f->why};
     }
     return inmost ? item_blame(inmost) : (struct blame){0};

@@ -34,15 +34,7 @@ static bool same(const struct val *a, const struct val *b) {
 
 static void add(struct comparison *w, const struct val *after) {
     struct changes *c = w->to;
-    if (c->n == c->cap) {
-        const size_t cap = c->cap ? c->cap * 2 : 16;
-        struct change *list = arena_array(w->a, struct change, cap);
-        if (c->n)
-            memcpy(list, c->list, c->n * sizeof *list);
-        c->list = list;
-        c->cap = cap;
-    }
-    struct change *n = &c->list[c->n++];
+    struct change *n = arena_push(w->a, c->list, c->n, c->cap);
     *n = (struct change){.keys = arena_array(w->a, const char *, w->n), .nkeys = w->n, .appears = w->appears, .predicted = after};
     for (size_t i = 0; i < w->n; i++)
         n->keys[i] = arena_strdup(w->a, w->keys[i]);

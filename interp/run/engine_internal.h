@@ -6,6 +6,7 @@
 
 #include "run/exec.h"
 #include "run/fold.h"
+#include "steps/keys.h"
 
 struct live;
 struct exec;
@@ -87,7 +88,7 @@ struct exec {
     int acts;                /* number of slots in use */
     bool slots_freed;        /* a slot has become free since the queue was last checked */
     uint64_t order;          /* number of the last probe request */
-    const struct val *run_val; /* the value that expressions read as `run` */
+    struct evaluator ev;     /* uses the scratch arena */
     size_t catching_up;      /* for a resumed run: number of runbooks whose parts are still being probed */
     int64_t recorded;        /* number of records of the run, in the journal or in the spool (store/spool.h) */
     const struct event **unkept; /* after the journal has failed: events that are not in the spool either, in order */
@@ -124,19 +125,17 @@ bool closed(const struct exec *x, const struct fan *f);
 /* Stops the run: no more steps begin, and all waits end. Actions that are under way continue. */
 void run_stop(struct exec *x, const char *why);
 
-/* ---- scope.c: the values that expressions can read ---- */
+/* ---- scope.c: the expressions of an item, and the parts of the state that they read ---- */
 
-/* Returns the values that an expression can read. from: the item that the expression belongs to. For `if` and `for_each`, `from` is the item that
- * contains the step. in: the runbook that contains the expression; NULL: the runbook of the item's step. */
-struct scope scope_from(struct exec *x, struct item *from, const struct runbook *in);
-/* Returns the reason why an expression could not be evaluated, in the scratch arena. */
-const char *eval_why(struct exec *x, enum call_result r, const struct call_signal *sig, const struct err *errs);
-/* The next three functions evaluate an expression, a template or a duration for an item. After an error, they return false, and *ret_why is the reason. */
-bool live_test(struct live *l, const struct expr *e, bool *ret, const char **ret_why);
-bool live_eval(struct live *l, const struct tmpl *t, const struct val **ret, const char **ret_why);
-bool live_duration(struct live *l, const struct tmpl *t, int64_t fallback, int64_t *ret_ms, const char **ret_why); /* t NULL: fallback */
+struct evaluated live_eval(struct live *l, eval_fn *key);
+/* If the result is not ok, the attempt fails for this reason. Returns r.ok. */
+bool live_require(struct live *l, struct evaluated r);
+const char *live_title(struct live *l, const struct val *with);
+/* Evaluates the postconditions (post) or the preconditions of a runbook step. The status is CALL_OK if the first check that does not hold is false, and
+ * CALL_UNOBSERVED if it reads a missing fact. */
+struct evaluated live_check_runbook(struct live *l, bool post);
 /* Returns the root item or the runbook step whose runbook contains the item's step. */
-struct item *home_of(const struct item *it);
+const struct item *home_of(const struct item *it);
 /* These functions add parts of the state to a set: name → const struct part *. */
 void parts_of_expr(struct loader *ld, const struct runbook *rb, const struct expr *e, struct map *set); /* the parts that the expression reads */
 void parts_of_changes(const struct runbook *rb, const struct def *d, struct map *set); /* the parts that the action declares in `changes` */
@@ -153,12 +152,10 @@ void observe_wants(struct live *l, const struct bind_want *wants, size_t n, live
 
 /* ---- advance.c ---- */
 
-/* Begins and ends all steps that can begin or end now, until run.touched is empty. */
+/* Begins and ends all steps that can begin or end now, until the agenda is empty. */
 void advance(struct exec *x);
 /* Skips a step. blocked: the steps that need this step are skipped, too. */
 void leave_out(struct exec *x, const struct fan *f, bool blocked, const char *why);
-/* Returns the delay in ms after a failed attempt. retries: the number of retries so far, which is 0 after the first attempt. */
-int64_t retry_delay(const struct step *st, int retries);
 
 /* ---- slot.c ---- */
 
@@ -205,8 +202,8 @@ void note_attested(struct exec *x);
 
 /* ---- refresh_state.c ---- */
 
-/* Returns false if the state that the action reads is recent enough, or if the step has no action or command. If the state is too old, returns true,
- * probes the state again, checks `if` again, and then begins the item. */
+/* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, probes it first. Returns
+ * false if there is nothing to check, so that the caller must continue. */
 bool refresh_state(struct live *l);
 
 /* ---- plan_drift.c ---- */
@@ -241,7 +238,7 @@ void begin_attempt(struct live *l);
 
 /* ---- predict.c: the predicted changes of an attempt ---- */
 
-/* Predicts the changes of an attempt, just before the attempt begins. effects: the evaluated `effect` of the step (path → value), or NULL. */
+/* Predicts the changes of an attempt, just before the attempt begins. effects: the evaluated `effect` of the step (eval_effects). */
 void predict(struct live *l, const struct val *with, const struct val *effects);
 /* Like predict, but for an action that succeeded before the run was resumed and was not settled. The prediction starts from the state that was
  * recorded before the action began. Commands get no prediction. */
@@ -262,8 +259,6 @@ void after_act(struct live *l);
 void group_over(struct live *l);
 /* Probes the parts that the step changes, and the parts that its `verify` or its wait_for condition reads. Then calls `next`. */
 void observe_step(struct live *l, live_fn *next);
-/* Returns the values in `base` and the step's `outputs`, or NULL if an output cannot be evaluated. */
-const struct val *own_outputs(struct live *l, const struct val *base, const char **ret_why);
 
 /* ---- wait.c ---- */
 

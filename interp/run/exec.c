@@ -62,11 +62,7 @@ void record_event(struct exec *x, enum event_type type, const char *path, int at
                                       data ? val_copy(x->arena, data) : NULL);
     bool ok = run_apply(x->run, e, x->err);
     assert(ok); /* the executor creates only events that fit the state */
-    if (x->nbatch == x->capbatch) {
-        x->capbatch = x->capbatch ? x->capbatch * 2 : 32;
-        x->batch = mem_realloc(x->batch, x->capbatch * sizeof *x->batch);
-    }
-    x->batch[x->nbatch++] = e;
+    *mem_push(x->batch, x->nbatch, x->capbatch) = e;
 }
 
 void live_note(struct live *l, const char *text) {
@@ -77,11 +73,7 @@ void live_note(struct live *l, const char *text) {
 
 void after_commit(struct live *l, void (*go)(struct live *l, void *arg), void *arg) {
     struct exec *x = l->x;
-    if (x->ncommands == x->capcommands) {
-        x->capcommands = x->capcommands ? x->capcommands * 2 : 32;
-        x->commands = mem_realloc(x->commands, x->capcommands * sizeof *x->commands);
-    }
-    x->commands[x->ncommands++] = (struct command){.go = go, .live = l, .arg = arg};
+    *mem_push(x->commands, x->ncommands, x->capcommands) = (struct command){.go = go, .live = l, .arg = arg};
 }
 
 struct live *live_of(struct exec *x, struct item *it) {
@@ -131,10 +123,7 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
     struct exec *x = l->x;
     struct item *it = l->item;
     const struct step *st = it->fan->step;
-    const bool last = it->rescuing || it->undoing || left_behind(x, it->fan) || (outcome == OUT_FAILED && cause);
-    /* Only actions that have begun are retried (ITEM_ACTED). A failure before the action begins, such as an error in `with`, would usually happen again. */
-    const int failures = it->status == ITEM_ACTED && !it->claimed ? it->retries : st->retry.attempts;
-    const enum after after = last ? AFTER_OVER : after_attempt(st, outcome, failures, run_harmless(cause));
+    const enum after after = left_behind(x, it->fan) ? AFTER_OVER : after_attempt(it, outcome, cause);
     const bool retry = after == AFTER_RETRY, rescue = after == AFTER_RESCUE;
     if (rescue && it->fans && x->run->stopping)
         return; /* the steps inside may have failed only because they were interrupted. A resume checks the group again */
@@ -247,8 +236,7 @@ static bool undone(struct exec *x) {
     if (!next)
         return !waits;
     struct val *d = event_data(x);
-    struct scope sc = scope_from(x, next, NULL);
-    field_str(x, d, "title", step_title(x->scratch, x->spec->ld, next->fan->step, &sc, next->with));
+    field_str(x, d, "title", live_title(live_of(x, next), next->with));
     record_event(x, EV_UNDO, next->path, 0, d);
     advance(x);
     return false;
@@ -272,7 +260,7 @@ static void turn(struct exec *x) {
     }
     commit(x);
     arena_free(x->scratch);
-    x->scratch = arena_new();
+    x->scratch = x->ev.arena = arena_new();
 }
 
 /* ---- interrupts ---- */
@@ -397,7 +385,8 @@ static void exec_free(struct exec *x) {
 int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err) {
     struct exec *x = arena_new_of(a, struct exec);
     *x = (struct exec){.arena = a, .scratch = arena_new(), .spec = spec, .err = err, .run = run_new(a, spec->run_id, spec->plan->rb),
-                           .lives = map_new(a), .lines = map_new(a), .asked = map_new(a), .members = map_new(a), .run_val = spec->run};
+                           .lives = map_new(a), .lines = map_new(a), .asked = map_new(a), .members = map_new(a)};
+    x->ev = (struct evaluator){.arena = x->scratch, .ld = spec->ld, .state = spec->state, .site = spec->site, .run = spec->run};
     x->inbox_end = &x->inbox;
     for (size_t i = 0; i < spec->plan->nlines; i++)
         if (!spec->plan->lines[i].late)

@@ -95,7 +95,7 @@ static struct verdict of_undo(struct exec *x) {
     const char *done = arena_printf(x->scratch, "%zu step%s undone", undone, undone == 1 ? " was" : "s were");
     if (!r->undo_bad)
         return (struct verdict){.outcome = OUT_UNDONE, .status = EXIT_DONE, .message = arena_printf(x->scratch, "rolled back: %s", done)};
-    struct verdict v = failed(x, run_refused(r->undo_bad));
+    struct verdict v = failed(x, item_find_refusal(r->undo_bad));
     v.message = arena_printf(x->scratch, "%s. '%s' could not be undone, and the steps before it were not undone. %s", done,
                              r->undo_bad->path, v.message);
     return v;
@@ -103,7 +103,7 @@ static struct verdict of_undo(struct exec *x) {
 
 /* Whether the item is a first_of that was only skipped because the operator skipped its last alternative. */
 static bool is_skipped_inside(const struct item *it) {
-    return fold_alternatives(it) && it->nfans && run_goes_without(&it->fans[it->nfans - 1]);
+    return item_has_alternatives(it) && it->nfans && fan_is_skipped_by_hand(&it->fans[it->nfans - 1]);
 }
 
 /* Returns the last message of a complete run, with the number of steps that the operator has skipped. */
@@ -124,18 +124,18 @@ static const char *complete(struct exec *x, const char *more) {
 /* Returns the verdict about the steps. The postconditions are checked later. */
 static struct verdict of_steps(struct exec *x) {
     const struct run *r = x->run;
-    return r->root.inside_failed ? failed(x, run_refused(&r->root))
+    return r->root.inside_failed ? failed(x, item_find_refusal(&r->root))
                                  : (struct verdict){.outcome = OUT_OK, .status = EXIT_DONE, .message = complete(x, "")};
 }
 
 static void judge(struct live *l) {
     struct exec *x = l->x;
-    struct scope sc = scope_from(x, &x->run->root, x->run->rb);
+    struct scope sc = eval_scope(&x->ev, origin_of_runbook(&x->run->root));
     struct err *errs = err_new(x->scratch);
     struct plan_check *post;
     size_t n;
     if (!plan_checks(x->scratch, x->spec->ld, x->run->rb, true, &sc, KNOWN_PROBED, &post, &n, errs)) {
-        run_end(x, (struct verdict){.outcome = OUT_FAILED, .status = EXIT_STEP, .message = eval_why(x, CALL_ERROR, NULL, errs)});
+        run_end(x, (struct verdict){.outcome = OUT_FAILED, .status = EXIT_STEP, .message = eval_error_text(x->scratch, errs)});
         return;
     }
     struct verdict v = {.outcome = OUT_OK, .status = EXIT_DONE, .message = complete(x, ", and all postconditions hold")};

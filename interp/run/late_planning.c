@@ -20,14 +20,14 @@ bool plan_late(struct live *l) {
         return true;
     const struct exec_spec *s = x->spec;
     struct err *errs = err_new(x->scratch);
-    const struct plan_spec spec = {.ld = s->ld, .bind = l->bound, .rb = rb, .state = s->state, .site = s->site, .run = x->run_val,
+    const struct plan_spec spec = {.ld = s->ld, .bind = l->bound, .rb = rb, .state = s->state, .site = s->site, .run = x->ev.run,
                                    .path = l->item->path};
-    const struct explore_spec ways = {.ld = s->ld, .rb = rb, .bind = l->bound, .state = s->state, .site = s->site, .run = x->run_val,
+    const struct explore_spec ways = {.ld = s->ld, .rb = rb, .bind = l->bound, .state = s->state, .site = s->site, .run = x->ev.run,
                                       .limits = s->limits, .accepted = s->accepted};
     const struct plan *plan;
     struct explored *e = NULL;
     if (!plan_make(x->arena, &spec, &plan, errs) || !explore(x->arena, &ways, &e, errs)) {
-        end_item(l, OUT_FAILED, NULL, eval_why(x, CALL_ERROR, NULL, errs), NULL);
+        end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
         return false;
     }
     const char *missing = plan_missing(x->scratch, plan), *why = missing ? missing : broken(x->scratch, e);

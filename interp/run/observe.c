@@ -80,21 +80,13 @@ void observe(struct live *l, const struct item *home, struct map *set, live_fn *
     for (struct map_iter it = map_iter(set); map_next(&it);) {
         struct ask *q = arena_new_of(x->arena, struct ask);
         *q = (struct ask){.x = x, .live = l, .part = it.value};
-        struct scope sc = {.lib = x->spec->ld->lib, .state = x->spec->state, .inputs = home->inputs, .site = x->spec->site,
-                           .run = x->run_val};
-        struct call_signal sig = {0};
         struct err *errs = err_new(x->scratch);
-        const struct val *with = NULL;
-        enum call_result r = CALL_OK;
-        if (q->part->with)
-            r = tmpl_eval(x->spec->ld->sandbox, q->part->with, &sc, false, x->scratch, &with, &sig, errs);
-        if (r == CALL_OK && !def_values(x->scratch, q->part->probe, x->spec->ld->site, with, q->part->mark, &with, errs))
-            r = CALL_ERROR;
-        if (r != CALL_OK) { /* if the probe cannot be called, the part becomes unobserved for this reason */
-            answered(q, false, NULL, eval_why(x, r, &sig, errs));
+        struct evaluated with = eval_template(&x->ev, origin_of_runbook(home), NULL, q->part->with);
+        if (!with.ok || !def_values(x->scratch, q->part->probe, x->spec->ld->site, with.value, q->part->mark, &with.value, errs)) {
+            answered(q, false, NULL, with.ok ? eval_error_text(x->scratch, errs) : with.why); /* the part becomes unobserved for this reason */
             continue;
         }
-        q->with = val_copy(x->arena, with);
+        q->with = val_copy(x->arena, with.value);
         after_commit(l, ask_go, q);
     }
 }

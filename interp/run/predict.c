@@ -29,9 +29,7 @@ static bool apply(struct live *l, struct model *m, const struct val *with, const
     bool ok = true;
     if (st->def && st->def->fn[FN_EFFECT])
         ok = model_effect(m, st->def, with, l->x->arena, ret_outputs, &refusal, err) && !refusal;
-    for (size_t i = 0; i < val_len(effects) && ok; i++)
-        ok = model_set_path(m, effects->map.pairs[i].key, effects->map.pairs[i].val, mark_none(), err);
-    return ok;
+    return ok && effects_apply(m, st, effects, err);
 }
 
 /* from: the state when the action begins. before: the observed parts of that state. */
@@ -98,18 +96,15 @@ void predict_then(struct live *l) {
 /* Calls the action's function `done` to check whether the action has happened. If the action has no `done`, or after an error, *ret stays as it is.
  * rest: a value that should change has not changed. */
 static void ask_done(struct live *l, bool rest, enum seen *ret) {
-    struct exec *x = l->x;
     const struct item *it = l->item;
     const struct def *def = it->fan->step->def;
-    const struct val *answer = NULL, *args[] = {it->with ? it->with : event_data(x), it->before ? it->before : val_null()};
-    struct call_signal sig = {0};
-    if (!def || !def->fn[FN_DONE] ||
-        model_call(x->spec->state, def, FN_DONE, args, 2, x->scratch, &answer, NULL, &sig, err_new(x->scratch)) != CALL_OK)
+    struct evaluated answer;
+    if (!def || !def->fn[FN_DONE])
         return;
-    const bool yes = val_is(answer, VAL_MAP) || (val_is(answer, VAL_BOOL) && answer->boolean);
-    if (!val_is(answer, VAL_STRING))
-        *ret = yes ? SEEN_SOME : SEEN_NONE;
-    else if (rest) /* a value has not changed yet */
+    const enum outcome done = eval_done(&l->x->ev, def, it->with, it->before, &answer);
+    if (done != OUT_UNKNOWN)
+        *ret = done == OUT_OK ? SEEN_SOME : SEEN_NONE;
+    else if (answer.ok && rest)
         *ret = SEEN_PENDING;
 }
 
@@ -131,15 +126,6 @@ enum seen predict_seen(struct live *l, const char **ret_text) {
 
 /* ---- rules ---- */
 
-/* Sets state.attested, which rules read, from the attestations of the run. */
-static void add_attested(struct exec *x, struct model *m) {
-    struct val *all = event_data(x);
-    for (size_t i = 0; i < val_len(x->run->attested); i++)
-        if (val_cstr(val_at(x->run->attested, i)))
-            val_map_set(x->scratch, all, val_cstr(val_at(x->run->attested, i)), val_bool(x->scratch, true));
-    model_set(m, "attested", all);
-}
-
 /* Whether the rule must be checked. A rule is checked if it declares no `needs`, or reads a part that the action changes. All parts that the rule
  * reads must have been probed before and after the action. */
 static bool concerns(const struct def *rule, const struct prediction *p, const struct model *was, const struct model *is) {
@@ -156,13 +142,6 @@ static bool concerns(const struct def *rule, const struct prediction *p, const s
     return touched && rule->fn[FN_NEVER];
 }
 
-static bool accepted(const struct exec *x, const struct def *rule) {
-    for (const char *const *s = x->spec->accepted; s && *s; s++)
-        if (!strcmp(*s, rule->name))
-            return true;
-    return false;
-}
-
 const char *predict_broken_rule(struct live *l) {
     struct exec *x = l->x;
     const struct prediction *p = l->prediction;
@@ -170,23 +149,23 @@ const char *predict_broken_rule(struct live *l) {
     const struct def *const *rules;
     size_t n;
     if (!library_of_kind(x->spec->ld->lib, DEF_RULE, &rules, &n, errs)) {
-        live_note(l, arena_printf(x->scratch, "quorate cannot check all rules: %s", eval_why(x, CALL_ERROR, NULL, errs)));
+        live_note(l, arena_printf(x->scratch, "quorate cannot check all rules: %s", eval_error_text(x->scratch, errs)));
         errs = err_new(x->scratch);
     }
     struct model *was = model_new(x->spec->ld->sandbox), *is = model_clone(x->spec->state);
     for (size_t i = 0; i < val_len(p->before); i++)
         model_set(was, p->before->map.pairs[i].key, p->before->map.pairs[i].val);
-    add_attested(x, was);
-    add_attested(x, is);
+    model_set(was, "attested", names_as_set(x->scratch, x->run->attested));
+    model_set(is, "attested", names_as_set(x->scratch, x->run->attested));
     const char *ret = NULL;
     for (size_t i = 0; i < n && !ret; i++) {
         const char *message = NULL;
         if (!concerns(rules[i], p, was, is))
             continue;
         if (!model_rule(is, was, rules[i], FN_NEVER, "step", x->scratch, &message, errs)) {
-            live_note(l, arena_printf(x->scratch, "quorate cannot check the rule %s: %s", rules[i]->name, eval_why(x, CALL_ERROR, NULL, errs)));
+            live_note(l, arena_printf(x->scratch, "quorate cannot check the rule %s: %s", rules[i]->name, eval_error_text(x->scratch, errs)));
             errs = err_new(x->scratch);
-        } else if (message && accepted(x, rules[i])) {
+        } else if (message && rule_is_accepted(x->spec->accepted, rules[i])) {
             live_note(l, arena_printf(x->scratch, "the step broke the rule %s, whose risk you accepted: %s", rules[i]->name, message));
         } else if (message) {
             ret = arena_printf(x->scratch, "%s: %s", rules[i]->name, message);

@@ -21,8 +21,8 @@ static void answer_handle(struct exec *x, struct pending_event *h) {
     h->live->looked = false; /* the state may have changed before the answer came */
     h->live->yes_to_any = h->yes && !strcmp(h->text, ANSWER_YES);
     record_event(x, EV_ANSWERED, h->live->item->path, 0, d);
-    if (val_len(x->run->attested)) /* update run_val, so that expressions can read the new attestation */
-        x->run_val = val_map_with(x->arena, x->run_val, "attested", x->run->attested);
+    if (val_len(x->run->attested)) /* expressions can read the new attestation */
+        x->ev.run = val_map_with(x->arena, x->ev.run, "attested", x->run->attested);
 }
 
 static void answer(void *ud, bool yes, const char *how) {
@@ -98,7 +98,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
         const struct val *missing = NULL;
         struct err *errs = err_new(x->scratch);
         if (!plan_attests(x->scratch, st, x->spec->state, with, x->run->attested, &missing, errs)) {
-            end_item(l, OUT_FAILED, NULL, eval_why(x, CALL_ERROR, NULL, errs), NULL);
+            end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
             return true;
         }
         if (val_len(missing)) {
@@ -116,19 +116,10 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
     if ((!st->approve && !destroys) || is_approved(l, with))
         return false;
-    const char *text = title;
-    if (st->approve) {
-        const struct val *v;
-        const char *why;
-        if (!live_eval(l, st->approve, &v, &why)) {
-            end_item(l, OUT_FAILED, NULL, arena_printf(x->scratch, "its 'approve' cannot be evaluated: %s", why), NULL);
-            return true;
-        }
-        struct buf b = BUF_INIT;
-        val_show(v, &b, 0);
-        text = arena_strdup(x->scratch, b.data);
-        buf_done(&b);
-    }
+    const struct evaluated question = eval_text(&x->ev, origin_of_item(l->item), "approve", st->approve);
+    if (!live_require(l, question))
+        return true;
+    const char *text = st->approve ? val_cstr(question.value) : title;
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
     const bool no_return = destroys && val_get_bool(st->def->decl, "no_return", false);
     text = destroys ? arena_printf(x->scratch, "%s (site %s; %sdestroys %s)", text, site, no_return ? "permanently " : "", destroys)

@@ -24,35 +24,21 @@ static struct map *parts_read(struct live *l) {
     struct reading r = {.x = l->x, .rb = home->rb, .set = map_new(l->x->scratch)};
     read_see(&r, st->cond);
     read_see(&r, st->unless);
-    if (st->with)
-        tmpl_each(st->with, read_see, &r);
-    if (st->argv)
-        tmpl_each(st->argv, read_see, &r);
+    if (step_inputs(st))
+        tmpl_each(step_inputs(st), read_see, &r);
     parts_of_changes(home->rb, st->def, r.set);
     return r.set;
 }
 
 static void looked(struct live *l) {
-    struct exec *x = l->x;
-    const struct expr *cond = l->item->fan->step->cond;
     if (too_late(l->item))
         return;
     l->looked = true;
-    if (step_checks_again(l->item->fan->step)) {
-        struct scope sc = scope_from(x, l->item->fan->owner, l->item->fan->step->in);
-        struct call_signal sig = {0};
-        struct err *errs = err_new(x->scratch);
-        bool yes = false;
-        const enum call_result r = expr_test(x->spec->ld->sandbox, cond, &sc, x->scratch, &yes, &sig, errs);
-        if (r != CALL_OK || !yes) {
-            end_item(l, r == CALL_OK ? OUT_SKIPPED : OUT_FAILED, NULL,
-                     r == CALL_OK ? arena_printf(x->scratch, "its 'if' has become false: %s", cond->text)
-                                  : arena_printf(x->scratch, "its 'if' cannot be evaluated any more: %s", eval_why(x, r, &sig, errs)),
-                     r == CALL_OK ? "if" : NULL);
-            return;
-        }
-    }
-    begin(l);
+    const struct evaluated r = live_eval(l, eval_if_again);
+    if (!r.ok && r.status == CALL_OK)
+        end_item(l, OUT_SKIPPED, NULL, r.why, "if");
+    else if (live_require(l, r))
+        begin(l);
 }
 
 bool refresh_state(struct live *l) {
@@ -69,7 +55,7 @@ bool refresh_state(struct live *l) {
     }
     if (stale)
         observe(l, home_of(l->item), parts, looked);
-    else
-        l->looked = true;
-    return stale;
+    else if (map_count(parts))
+        looked(l); /* the state is recent, but an earlier item can have made the `if` false */
+    return map_count(parts) > 0;
 }

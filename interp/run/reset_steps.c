@@ -11,8 +11,8 @@
 static void inside_again(struct item *owner) {
     owner->inside_over = false;
     owner->inside_failed = false;
-    for (size_t i = 0; i < owner->nfans && !fold_alternatives(owner); i++)
-        owner->inside_failed |= owner->fans[i].status == FAN_OVER && fold_fan_bad(&owner->fans[i]);
+    for (size_t i = 0; i < owner->nfans && !item_has_alternatives(owner); i++)
+        owner->inside_failed |= owner->fans[i].status == FAN_OVER && fan_blocks(&owner->fans[i]);
 }
 
 static void item_again(struct run *r, struct item *it, enum item_status status);
@@ -25,13 +25,6 @@ static void undo_again(struct run *r, struct item *it) {
     r->undo_bad = NULL;
 }
 
-static struct fan *sibling(const struct item *owner, const struct step *st) {
-    for (size_t i = 0; i < owner->nfans; i++)
-        if (owner->fans[i].step == st)
-            return &owner->fans[i];
-    return NULL;
-}
-
 static void fan_again(struct run *r, struct fan *f, enum fan_status status);
 
 /* Updates step u after a step in its `needs` was reset. If u was skipped because of a failure, u is reset, too. If u was not skipped, u keeps its
@@ -39,14 +32,11 @@ static void fan_again(struct run *r, struct fan *f, enum fan_status status);
 static void user_again(struct run *r, struct fan *u) {
     const struct item *owner = u->owner;
     u->waits++;
-    u->need_failed = false;
     u->failed_need = NULL;
     for (size_t i = 0; i < u->step->nneeds; i++) {
-        const struct fan *need = sibling(owner, u->step->needs[i]);
-        if (need && need->status == FAN_OVER && fold_fan_bad(need)) {
-            u->need_failed = true;
+        const struct fan *need = item_fan_of(owner, u->step->needs[i]);
+        if (need->status == FAN_OVER && fan_blocks(need))
             u->failed_need = need;
-        }
     }
     if (u->status == FAN_OVER && u->blocked)
         fan_again(r, u, FAN_WAITING);
@@ -62,10 +52,10 @@ static void fan_again(struct run *r, struct fan *f, enum fan_status status) {
         f->winner = NULL;
     owner->fans_over--;
     inside_again(owner);
-    for (size_t i = 0; i < owner->nfans && fold_alternatives(owner); i++)
+    for (size_t i = 0; i < owner->nfans && item_has_alternatives(owner); i++)
         owner->fans[i].waits = &owner->fans[i] != f && owner->fans[i].status == FAN_WAITING; /* alternative_over decides which alternative begins next */
-    for (size_t i = 0; i < f->step->nusers && !fold_alternatives(owner); i++)
-        user_again(r, sibling(owner, f->step->users[i]));
+    for (size_t i = 0; i < f->step->nusers && !item_has_alternatives(owner); i++)
+        user_again(r, item_fan_of(owner, f->step->users[i]));
     if (owner->undoing && owner->status == ITEM_OVER)
         undo_again(r, owner);
     else if (owner->fan && owner->status == ITEM_OVER && !(r->undoing && owner->outcome == OUT_OK))
@@ -75,7 +65,7 @@ static void fan_again(struct run *r, struct fan *f, enum fan_status status) {
 static void item_again(struct run *r, struct item *it, enum item_status status) {
     struct fan *f = it->fan;
     f->over--;
-    f->failed -= outcome_is_bad(it->outcome);
+    f->ended[it->outcome]--;
     if (it->outcome == OUT_UNKNOWN)
         r->unknown--;
     it->status = status;
@@ -94,13 +84,6 @@ static void item_again(struct run *r, struct item *it, enum item_status status) 
     }
     if (f->status == FAN_OVER)
         fan_again(r, f, FAN_OPEN);
-}
-
-static bool named(const struct val *list, const char *path) {
-    for (size_t i = 0; i < val_len(list); i++)
-        if (val_cstr(val_at(list, i)) && !strcmp(val_cstr(val_at(list, i)), path))
-            return true;
-    return false;
 }
 
 static bool is_cause_of(const struct item *it, const char *const *causes) {
@@ -137,8 +120,8 @@ bool run_can_go_on(int exit_status) {
  * step tolerates the failure. */
 static bool is_reason(const struct fan *f) {
     for (; f; f = f->owner->fan) {
-        if (f->status != FAN_OVER || f->list != f->owner->fans || !fold_fan_bad(f) ||
-            (fold_alternatives(f->owner) && last_tried(f->owner) != f) || is_passed_by(f->owner))
+        if (f->status != FAN_OVER || f->list != f->owner->fans || !fan_blocks(f) ||
+            (item_has_alternatives(f->owner) && last_tried(f->owner) != f) || is_passed_by(f->owner))
             return false;
         if (f->owner->undoing)
             return true;
@@ -158,7 +141,7 @@ static bool can_retry(const struct item *it) {
 }
 
 bool run_undecided(const struct run *r, const struct fan *f) {
-    return f->status == FAN_OVER && f->blocked && !f->need_failed && is_reason(f) && (!r->undoing || run_in_undo(f));
+    return f->status == FAN_OVER && f->blocked && !f->failed_need && is_reason(f) && (!r->undoing || run_in_undo(f));
 }
 
 bool run_can_retry(const struct run *r) {
@@ -183,12 +166,12 @@ bool run_rescue_failed(const struct run *r) {
 static enum item_status becomes(const struct run *r, const struct item *it, const struct val *claimed, bool retry) {
     static const char *const stopped[] = {"interrupted", "approval", NULL};
     if (it->nfans)
-        return (retry && can_retry(it)) || (named(claimed, it->path) && run_can_claim(r, it)) ? ITEM_INSIDE : ITEM_OVER;
+        return (retry && can_retry(it)) || (names_has(claimed, it->path) && run_can_claim(r, it)) ? ITEM_INSIDE : ITEM_OVER;
     if (it->outcome == OUT_UNKNOWN)
         return ITEM_ACTED;
     if (is_cause_of(it, stopped))
         return ITEM_NEW;
-    if (named(claimed, it->path) && run_can_claim(r, it))
+    if (names_has(claimed, it->path) && run_can_claim(r, it))
         return it->outcome == OUT_FAILED ? ITEM_ACTED : ITEM_NEW;
     return retry && can_retry(it) ? ITEM_NEW : ITEM_OVER;
 }
@@ -212,6 +195,8 @@ static void history_settled(struct run *r, struct item *it) {
     if (it->status != ITEM_OVER || it->outcome != OUT_UNKNOWN)
         return;
     it->outcome = OUT_FAILED;
+    it->fan->ended[OUT_UNKNOWN]--;
+    it->fan->ended[OUT_FAILED]++;
     r->unknown--;
 }
 
@@ -252,7 +237,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
         }
         if (it->status == ITEM_ASKED) {
             it->status = it->asked_after ? ITEM_ACTED : ITEM_NEW;
-        } else if (it->status == ITEM_RETRYING && named(claimed, it->path)) {
+        } else if (it->status == ITEM_RETRYING && names_has(claimed, it->path)) {
             it->status = ITEM_ACTED; /* restores the status that the item had before the retry was recorded */
             it->outcome = OUT_FAILED;
             it->retries--;
@@ -265,7 +250,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
             it->started_at = e->at; /* the wait begins again, with its whole timeout */
         } else if (it->status == ITEM_OVER) {
             const enum item_status s = becomes(r, it, claimed, retry);
-            if (s == ITEM_ACTED || (s != ITEM_OVER && (r->undoing ? run_in_undo(it->fan) : !fold_replaced(it))))
+            if (s == ITEM_ACTED || (s != ITEM_OVER && (r->undoing ? run_in_undo(it->fan) : !item_is_replaced(it))))
                 again[n++] = (struct again){it, s};
         }
     }
@@ -273,7 +258,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
     size_t nundecided = 0;
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         struct fan *f = i.value;
-        f->claimed = named(claimed, f->path) && run_undecided(r, f);
+        f->claimed = names_has(claimed, f->path) && run_undecided(r, f);
         if (f->claimed || (retry && run_undecided(r, f)))
             undecided[nundecided++] = f;
     }
@@ -292,7 +277,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
             continue;
         it->orphan = it->status == ITEM_ACTED || it->status == ITEM_ACTING;
         const bool unverified = it->nfans && it->status == ITEM_INSIDE && it->inside_over && !it->inside_failed;
-        it->claimed = (it->orphan || may_begin(r, it) || unverified) && named(claimed, it->path);
+        it->claimed = (it->orphan || may_begin(r, it) || unverified) && names_has(claimed, it->path);
     }
     return true;
 }
@@ -306,9 +291,9 @@ static bool to_look_at(const struct item *it, bool closed) {
 }
 
 void run_look_at_all(struct run *r) {
-    r->ntouched = 0;
+    r->agenda.n = 0;
     if (r->undo_now)
-        fold_touch(r, NULL, r->undo_now);
+        agenda_add(&r->agenda, NULL, r->undo_now);
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         struct fan *f = i.value;
         const struct item *owner = f->owner;
@@ -320,9 +305,9 @@ void run_look_at_all(struct run *r) {
             if (f->items[k].status != ITEM_NEW)
                 f->begun = k + 1;
         if (!closed && (f->status == FAN_OPEN || !f->waits))
-            fold_touch(r, f, NULL);
+            agenda_add(&r->agenda, f, NULL);
         for (size_t k = 0; k < f->begun; k++)
             if (to_look_at(&f->items[k], closed))
-                fold_touch(r, NULL, &f->items[k]);
+                agenda_add(&r->agenda, NULL, &f->items[k]);
     }
 }

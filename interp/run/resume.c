@@ -150,8 +150,7 @@ void orphan_end(struct live *l, bool not_done, const char *why) {
         return;
     }
     l->asked = true;
-    struct scope sc = scope_from(x, l->item, NULL);
-    const char *title = step_title(x->scratch, x->spec->ld, l->item->fan->step, &sc, l->item->with);
+    const char *title = live_title(l, l->item->with);
     const struct step *st = l->item->fan->step;
     const struct val *words = st->kind == STEP_COMMAND && st->title ? command_words(l->item->with) : NULL; /* without a title, the question already has the command */
     struct buf b = BUF_INIT;
@@ -286,7 +285,7 @@ static void go_on(struct live *l) {
 /* Probes again all parts that the unfinished runbooks read, and then continues the run. A rollback also needs the parts of the finished runbooks. */
 static void catch_up(struct exec *x) {
     x->catching_up = 1;
-    x->run->ntouched = 0; /* steps must not begin before the probes have answered */
+    x->run->agenda.n = 0; /* steps must not begin before the probes have answered */
     for (struct map_iter i = map_iter(x->run->items); map_next(&i);) {
         struct item *it = i.value;
         const bool sees = it->status == ITEM_INSIDE ? !it->rescuing && !it->undoing
@@ -310,7 +309,7 @@ bool resume_start(struct exec *x) {
     x->recorded = (int64_t)re->n;
     resumed(x);
     if (val_len(x->run->attested))
-        x->run_val = val_map_with(x->arena, x->run_val, "attested", x->run->attested);
+        x->ev.run = val_map_with(x->arena, x->ev.run, "attested", x->run->attested);
     if (!all_there(x, "--done", re->done, true) || !all_there(x, "--skip", re->skip, false))
         return false;
     for (const char *const *p = re->skip; p && *p; p++) /* skip steps in the same batch as EV_RESUMED, so that the journal stores both or nothing */

@@ -8,7 +8,7 @@
 
 struct run *run_new(struct arena *a, const char *id, const struct runbook *rb) {
     struct run *r = arena_new_of(a, struct run);
-    *r = (struct run){.arena = a, .id = id, .rb = rb, .fans = map_new(a), .items = map_new(a), .state = map_new(a)};
+    *r = (struct run){.arena = a, .id = id, .rb = rb, .fans = map_new(a), .items = map_new(a), .state = map_new(a), .agenda.arena = a};
     r->root = (struct item){.path = "", .rb = rb};
     return r;
 }
@@ -21,56 +21,18 @@ struct fan *run_fan(const struct run *r, const char *path) {
     return path ? map_get(r->fans, path) : NULL;
 }
 
-void fold_touch(struct run *r, struct fan *f, struct item *it) {
-    if (r->ntouched == r->captouched) {
-        size_t cap = r->captouched ? r->captouched * 2 : 64;
-        struct touched *t = arena_array(r->arena, struct touched, cap);
-        if (r->ntouched)
-            memcpy(t, r->touched, r->ntouched * sizeof *t);
-        r->touched = t;
-        r->captouched = cap;
-    }
-    r->touched[r->ntouched++] = (struct touched){.fan = f, .item = it};
-}
-
 /* ---- fans and items ---- */
 
-bool fold_alternatives(const struct item *it) {
-    return it->fan && it->fan->step->kind == STEP_FIRST_OF && !it->rescuing && !it->undoing;
-}
-
-void fold_inside(struct run *r, struct item *owner, struct step *const *steps, size_t n) {
-    owner->fans_over = 0;
-    owner->inside_failed = false;
-    owner->fans = arena_array(r->arena, struct fan, n + 1);
-    owner->nfans = n;
-    for (size_t i = 0; i < n; i++) {
-        struct fan *f = &owner->fans[i];
-        *f = (struct fan){.path = path_step(r->arena, owner->path, steps[i]), .step = steps[i], .owner = owner, .list = owner->fans,
-                          .nlist = n, .each = steps[i]->for_each != NULL,
-                          .waits = fold_alternatives(owner) ? i > 0 /* alternative_over sets this to 0 when the alternative can begin */ : steps[i]->nneeds};
+void fold_name_fans(struct run *r, struct item *owner) {
+    for (struct fan *f = owner->fans; f < owner->fans + owner->nfans; f++) {
+        f->path = path_step(r->arena, owner->path, f->step);
         map_put(r->fans, f->path, f);
-        if (!f->waits)
-            fold_touch(r, f, NULL);
     }
-    owner->inside_over = !n;
-    if (!n)
-        fold_touch(r, NULL, owner);
 }
 
-static void items_make(struct run *r, struct fan *f, const struct val *items) {
-    f->nitems = f->each ? val_len(items) : 1;
-    f->items = arena_array(r->arena, struct item, f->nitems + 1);
-    for (size_t i = 0; i < f->nitems; i++) {
-        struct item *it = &f->items[i];
-        *it = (struct item){.path = f->path, .fan = f, .rb = f->step->sub};
-        if (f->each) {
-            it->item = val_at(items, i);
-            it->index = (int64_t)i + 1;
-            it->path = path_item(r->arena, f->path, items, i);
-        }
-        map_put(r->items, it->path, it);
-    }
+void fold_unbegun(struct run *r, struct fan *f) {
+    if (f->status == FAN_OPEN && fan_gave_up(f))
+        fan_check_items(&r->agenda, f);
 }
 
 /* ---- events: one function for each type ---- */
@@ -92,9 +54,9 @@ static bool on_run_started(struct run *r, const struct event *e, struct err *err
     r->started = e->data;
     r->root.inputs = val_get(e->data, "inputs");
     r->attested = val_get(e->data, "attested");
-    r->root.status = ITEM_INSIDE;
     r->root.started_at = e->at;
-    fold_inside(r, &r->root, r->rb->root->children, r->rb->root->nchildren);
+    item_enter(&r->agenda, &r->root);
+    fold_name_fans(r, &r->root);
     return true;
 }
 
@@ -108,24 +70,24 @@ static bool on_observed(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_opened(struct run *r, const struct event *e, struct err *err) {
     struct fan *f = run_fan(r, e->path);
-    EXPECT(f && f->status == FAN_WAITING && !f->waits, "the step is not waiting for its turn");
+    EXPECT(f && fan_is_due(f), "the step is not waiting for its turn");
     const struct val *items = val_get(e->data, "items");
-    EXPECT(!f->each || (val_is(items, VAL_LIST) && val_len(items)), "the items are missing");
-    f->status = FAN_OPEN;
-    items_make(r, f, items);
-    f->list_recorded = items;
+    EXPECT(!f->step->for_each || (val_is(items, VAL_LIST) && val_len(items)), "the items are missing");
+    fan_open(&r->agenda, f, items, SIZE_MAX);
     f->masked = e->masked;
-    fold_touch(r, f, NULL);
+    for (size_t i = 0; i < f->count; i++) {
+        f->items[f->nitems++] = fan_make_item(f, i, f->step->for_each ? path_item(r->arena, f->path, items, i) : f->path);
+        map_put(r->items, f->items[i].path, &f->items[i]);
+    }
     return true;
 }
 
 static bool on_skipped(struct run *r, const struct event *e, struct err *err) {
     struct fan *f = run_fan(r, e->path);
     EXPECT(f && f->status == FAN_WAITING, "the step is not waiting for its turn");
-    f->outcome = OUT_SKIPPED;
     f->blocked = val_get_bool(e->data, "blocked", false);
     f->why = val_get_str(e->data, "why", NULL);
-    fold_fan_over(r, f);
+    fan_end(&r->agenda, f, OUT_SKIPPED);
     return true;
 }
 
@@ -163,7 +125,7 @@ static bool on_answered(struct run *r, const struct event *e, struct err *err) {
     } else {
         it->approved = true;
     }
-    fold_touch(r, NULL, it);
+    agenda_add(&r->agenda, NULL, it);
     if (it->status == ITEM_NEW)
         fold_unbegun(r, it->fan);
     return true;
@@ -174,7 +136,7 @@ static bool on_bound(struct run *r, const struct event *e, struct err *err) {
     EXPECT(it && it->rb && it->status == ITEM_NEW, "the step is not a runbook step that is about to start");
     it->inputs = it->inputs_recorded = val_get(e->data, "inputs");
     it->masked |= e->masked;
-    fold_touch(r, NULL, it);
+    agenda_add(&r->agenda, NULL, it);
     return true;
 }
 
@@ -192,9 +154,8 @@ static bool on_started(struct run *r, const struct event *e, struct err *err) {
     it->orphan = it->claimed = false;
     it->done_at = 0;
     if (st->kind == STEP_GROUP || st->kind == STEP_RUNBOOK || st->kind == STEP_FIRST_OF) {
-        const struct step *list = st->kind == STEP_RUNBOOK ? st->sub->root : st;
-        it->status = ITEM_INSIDE;
-        fold_inside(r, it, list->children, list->nchildren);
+        item_enter(&r->agenda, it);
+        fold_name_fans(r, it);
     } else {
         it->status = ITEM_ACTING;
         r->acting++;
@@ -214,7 +175,7 @@ static bool on_acted(struct run *r, const struct event *e, struct err *err) {
     for (struct item *in = it; in && !run_in_undo(it->fan); in = in->fan ? in->fan->owner : NULL)
         in->done_at = r->events;
     r->acting--;
-    fold_touch(r, NULL, it);
+    agenda_add(&r->agenda, NULL, it);
     return true;
 }
 
@@ -235,22 +196,18 @@ static bool on_ended(struct run *r, const struct event *e, struct err *err) {
         it->status = ITEM_NEW;
         it->outcome = OUT_NONE;
         it->orphan = it->denied = false;
-        fold_touch(r, NULL, it);
+        agenda_add(&r->agenda, NULL, it);
         fold_unbegun(r, it->fan);
         return true;
     }
     if (val_get_bool(e->data, "retry", false)) {
-        it->status = ITEM_RETRYING;
-        it->retries++;
-        fold_touch(r, NULL, it);
+        item_end(&r->agenda, it, outcome, AFTER_RETRY);
         return true;
     }
     if (val_get_bool(e->data, "rescue", false)) {
         EXPECT(it->fan->step->nrescue && !it->rescuing, "the step has no rescue steps");
-        it->status = ITEM_INSIDE;
-        it->outcome = outcome;
-        it->rescuing = true;
-        fold_inside(r, it, it->fan->step->rescue, it->fan->step->nrescue);
+        item_end(&r->agenda, it, outcome, AFTER_RESCUE);
+        fold_name_fans(r, it);
         return true;
     }
     if (it->undoing) {
@@ -259,7 +216,8 @@ static bool on_ended(struct run *r, const struct event *e, struct err *err) {
     }
     if (outcome == OUT_OK && !it->done_at)
         it->done_at = r->events;
-    fold_item_over(r, it, outcome);
+    r->unknown += outcome == OUT_UNKNOWN;
+    item_end(&r->agenda, it, outcome, AFTER_OVER);
     return true;
 }
 

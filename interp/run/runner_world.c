@@ -1,6 +1,7 @@
 #include "run/runner.h"
 
 #include "base/map.h"
+#include "plan/plan.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -198,11 +199,7 @@ static void world_waited(struct runner *r, const char *path, const struct step *
 
 static void attest(struct world *w) {
     struct arena *a = arena_new();
-    struct val *m = val_map_new(a);
-    for (size_t i = 0; i < val_len(w->attested); i++)
-        if (val_cstr(val_at(w->attested, i)))
-            val_map_set(a, m, val_cstr(val_at(w->attested, i)), val_bool(a, true));
-    model_set(w->model, "attested", m);
+    model_set(w->model, "attested", names_as_set(a, w->attested));
     w->attested = NULL;
     arena_free(a);
 }

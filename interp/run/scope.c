@@ -1,84 +1,38 @@
 #include "run/engine_internal.h"
 
-#include "base/clock.h"
-
 #include <string.h>
 
-/* Returns the item whose inputs the runbook `in` uses: the root item, or the step that uses this runbook. Searches from `from` outwards. */
-static struct item *home_from(struct item *from, const struct runbook *in) {
-    while (!run_is_home(from, in))
-        from = from->fan->owner;
-    return from;
+const struct item *home_of(const struct item *it) {
+    return origin_home(origin_of_item(it));
 }
 
-struct item *home_of(const struct item *it) {
-    return it->fan ? home_from(it->fan->owner, it->fan->step->in) : (struct item *)(uintptr_t)it;
+struct evaluated live_eval(struct live *l, eval_fn *key) {
+    return key(&l->x->ev, origin_of_item(l->item));
 }
 
-static const struct val *scope_step(void *ud, struct arena *a, const char *id) {
-    return run_step_val(a, ud, id);
+bool live_require(struct live *l, struct evaluated r) {
+    if (!r.ok)
+        end_item(l, OUT_FAILED, NULL, r.why, NULL);
+    return r.ok;
 }
 
-struct scope scope_from(struct exec *x, struct item *from, const struct runbook *in) {
-    const struct item *home = in ? home_from(from, in) : home_of(from);
-    struct scope sc = {.lib = x->spec->ld->lib, .state = x->spec->state, .inputs = home->inputs, .site = x->spec->site,
-                       .run = x->run_val, .step = scope_step, .ud = from};
-    for (const struct item *it = from; it && it != home; it = it->fan ? it->fan->owner : NULL)
-        if (it->item) {
-            sc.item = it->item;
-            sc.index = it->index;
-            break;
-        }
-    return sc;
+const char *live_title(struct live *l, const struct val *with) {
+    const struct scope sc = eval_scope(&l->x->ev, origin_of_item(l->item));
+    return step_title(l->x->scratch, l->x->spec->ld, l->item->fan->step, &sc, with);
 }
 
-const char *eval_why(struct exec *x, enum call_result r, const struct call_signal *sig, const struct err *errs) {
-    struct arena *a = x->scratch;
-    if (r == CALL_UNKNOWN)
-        return arena_printf(a, "it reads %s, which is not known", sig->text ? sig->text : "a value");
-    if (r == CALL_UNOBSERVED)
-        return arena_printf(a, "it reads a fact that could not be observed: %s", sig->text ? sig->text : "?");
-    if (errs->first && errs->first->mark.src)
-        return arena_printf(a, "%s:%u: %s", errs->first->mark.src->name, errs->first->mark.line, errs->first->message);
-    return errs->first ? errs->first->message : "the reason is unknown";
-}
-
-bool live_test(struct live *l, const struct expr *e, bool *ret, const char **ret_why) {
+struct evaluated live_check_runbook(struct live *l, bool post) {
     struct exec *x = l->x;
-    struct scope sc = scope_from(x, l->item, NULL);
-    struct call_signal sig = {0};
+    const struct scope sc = eval_scope(&x->ev, origin_of_runbook(l->item));
     struct err *errs = err_new(x->scratch);
-    enum call_result r = expr_test(x->spec->ld->sandbox, e, &sc, x->scratch, ret, &sig, errs);
-    if (r != CALL_OK)
-        *ret_why = eval_why(x, r, &sig, errs);
-    return r == CALL_OK;
-}
-
-bool live_eval(struct live *l, const struct tmpl *t, const struct val **ret, const char **ret_why) {
-    struct exec *x = l->x;
-    struct scope sc = scope_from(x, l->item, NULL);
-    struct call_signal sig = {0};
-    struct err *errs = err_new(x->scratch);
-    enum call_result r = tmpl_eval(x->spec->ld->sandbox, t, &sc, false, x->scratch, ret, &sig, errs);
-    if (r != CALL_OK)
-        *ret_why = eval_why(x, r, &sig, errs);
-    return r == CALL_OK;
-}
-
-bool live_duration(struct live *l, const struct tmpl *t, int64_t fallback, int64_t *ret_ms, const char **ret_why) {
-    *ret_ms = fallback;
-    if (!t)
-        return true;
-    const struct val *v;
-    if (!live_eval(l, t, &v, ret_why))
-        return false;
-    if (val_is(v, VAL_STRING) && duration_parse(v->string.s, ret_ms))
-        return true;
-    struct buf b = BUF_INIT;
-    val_show(v, &b, 40);
-    *ret_why = arena_printf(l->x->scratch, "%s is not a duration such as 30s or 5m", b.data);
-    buf_done(&b);
-    return false;
+    struct plan_check *checks;
+    size_t n;
+    if (!plan_checks(x->scratch, x->spec->ld, l->item->rb, post, &sc, KNOWN_PROBED, &checks, &n, errs))
+        return (struct evaluated){.status = CALL_ERROR, .why = eval_error_text(x->scratch, errs)};
+    for (size_t i = 0; i < n; i++)
+        if (!checks[i].held)
+            return (struct evaluated){.status = checks[i].untold ? CALL_UNOBSERVED : CALL_OK, .why = checks[i].message};
+    return (struct evaluated){.status = CALL_OK, .ok = true};
 }
 
 /* ---- parts of the state that a step reads or changes ---- */

@@ -56,17 +56,15 @@ static bool may_look_again(struct live *l) {
 static bool settle_unknown(struct live *l) {
     struct exec *x = l->x;
     const struct def *def = l->item->fan->step->def;
-    const struct val *answer = NULL, *args[] = {l->item->with ? l->item->with : event_data(x), l->item->before ? l->item->before : val_null()};
-    struct call_signal sig = {0};
-    struct err *errs = err_new(x->scratch);
-    enum call_result r = model_call(x->spec->state, def, FN_DONE, args, 2, x->scratch, &answer, NULL, &sig, errs);
-    if (r == CALL_OK && (val_is(answer, VAL_MAP) || (val_is(answer, VAL_BOOL) && answer->boolean))) {
+    struct evaluated answer;
+    const enum outcome done = eval_done(&x->ev, def, l->item->with, l->item->before, &answer);
+    if (done == OUT_OK) {
         l->outcome = OUT_OK;
-        l->outputs = val_is(answer, VAL_MAP) ? val_copy(x->arena, answer) : NULL;
+        l->outputs = answer.value ? val_copy(x->arena, answer.value) : NULL;
         l->message = NULL;
         return true;
     }
-    const bool no = r == CALL_OK && !val_is(answer, VAL_STRING);
+    const bool no = done == OUT_FAILED;
     if (!no)
         l->no_ms = -1;
     else if (l->no_ms < 0)
@@ -75,37 +73,17 @@ static bool settle_unknown(struct live *l) {
     if (!believed && may_look_again(l))
         return false;
     if (l->item->orphan) {
-        orphan_end(l, no, r == CALL_OK ? NULL : eval_why(x, r, &sig, errs));
+        orphan_end(l, no, answer.why);
         return false;
     }
     if (no) {
         l->outcome = OUT_FAILED;
         l->message = kept(l, arena_printf(x->scratch, "%s. The state shows that the action did not happen", l->message ? l->message : "no answer"));
-    } else if (r != CALL_OK) {
+    } else if (!answer.ok) {
         l->message = kept(l, arena_printf(x->scratch, "%s. quorate cannot find out whether the action happened: %s",
-                                          l->message ? l->message : "no answer", eval_why(x, r, &sig, errs)));
+                                          l->message ? l->message : "no answer", answer.why));
     }
     return true;
-}
-
-const struct val *own_outputs(struct live *l, const struct val *base, const char **ret_why) {
-    struct exec *x = l->x;
-    const struct step *st = l->item->fan->step;
-    if (!st->noutputs)
-        return base;
-    struct val *out = event_data(x);
-    for (size_t i = 0; i < val_len(base); i++)
-        val_map_set(x->scratch, out, base->map.pairs[i].key, base->map.pairs[i].val);
-    for (size_t i = 0; i < st->noutputs; i++) {
-        const struct val *v;
-        const char *why;
-        if (!live_eval(l, st->outputs[i].value, &v, &why)) {
-            *ret_why = arena_printf(x->scratch, "its output '%s' cannot be evaluated: %s", st->outputs[i].name, why);
-            return NULL;
-        }
-        val_map_set(x->scratch, out, st->outputs[i].name, v);
-    }
-    return out;
 }
 
 /* Compares the observed state with the prediction. Returns true if l->outcome is final. The outcome is OUT_FAILED if no part of the predicted change
@@ -150,36 +128,28 @@ static void settle(struct live *l) {
     const struct step *st = it->fan->step;
     if (l->outcome == OUT_UNKNOWN && st->def && st->def->fn[FN_DONE] && !settle_unknown(l))
         return;
-    const char *why = NULL;
-    const struct expr *shows = st->wait ? st->wait : st->verify; /* a wait is settled here only after --done */
-    if (l->outcome == OUT_OK && shows) {
-        bool holds = false;
-        bool known = live_test(l, shows, &holds, &why);
-        if (known && !holds && !x->spec->runner->real && !st->wait && !step_is_modelled(st)) {
+    if (l->outcome == OUT_OK) {
+        struct evaluated r = live_eval(l, eval_wait); /* a wait is settled here only in a resumed run */
+        if (r.ok)
+            r = live_eval(l, eval_verify);
+        if (r.status == CALL_OK && !r.ok && !x->spec->runner->real && !step_is_modelled(st)) {
             live_note(l, "assumed that its 'verify' holds, because no 'effect' predicts what the step changes");
-        } else if (!known || !holds) {
+        } else if (!r.ok) {
             if (may_look_again(l))
                 return;
-            const char *key = st->wait ? "wait_for" : "verify";
             l->outcome = OUT_FAILED;
-            l->message = kept(l, known ? arena_printf(x->scratch, "its '%s' does not hold: %s", key, shows->text)
-                                       : arena_printf(x->scratch, "its '%s' cannot be evaluated: %s", key, why));
+            l->message = kept(l, r.why);
         }
     }
     if (l->outcome == OUT_OK && l->prediction && !settle_prediction(l, &cause))
         return;
-    const struct val *outputs = l->outputs;
-    if (l->outcome == OUT_OK) {
-        const enum outcome before = it->outcome;
-        it->outcome = OUT_OK; /* `outputs` can read the outcome of their own step */
-        outputs = own_outputs(l, l->outputs, &why);
-        it->outcome = before;
-        if (!outputs && st->noutputs) {
-            l->outcome = OUT_FAILED;
-            l->message = kept(l, why);
-        }
+    if (l->outcome != OUT_OK) {
+        end_item(l, l->outcome, l->outputs, l->message, cause);
+        return;
     }
-    end_item(l, l->outcome, outputs, l->message, cause);
+    const struct evaluated outputs = eval_outputs(&x->ev, origin_of_item(it), l->outputs);
+    if (live_require(l, outputs))
+        end_item(l, OUT_OK, outputs.value, l->message, NULL);
 }
 
 static void settle_begin(struct live *l) {
@@ -208,19 +178,11 @@ void after_act(struct live *l) {
         settle_begin(l);
 }
 
-/* Whether a step inside the item has this outcome. */
-static bool ended_so(const struct item *it, enum outcome outcome) {
-    for (size_t i = 0; i < it->nfans; i++)
-        if (it->fans[i].outcome == outcome)
-            return true;
-    return false;
-}
-
 /* Ends an item whose rescue steps are over. After a successful rescue, the outcome is OUT_OK, and the message says why the rescue was necessary. */
 static void rescue_over(struct live *l) {
     const struct item *it = l->item;
     const char *why = it->message ? it->message : "it failed";
-    const enum outcome outcome = group_outcome(it->inside_failed, ended_so(it, OUT_UNKNOWN), false);
+    const enum outcome outcome = inside_outcome(it);
     static const char ending[] = "; its rescue ";
     const char *said = strstr(why, ending); /* in a resumed run, the message can already have this ending. Release 0.1.0 wrote "did not end well" */
     why = said ? arena_strndup(l->x->scratch, why, (size_t)(said - why)) : why;
@@ -232,13 +194,13 @@ static void rescue_over(struct live *l) {
 /* Ends a first_of in which no alternative has succeeded. */
 static void alternatives_failed(struct live *l) {
     const struct item *it = l->item;
-    const struct fan *chosen = run_chosen(it);
-    if (!chosen && run_goes_without(&it->fans[it->nfans - 1])) {
+    const struct fan *chosen = item_chosen_alternative(it);
+    if (inside_outcome(it) == OUT_SKIPPED) {
         end_item(l, OUT_SKIPPED, NULL, "the last of its alternatives was skipped", "skip");
         return;
     }
-    const struct item *refused = chosen ? run_refused_item(chosen) : NULL, *below = refused ? run_refused(refused) : NULL;
-    end_item(l, chosen ? chosen->outcome : OUT_FAILED, NULL,
+    const struct item *refused = chosen ? fan_find_refusal(chosen) : NULL, *below = refused ? item_find_refusal(refused) : NULL;
+    end_item(l, inside_outcome(it), NULL,
              chosen ? arena_printf(l->x->scratch,
                                    refused ? "'%s' was refused" : "the outcome of '%s' is unknown, so no other alternative is tried",
                                    chosen->path)
@@ -249,73 +211,50 @@ static void alternatives_failed(struct live *l) {
 /* Ends an item whose undo steps are over. */
 static void undo_over(struct live *l) {
     const struct item *it = l->item;
-    const enum outcome outcome = group_outcome(it->inside_failed, ended_so(it, OUT_UNKNOWN), false);
+    const enum outcome outcome = inside_outcome(it);
     const char *message = outcome == OUT_OK ? "undone" : outcome == OUT_UNKNOWN ? "the outcome of its undo steps is unknown" : "its undo steps did not succeed";
     end_item(l, outcome, it->outputs, message, NULL);
 }
 
-static void group_end(struct live *l) {
-    const struct item *refused = l->outcome == OUT_REFUSED ? run_refused(l->item) : NULL;
-    if (l->outcome != OUT_OK)
-        end_item(l, l->outcome, NULL, l->message, refused ? refused->cause : NULL);
-    else
-        settle_begin(l);
+/* Ends a group or a runbook in which a step did not succeed. */
+static void group_failed(struct live *l) {
+    const struct item *it = l->item, *refused = inside_outcome(it) == OUT_REFUSED ? item_find_refusal(it) : NULL;
+    const char *message = NULL;
+    for (const struct fan *f = it->fans; !message && f < it->fans + it->nfans; f++)
+        if (outcome_is_bad(f->outcome) && !f->step->continue_on_failure)
+            message = arena_printf(l->x->scratch, f->outcome == OUT_REFUSED   ? "'%s' was refused"
+                                                  : f->outcome == OUT_UNKNOWN ? "the outcome of '%s' is unknown"
+                                                                              : "'%s' did not succeed", f->path);
+    end_item(l, inside_outcome(it), NULL, message, refused ? refused->cause : NULL);
 }
 
 /* Checks the postconditions of a runbook step after the state was probed. */
 static void runbook_over(struct live *l) {
-    struct exec *x = l->x;
-    struct item *it = l->item;
-    struct scope sc = scope_from(x, it, it->rb);
-    struct err *errs = err_new(x->scratch);
-    struct plan_check *post;
-    size_t n;
-    if (!plan_checks(x->scratch, x->spec->ld, it->rb, true, &sc, KNOWN_PROBED, &post, &n, errs)) {
-        l->outcome = OUT_FAILED;
-        l->message = kept(l, eval_why(x, CALL_ERROR, NULL, errs));
-    } else {
-        for (size_t i = 0; i < n && l->outcome == OUT_OK; i++)
-            if (!post[i].held) {
-                l->outcome = OUT_FAILED;
-                l->message = kept(l, arena_printf(x->scratch, post[i].untold ? "%s" : "a postcondition does not hold: %s", post[i].message));
-            }
-    }
-    group_end(l);
+    struct evaluated post = live_check_runbook(l, true);
+    if (!post.ok && post.status == CALL_OK)
+        post.why = arena_printf(l->x->scratch, "a postcondition does not hold: %s", post.why);
+    if (live_require(l, post))
+        settle_begin(l);
 }
 
 void group_over(struct live *l) {
-    struct exec *x = l->x;
     struct item *it = l->item;
-    if (it->undoing) {
-        undo_over(l);
-        return;
-    }
-    if (it->rescuing) {
-        rescue_over(l);
-        return;
-    }
-    if (it->fan->step->kind == STEP_FIRST_OF && it->inside_failed) {
-        alternatives_failed(l);
-        return;
-    }
     l->outcome = OUT_OK;
     l->message = NULL;
     l->outputs = NULL;
-    if (it->inside_failed) {
-        /* The group gets the worst outcome of the steps inside: unknown, then refused, then failed. */
-        l->outcome = group_outcome(true, ended_so(it, OUT_UNKNOWN), ended_so(it, OUT_REFUSED));
-        for (size_t i = 0; i < it->nfans; i++) {
-            const struct fan *f = &it->fans[i];
-            if (!l->message && f->outcome != OUT_OK && !f->blocked && f->outcome != OUT_SKIPPED && !f->step->continue_on_failure)
-                l->message = kept(l, arena_printf(x->scratch, f->outcome == OUT_REFUSED   ? "'%s' was refused"
-                                                              : f->outcome == OUT_UNKNOWN ? "the outcome of '%s' is unknown"
-                                                                                          : "'%s' did not succeed", f->path));
-        }
+    if (it->undoing) {
+        undo_over(l);
+    } else if (it->rescuing) {
+        rescue_over(l);
+    } else if (it->inside_failed && item_has_alternatives(it)) {
+        alternatives_failed(l);
+    } else if (it->inside_failed) {
+        group_failed(l);
     } else if (it->rb && it->rb->npost) {
-        struct map *parts = map_new(x->scratch);
+        struct map *parts = map_new(l->x->scratch);
         parts_all(it->rb, parts);
         observe(l, it, parts, runbook_over); /* commands can have changed the state since the last probe */
-        return;
+    } else {
+        settle_begin(l);
     }
-    group_end(l);
 }

@@ -21,17 +21,13 @@ static struct holder *holder_of(struct exec *x, const char *membership) {
 bool slot_take(struct live *l) {
     struct exec *x = l->x;
     const struct step *st = l->item->fan->step;
-    const char *membership = st->def ? val_get_str(st->def->decl, "membership", NULL) : NULL;
+    const char *membership = step_membership(st);
     struct holder *h = membership ? holder_of(x, membership) : NULL;
     if (l->acting)
         return true;
     if (x->acts >= x->spec->parallel || (h && h->n)) {
         if (!l->queued) {
-            if (x->nqueue == x->capqueue) {
-                x->capqueue = x->capqueue ? x->capqueue * 2 : 16;
-                x->queue = mem_realloc(x->queue, x->capqueue * sizeof *x->queue);
-            }
-            x->queue[x->nqueue++] = l;
+            *mem_push(x->queue, x->nqueue, x->capqueue) = l;
             l->queued = true;
         }
         return false;
@@ -46,7 +42,7 @@ void slot_hold(struct live *l) {
     if (l->acting)
         return;
     l->acting = true;
-    l->membership = st->def ? val_get_str(st->def->decl, "membership", NULL) : NULL;
+    l->membership = step_membership(st);
     if (l->membership)
         holder_of(x, l->membership)->n++;
     x->acts++;

@@ -84,14 +84,7 @@ static void search_list(struct search *s, const char *owner, struct step *const 
 /* owner: path of the step that contains st, with "[]" after each ID of a step with for_each. */
 static void search_step(struct search *s, const char *owner, const struct step *st) {
     const char *path = arena_printf(s->arena, "%s%s", path_step(s->arena, owner, st), st->for_each ? "[]" : "");
-    if (s->n == s->cap) {
-        s->cap = s->cap ? 2 * s->cap : 64;
-        struct named_step *all = arena_array(s->arena, struct named_step, s->cap);
-        if (s->n)
-            memcpy(all, s->all, s->n * sizeof *all);
-        s->all = all;
-    }
-    struct named_step *at = &s->all[s->n++];
+    struct named_step *at = arena_push(s->arena, s->all, s->n, s->cap);
     *at = (struct named_step){.step = st, .path = without_items(s->arena, path)};
     if (step_name_fits(s->name, path)) {
         const struct named_step found = *at;

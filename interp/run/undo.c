@@ -34,10 +34,10 @@ bool fold_undo(struct run *r, const struct event *e, struct err *err) {
                 e->path ? e->path : "the run");
         return false;
     }
-    it->status = ITEM_INSIDE;
     it->undoing = true;
     r->undo_now = it;
-    fold_inside(r, it, it->fan->step->undo, it->fan->step->nundo);
+    item_enter(&r->agenda, it);
+    fold_name_fans(r, it);
     return true;
 }
 

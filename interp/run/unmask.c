@@ -34,32 +34,14 @@ static const struct val *unmasked(struct exec *x, const struct val *was, const s
 /* ---- evaluate the recorded values again, or return NULL ---- */
 
 static const struct val *with_now(struct exec *x, struct item *it) {
-    const struct step *st = it->fan->step;
-    const struct tmpl *t = st->kind == STEP_COMMAND ? st->argv : st->with;
-    const struct val *v = NULL;
-    const char *why;
-    if (!t || !live_eval(live_of(x, it), t, &v, &why))
-        return NULL;
-    if (st->def)
-        (void)def_values(x->scratch, st->def, x->spec->ld->site, v, mark_none(), &v, err_new(x->scratch));
-    return v;
+    return eval_inputs(&x->ev, origin_of_item(it)).value;
 }
 
 static const struct val *inputs_now(struct exec *x, struct item *it) {
-    const struct bind_spec spec = {.ld = x->spec->ld, .rb = it->rb, .given = with_now(x, it), .state = x->spec->state,
-                                   .site = x->spec->site, .run = x->run_val};
     const struct bind_want *wants;
     size_t n;
-    struct bind *b = bind_new(x->scratch, &spec);
+    struct bind *b = eval_bind(x->scratch, &x->ev, it->fan->step, with_now(x, it), false);
     return bind_step(b, &wants, &n, err_new(x->scratch)) == BIND_DONE ? bind_inputs(b) : NULL;
-}
-
-static const struct val *items_now(struct exec *x, const struct fan *f) {
-    struct scope sc = scope_from(x, f->owner, f->step->in);
-    struct call_signal sig = {0};
-    const struct val *items = NULL;
-    struct err *errs = err_new(x->scratch);
-    return tmpl_eval(x->spec->ld->sandbox, f->step->for_each, &sc, false, x->scratch, &items, &sig, errs) == CALL_OK ? items : NULL;
 }
 
 /* ---- replace the recorded values ---- */
@@ -85,7 +67,7 @@ void unmask_begin(struct exec *x) {
     unmask_root(x);
     for (struct map_iter i = map_iter(x->run->fans); map_next(&i);) {
         struct fan *f = i.value;
-        if (f->each && f->masked)
+        if (f->step->for_each && f->masked)
             unmask_items(x, f, NULL);
         for (size_t k = 0; k < f->nitems; k++) {
             struct item *it = &f->items[k];
@@ -109,8 +91,8 @@ bool unmask_given(struct exec *x, bool all_observed) {
     bool more = false;
     for (struct map_iter i = map_iter(x->run->fans); map_next(&i);) { /* outer fans come first, because they were created first */
         struct fan *f = i.value;
-        if (f->each && f->masked && is_masked(f->list_recorded))
-            unmask_items(x, f, items_now(x, f));
+        if (f->step->for_each && f->masked && is_masked(f->list_recorded))
+            unmask_items(x, f, eval_items(&x->ev, origin_of_fan(f)).value);
         for (size_t k = 0; k < f->nitems; k++) {
             struct item *it = &f->items[k];
             if (it->masked && is_masked(it->inputs_recorded) && it->inputs)

@@ -2,8 +2,6 @@
 
 #include "base/clock.h"
 
-static const int64_t wait_default_ms = 5 * 60 * 1000;
-
 static void wait_end(struct live *l, enum outcome outcome, const char *message, const char *cause) {
     struct exec *x = l->x;
     if (l->timer)
@@ -14,14 +12,13 @@ static void wait_end(struct live *l, enum outcome outcome, const char *message, 
     field_str(x, d, "outcome", outcome_name(outcome));
     field_str(x, d, "message", message);
     record_event(x, EV_ACTED, l->item->path, l->item->attempt, d);
-    const struct val *outputs = NULL;
-    const char *why = NULL;
-    if (outcome == OUT_OK) {
-        outputs = own_outputs(l, event_data(x), &why);
-        if (!outputs)
-            outcome = OUT_FAILED, message = why;
+    if (outcome != OUT_OK) {
+        end_item(l, outcome, NULL, message, cause);
+    } else if (live_require(l, live_eval(l, eval_verify))) {
+        const struct evaluated outputs = eval_outputs(&x->ev, origin_of_item(l->item), event_data(x));
+        if (live_require(l, outputs))
+            end_item(l, OUT_OK, outputs.value, NULL, NULL);
     }
-    end_item(l, outcome, outputs, message, cause);
 }
 
 static void wait_look(struct live *l);
@@ -47,22 +44,10 @@ static void wait_announce(struct live *l) {
     struct exec *x = l->x;
     const struct step *st = l->item->fan->step;
     l->announced = true;
-    const struct val *v;
-    const char *why;
-    struct buf b = BUF_INIT;
-    if (st->message && live_eval(l, st->message, &v, &why))
-        val_show(v, &b, 0);
-    else
-        buf_printf(&b, "waiting until %s", st->wait->text);
-    live_note(l, b.data);
-    buf_done(&b);
-    if (x->spec->runner->real)
-        return;
-    struct val *effect = val_map_new(x->arena);
-    for (size_t i = 0; i < st->neffects; i++)
-        if (live_eval(l, st->effects[i].value, &v, &why))
-            val_map_set(x->arena, effect, st->effects[i].path, val_copy(x->arena, v));
-    after_commit(l, wait_go, effect);
+    const char *message = val_cstr(eval_text(&x->ev, origin_of_item(l->item), "message", st->message).value);
+    live_note(l, message ? message : arena_printf(x->scratch, "waiting until %s", st->wait->text));
+    if (!x->spec->runner->real)
+        after_commit(l, wait_go, (void *)(uintptr_t)val_copy(x->arena, live_eval(l, eval_effects).value));
 }
 
 static void wait_look(struct live *l) {
@@ -70,10 +55,9 @@ static void wait_look(struct live *l) {
     const struct step *st = l->item->fan->step;
     if (l->item->status != ITEM_ACTING)
         return; /* wait_stop has ended the item */
-    bool holds = false;
-    const char *why = NULL;
-    bool known = live_test(l, st->wait, &holds, &why);
-    if (known && holds) {
+    const struct evaluated r = eval_condition(&x->ev, origin_of_item(l->item), NULL, st->wait);
+    const bool known = r.status == CALL_OK;
+    if (r.ok) {
         wait_end(l, OUT_OK, NULL, NULL);
         return;
     }
@@ -85,7 +69,7 @@ static void wait_look(struct live *l) {
         duration_print(&b, wall > started ? wall - started : 0);
         buf_printf(&b, known ? ", but this did not become true: %s" : ", but quorate could not check this: %s", st->wait->text);
         if (!known)
-            buf_printf(&b, " (%s)", why);
+            buf_printf(&b, " (%s)", r.why);
         const char *message = arena_strdup(x->scratch, b.data);
         buf_done(&b);
         wait_end(l, OUT_FAILED, message, NULL);
@@ -97,13 +81,12 @@ static void wait_look(struct live *l) {
 }
 
 void wait_start(struct live *l) {
-    const char *why;
-    int64_t timeout;
-    if (!live_duration(l, l->item->fan->step->timeout, wait_default_ms, &timeout, &why)) {
-        wait_end(l, OUT_FAILED, arena_printf(l->x->scratch, "its 'timeout' cannot be used: %s", why), NULL);
+    const struct evaluated timeout = live_eval(l, eval_timeout);
+    if (!timeout.ok) {
+        wait_end(l, OUT_FAILED, timeout.why, NULL);
         return;
     }
-    l->deadline = now_ms(l->x) + timeout;
+    l->deadline = now_ms(l->x) + timeout.value->integer;
     l->announced = false;
     after_commit(l, begun_go, NULL);
     wait_observe(l);

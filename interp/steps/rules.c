@@ -4,47 +4,24 @@ bool outcome_is_bad(enum outcome o) {
     return o == OUT_FAILED || o == OUT_UNKNOWN || o == OUT_REFUSED;
 }
 
-bool items_gave_up(const struct step *st, struct items n) {
-    return !st->try_each && n.bad > (size_t)st->max_failures;
+bool step_is_act(const struct step *st) {
+    return st->kind == STEP_ACTION || st->kind == STEP_PROBE || st->kind == STEP_COMMAND;
 }
 
-bool items_may_begin(const struct step *st, struct items n) {
-    const size_t parallel = st->for_each && !st->try_each ? (size_t)st->parallel : 1;
-    return n.begun < n.all && n.begun - n.over < parallel && !items_gave_up(st, n);
+const struct tmpl *step_inputs(const struct step *st) {
+    return st->kind == STEP_COMMAND ? st->argv : st->with;
 }
 
-bool items_are_over(const struct step *st, struct items n, size_t busy) {
-    return n.over == n.all || (items_gave_up(st, n) && !busy);
+const char *step_membership(const struct step *st) {
+    return st->def ? val_get_str(st->def->decl, "membership", NULL) : NULL;
 }
 
-enum outcome items_outcome(const struct step *st, struct items n, const size_t ended[step_outcomes]) {
-    if (!items_gave_up(st, n) && n.all > 1 && ended[OUT_SKIPPED] < n.all)
-        return OUT_OK; /* max_failures allows the failures, if any item has failed */
-    return ended[OUT_UNKNOWN]                ? OUT_UNKNOWN
-           : ended[OUT_REFUSED]              ? OUT_REFUSED
-           : ended[OUT_FAILED]               ? OUT_FAILED
-           : ended[OUT_SKIPPED] == n.all     ? OUT_SKIPPED
-                                             : OUT_OK;
-}
-
-enum turn turn_after(enum outcome o, bool harmless) {
-    if (o == OUT_OK || (o == OUT_SKIPPED && harmless))
-        return TURN_TAKEN;
-    return o == OUT_UNKNOWN || (o == OUT_REFUSED && !harmless) ? TURN_STOPPED : TURN_NEXT;
-}
-
-enum after after_attempt(const struct step *st, enum outcome o, int failures, bool harmless) {
-    if (o == OUT_FAILED && failures + 1 < st->retry.attempts)
-        return AFTER_RETRY;
-    return st->nrescue && (o == OUT_FAILED || (o == OUT_REFUSED && harmless)) ? AFTER_RESCUE : AFTER_OVER;
-}
-
-bool step_blocks(const struct step *st, enum outcome o, bool blocked) {
-    return blocked || (outcome_is_bad(o) && !(st->continue_on_failure && o == OUT_FAILED));
-}
-
-enum outcome group_outcome(bool blocks, bool unknown, bool refused) {
-    return unknown ? OUT_UNKNOWN : refused ? OUT_REFUSED : blocks ? OUT_FAILED : OUT_OK;
+int64_t retry_delay(const struct step *st, int retries) {
+    const struct step_retry *retry = &st->retry;
+    double delay = (double)retry->delay_ms;
+    for (int i = 0; i < retries; i++)
+        delay *= retry->backoff;
+    return (int64_t)(retry->max_delay_ms && delay > (double)retry->max_delay_ms ? (double)retry->max_delay_ms : delay);
 }
 
 bool step_checks_again(const struct step *st) {

@@ -57,7 +57,7 @@ bool judge_bad(enum outcome o) {
     return o == OUT_FAILED || o == OUT_UNKNOWN || o == OUT_REFUSED;
 }
 
-static struct end fan_end(struct judge *j, const char *fan, int step) {
+static struct end step_end(struct judge *j, const char *fan, int step) {
     const struct gstep *st = &j->m->steps[step];
     const struct seen *s = judge_seen(j, fan);
     if (s->state == SKIPPED)
@@ -99,7 +99,7 @@ static struct end fan_end(struct judge *j, const char *fan, int step) {
 }
 
 struct end judge_step(struct judge *j, const char *owner, int step) {
-    return fan_end(j, fan_in(j, owner, step), step);
+    return step_end(j, fan_in(j, owner, step), step);
 }
 
 enum role judge_role(const struct seen *s) {

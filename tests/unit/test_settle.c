@@ -42,6 +42,15 @@ static void a_step_with_the_predicted_change_ends_at_once(void **state) {
     bench_free(&b);
 }
 
+static void each_item_checks_the_if_again_although_the_state_is_recent(void **state) {
+    (void)state;
+    RUN(.runbook = HEAD "steps:\n  - { id: a, if: state.demo.n == 1, for_each: [2, 3], uses: demo.set, with: { key: n, value: '${{ item }}' } }\n", .live = true);
+    assert_status(&b, 0);
+    LINE("step.ended a[2] ok");
+    LINE("step.ended a[3] skipped");
+    bench_free(&b);
+}
+
 static void a_step_fails_after_its_settling_time_if_no_change_appears(void **state) {
     (void)state;
     RUN(.runbook = HEAD GROW, .fail = LIST("a:silent"));
@@ -207,6 +216,7 @@ int main(void) {
         cmocka_unit_test(a_rule_that_was_already_broken_does_not_stop_the_run),
         cmocka_unit_test(a_predicted_change_is_not_checked_against_the_rules_again),
         cmocka_unit_test(a_new_name_replaces_its_placeholder_and_evidence_is_not_compared),
+        cmocka_unit_test(each_item_checks_the_if_again_although_the_state_is_recent),
         cmocka_unit_test(the_declared_effect_of_a_command_is_checked),
         cmocka_unit_test(an_action_without_an_effect_is_not_compared),
         cmocka_unit_test(an_action_whose_unknown_outcome_became_a_success_is_compared),

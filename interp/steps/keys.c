@@ -1,0 +1,266 @@
+#include "steps/keys.h"
+
+#include "base/clock.h"
+
+static const int64_t wait_default_ms = 5 * 60 * 1000;
+static const struct evaluated absent = {.status = CALL_OK, .ok = true};
+
+/* ---- expressions and templates ---- */
+
+static const struct val *scope_step(void *ud, struct arena *a, const char *id) {
+    return origin_step_value(a, *(const struct origin *)ud, id);
+}
+
+struct scope eval_scope(const struct evaluator *ev, struct origin o) {
+    const struct item *element = origin_element(o);
+    struct origin *kept = arena_new_of(ev->arena, struct origin);
+    *kept = o;
+    return (struct scope){.lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run,
+                          .item = element ? element->item : NULL, .index = element ? element->index : 0, .step = scope_step, .ud = kept};
+}
+
+static const char *diag_text(struct arena *a, const struct diag *d) {
+    return !d ? "the reason is unknown" : d->mark.src ? arena_printf(a, "%s:%u: %s", d->mark.src->name, d->mark.line, d->message) : d->message;
+}
+
+const char *eval_error_text(struct arena *a, const struct err *errs) {
+    return diag_text(a, errs->first);
+}
+
+/* The signal and the errors of one call. */
+struct call {
+    struct call_signal sig;
+    struct err *err;
+    const struct diag *since; /* the last entry of err before the call */
+};
+
+static struct call call_begin(const struct evaluator *ev, struct err *err) {
+    return (struct call){.err = err ? err : err_new(ev->arena), .since = err ? err->last : NULL};
+}
+
+static const struct diag *call_error(const struct call *c) {
+    return c->since ? c->since->next : c->err->first;
+}
+
+static struct evaluated call_end(const struct evaluator *ev, const struct call *c, enum call_result status, const char *key, const struct val *value) {
+    if (status == CALL_OK)
+        return (struct evaluated){.status = status, .ok = true, .value = value};
+    const struct diag *d = status == CALL_ERROR ? call_error(c) : NULL;
+    const char *detail = d ? d->message : c->sig.text ? c->sig.text : "?";
+    const char *why = status == CALL_UNKNOWN      ? arena_printf(ev->arena, "it reads %s, which is not known", detail)
+                      : status == CALL_UNOBSERVED ? arena_printf(ev->arena, "it reads a fact that could not be observed: %s", detail)
+                                                  : diag_text(ev->arena, d);
+    return (struct evaluated){.status = status, .detail = detail, .why = key ? arena_printf(ev->arena, "its '%s' cannot be evaluated: %s", key, why) : why};
+}
+
+struct evaluated eval_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e) {
+    const struct scope sc = eval_scope(ev, o);
+    struct call c = call_begin(ev, ev->err);
+    bool holds = false;
+    struct evaluated r = call_end(ev, &c, expr_test(ev->ld->sandbox, e, &sc, ev->arena, &holds, &c.sig, c.err), key, NULL);
+    r.ok &= holds;
+    return r;
+}
+
+struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t) {
+    if (!t)
+        return absent;
+    const struct scope sc = eval_scope(ev, o);
+    struct call c = call_begin(ev, ev->err);
+    const struct val *v = NULL;
+    const enum call_result status = tmpl_eval(ev->ld->sandbox, t, &sc, ev->predicts, ev->arena, &v, &c.sig, c.err);
+    return call_end(ev, &c, status, key, v);
+}
+
+static const struct val *show_value(struct arena *a, const struct val *v, size_t max) {
+    struct buf b = BUF_INIT;
+    val_show(v, &b, max);
+    const struct val *text = val_str(a, b.data);
+    buf_done(&b);
+    return text;
+}
+
+struct evaluated eval_text(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t) {
+    struct evaluated r = eval_template(ev, o, key, t);
+    if (r.value)
+        r.value = show_value(ev->arena, r.value, 0);
+    return r;
+}
+
+/* ---- conditions ---- */
+
+/* Evaluates a condition that must have the result `wanted`. otherwise: the beginning of `why` after the other result. */
+static struct evaluated require(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e, bool wanted, const char *otherwise) {
+    if (!e)
+        return absent;
+    struct evaluated r = eval_condition(ev, o, key, e);
+    r.ok = r.status == CALL_OK && r.ok == wanted;
+    if (r.status == CALL_OK && !r.ok)
+        r.why = arena_printf(ev->arena, "%s: %s", otherwise, e->text);
+    return r;
+}
+
+struct evaluated eval_if(const struct evaluator *ev, struct origin o) {
+    return require(ev, o, "if", o.fan->step->cond, true, "its 'if' is false");
+}
+
+struct evaluated eval_if_again(const struct evaluator *ev, struct origin o) {
+    const struct step *st = o.fan->step;
+    struct evaluated r = require(ev, origin_of_fan(o.fan), NULL, step_checks_again(st) ? st->cond : NULL, true, "its 'if' has become false");
+    if (r.status != CALL_OK)
+        r.why = arena_printf(ev->arena, "its 'if' cannot be evaluated any more: %s", r.why);
+    return r;
+}
+
+struct evaluated eval_unless(const struct evaluator *ev, struct origin o) {
+    return require(ev, o, "unless", o.fan->step->unless, false, "already so");
+}
+
+struct evaluated eval_wait(const struct evaluator *ev, struct origin o) {
+    return require(ev, o, "wait_for", o.fan->step->wait, true, "its 'wait_for' does not hold");
+}
+
+struct evaluated eval_verify(const struct evaluator *ev, struct origin o) {
+    return require(ev, o, "verify", o.fan->step->verify, true, "its 'verify' does not hold");
+}
+
+/* ---- values ---- */
+
+struct evaluated eval_items(const struct evaluator *ev, struct origin o) {
+    const struct step *st = o.fan->step;
+    const char *key = st->try_each ? "try_each" : "for_each";
+    struct evaluator exact = *ev;
+    exact.predicts = false; /* the paths of the items depend on the whole list */
+    const struct evaluated r = eval_template(&exact, o, key, st->for_each);
+    if (!st->for_each || !r.ok)
+        return r;
+    if (val_is(r.value, VAL_LIST))
+        return val_len(r.value) ? r : (struct evaluated){.status = CALL_OK, .why = "its list is empty"};
+    const char *kind = val_kind_name(r.value->kind);
+    if (ev->invalid)
+        err_add(ev->invalid, tmpl_source(st->for_each)->mark, "not-a-list", "the items of the step '%s' must be a list, not %s", o.fan->path, kind);
+    return (struct evaluated){.status = CALL_ERROR, .why = arena_printf(ev->arena, "its '%s' is %s, not a list", key, kind)};
+}
+
+struct evaluated eval_inputs(const struct evaluator *ev, struct origin o) {
+    const struct step *st = o.fan->step;
+    struct evaluated r = eval_template(ev, o, st->kind == STEP_COMMAND ? "command" : "with", step_inputs(st));
+    const struct call c = call_begin(ev, ev->invalid);
+    const struct val *at = NULL;
+    if (r.ok && st->kind == STEP_COMMAND && (r.why = command_unfit(ev->arena, r.value, &at))) {
+        r.detail = r.why;
+        err_add(c.err, at && at->mark.src ? at->mark : st->uses_mark, "unfit-command", "the step '%s' cannot run: %s", o.item->path, r.why);
+    } else if (r.ok && st->def && !def_values(ev->arena, st->def, ev->ld->site, r.value, st->uses_mark, &r.value, c.err)) {
+        const struct diag *d = call_error(&c);
+        r.detail = d ? d->message : "its inputs are invalid";
+        r.why = d && d->nnotes ? arena_printf(ev->arena, "%s (%s)", diag_text(ev->arena, d), d->notes[0]) : diag_text(ev->arena, d);
+        err_while(c.err, c.since, "while planning the step '%s'", o.item->path);
+    }
+    r.ok = !r.why;
+    return r;
+}
+
+int64_t step_default_timeout(const struct step *st) {
+    return st->kind == STEP_WAIT ? wait_default_ms : st->def ? duration_or(val_get_str(st->def->decl, "timeout", NULL), 0) : 0;
+}
+
+struct evaluated eval_timeout(const struct evaluator *ev, struct origin o) {
+    const struct tmpl *t = o.fan->step->timeout;
+    struct evaluated r = eval_template(ev, o, NULL, t);
+    int64_t ms = t ? 0 : step_default_timeout(o.fan->step);
+    if (t && r.ok && !val_unknown_provider(r.value) && !(val_cstr(r.value) && duration_parse(val_cstr(r.value), &ms))) {
+        const char *shown = val_cstr(show_value(ev->arena, r.value, 40));
+        if (ev->invalid)
+            err_add(ev->invalid, tmpl_source(t)->mark, "wrong-type", "the timeout of the step '%s' must be a duration such as 30s or 5m, %s", o.item->path,
+                    val_is_null(r.value) ? "but has no value" : arena_printf(ev->arena, "not '%s'", shown));
+        r.ok = false;
+        r.why = arena_printf(ev->arena, "%s is not a duration such as 30s or 5m", shown);
+    }
+    if (!r.ok)
+        r.why = arena_printf(ev->arena, "its 'timeout' cannot be used: %s", r.why);
+    r.value = val_int(ev->arena, ms);
+    return r;
+}
+
+struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const struct val *base) {
+    const struct step *st = o.fan->step;
+    struct evaluated all = absent;
+    struct val *out = val_map_new(ev->arena);
+    for (size_t i = 0; i < val_len(base); i++)
+        val_map_set(ev->arena, out, base->map.pairs[i].key, base->map.pairs[i].val);
+    for (size_t i = 0; i < st->noutputs && all.status != CALL_ERROR; i++) {
+        const struct evaluated r = eval_template(ev, o, NULL, st->outputs[i].value);
+        val_map_set(ev->arena, out, st->outputs[i].name, r.ok ? r.value : val_null());
+        if (!r.ok && all.ok) {
+            all = r;
+            all.why = arena_printf(ev->arena, "its output '%s' cannot be evaluated: %s", st->outputs[i].name, r.why);
+        }
+    }
+    all.value = st->noutputs ? out : base;
+    return all;
+}
+
+const struct val *outputs_predicted(struct arena *a, const struct item *it, const struct val *predicted) {
+    static const char *const streams[] = {"stdout", "stderr", "status", "value"};
+    const bool action = it->fan->step->kind == STEP_ACTION;
+    const struct val *declared = action ? val_get(it->fan->step->def->decl, "outputs") : NULL;
+    struct val *out = val_map_new(a);
+    for (size_t i = 0; i < (action ? val_len(declared) : sizeof streams / sizeof *streams); i++) {
+        const char *name = action ? declared->map.pairs[i].key : streams[i];
+        const struct val *v = val_get(predicted, name);
+        val_map_set(a, out, name, v ? v : val_unknown(a, arena_printf(a, "%s.outputs.%s", it->path, name)));
+    }
+    return out;
+}
+
+struct evaluated eval_effects(const struct evaluator *ev, struct origin o) {
+    const struct step *st = o.fan->step;
+    struct evaluated all = absent;
+    struct val *values = val_map_new(ev->arena);
+    for (size_t i = 0; i < st->neffects; i++) {
+        const struct evaluated r = eval_template(ev, o, "effect", st->effects[i].value);
+        if (r.ok)
+            val_map_set(ev->arena, values, st->effects[i].path, r.value);
+        else
+            all = r;
+    }
+    all.value = values;
+    return all;
+}
+
+bool effects_apply(struct model *state, const struct step *st, const struct val *effects, struct err *err) {
+    for (size_t i = 0; i < st->neffects; i++) {
+        const struct val *v = val_get(effects, st->effects[i].path);
+        if (v && !model_set_path(state, st->effects[i].path, v, st->effects[i].mark, err))
+            return false;
+    }
+    return true;
+}
+
+/* ---- runbooks and actions that a step uses ---- */
+
+struct bind *eval_bind(struct arena *a, const struct evaluator *ev, const struct step *st, const struct val *with, bool lenient) {
+    const struct bind_spec spec = {.ld = ev->ld, .rb = st->sub, .given = with, .state = ev->state, .site = ev->site, .run = ev->run, .inner = true,
+                                   .lenient = lenient};
+    return bind_new(a, &spec);
+}
+
+static struct evaluated call_action(const struct evaluator *ev, const struct def *d, enum def_fn fn, const struct val *with, const struct val *before) {
+    const struct val *v = NULL, *args[] = {with ? with : val_map_new(ev->arena), before};
+    struct call c = call_begin(ev, ev->err);
+    const enum call_result status = model_call(ev->state, d, fn, args, before ? 2 : 1, ev->arena, &v, NULL, &c.sig, c.err);
+    return call_end(ev, &c, status, NULL, v);
+}
+
+struct evaluated eval_before(const struct evaluator *ev, const struct def *d, const struct val *with) {
+    return d ? call_action(ev, d, FN_BEFORE, with, NULL) : absent;
+}
+
+enum outcome eval_done(const struct evaluator *ev, const struct def *d, const struct val *with, const struct val *before, struct evaluated *ret) {
+    *ret = call_action(ev, d, FN_DONE, with, before ? before : val_null());
+    const struct val *answer = ret->value;
+    ret->value = val_is(answer, VAL_MAP) ? answer : NULL;
+    if (!ret->ok || val_is(answer, VAL_STRING))
+        return OUT_UNKNOWN;
+    return ret->value || (val_is(answer, VAL_BOOL) && answer->boolean) ? OUT_OK : OUT_FAILED;
+}

@@ -1,0 +1,70 @@
+/* keys.h: evaluates the keys of a step. Planning, exploration and runs all use these functions.
+ *
+ * The callers differ in how they handle a fact that is not known. A plan marks the line, the exploration tries both results, and a run ends the step. */
+#ifndef STEPS_KEYS_H
+#define STEPS_KEYS_H
+
+#include "runbook/bind.h"
+#include "steps/scope.h"
+
+struct evaluator {
+    struct arena *arena;          /* for results */
+    struct loader *ld;
+    struct model *state;
+    const struct val *site, *run; /* the values of `site` and `run` in expressions */
+    bool predicts;                /* values can have parts that are only known during the run (val_unknown) */
+    struct err *err;              /* also gets the errors of expressions; or NULL */
+    struct err *invalid;          /* gets an error if a key does not accept the value of its expression; or NULL */
+};
+
+struct evaluated {
+    enum call_result status;
+    bool ok;                 /* the status is CALL_OK, and the condition is true or the value can be used */
+    const struct val *value;
+    const char *why;         /* the reason for people if the step is skipped or fails because of this result */
+    const char *detail;      /* the fact that is not known, or the message of the error without its position; or NULL */
+};
+
+struct scope eval_scope(const struct evaluator *ev, struct origin o);
+/* key: the name of the key for `why`. NULL: `why` has only the reason. */
+struct evaluated eval_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e);
+struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t); /* t NULL: ok, without a value */
+/* Like eval_template, but the value is a string for people. */
+struct evaluated eval_text(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t);
+/* The first error in errs with its position, as one line. */
+const char *eval_error_text(struct arena *a, const struct err *errs);
+
+/* Each of these functions evaluates a key of the step o.fan. If the step does not have the key, the result is `ok`. */
+typedef struct evaluated eval_fn(const struct evaluator *ev, struct origin o);
+/* With origin_of_fan. A step is skipped if a result is not ok. If the status is not CALL_OK, the step also blocks the steps that need it. */
+eval_fn eval_if;
+eval_fn eval_items;    /* for_each and try_each. value: the list */
+/* With origin_of_item, before the first attempt. An item is skipped if a result is not ok, but it fails if the status is not CALL_OK. */
+eval_fn eval_if_again; /* see step_checks_again */
+eval_fn eval_unless;
+/* With origin_of_item. An attempt fails if a result is not ok. */
+eval_fn eval_inputs;   /* `with`, `command` and `on`. value: the inputs with their defaults, also if they are invalid; or NULL */
+eval_fn eval_timeout;  /* value: the time limit in ms. 0: no limit, or the limit is only known during the run */
+eval_fn eval_wait;     /* the attempt fails only after its timeout */
+eval_fn eval_verify;
+/* value: the values in `base` and the step's own `outputs`. */
+struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const struct val *base);
+/* Evaluates all entries of `effect` in the same state. value: path → new value, without the entries that cannot be evaluated. */
+eval_fn eval_effects;
+/* Sets the values from eval_effects in the state. */
+bool effects_apply(struct model *state, const struct step *st, const struct val *effects, struct err *err);
+
+/* The time limit in ms of a step without `timeout`. 0: no limit. */
+int64_t step_default_timeout(const struct step *st);
+/* The outputs of an act before the run: the values in `predicted`, and val_unknown for all other outputs. */
+const struct val *outputs_predicted(struct arena *a, const struct item *it, const struct val *predicted);
+/* Begins to compute the inputs of the runbook that the step uses. lenient: see bind_spec. */
+struct bind *eval_bind(struct arena *a, const struct evaluator *ev, const struct step *st, const struct val *with, bool lenient);
+
+/* Calls the function `before` of an action. Its value is an argument of `done`. */
+struct evaluated eval_before(const struct evaluator *ev, const struct def *d, const struct val *with);
+/* Asks the function `done` of an action whether the action has happened. Returns OUT_OK, OUT_FAILED, or OUT_UNKNOWN if the change is pending or
+ * `done` cannot be evaluated. ret->value: the outputs that `done` has returned, or NULL. */
+enum outcome eval_done(const struct evaluator *ev, const struct def *d, const struct val *with, const struct val *before, struct evaluated *ret);
+
+#endif

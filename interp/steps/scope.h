@@ -1,0 +1,36 @@
+/* scope.h: the values that an expression can read in the tree of steps: `inputs`, `item`, `index` and `steps`. */
+#ifndef STEPS_SCOPE_H
+#define STEPS_SCOPE_H
+
+#include "steps/tree.h"
+
+/* The position of an expression in the tree. */
+struct origin {
+    const struct item *item;  /* the innermost item around the expression */
+    const struct fan *fan;    /* the step that has the expression. NULL: the expression belongs to the runbook itself */
+    const struct runbook *in; /* the runbook in which the expression is written */
+};
+/* For `if` and the list, which cannot read the items of their own step. */
+struct origin origin_of_fan(const struct fan *f);
+/* For all other keys of a step. */
+struct origin origin_of_item(const struct item *it);
+/* For preconditions, postconditions and probes. home: the root item or a runbook step. */
+struct origin origin_of_runbook(const struct item *home);
+
+/* Returns the item that has the `inputs`: the root item, or the step that uses the runbook. */
+const struct item *origin_home(struct origin o);
+/* Returns the item to which `item` and `index` refer, or NULL. */
+const struct item *origin_element(struct origin o);
+/* Returns the step to which steps.ID refers, or NULL. `verify`, `outputs`, rescue steps and undo steps read only one item of their own step.
+ * *ret_item is this item, otherwise NULL. */
+const struct fan *origin_find(struct origin o, const char *id, const struct item **ret_item);
+/* Returns the value of steps.ID, or NULL. */
+const struct val *origin_step_value(struct arena *a, struct origin o, const char *id);
+
+/* The result of an item with this outcome, and the result of a step that is over, as expressions read them. */
+const struct val *item_value(struct arena *a, const struct item *it, enum outcome outcome);
+const struct val *fan_value(struct arena *a, const struct fan *f);
+/* Stores a result that expressions read in place of the item (fan.results). */
+void item_set_value(struct arena *a, const struct item *it, const struct val *result);
+
+#endif
