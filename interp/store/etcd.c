@@ -42,14 +42,23 @@ bool etcd_head_parse(const struct etcd_kv *kv, int64_t *ret_seq, const char **re
     return *end == ' ' && *ret_seq >= 0;
 }
 
+const char *etcd_advice(const struct etcd *s, struct arena *a, const char *why) {
+    if (strstr(why, "permission denied"))
+        return arena_printf(a, "the user needs a role with readwrite on the keys that begin with %s/", s->prefix);
+    if (strstr(why, "authentication failed"))
+        return "check `username` and `password` of the store in the site file";
+    if (strstr(why, "database space exceeded"))
+        return "compact and defragment etcd, then run: etcdctl alarm disarm";
+    return NULL;
+}
+
 bool etcd_fail(struct etcd *s, struct err *err, const char *what, enum etcd_end end, const char *why) {
     struct diag *d = err_add(err, mark_none(), "journal", "%s %s: %s%s", what, s->store.url, end == ETCD_NOBODY ? "no member has answered successfully: " : "", why);
+    const char *advice = etcd_advice(s, err->arena, why);
     if (end == ETCD_NOBODY)
         diag_hint(err, d, "more than half of the etcd members must run, and this machine must reach one of them. To check: etcdctl endpoint status");
-    else if (strstr(why, "permission denied"))
-        diag_hint(err, d, "the user needs a role with readwrite on the keys that begin with %s/", s->prefix);
-    else if (strstr(why, "database space exceeded"))
-        diag_hint(err, d, "compact and defragment etcd, then run: etcdctl alarm disarm");
+    else if (advice)
+        diag_hint(err, d, "%s", advice);
     return false;
 }
 

@@ -75,9 +75,10 @@ static bool cannot(struct etcd *s, struct arena *a, enum etcd_end end, const cha
         [ETCD_LARGE] = ": the request is too large for etcd; --max-request-bytes and --max-txn-ops of etcd must be at least the defaults",
         [ETCD_NOBODY] = ": no member has answered successfully",
     };
-    const bool unsure = end == ETCD_NOBODY && records;
-    *ret_why = arena_printf(a, "cannot write the journal %s%s: %s%s", s->store.url, hints[end], why,
-                            unsure ? arena_printf(a, "; it is not known yet whether the last %zu record%s arrived", records, records == 1 ? "" : "s") : "");
+    const char *more = etcd_advice(s, a, why);
+    if (end == ETCD_NOBODY && records)
+        more = arena_printf(a, "it is not known yet whether the last %zu record%s arrived", records, records == 1 ? "" : "s");
+    *ret_why = arena_printf(a, "cannot write the journal %s%s: %s%s%s", s->store.url, hints[end], why, more ? "; " : "", more ? more : "");
     return false;
 }
 
@@ -125,8 +126,9 @@ static bool put_some(struct etcd *s, struct arena *a, const struct batch *b, str
         /* The lease has expired, for example because the machine slept or had no network. No other process holds the run or has changed its head, so hold the
          * run again. */
         const struct store_owner *other = NULL;
-        if (etcd_hold(s, a, b->run_id, &other, ret_why) != ETCD_OK)
-            return moved(s, a, b->run_id, &holder, true, ret_why);
+        const enum etcd_end held = etcd_hold(s, a, b->run_id, &other, ret_why);
+        if (held != ETCD_OK)
+            return other ? moved(s, a, b->run_id, &holder, true, ret_why) : cannot(s, a, held, *ret_why, 0, ret_why);
     }
 }
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { max_members = 16, round_pause_ms = 200, connect_ms = 2000, max_code = 16 };
+enum { max_members = 16, round_pause_ms = 200, connect_ms = 2000, max_code = 16, max_logins = 3 };
 static const size_t max_answer = 24 << 20; /* bytes */
 
 struct member {
@@ -121,6 +121,7 @@ static enum verdict refused(const struct val *v, long status, const char **ret_w
         enum verdict verdict;
     } words[] = {
         {"invalid auth token", SIGN_IN},    {"revision in header is old", SIGN_IN}, {"user name is empty", SIGN_IN},
+        {"revision of auth store is old", SIGN_IN}, /* each change of a user or role makes all JSON Web Tokens invalid (seen on etcd 3.4.23 and 3.5.30) */
         {"request is too large", TOO_LARGE}, {"larger than max", TOO_LARGE},         {"too many operations", TOO_LARGE},
         {"no leader", NEXT},                {"request timed out", NEXT},            {"leader changed", NEXT},
         {"server stopped", NEXT},           {"not ready", NEXT},                    {"unhealthy cluster", NEXT},
@@ -166,7 +167,7 @@ static enum verdict one(struct etcd_net *n, struct arena *a, struct member *m, c
             v = NULL;
     }
     buf_done(&an.body);
-    /* if a stream such as lease/keepalive fails, the gateway answers {"error": {"grpc_code", "message", …}}, sometimes with status 200
+    /* if a stream such as lease/keepalive fails, the gateway answers {"error": {"code" or "grpc_code", "message", …}}, sometimes with status 200
      * (handleForwardResponseStreamError in grpc-gateway's runtime/handler.go) */
     const struct val *failed = val_is(val_get(v, "error"), VAL_MAP) ? val_get(v, "error") : NULL;
     if (an.failure == HTTP_OK && an.status == 200 && v && !failed) {
@@ -212,23 +213,22 @@ static enum verdict sign_in(struct etcd_net *n, struct arena *a, struct member *
     return verdict;
 }
 
+/* Sends the request, and logs in first if the token is missing or was refused. A new token can be refused, too, while an administrator changes several users.
+ * So a refused token is never a final error. */
 static enum verdict ask_member(struct etcd_net *n, struct arena *a, struct member *m, const char *path, const char *body, size_t len, const struct val **ret,
                                const char **ret_why) {
-    enum verdict verdict = GOOD;
-    if (n->spec.username && !n->token)
-        verdict = sign_in(n, a, m, ret_why);
-    if (verdict == GOOD)
-        verdict = one(n, a, m, path, body, len, ret, ret_why);
-    if (verdict != SIGN_IN)
-        return verdict;
-    if (!n->spec.username) {
-        *ret_why = "it needs a login: set `username` and `password` for the store";
-        return FINAL;
+    for (int i = 0; i < max_logins && !atomic_load(&n->stop); i++) {
+        enum verdict verdict = n->spec.username && (i || !n->token) ? sign_in(n, a, m, ret_why) : GOOD;
+        if (verdict == GOOD)
+            verdict = one(n, a, m, path, body, len, ret, ret_why);
+        if (verdict != SIGN_IN)
+            return verdict;
+        if (!n->spec.username) {
+            *ret_why = "it needs a login: set `username` and `password` for the store";
+            return FINAL;
+        }
     }
-    verdict = sign_in(n, a, m, ret_why); /* the token has expired */
-    if (verdict == GOOD)
-        verdict = one(n, a, m, path, body, len, ret, ret_why);
-    return verdict == SIGN_IN ? FINAL : verdict;
+    return NEXT;
 }
 
 /* Call this after a member has answered. Reports the members that did not answer. If quorate cannot connect to a member, quorate does not report slow members,

@@ -1,5 +1,5 @@
 # cluster.bash: runs an etcd of three members on this machine. Each member is a process with its data below $BATS_FILE_TMPDIR. The functions kill only these
-# processes, by their PID.
+# processes, by their PID. QUORATE_ETCD selects another server program (`servers list`).
 # shellcheck shell=bash
 
 export ETCDCTL_API=3
@@ -10,8 +10,9 @@ etcd_why_not() {
 }
 
 # etcd_ports COUNT: prints free ports above 21000. The process ID decides where the search begins, so two test runs rarely choose the same ports.
+# The search begins below 32768, because Linux gives higher ports to outgoing connections (ip_local_port_range in ip(7)).
 etcd_ports() {
-	local port=$((21000 + (BASHPID % 4000) * 10)) found=()
+	local port=$((21000 + (BASHPID % 1100) * 10)) found=()
 	while ((${#found[@]} < $1)); do
 		port=$((port + 1))
 		(exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || found+=("$port")
@@ -46,7 +47,7 @@ etcd_start() {
 	scheme=$(cat "$dir/scheme")
 	for i in 0 1 2; do cluster+=${cluster:+,}m$i=http://$(cat "$dir/$i.peer"); done
 	for i; do
-		etcd --name "m$i" --data-dir "$dir/$i.data" --listen-client-urls "$scheme://$(etcd_member "$name" "$i")" \
+		"${QUORATE_ETCD:-etcd}" --name "m$i" --data-dir "$dir/$i.data" --listen-client-urls "$scheme://$(etcd_member "$name" "$i")" \
 			--advertise-client-urls "$scheme://$(etcd_member "$name" "$i")" --listen-peer-urls "http://$(cat "$dir/$i.peer")" \
 			--initial-advertise-peer-urls "http://$(cat "$dir/$i.peer")" --initial-cluster "$cluster" --heartbeat-interval 50 --election-timeout 500 \
 			--logger zap "${flags[@]}" >>"$dir/$i.log" 2>&1 </dev/null 3>&- 4>&- &

@@ -3,6 +3,7 @@
 # shellcheck disable=SC2030,SC2031 # each test has a state folder of its own
 
 load cluster
+load book
 
 setup_file() {
 	reason=$(etcd_why_not) && skip "$reason"
@@ -18,30 +19,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	export XDG_STATE_HOME=$BATS_TEST_TMPDIR/state
 	store=etcd://$(etcd_hosts plain)/t$BATS_TEST_NUMBER
-	# Each step writes its name to `trace`. Before that, step `two` writes "begun" and waits for the file `go`.
-	cat >book.yaml <<-'Y'
-		runbook: book
-		version: 1.0.0
-		title: Three steps
-		steps:
-		  - { id: one, command: [sh, -c, "echo one >> trace"] }
-		  - { id: two, command: [sh, -c, "echo begun >> trace; until [ -e go ]; do sleep 0.05; done; echo two >> trace"] }
-		  - { id: three, command: [sh, -c, "echo three >> trace"] }
-	Y
-}
-
-q() { timeout --kill-after=5 120 "$QUORATE" "$@"; }
-begun() { grep -q begun trace; }
-
-# Starts the runbook in the background, and waits until step `two` has started. The exit status goes to the file `status`.
-run_book() {
-	(
-		status=0
-		q run book.yaml --yes --store "$store" >out.txt 2>err.txt || status=$?
-		echo "$status" >status
-	) 3>&- 4>&- &
-	runner=$!
-	until_ok 30 begun
+	write_book
 }
 
 # bats test_tags=short
@@ -58,10 +36,10 @@ run_book() {
 }
 
 @test "a run continues with a single warning after one of three members was killed" {
-	run_book
+	run_book --store "$store"
 	etcd_kill plain 0
 	touch go
-	wait $runner
+	wait_for_run
 	cat out.txt err.txt
 	[ "$(cat status)" = 0 ]
 	[ "$(grep -c 'skipped the journal' err.txt)" = 1 ]
@@ -72,10 +50,10 @@ run_book() {
 
 # two_of_three STATE: kills two of three members during a run. When they are back, resumes the run with the state folder STATE.
 two_of_three() {
-	run_book
+	run_book --store "$store"
 	etcd_kill plain 0 1
 	touch go
-	wait $runner
+	wait_for_run
 	cat out.txt err.txt
 	[ "$(cat status)" = 9 ]
 	grep 'no member has answered successfully' err.txt
@@ -113,7 +91,7 @@ two_of_three() {
 }
 
 @test "resume refuses a run that is still active, names its process, and exits with 8" {
-	run_book
+	run_book --store "$store"
 	status=0
 	q resume last --yes --store "$store" >other.txt 2>&1 || status=$?
 	cat other.txt
@@ -121,20 +99,20 @@ two_of_three() {
 	grep 'is in use by .*process [0-9]*, since 2' other.txt
 	q show last --store "$store" | grep 'This run has not ended: it is in use by .*process [0-9]*, since 2'
 	touch go
-	wait $runner
+	wait_for_run
 	[ "$(cat status)" = 0 ]
 	[ "$(tr '\n' ' ' <trace)" = "one begun two three " ]
 }
 
 @test "resume refuses a run that is still active, with the journal in a file" {
 	store=sqlite:j.db
-	run_book
+	run_book --store "$store"
 	status=0
 	q resume last --yes --store "$store" >other.txt 2>&1 || status=$?
 	cat other.txt
 	[ "$status" = 8 ]
 	touch go
-	wait $runner
+	wait_for_run
 	[ "$(cat status)" = 0 ]
 	[ -z "$(ls j.db-held)" ]
 }

@@ -115,6 +115,6 @@ refused() {
 }
 
 @test "a password is never sent over an unencrypted connection" {
-	site '/ca:\|cert:\|key:/d; s|etcd://[^ ]*|etcd://192.0.2.1:2379|'
+	site '/ca:\|cert:\|key:/d; s|127.0.0.1|0.0.0.0|g' # this address leads to the same members, but is not a loopback address
 	refused 9 'the password would be sent unencrypted'
 }
