@@ -143,7 +143,7 @@ static bool sqlite_create_from(struct store *store, const char *run_id, const ch
 static bool sqlite_plan_taken(struct store *store, const char *plan_id, struct arena *a, const char **ret, struct err *err) {
     struct sqlite *s = (struct sqlite *)store;
     pthread_mutex_lock(&s->lock);
-    const bool ok = taker(s, plan_id, a, ret) || db_fail(s->db, err, "cannot read the journal");
+    const bool ok = db_check_read(s->db, taker(s, plan_id, a, ret), err);
     pthread_mutex_unlock(&s->lock);
     return ok;
 }
@@ -173,7 +173,7 @@ static bool read_records(struct sqlite *s, const char *run_id, struct arena *a, 
 static bool sqlite_read(struct store *store, const char *run_id, struct arena *a, struct store_record **ret, size_t *ret_n, struct err *err) {
     struct sqlite *s = (struct sqlite *)store;
     pthread_mutex_lock(&s->lock);
-    const bool ok = read_records(s, run_id, a, ret, ret_n) || db_fail(s->db, err, "cannot read the journal");
+    const bool ok = db_check_read(s->db, read_records(s, run_id, a, ret, ret_n), err);
     pthread_mutex_unlock(&s->lock);
     return ok;
 }
@@ -210,7 +210,7 @@ static bool read_runs(struct sqlite *s, struct arena *a, struct store_run **ret,
 static bool sqlite_runs(struct store *store, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err) {
     struct sqlite *s = (struct sqlite *)store;
     pthread_mutex_lock(&s->lock);
-    const bool ok = read_runs(s, a, ret, ret_n) || db_fail(s->db, err, "cannot read the journal");
+    const bool ok = db_check_read(s->db, read_runs(s, a, ret, ret_n), err);
     pthread_mutex_unlock(&s->lock);
     return ok;
 }

@@ -1,5 +1,7 @@
 #include "store/sqlite_db.h"
 
+#include "value/file.h"
+
 #include <ctype.h>
 #include <signal.h>
 #include <sqlite3.h>
@@ -7,12 +9,15 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 enum { busy_ms = 5000, wal_tries = 100 };
 
 struct db {
     struct db_spec spec;
     sqlite3 *sqlite;
+    bool is_unlocked;   /* the database was opened without locks */
+    struct stat opened; /* the file before it was opened without locks */
 };
 
 /* ---- errors ---- */
@@ -192,21 +197,24 @@ static bool in_memory(const struct db *db) {
     return !strcmp(db->spec.path, ":memory:");
 }
 
-static bool is_unwritable(const char *path) {
+static bool is_unwritable(struct arena *a, const char *path) {
     struct statvfs fs;
-    return !statvfs(path, &fs) && (fs.f_flag & ST_RDONLY);
+    return access(path_dir(a, path), W_OK) || (!statvfs(path, &fs) && (fs.f_flag & ST_RDONLY));
 }
 
-/* Opens a journal on a read-only file system, where SQLite cannot create the index of the WAL. No process can write there, so no locks are needed. If there
- * is a WAL, the locking mode EXCLUSIVE makes SQLite use an index in memory (https://sqlite.org/wal.html). Without a WAL, the database file has all data. */
+/* Opens a journal in a read-only folder, where SQLite cannot create the index of the WAL. If there is a WAL, the locking mode EXCLUSIVE makes SQLite use an
+ * index in memory (https://sqlite.org/wal.html). Without a WAL, the database file has all data. Neither way takes locks, but another user may be allowed to
+ * write. db_check_read detects this change. */
 static bool open_unwritable(struct db *db) {
     const char *path = db->spec.path;
     struct buf name = BUF_INIT;
     struct stat st;
     bool ok;
+    db->is_unlocked = !stat(path, &db->opened);
     buf_printf(&name, "%s-wal", path);
     if (!stat(name.data, &st) && st.st_size > 0) {
-        ok = sqlite3_open_v2(path, &db->sqlite, SQLITE_OPEN_READWRITE | SQLITE_OPEN_FULLMUTEX, "unix-none") == SQLITE_OK && db_exec(db, "PRAGMA locking_mode = EXCLUSIVE");
+        ok = sqlite3_open_v2(path, &db->sqlite, SQLITE_OPEN_READWRITE | SQLITE_OPEN_FULLMUTEX, "unix-none") == SQLITE_OK &&
+             sqlite3_db_config(db->sqlite, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL) == SQLITE_OK && db_exec(db, "PRAGMA locking_mode = EXCLUSIVE");
     } else {
         buf_clear(&name);
         buf_adds(&name, "file:");
@@ -235,7 +243,7 @@ static bool open_plain(struct db *db, bool *ret_empty, struct err *err) {
 bool db_open(struct arena *a, const struct db_spec *spec, struct db **ret, struct err *err) {
     struct db *db = arena_new_of(a, struct db);
     *db = (struct db){.spec = *spec};
-    const bool again = spec->read_only && is_unwritable(spec->path);
+    const bool again = spec->read_only && is_unwritable(a, spec->path);
     bool empty = false;
     sigaction(SIGBUS, &(struct sigaction){.sa_handler = on_bus_error}, NULL);
     bool ok = open_plain(db, &empty, again ? err_new(err->arena) : err);
@@ -248,6 +256,14 @@ bool db_open(struct arena *a, const struct db_spec *spec, struct db **ret, struc
         sqlite3_close(db->sqlite);
     *ret = of_use ? db : NULL;
     return ok;
+}
+
+bool db_check_read(struct db *db, bool ok, struct err *err) {
+    struct stat now;
+    if (db->is_unlocked && (stat(db->spec.path, &now) || now.st_size != db->opened.st_size || now.st_mtim.tv_sec != db->opened.st_mtim.tv_sec ||
+                            now.st_mtim.tv_nsec != db->opened.st_mtim.tv_nsec))
+        return refuse(db, err, "was changed while quorate read it", "repeat the command");
+    return ok || db_fail(db, err, "cannot read the journal");
 }
 
 void db_close(struct db *db) {
