@@ -1,3 +1,5 @@
+#define _GNU_SOURCE 1 /* memrchr */
+
 #include "io/endpoint.h"
 
 #include <ctype.h>
@@ -45,14 +47,28 @@ static bool host_port(struct arena *a, const char *s, size_t n, struct endpoint 
     return true;
 }
 
+/* Decodes each %XX that stands for a visible character (RFC 3986, section 2.1). */
+static const char *unescape(struct arena *a, const char *s, size_t len) {
+    char *text = arena_strndup(a, s, len), *to = text;
+    for (const char *from = text; *from; from++) {
+        const bool is_escape = *from == '%' && isxdigit((unsigned char)from[1]) && isxdigit((unsigned char)from[2]);
+        const int c = is_escape ? (int)strtol((char[]){from[1], from[2], 0}, NULL, 16) : 0;
+        *to++ = (char)(isgraph(c) ? c : *from);
+        from += isgraph(c) ? 2 : 0;
+    }
+    *to = 0;
+    return text;
+}
+
 bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, const char **why) {
     struct endpoint e = {.url = arena_strdup(a, url)};
+    const bool is_unix = !strncmp(url, "unix://", 7);
     for (const char *s = url; *s; s++)
-        if (isspace((unsigned char)*s) || iscntrl((unsigned char)*s)) {
+        if ((*s == ' ' && !(is_unix && s[1])) || iscntrl((unsigned char)*s)) {
             *why = "it contains a space or a control character";
             return false;
         }
-    if (!strncmp(url, "unix://", 7)) {
+    if (is_unix) {
         e.kind = ENDPOINT_UNIX;
         e.path = arena_strdup(a, url + 7);
         if (*e.path != '/') {
@@ -77,9 +93,9 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
         e.kind = ENDPOINT_SSH;
         const char *rest = url + 6, *slash = strchr(rest, '/');
         size_t n = slash ? (size_t)(slash - rest) : strlen(rest);
-        const char *at = memchr(rest, '@', n);
+        const char *at = memrchr(rest, '@', n); /* the name of a user can have a domain, as in ann@example.com */
         if (at) {
-            e.user = arena_strndup(a, rest, (size_t)(at - rest));
+            e.user = unescape(a, rest, (size_t)(at - rest));
             n -= (size_t)(at + 1 - rest);
             rest = at + 1;
         }

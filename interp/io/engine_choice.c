@@ -7,6 +7,7 @@
 #include "value/json.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -43,8 +44,11 @@ static const char *complete_url(struct arena *a, const char *text, const char **
     const size_t start = strspn(text, " \t\r\n\v\f");
     const char *host = start < n ? arena_strndup(a, text + start, n - start) : default_url, *url = host;
     struct endpoint e;
+    char cwd[PATH_MAX];
     if (!strcmp(host, "unix://"))
         url = default_url;
+    else if (!strncmp(host, "unix://", 7) && host[7] != '/' && getcwd(cwd, sizeof cwd))
+        url = arena_printf(a, "unix://%s", path_join(a, cwd, host + 7));
     else if (!strncmp(host, "tcp://", 6))
         url = tcp_url(a, host + 6);
     else if (!strncmp(host, "fd://", 5))
@@ -140,7 +144,7 @@ static const char *current_context(struct arena *a, const char *path, struct err
     const struct val *config = NULL;
     if (access(path, F_OK))
         return NULL;
-    if (!file_read(a, path, NULL, max_file, &src, problems) || !json_parse(a, path, src->text, src->len, &config, problems))
+    if (!file_read(a, path, NULL, max_file, &src, problems) || (src->len && !json_parse(a, path, src->text, src->len, &config, problems)))
         err_warn(err, mark_none(), "docker-config", "quorate ignores %s, as the docker client does: %s", path, problems->first->message);
     const char *name = val_get_str(config, "currentContext", "");
     return *name ? name : NULL;

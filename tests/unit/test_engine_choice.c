@@ -1,6 +1,7 @@
 /* Without a site file, quorate uses the engine that the docker client would use. The expected URLs were compared with docker 28.2.2. */
 #include "io/engine_choice.h"
 
+#include "io/endpoint.h"
 #include "value/file.h"
 
 #include <setjmp.h>
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -73,6 +75,8 @@ static void each_form_of_docker_host_leads_to_an_engine(void **state) {
     static const char *const cases[][2] = {
         {"unix://", "unix:///var/run/docker.sock"},
         {"unix:///run/d.sock", "unix:///run/d.sock"},
+        {"unix:///run/my engine/d.sock", "unix:///run/my engine/d.sock"},
+        {"unix://run/d.sock", "unix:///usr/run/d.sock"},
         {" tcp://node1:1 ", "tcp://node1:1"},
         {"tcp://", "tcp://localhost:2375"},
         {"tcp://node1", "tcp://node1:2375"},
@@ -85,10 +89,25 @@ static void each_form_of_docker_host_leads_to_an_engine(void **state) {
         {"[fd00::1]:2376", "tcp://[fd00::1]:2376"},
         {"ssh://ops@node1:2222/run/d.sock", "ssh://ops@node1:2222/run/d.sock"},
     };
+    assert_int_equal(chdir("/usr"), 0);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         setenv("DOCKER_HOST", cases[i][0], 1);
         chosen(k, cases[i][1], "from DOCKER_HOST");
     }
+}
+
+static void the_user_for_ssh_can_have_a_domain(void **state) {
+    struct kit *k = *state;
+    static const char *const cases[][2] = {{"ssh://ann@corp@node1", "ann@corp"}, {"ssh://ann%40corp@node1", "ann@corp"}, {"ssh://CORP%5cann@node1", "CORP\\ann"},
+                                           {"ssh://a%0a%4@node1", "a%0a%4"}};
+    struct endpoint e;
+    const char *why;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        assert_true(endpoint_parse(k->a, cases[i][0], &e, &why));
+        assert_string_equal(e.user, cases[i][1]);
+        assert_string_equal(e.host, "node1");
+    }
+    assert_false(endpoint_parse(k->a, "ssh://%2dv@node1", &e, &why));
 }
 
 static void an_invalid_docker_host_is_refused_with_the_accepted_forms(void **state) {
@@ -151,6 +170,9 @@ static void a_context_without_an_engine_is_refused(void **state) {
 
 static void a_damaged_config_is_ignored_with_a_warning(void **state) {
     struct kit *k = *state;
+    put(k, "config.json", "");
+    chosen(k, "unix:///var/run/docker.sock", "docker's default");
+    assert_int_equal(k->err->nwarnings, 0);
     put(k, "config.json", "{currentContext");
     chosen(k, "unix:///var/run/docker.sock", "docker's default");
     assert_int_equal(k->err->nwarnings, 1);
@@ -183,6 +205,7 @@ static void the_environment_selects_tls(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         test(each_form_of_docker_host_leads_to_an_engine),
+        test(the_user_for_ssh_can_have_a_domain),
         test(an_invalid_docker_host_is_refused_with_the_accepted_forms),
         test(the_settings_have_the_same_order_as_in_docker),
         test(a_context_has_its_own_settings_for_tls),
