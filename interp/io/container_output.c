@@ -33,8 +33,12 @@ void output_free(struct container_output *s) {
 /* ---- reporting and keeping lines ---- */
 
 static void tell_line(struct container_output *s, struct output_stream *of) {
-    if (of->line.len == max_line) /* the line may have been cut. Remove an incomplete secret at its end, because redact_text finds only complete secrets */
-        of->line.len -= redact_tail(of->line.data, of->line.len);
+    static const char note[] = " [line shortened]";
+    if (of->line.len > max_line) {
+        of->line.len = max_line - strlen(note);
+        of->line.len -= redact_tail(of->line.data, of->line.len); /* remove an incomplete secret, because redact_text finds only complete secrets */
+        buf_adds(&of->line, note);
+    }
     if (s->tell && of->line.len)
         s->tell(s->ud, of->is_err, of->line.data, of->line.len);
     buf_clear(&of->line);
@@ -52,7 +56,7 @@ static void keep(struct container_output *s, struct output_stream *of, const cha
     redact_keep(&of->kept, data, len);
     while (len) {
         const char *end = memchr(data, '\n', len);
-        const size_t n = end ? (size_t)(end - data) : len, room = max_line - of->line.len;
+        const size_t n = end ? (size_t)(end - data) : len, room = max_line + 1 - of->line.len; /* one more byte shows that the line is too long */
         buf_add(&of->line, data, n < room ? n : room);
         if (end)
             tell_line(s, of);

@@ -1,6 +1,7 @@
 #include "task/rights.h"
 
 #include "io/attach.h"
+#include "task/host_output.h"
 
 #include <string.h>
 
@@ -11,8 +12,9 @@ struct attaching {
     struct attach_spec spec;
     struct attach *attach;
     struct answer answer;      /* the answer of the engine if it refused the request, or the error of the connection */
-    const char *out, *err;     /* the part of the container's output that was kept in memory */
-    size_t out_len, err_len;
+    struct buf out;            /* the first part of standard output. Its data is in the arena */
+    const char *err;           /* the last part of standard error */
+    size_t err_len;
     uint64_t bytes;
     char sha256[65];
     bool streamed;             /* quorate was connected to the container until the container closed its streams */
@@ -42,8 +44,8 @@ static void on_done(void *ud, const struct attach_result *r) {
     at->streamed = r->failure == HTTP_OK && (r->status == 101 || r->status == 200);
     /* the input for a container may have had an effect, too */
     at->op.touched = r->started || (at->spec.start && at->streamed) || r->status == 101 || r->status == 200;
-    at->out = arena_strndup(a, r->out->data, r->out->len);
-    at->out_len = r->out->len;
+    at->out = *r->out;
+    at->out.data = arena_strndup(a, r->out->data, r->out->len);
     at->err = arena_strndup(a, r->err->data, r->err->len);
     at->err_len = r->err->len;
     at->bytes = r->bytes;
@@ -75,10 +77,8 @@ static int attaching_push(lua_State *L, struct op *op) {
     } else {
         answer_push(L, &at->answer, op);
     }
-    if (!at->spec.output_file) {
-        lua_pushlstring(L, at->out, at->out_len);
-        lua_setfield(L, -2, "stdout");
-    }
+    if (!at->spec.output_file)
+        output_set_field(L, op, "stdout", "the container", &at->out);
     lua_pushlstring(L, at->err, at->err_len);
     lua_setfield(L, -2, "stderr");
     lua_pushinteger(L, (lua_Integer)at->bytes);

@@ -2,6 +2,7 @@
 
 #include "base/redact.h"
 #include "base/sha256.h"
+#include "task/host_output.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -120,13 +121,13 @@ static int command_push(lua_State *L, struct op *op) {
         lua_setfield(L, -2, "status");
     }
     if (!c->file) {
-        set_string(L, "stdout", r->out.data, r->out.len);
+        output_set_field(L, op, "stdout", c->program, &r->out);
     } else if (!r->error && !c->file_why) {
         lua_pushinteger(L, (lua_Integer)c->bytes);
         lua_setfield(L, -2, "bytes");
         set_string(L, "sha256", c->sha256, strlen(c->sha256));
     }
-    set_string(L, "stderr", r->err.data, r->err.len);
+    output_set_field(L, op, "stderr", c->program, &r->err);
     if (message)
         set_string(L, "message", message, strlen(message));
     if (failure)

@@ -1,6 +1,7 @@
 -- Runs containers to their end for actions, and checks and keeps the backups that the containers write. The tools of UCP and DTR run in this way, without a
 -- terminal or prompts. A container has succeeded if its exit status is 0, its output was read to the end, and no message in the output has the level fatal.
--- Output that goes to a file is not searched for messages. If quorate loses the connection while the container still runs, the outcome is unknown.
+-- Standard output is not searched for messages if it goes to a file or is longer than 1 MiB. If quorate loses the connection while the container still runs,
+-- the outcome is unknown.
 
 local lib = {}
 
@@ -100,7 +101,7 @@ end
 -- Fields of the result:
 -- - ok, exit: whether the container has succeeded, and its exit status
 -- - message: the reason of a failure
--- - stdout, stderr: the output as texts; `stdout` is empty if standard output went to a file
+-- - stdout, stderr: the output as texts; `stdout` is empty if standard output went to a file, and unobserved if it is longer than 1 MiB
 -- - fatal: the first message of level fatal
 -- - bytes, sha256: length and digest of standard output
 -- - unknown: the container may still run, its exit status could not be read, or it has done its work but its output is lost
@@ -123,7 +124,8 @@ function lib.run(ctx, node, spec)
   local id = made.body.Id
   local got = engine:attach(id, { start = true, stdin = spec.stdin, stdin_text = spec.stdin_text, stdout = spec.stdout, timeout = timeout })
   local r = { ok = false, unknown = false, stdout = got.stdout or "", stderr = got.stderr or "", bytes = got.bytes, sha256 = got.sha256 }
-  r.fatal = lib.fatal(r.stderr) or (not spec.stdout and lib.fatal(r.stdout)) or nil
+  local printed = not spec.stdout and type(r.stdout) == "string" and r.stdout or ""
+  r.fatal = lib.fatal(r.stderr) or lib.fatal(printed)
   local state = engine:get("/containers/" .. id .. "/json", { timeout = 30 })
   local began = not state.ok or (state.body.State and state.body.State.Status ~= "created")
   if not got.ok and began and (not state.ok or state.body.State.Running) then
@@ -149,7 +151,7 @@ function lib.run(ctx, node, spec)
     end
   elseif r.exit ~= 0 then
     r.message = node .. ": " .. spec.image .. " ended with exit status " .. tostring(r.exit)
-    local said = r.fatal or lib.last_words(r.stderr) or (not spec.stdout and lib.last_words(r.stdout))
+    local said = r.fatal or lib.last_words(r.stderr) or lib.last_words(printed)
     if said then r.message = r.message .. ": " .. said end
   elseif r.fatal then
     r.message = node .. ": " .. spec.image .. " ended with exit status 0, but reported: " .. r.fatal

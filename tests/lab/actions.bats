@@ -81,21 +81,10 @@ ended() {
 	same "" docker_on node2 image ls -q lab/hello
 }
 
-@test "docker.run gives the first MiB of the output to later steps, and all of it to a file" {
+@test "docker.run writes all of a long output to a file" {
 	local write='[sh, -c, "busybox yes | busybox head -c 3000000"]'
 	act 0 docker.run node=node1 image=lab/hello "argv=$write" "stdout=$work/all"
 	same 3000000 stat -c %s "$work/all"
-	cat >"$work/long.yaml" <<-END
-		runbook: long
-		version: 1.0.0
-		title: A long output
-		steps:
-		  - { id: write, uses: docker.run, with: { node: node1, image: lab/hello, argv: $write } }
-		  - { id: keep, command: [sh, -c, 'echo "\$1" >"\$2"', sh, "\${{ #steps.write.outputs.stdout }}", "$work/length"] }
-	END
-	quorate_as long run "$work/long.yaml" --yes
-	exits long 0
-	same 1048576 cat "$work/length"
 }
 
 @test "docker.load loads an image from a file" {

@@ -67,6 +67,13 @@ test("an exit status of 0 with a fatal line in the log is a failure", function()
   end
 end)
 
+test("a container can succeed with too much output, but this output stays unobserved", function()
+  local answers = { attach = { ok = true, stdout = E.unobserved("incomplete"), stderr = "" } }
+  local r = lib.run(ends(0, answers), "node1", { image = "tool:1" })
+  same(true, r.ok) same("unobserved", E.type(r.stdout))
+  has(lib.run(ends(3, answers), "node1", { image = "tool:1" }).message, "exit status 3")
+end)
+
 test("any other exit status is reported with the last message of the tool", function()
   local r = lib.run(ends(3, { attach = { ok = true, stdout = "", stderr = 'time="x" level=error msg="it is full"\n' } }), "node1", { image = "tool:1" })
   same(3, r.exit) has(r.message, "exit status 3: it is full")

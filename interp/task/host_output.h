@@ -1,0 +1,11 @@
+/* host_output.h: passes the output of a command or a container to a script. */
+#ifndef TASK_HOST_OUTPUT_H
+#define TASK_HOST_OUTPUT_H
+
+#include "task/host.h"
+
+/* Sets the field `stream`, such as "stdout", of the table on top of the stack. If a part of the output is missing, logs this and sets an unobserved value. So a
+ * script or a step fails if it uses the output. `source` names the program in messages. */
+void output_set_field(lua_State *L, const struct op *op, const char *stream, const char *source, const struct buf *output);
+
+#endif
