@@ -135,6 +135,8 @@ void diag_hint(struct err *e, struct diag *d, const char *fmt, ...) {
 }
 
 static void note(struct err *e, struct diag *d, const char *text) {
+    if (d->nnotes == 1 && !strcmp(d->notes[0], text)) /* the copy of an error has the note of note_lookalike already */
+        return;
     const char **notes = arena_array(e->arena, const char *, d->nnotes + 1);
     if (d->nnotes)
         memcpy(notes, d->notes, d->nnotes * sizeof *notes);

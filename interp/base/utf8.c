@@ -84,8 +84,12 @@ bool utf8_from_utf16(const char *text, size_t len, struct buf *out) {
     return ok;
 }
 
+bool utf8_is_quote(uint32_t c) {
+    return c >= 0x2018 && c <= 0x201e;
+}
+
 const char *utf8_lookalike(uint32_t c, const char **ret_use) {
-    *ret_use = c >= 0x2018 && c <= 0x201e ? "\" or '" : "a normal space";
+    *ret_use = utf8_is_quote(c) ? "\" or '" : "a normal space";
     static const struct {
         uint32_t c;
         const char *name;

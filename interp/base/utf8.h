@@ -22,6 +22,7 @@ bool utf8_from_utf16(const char *s, size_t len, struct buf *out);
 /* Returns the name of a character that looks like a space or a quote, but has no meaning in YAML and Lua, such as "a non-breaking space (U+00A0)".
  * Returns NULL for other characters. *ret_use is the character to use instead. Word processors and web pages write these characters. */
 const char *utf8_lookalike(uint32_t c, const char **ret_use);
+bool utf8_is_quote(uint32_t c); /* whether c is a typographic quote */
 
 /* Whether the character c at s must be escaped in text that does not come from quorate. Characters are escaped if they move the cursor, end a line,
  * change the writing direction or are invisible. U+FE0F is not escaped, because emoji contain it. "##[" is escaped, because the runner of GitHub

@@ -13,7 +13,11 @@
 
 /* ---- reading ---- */
 
-static const struct val *from_json(struct arena *a, const json_t *j) {
+/* widen_integers replaces an integer by an object with only this key. Its value is a list: the number, whose syntax jansson checks, and its text. */
+static const char wide_key[] = "$quorate.integer";
+
+/* is_widened: j comes from the result of widen_integers. */
+static const struct val *from_json(struct arena *a, const json_t *j, bool is_widened) {
     switch (json_typeof(j)) {
     case JSON_NULL:
         return val_null();
@@ -31,14 +35,18 @@ static const struct val *from_json(struct arena *a, const json_t *j) {
     case JSON_ARRAY: {
         struct val *list = val_list_new(a);
         for (size_t i = 0; i < json_array_size(j); i++)
-            val_list_add(a, list, from_json(a, json_array_get(j, i)));
+            val_list_add(a, list, from_json(a, json_array_get(j, i), is_widened));
         return list;
     }
     case JSON_OBJECT: {
+        const json_t *wide = is_widened ? json_object_get(j, wide_key) : NULL;
+        const char *digits = wide ? json_string_value(json_array_get(wide, 1)) : NULL;
+        if (digits && !digits[strspn(digits, "-0123456789")])
+            return val_written(a, val_double(a, strtod(digits, NULL)), digits);
         struct val *map = val_map_new(a);
         const char *key;
         json_t *value;
-        json_object_foreach((json_t *)(uintptr_t)j, key, value) val_map_set(a, map, key, from_json(a, value));
+        json_object_foreach((json_t *)(uintptr_t)j, key, value) val_map_set(a, map, key, from_json(a, value, is_widened));
         return map;
     }
     }
@@ -46,7 +54,7 @@ static const struct val *from_json(struct arena *a, const json_t *j) {
 }
 
 /* jansson refuses integers beyond 64 bits, but accepts them with a fraction (https://github.com/akheron/jansson/blob/master/doc/conformance.rst).
- * Copies text to out and adds ".0" to each integer beyond 64 bits. */
+ * Copies text to out and replaces each of these integers, so that it keeps its digits. For example, IDs in Raft have 64 bits without a sign. */
 static void widen_integers(const char *text, size_t len, struct buf *out) {
     bool in_string = false;
     for (size_t i = 0; i < len;) {
@@ -59,16 +67,19 @@ static void widen_integers(const char *text, size_t len, struct buf *out) {
             while (i + n < len && text[i + n] && strchr("0123456789.eE+-", text[i + n]))
                 n++;
         }
-        buf_add(out, text + i, n);
         char digits[400];
+        bool is_wide = false;
         if (n > 18 && n < sizeof digits) {
             memcpy(digits, text + i, n);
             digits[n] = 0;
             errno = 0;
             const long long as_integer = strtoll(digits, NULL, 10);
-            if (!digits[strcspn(digits, ".eE")] && (as_integer == LLONG_MAX || as_integer == LLONG_MIN) && errno == ERANGE)
-                buf_adds(out, ".0");
+            is_wide = !digits[strcspn(digits, ".eE")] && (as_integer == LLONG_MAX || as_integer == LLONG_MIN) && errno == ERANGE;
         }
+        if (is_wide)
+            buf_printf(out, "{\"%s\":[%s.0,\"%s\"]}", wide_key, digits, digits);
+        else
+            buf_add(out, text + i, n);
         i += n;
     }
 }
@@ -79,11 +90,12 @@ __attribute__((constructor)) static void end_without_memory(void) {
     json_set_alloc_funcs(mem_alloc, free);
 }
 
-static json_t *load(const char *text, size_t len, json_error_t *ret) {
+static json_t *load(const char *text, size_t len, bool *ret_widened, json_error_t *ret) {
     /* jansson 2.14 limits the depth to 2048 (JSON_PARSER_MAX_DEPTH in jansson_config.h). NUL is allowed in strings, because servers can send strings with NUL */
     const size_t flags = JSON_DECODE_ANY | JSON_ALLOW_NUL;
     json_t *j = json_loadb(text, len, flags, ret);
-    if (!j && json_error_code(ret) == json_error_numeric_overflow) {
+    *ret_widened = !j && json_error_code(ret) == json_error_numeric_overflow;
+    if (*ret_widened) {
         json_error_t ignored; /* the caller reports the error of the original text */
         struct buf wide = BUF_INIT;
         widen_integers(text, len, &wide);
@@ -122,7 +134,8 @@ bool json_parse(struct arena *a, const char *name, const char *text, size_t len,
         err_add(err, mark_none(), "too-large", "this JSON has more than %d values (an empty list or map counts as 2)", (int)max_values);
         return false;
     }
-    json_t *j = load(text, len, &e);
+    bool is_widened;
+    json_t *j = load(text, len, &is_widened, &e);
     if (!j) {
         const struct source *src = source_new(err->arena, name, text, len);
         const size_t at = e.position > 0 && (size_t)e.position <= len ? (size_t)e.position - 1 : 0;
@@ -130,7 +143,7 @@ bool json_parse(struct arena *a, const char *name, const char *text, size_t len,
                 len ? e.text : "the text is empty");
         return false;
     }
-    *ret = from_json(a, j);
+    *ret = from_json(a, j, is_widened);
     json_decref(j);
     return true;
 }

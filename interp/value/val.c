@@ -187,7 +187,7 @@ const struct val *val_copy(struct arena *a, const struct val *v) {
     case VAL_INT:
     case VAL_DOUBLE:
         *c = *v;
-        if (val_is_number(v) && v->written)
+        if (v->written)
             c->written = arena_strdup(a, v->written);
         break;
     }

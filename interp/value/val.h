@@ -26,13 +26,13 @@ struct val {
     bool secret;
     struct mark mark; /* the position in the source, or mark_none() */
     union {
-        bool boolean;
         struct {
             union {
+                bool boolean;
                 int64_t integer;
                 double number;
             };
-            const char *written; /* the text of a number in its source, if val_show would print another text, such as 3.10 or 007. Otherwise NULL */
+            const char *written; /* the text in the source if it is not the usual text of the value, such as 3.10, 007 or True. Otherwise NULL */
         };
         struct {
             const char *s;
@@ -64,7 +64,7 @@ const struct val *val_double(struct arena *a, double d);
 const struct val *val_str(struct arena *a, const char *s);
 const struct val *val_strn(struct arena *a, const char *s, size_t len);
 const struct val *val_printf(struct arena *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Returns the number v with the text that its author wrote. */
+/* Returns the number or boolean v with the text that its author wrote. */
 const struct val *val_written(struct arena *a, const struct val *v, const char *text);
 /* If v is a string with line ends, returns the string with one space in place of each line end and the spaces around it, and without spaces at the end.
  * Returns other values unchanged. */
@@ -73,6 +73,9 @@ const struct val *val_one_line(struct arena *a, const struct val *v);
 const struct val *val_as_text(struct arena *a, const struct val *v);
 /* Returns v, but each number in it whose text would be lost, such as 3.10, becomes a string. Used where a text is needed. */
 const struct val *val_keep_texts(struct arena *a, const struct val *v);
+/* Like val_keep_texts, for the words of a command. Booleans such as False also become strings. Labels need val_keep_texts, because the string "False" is true
+ * in a condition. */
+const struct val *val_keep_words(struct arena *a, const struct val *v);
 /* JSON cannot store both a number and its text. Returns the texts of the numbers in v as a map with the same keys (in lists: the indexes), or NULL if no
  * number has a text. */
 const struct val *val_texts(struct arena *a, const struct val *v);

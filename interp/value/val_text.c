@@ -12,9 +12,11 @@ enum { number_size = 32 }; /* bytes for the text of a number */
 
 /* ---- text for messages ---- */
 
-/* Stores the text that a number has if its author wrote no other text. */
-static void number_text(const struct val *v, char ret[number_size]) {
-    if (v->kind == VAL_INT)
+/* Stores the text that a number or a boolean has if its author wrote no other text. */
+static void usual_text(const struct val *v, char ret[number_size]) {
+    if (v->kind == VAL_BOOL)
+        snprintf(ret, number_size, "%s", v->boolean ? "true" : "false");
+    else if (v->kind == VAL_INT)
         snprintf(ret, number_size, "%" PRId64, v->integer);
     else
         snprintf(ret, number_size, "%.14g", isnan(v->number) ? fabs(v->number) : v->number); /* print NaN without its sign */
@@ -23,12 +25,8 @@ static void number_text(const struct val *v, char ret[number_size]) {
 /* Prints the text of a number or a boolean, also if it is secret. */
 static void scalar_text(const struct val *v, struct buf *out) {
     char s[number_size];
-    if (v->kind == VAL_BOOL) {
-        buf_adds(out, v->boolean ? "true" : "false");
-        return;
-    }
-    number_text(v, s);
-    buf_adds(out, v->written ? v->written : s);
+    usual_text(v, s);
+    buf_adds(out, v->written && v->kind != VAL_BOOL ? v->written : s);
 }
 
 static void show(const struct val *v, struct buf *out, size_t max, bool inside) {
@@ -121,7 +119,7 @@ const struct val *val_one_line(struct arena *a, const struct val *v) {
 
 const struct val *val_written(struct arena *a, const struct val *v, const char *text) {
     char s[number_size];
-    number_text(v, s);
+    usual_text(v, s);
     if (!strcmp(s, text))
         return v;
     struct val *n = (struct val *)(uintptr_t)val_marked(a, v, v->mark);
@@ -174,6 +172,16 @@ const struct val *val_keep_texts(struct arena *a, const struct val *v) {
             copy = with_child(a, v, copy, i, new);
     }
     return copy ? copy : v;
+}
+
+const struct val *val_keep_words(struct arena *a, const struct val *v) {
+    struct val *copy = NULL;
+    for (size_t i = 0; val_is(v, VAL_LIST) && i < val_len(v); i++) {
+        const struct val *word = child(v, i);
+        if (word->kind == VAL_BOOL && word->written)
+            copy = with_child(a, v, copy, i, val_marked(a, val_str(a, word->written), word->mark));
+    }
+    return val_keep_texts(a, copy ? copy : v);
 }
 
 static const char *child_key(struct arena *a, const struct val *v, size_t i) {

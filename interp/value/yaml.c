@@ -375,6 +375,10 @@ static void syntax_error(struct reader *r, const yaml_parser_t *p) {
         diag_hint(r->err, d, "indent with spaces");
         return;
     }
+    if (!strncmp(r->src->text + off, "```", 3)) {
+        diag_hint(r->err, err_add(r->err, at, "yaml-syntax", "this line is Markdown, not YAML"), "remove the lines that begin with ```");
+        return;
+    }
     static const struct {
         const char *part, *hint;
     } hints[] = {

@@ -1,5 +1,7 @@
 #include "value/yaml_scalar.h"
 
+#include "base/utf8.h"
+
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
@@ -45,7 +47,7 @@ static const struct val *plain(struct arena *a, const char *s, size_t len, struc
     if (!len || one_of(s, "null", "Null", "NULL") || !strcmp(s, "~"))
         return val_null();
     if (one_of(s, "true", "True", "TRUE") || one_of(s, "false", "False", "FALSE"))
-        return val_bool(a, s[0] == 't' || s[0] == 'T');
+        return val_written(a, val_bool(a, s[0] == 't' || s[0] == 'T'), s);
     const char *body = *s == '-' || *s == '+' ? s + 1 : s;
     const bool hex = !strncmp(s, "0x", 2) && digits(s + 2, "0123456789abcdefABCDEF"), octal = !strncmp(s, "0o", 2) && digits(s + 2, "01234567");
     if (hex || octal || digits(body, "0123456789")) {
@@ -55,9 +57,9 @@ static const struct val *plain(struct arena *a, const char *s, size_t len, struc
         return errno ? out_of_range(s, at, err) : val_written(a, val_int(a, n), s);
     }
     if (one_of(body, ".inf", ".Inf", ".INF"))
-        return val_double(a, *s == '-' ? -INFINITY : INFINITY);
+        return val_written(a, val_double(a, *s == '-' ? -INFINITY : INFINITY), s);
     if (one_of(s, ".nan", ".NaN", ".NAN"))
-        return val_double(a, NAN);
+        return val_written(a, val_double(a, NAN), s);
     if (is_float(s)) {
         const double d = strtod(s, NULL);
         return isfinite(d) ? val_written(a, val_double(a, d), s) : out_of_range(s, at, err);
@@ -70,8 +72,31 @@ static void unknown_tag(const char *tag, struct mark at, struct err *err) {
     diag_hint(err, d, "accepted tags: !!str, !!int, !!float, !!bool, !!null, !!map, !!seq");
 }
 
+/* Warns if a text without quotes is between typographic quotes, or if it begins or ends with a character that looks like a space. Its author probably expects
+ * that YAML removes these characters. The warning does not quote the line, because the text can be a password. */
+static void warn_lookalike(const struct yaml_text *t, struct err *err) {
+    if (!t->len || !((t->s[0] | t->s[t->len - 1]) & 0x80))
+        return;
+    size_t end = t->len - 1;
+    while (end && (t->s[end] & 0xc0) == 0x80)
+        end--;
+    uint32_t first = 0, last = 0;
+    utf8_decode(t->s, t->len, &first);
+    utf8_decode(t->s + end, t->len - end, &last);
+    const char *use, *begins = utf8_lookalike(first, &use), *ends = utf8_lookalike(last, &use);
+    const bool at_start = begins && (ends || !utf8_is_quote(first));
+    if (!at_start && (!ends || utf8_is_quote(last)))
+        return;
+    const char *name = utf8_lookalike(at_start ? first : last, &use);
+    struct diag *d = err_warn(err, mark_whole(t->mark.src), "lookalike", "the text in line %u, column %u %s with %s, which YAML reads as a letter",
+                              t->mark.line, t->mark.col, at_start ? "begins" : "ends", name);
+    diag_hint(err, d, "use %s instead. To keep the character, put the text in normal quotes", use);
+}
+
 const struct val *yaml_scalar(struct arena *a, const struct yaml_text *t, struct err *err) {
     static const char core[] = "tag:yaml.org,2002:";
+    if (t->plain)
+        warn_lookalike(t, err);
     if (!t->tag)
         return t->plain ? plain(a, t->s, t->len, t->mark, err) : val_strn(a, t->s, t->len);
     if (!strcmp(t->tag, "!") || !strcmp(t->tag, "tag:yaml.org,2002:str"))
