@@ -254,6 +254,14 @@ static bool all_distrusted(const struct etcd_net *n) {
     return true;
 }
 
+/* Whether the login has timed out on all members. A busy member needs several seconds to check a password (seen on etcd 3.5.16). */
+static bool is_login_slow(const struct etcd_net *n) {
+    for (size_t i = 0; i < n->n; i++)
+        if (!n->members[i].slow)
+            return false;
+    return n->spec.username && !n->token;
+}
+
 static const char *all_why(const struct etcd_net *n, struct arena *a) {
     struct buf b = BUF_INIT;
     for (size_t i = 0; i < n->n; i++)
@@ -268,7 +276,8 @@ enum etcd_end etcd_ask(struct etcd_net *n, struct arena *a, const char *path, co
     const char *why;
     for (size_t asked = 0;; asked++) {
         if (asked && asked % n->n == 0) {
-            if (loop_now(n->loop) >= until || all_distrusted(n))
+            const bool needs_long_round = asked == n->n && is_login_slow(n);
+            if ((loop_now(n->loop) >= until && !needs_long_round) || all_distrusted(n))
                 break;
             pause_for(n, round_pause_ms);
         }

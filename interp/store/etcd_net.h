@@ -16,7 +16,8 @@ struct etcd_spec {
     int64_t first_ms;    /* timeout for each member in the first round. Use a short time, so that quorate soon asks the next member */
     int64_t request_ms;  /* timeout for each member in later rounds. Use more than etcd's own timeout, because etcd then reports the reason. etcd's default is
                           * 7 s (ReqTimeout in server/config/config.go, 3.5) */
-    int64_t patience_ms; /* etcd_ask asks all members in rounds. After this time, it starts no new round. The first round is always completed */
+    int64_t patience_ms; /* etcd_ask asks all members in rounds. After this time, it starts no new round. The first round is always completed. If all
+                          * logins of the first round time out, a second round always follows */
 };
 
 enum etcd_end {

@@ -159,3 +159,12 @@ outlive_tokens() {
 	finish_run 0
 	assert_complete
 }
+
+@test "quorate waits longer if the login is slow on all members" {
+	start_cluster simple 600
+	cat "$BATS_FILE_TMPDIR/$cluster"/*.pid | xargs kill -STOP
+	q runs &
+	sleep 9 # longer than the first round, which has 2 s for each member
+	cat "$BATS_FILE_TMPDIR/$cluster"/*.pid | xargs kill -CONT
+	wait $!
+}

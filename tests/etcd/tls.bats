@@ -15,7 +15,7 @@ setup_file() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout other.key -out other-ca.pem -days 2 -subj /CN=other-ca 2>/dev/null
 	certificate server IP:127.0.0.1
 	certificate client DNS:operator
-	etcd_new tls --cert-file "$PWD/server.pem" --key-file "$PWD/server.key" --client-cert-auth --trusted-ca-file "$PWD/ca.pem"
+	etcd_new tls --bcrypt-cost=4 --cert-file "$PWD/server.pem" --key-file "$PWD/server.key" --client-cert-auth --trusted-ca-file "$PWD/ca.pem"
 	etcd_start tls 0 1 2
 	ctl=(--cacert "$PWD/ca.pem" --cert "$PWD/client.pem" --key "$PWD/client.key")
 	etcd_ready tls "${ctl[@]}"
