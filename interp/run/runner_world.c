@@ -2,6 +2,7 @@
 
 #include "base/map.h"
 #include "plan/plan.h"
+#include "runbook/probe_schema.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,12 +30,33 @@ static const char *first_error(const struct err *e) {
     return e->first ? e->first->message : "it failed";
 }
 
+/* Finds a text in the place of a number or a boolean, such as "false", which is true in a condition. Returns its path and the reason, or NULL. Other
+ * differences from the schema are allowed, because a world file needs only the facts that its runbooks read. */
+static const char *find_quoted(struct arena *a, const struct val *schema, const struct val *v) {
+    if (!schema || val_unobserved_why(v) || val_unknown_provider(v))
+        return NULL;
+    if (v->kind == VAL_STRING) {
+        const char *type = val_get_str(schema, "type", "");
+        return !strcmp(type, "boolean")                               ? " must be true or false, without quotes"
+               : !strcmp(type, "integer") || !strcmp(type, "number") ? " must be a number, without quotes"
+                                                                      : NULL;
+    }
+    for (size_t i = 0; i < val_len(v); i++) {
+        const struct val_pair *pair = v->kind == VAL_MAP ? &v->map.pairs[i] : NULL;
+        const char *why = pair ? find_quoted(a, probe_schema_below(schema, pair->key), pair->val) : find_quoted(a, val_get(schema, "of"), val_at(v, i));
+        if (why)
+            return pair ? arena_printf(a, ".%s%s", pair->key, why) : arena_printf(a, "[%zu]%s", i + 1, why);
+    }
+    return NULL;
+}
+
 static void probe_due(void *ud) {
     struct probe *p = ud;
     struct arena *a = arena_new();
     struct err *errs = err_new(a);
     const char *part = p->call.part && model_has(p->world->model, p->call.part) ? p->call.part : p->call.def->family;
     const struct val *v = NULL;
+    const char *quoted;
     if (p->fails)
         p->call.done(p->call.ud, false, NULL, "rehearsed: it fails");
     else if (!model_get(p->world->model, part, a, &v, errs))
@@ -43,6 +65,8 @@ static void probe_due(void *ud) {
         p->call.done(p->call.ud, false, NULL, arena_printf(a, "the world file of this rehearsal has no state.%s", part));
     else if (val_unobserved_why(v))
         p->call.done(p->call.ud, false, NULL, val_unobserved_why(v));
+    else if ((quoted = find_quoted(a, val_get(p->call.def->decl, "schema"), v)))
+        p->call.done(p->call.ud, false, NULL, arena_printf(a, "in the world file, state.%s%s", part, quoted));
     else
         p->call.done(p->call.ud, true, v, NULL);
     arena_free(a);

@@ -140,7 +140,7 @@ static void node_check(struct loading *ld, const struct val *v) {
 }
 
 static void read_command(struct loading *ld, const struct val *v, struct step *st) {
-    const struct val *argv = val_keep_texts(ld->arena, val_get(v, "command"));
+    const struct val *argv = val_keep_words(ld->arena, val_get(v, "command"));
     st->uses_mark = argv->mark;
     if (val_is(argv, VAL_LIST) && !val_len(argv))
         err_add(ld->err, argv->mark, "empty-command", "the command is empty, but needs at least a program");
