@@ -21,7 +21,8 @@ static const struct host {
     {{"engine:attach", "(container[, {start, stdin = FILE, stdin_text, stdout = FILE, timeout}])",
       "connects to the input and output of a container until the container ends. `start` also starts the container. The input is the file `stdin` or the text "
       "`stdin_text`. `stdout` writes the output to a file. The default timeout is 1 hour. "
-      "Returns {ok, status, stdout, stderr, bytes, sha256, message, failure}. For the container's exit status, use POST …/wait",
+      "Returns {ok, status, stdout, stderr, bytes, sha256, message, failure}. For the container's exit status, use POST …/wait. "
+      "`stdout` is unobserved if it is longer than 1 MiB. `stderr` has at most the last 256 KiB",
       TASK_CHANGE}, host_engine_attach},
     {{"ctx.http", "{url, method, headers, body, timeout, ca, insecure, user, password, connect = \"HOST:PORT\"}",
       "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. A table as body is sent as JSON. Probes can "
@@ -34,7 +35,7 @@ static const struct host {
     {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, timeout}",
       "runs a command on the operator's machine, or on the node `on`. The input is the text `stdin` or the file `stdin_file`. `env` adds variables to the "
       "environment, but not over ssh. The default timeout is 600 seconds. Returns {ok, status, stdout, stderr, message, failure}. If stdout goes to a file, the "
-      "result has {bytes, sha256} instead of the text",
+      "result has {bytes, sha256} instead of the text. An output of more than 4 MiB is unobserved, so a script cannot use it",
       TASK_CHANGE}, host_exec},
     {{"ctx.read", "(node, path[, max])",
       "returns the text of a file on a node, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_read},
