@@ -64,7 +64,7 @@ peak_of() {
 }
 
 @test "a backup of 2 GB needs less than 64 MiB of memory, and an incomplete backup does not replace it" {
-	local file=$BATS_FILE_TMPDIR/home/big.tar folder=$QUORATE_LAB/node2/data/volumes/dtr-rethink-000000000002/_data sum
+	local file=$BATS_FILE_TMPDIR/home/big.tar folder=$QUORATE_LAB/node2/data/volumes/dtr-rethink-000000000002/_data before
 	echo 2G >"$folder/filler"
 	quorate_start big run dtr/backup --input file=big.tar --yes
 	peak=$(peak_of big)
@@ -72,12 +72,12 @@ peak_of() {
 	((peak > 0 && peak < 65536)) || { echo "$peak KiB"; false; }
 	(($(stat -c %s "$file") > 2000000000))
 	rm "$folder/filler"
-	sum=$(sha256sum "$file")
+	before=$(stat -c '%i %s %y' "$file")
 	"$lab" fault node2 backup corrupt
 	quorate_as cut run dtr/backup --input file=big.tar --yes
 	exits cut 1
 	says cut 'cut off|damaged'
-	same "$sum" sha256sum "$file"
+	same "$before" stat -c '%i %s %y' "$file"
 	"$lab" fault node2 backup
 	rm -f "$file"*
 }

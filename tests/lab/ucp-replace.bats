@@ -43,7 +43,7 @@ was_replaced() {
 	until_ 60 same 500 ping_of "$leader"
 	quorate_as diagnose diagnose
 	exits diagnose 1
-	says diagnose 'ucp/replace-manager'
+	says diagnose '^NEXT +quorate plan ucp/replace-manager'
 	says_not diagnose 'restore-from-backup'
 	quorate_as run run ucp/replace-manager --yes --input grace=20s
 	exits run 0
