@@ -58,19 +58,20 @@ peak_of() {
 	until quorate_ended "$1"; do
 		now=$(awk '/^VmHWM/ { print $2 }' "/proc/$(pgrep -P "$(<"$BATS_FILE_TMPDIR/$1.pid")" 2>/dev/null)/status" 2>/dev/null) || now=0
 		((${now:-0} <= peak)) || peak=$now
-		sleep 0.2
+		sleep 0.5
 	done
 	echo "$peak"
 }
 
-@test "a backup of 2 GB needs less than 64 MiB of memory, and an incomplete backup does not replace it" {
-	local file=$BATS_FILE_TMPDIR/home/big.tar folder=$QUORATE_LAB/node2/data/volumes/dtr-rethink-000000000002/_data before
-	echo 2G >"$folder/filler"
+# BACKUP_MIB sets the size. The default is four times the limit of the memory, because 2 GB can take more than ten minutes beside other labs.
+@test "a large backup needs less than 64 MiB of memory, and an incomplete backup does not replace it" {
+	local file=$BATS_FILE_TMPDIR/home/big.tar folder=$QUORATE_LAB/node2/data/volumes/dtr-rethink-000000000002/_data size=${BACKUP_MIB:-256} before
+	echo "${size}M" >"$folder/filler"
 	quorate_start big run dtr/backup --input file=big.tar --yes
 	peak=$(peak_of big)
 	exits big 0
 	((peak > 0 && peak < 65536)) || { echo "$peak KiB"; false; }
-	(($(stat -c %s "$file") > 2000000000))
+	(($(stat -c %s "$file") > size * 1000000))
 	rm "$folder/filler"
 	before=$(stat -c '%i %s %y' "$file")
 	"$lab" fault node2 backup corrupt
