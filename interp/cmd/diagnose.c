@@ -316,6 +316,10 @@ int cmd_diagnose(struct app *c) {
     d.found = findings_look(c->arena, &c->loader, ad, &spec, d.advice, d.nadvice, c->err);
     d.first = findings_first(&d.found);
     list_wrong(c, &d);
+    if (d.seen.skipped)
+        val_list_add(c->arena, d.found.unchecked, val_str(c->arena, d.seen.skipped));
+    else if (c->site->src && !c->site->backups && !val_len(d.wrong) && model_has(d.seen.state, "swarm"))
+        val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "the backups, because the site has no 'backups: { folder: DIR }'"));
     if (prints_json(c)) {
         json_version(stdout);
         print_json(c, &d);

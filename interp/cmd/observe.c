@@ -128,6 +128,32 @@ static void ask_with(struct app *c, struct observed *o, struct seen *s, const st
     model_free(scratch);
 }
 
+/* Returns whether a layer has lost its quorum, or could have lost it. */
+static bool is_emergency(const struct observed *o) {
+    for (size_t i = 0; i < o->n; i++) {
+        const struct val *v = o->parts[i].val, *quorum = val_get(v, "quorum");
+        if (quorum && val_get_bool(v, "installed", true) && !val_get_bool(quorum, "held", false))
+            return true;
+    }
+    return false;
+}
+
+/* Adds the part backup_folder. In an emergency, the operator must not wait for large files, or for a file server that is down, too. */
+static void observe_backups(struct app *c, struct observed *o) {
+    struct part p = {.name = "backup_folder", .mark = mark_none()};
+    if (model_has(o->state, p.name) || !(c->world ? val_get(val_get(c->world, "state"), p.name) : c->site->backups))
+        return;
+    if (is_emergency(o)) {
+        o->skipped = "the backups, because quorate reads them only while each layer has its quorum";
+        return;
+    }
+    p.probe = library_get(c->lib, "docker.backup_folder", DEF_PROBE, mark_none(), c->err);
+    if (!p.probe)
+        return;
+    o->decls[o->n] = o->parts[o->n].part = p;
+    answer(c, o->state, &o->parts[o->n++], c->site->backups);
+}
+
 struct observed observe_all(struct app *c, const struct advisor *ad, bool for_plans) {
     struct choice *choices;
     struct observed o = {.state = model_new(c->sandbox), .n = choose(c, ad, &choices)};
@@ -145,5 +171,6 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
     for (size_t i = 0; i < o.n; i++)
         if (o.parts[i].how != SEEN_ABSENT && o.parts[i].part.with)
             ask_with(c, &o, &o.parts[i], choices[i].rb);
+    observe_backups(c, &o);
     return o;
 }

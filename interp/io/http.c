@@ -75,6 +75,17 @@ static void request_free(struct http_request *r) {
     free(r);
 }
 
+static const char *server_certificate(const struct http_request *r) {
+    static const char key[] = "Cert:";
+    struct curl_certinfo *chain = NULL;
+    if (!r->easy || r->http->curl.curl_easy_getinfo(r->easy, CURLINFO_CERTINFO, &chain) != CURLE_OK || !chain || chain->num_of_certs < 1)
+        return NULL;
+    for (const struct curl_slist *field = chain->certinfo[0]; field; field = field->next)
+        if (!strncmp(field->data, key, strlen(key)))
+            return field->data + strlen(key);
+    return NULL;
+}
+
 static void finish(struct http_request *r, enum http_failure failure, const char *message) {
     struct http *h = r->http;
     long status = 0;
@@ -83,6 +94,7 @@ static void finish(struct http_request *r, enum http_failure failure, const char
     if (r->soon)
         loop_timer_stop(h->loop, r->soon);
     struct http_result result = {.failure = failure, .message = message, .status = status, .elapsed_ms = loop_now(h->loop) - r->started, .sent = r->sent};
+    result.certificate = server_certificate(r);
     http_answer_tell(&r->answer, &result);
     unlink_request(r);
     r->done(r->ud, &result);

@@ -33,6 +33,7 @@ struct http_result {
     uint64_t file_bytes;    /* bytes written to to_file */
     const char *date;       /* the Date header, or NULL */
     const char *api_version; /* the Api-Version header, or NULL */
+    const char *certificate; /* with wants_certificate: the server's certificate as PEM; or NULL */
     int64_t elapsed_ms;
     bool sent;              /* false: no part of the request was sent, so it has changed nothing */
 };
@@ -49,6 +50,7 @@ struct http_spec {
     const char *to_file;         /* a new file (0600) for the body of a 2xx answer, synced at the end. NULL: keep the body in memory */
     const char *ca, *cert, *key; /* files, or NULL */
     bool insecure;               /* do not verify the server's certificate */
+    bool wants_certificate;      /* return the server's certificate. The request then needs a new connection */
     const char *user, *password; /* basic authentication, or NULL */
     int64_t timeout_ms;          /* timeout of the complete request. Default: 30 s */
     int64_t connect_ms;          /* timeout for connecting. Default: 5 s */

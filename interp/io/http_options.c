@@ -74,6 +74,12 @@ static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec)
         SET(CURLOPT_SSLCERT, spec->cert);
     if (spec->key)
         SET(CURLOPT_SSLKEY, spec->key);
+    if (spec->wants_certificate) { /* a server sends its certificate only in a complete handshake */
+        SET(CURLOPT_CERTINFO, 1L);
+        SET(CURLOPT_FRESH_CONNECT, 1L);
+        SET(CURLOPT_FORBID_REUSE, 1L);
+        SET(CURLOPT_SSL_SESSIONID_CACHE, 0L);
+    }
     SET(CURLOPT_SSL_VERIFYPEER, spec->insecure ? 0L : 1L);
     SET(CURLOPT_SSL_VERIFYHOST, spec->insecure ? 0L : 2L);
 }

@@ -144,7 +144,8 @@ static const struct field finding_fields[] = {
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},
     {"when", F_ANY, true, "function(state, now): returns a list with an entry for each cause that it finds, or nothing. `now` is a time such as "
      "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do), "
-     "`fix` = { runbook = NAME, inputs = { … } }, and `severity`, if it differs from that of the finding. An optional second result is a list of "
+     "`fix` = { runbook = NAME, inputs = { … } } (or a list of them; the first one that applies is used), "
+     "and `severity`, if it differs from that of the finding. An optional second result is a list of "
      "texts about facts that could not be checked", NULL, NULL},
     {0},
 };

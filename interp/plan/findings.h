@@ -31,7 +31,7 @@ struct findings {
     size_t nconditions;
     struct finding *list;     /* sorted by layer. In each layer, faults come before warnings */
     size_t n;
-    const struct val *unchecked; /* a list of texts about facts that could not be checked */
+    struct val *unchecked;    /* a list of texts about facts that could not be checked */
 };
 
 /* Looks for findings in the parts that spec->state has. all: the result of advise_on for this state. Definitions with errors are reported as warnings in

@@ -71,6 +71,12 @@ static const struct field require_fields[] = {
     {0},
 };
 
+static const struct field backups_fields[] = {
+    {"folder", F_STRING, true, "the folder on this machine; quorate also searches its direct subfolders", NULL, NULL},
+    {"days", F_INT, false, "diagnose warns if a layer has no readable backup from this number of days (default: 7)", NULL, NULL},
+    {0},
+};
+
 const struct field site_fields[] = {
     {"site", F_STRING, true, "the name of the site", NULL, NULL},
     {"nodes", F_MAP, true, "the machines, by name", NULL, NULL},
@@ -82,6 +88,7 @@ const struct field site_fields[] = {
     {"inputs", F_MAP, false, "values for the inputs of runbooks, as RUNBOOK: {INPUT: VALUE}", NULL, NULL},
     {"hooks", F_MAP, false, "permissions of the site's Lua files, as FILE: [PERMISSION]", NULL, NULL},
     {"require", F_MAP, false, "what git must confirm before a run", require_fields, NULL},
+    {"backups", F_MAP, false, "where diagnose looks for backups", backups_fields, NULL},
     {0},
 };
 
@@ -304,6 +311,18 @@ static void read_enterprise(struct reading *r, const struct val *site) {
     }
 }
 
+static void read_backups(struct reading *r, const struct val *v) {
+    enum { default_days = 7, most_days = 3650 };
+    if (!v)
+        return;
+    const long long days = val_get_int(v, "days", default_days);
+    if (days < 1 || days > most_days)
+        err_add(r->err, val_get(v, "days")->mark, "bad-value", "'days' must be from 1 to %d, not %lld", most_days, days);
+    if (!*val_get_str(v, "folder", ""))
+        err_add(r->err, v->mark, "bad-value", "'folder' must not be empty");
+    r->site->backups = val_map_with(r->arena, val_map_with(r->arena, v, "days", val_int(r->arena, days)), "folder", val_str(r->arena, path_in(r, v, "folder")));
+}
+
 bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why), struct site **ret,
                struct err *err) {
     struct site *s = arena_new_of(a, struct site);
@@ -331,6 +350,7 @@ bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *
             err_add(err, s->inputs->map.pairs[i].mark, "wrong-type", "the inputs of a runbook must be a map");
     read_hooks(&r, val_get(v, "hooks"));
     read_enterprise(&r, v);
+    read_backups(&r, val_get(v, "backups"));
     if (val_pair(v, "require"))
         s->require_mark = val_pair(v, "require")->mark;
     s->require_clean = val_get_bool(val_get(v, "require"), "clean", false);

@@ -53,6 +53,7 @@ struct site {
     struct mark *library_marks; /* the position of each folder in the file */
     const struct val *inputs; /* runbook name → map of inputs, or NULL */
     const struct val *hooks;  /* hook file → list of permissions, or NULL */
+    const struct val *backups; /* {folder, days}: the inputs of the probe docker.backup_folder; or NULL */
     bool require_clean, require_signed; /* what git must confirm before a run */
     struct mark require_mark;
     const struct site_ucp *ucp; /* or NULL */

@@ -24,10 +24,10 @@ static const struct host {
       "Returns {ok, status, stdout, stderr, bytes, sha256, message, failure}. For the container's exit status, use POST …/wait. "
       "`stdout` is unobserved if it is longer than 1 MiB. `stderr` has at most the last 256 KiB",
       TASK_CHANGE}, host_engine_attach},
-    {{"ctx.http", "{url, method, headers, body, timeout, ca, insecure, user, password, connect = \"HOST:PORT\"}",
+    {{"ctx.http", "{url, method, headers, body, timeout, ca, insecure, user, password, certificate, connect = \"HOST:PORT\"}",
       "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. A table as body is sent as JSON. Probes can "
       "only use GET and HEAD. `ca` is a file with CA certificates. `insecure` accepts any certificate. `user` and `password` are for basic authentication. "
-      "`connect` replaces the host and port in the URL for the connection",
+      "`connect` replaces the host and port in the URL for the connection. With `certificate = true`, the answer has the server's certificate",
       TASK_READ}, host_http},
     {{"ctx.login", "{url, username, password, timeout, ca, insecure}",
       "logs in to UCP and returns {ok, token, status, message, failure}. The token is a secret. `timeout`, `ca` and `insecure` are the same as in ctx.http",
@@ -41,6 +41,8 @@ static const struct host {
       "returns the text of a file on a node, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_read},
     {{"ctx.list", "(node, path)", "returns the sorted names in a folder on a node, or nil and the reason", TASK_READ}, host_list},
     {{"ctx.disk", "(node, path)", "returns {total, free} of the file system with this path, in bytes, or nil and the reason", TASK_READ}, host_disk},
+    {{"ctx.size", "(node, path)", "returns the size of a file on a node in bytes, or nil and the reason", TASK_READ}, host_size},
+    {{"ctx.files", "(path)", "returns the sorted names in a folder on the operator's machine, or nil and the reason", TASK_READ}, host_files},
     {{"ctx.stat", "(path)", "returns {size, modified, kind, mode} of a file on the operator's machine, or nil and the reason", TASK_READ}, host_stat},
     {{"ctx.text", "(path[, max])",
       "returns the text of a file on the operator's machine, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_text},

@@ -144,6 +144,8 @@ int host_exec(lua_State *L);
 int host_read(lua_State *L);
 int host_list(lua_State *L);
 int host_disk(lua_State *L);
+int host_size(lua_State *L);
+int host_files(lua_State *L);
 int host_stat(lua_State *L);
 int host_text(lua_State *L);
 int host_sha256(lua_State *L);

@@ -13,6 +13,7 @@ void answer_take(struct answer *ans, struct op *op, const struct http_result *r)
     ans->r.message = right_shown(op, arena_strdup(a, r->message ? r->message : ""));
     ans->r.body = arena_strndup(a, r->body ? r->body : "", r->len);
     ans->r.date = r->date ? arena_strdup(a, r->date) : NULL;
+    ans->r.certificate = r->certificate ? arena_strdup(a, r->certificate) : NULL;
     ans->r.api_version = NULL;
     /* assume that a request changed nothing if the server refused it with a status 4xx */
     op->touched = r->sent && !(r->failure == HTTP_OK && r->status >= 400 && r->status < 500);
@@ -53,6 +54,7 @@ static const struct task_help fields[] = {
     {"unknown", "", "true if a failed request may have changed something: its answer is missing or incomplete, or its status is not 4xx", TASK_READ},
     {"sent", "", "false if no part of the request was sent", TASK_READ},
     {"date", "", "the Date header, or nil", TASK_READ},
+    {"certificate", "", "the server's certificate as PEM, if the request asked for it", TASK_READ},
     {"elapsed", "", "seconds until the end of the answer, or until the error", TASK_READ},
     {"bytes", "", "the length of the file, if the answer was written to a file and is not empty", TASK_READ},
 };
@@ -91,6 +93,10 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op) {
     if (r->file_bytes) {
         lua_pushinteger(L, (lua_Integer)r->file_bytes);
         lua_setfield(L, -2, "bytes");
+    }
+    if (r->certificate) {
+        lua_pushstring(L, r->certificate);
+        lua_setfield(L, -2, "certificate");
     }
     if (r->date) {
         lua_pushstring(L, r->date);

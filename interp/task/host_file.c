@@ -89,6 +89,15 @@ static int push_df(lua_State *L, struct file *f, const char *text, size_t len) {
     return push_space(L, total * 1024, available * 1024);
 }
 
+static int push_size(lua_State *L, struct file *f, const char *text, size_t len) {
+    char *end;
+    const long long size = strtoll(text, &end, 10);
+    if (!len || end == text || *end != '\n')
+        return push_why(L, arena_printf(f->op.arena, "stat did not show the size of %s", f->path));
+    lua_pushinteger(L, size);
+    return 1;
+}
+
 /* ---- over ssh ---- */
 
 static void on_end(void *ud, const struct process_result *r) {
@@ -248,6 +257,24 @@ int host_list(lua_State *L) {
     const size_t len = b.len;
     buf_done(&b);
     return told(L, f, push_names(L, f, text, len));
+}
+
+int host_size(lua_State *L) {
+    enum engine_shell shell;
+    struct file *f = file_new(L, "ctx.size", &shell, RIGHT_LOOK);
+    if (shell == SHELL_NONE)
+        return no_way(L, f);
+    if (shell == SHELL_SSH) {
+        const char *const argv[] = {"env", "LC_ALL=C", "stat", "-L", "-c", "%s", "--", NULL};
+        return over_ssh(L, f, f->path, argv, 4096, push_size);
+    }
+    if (!f->real)
+        return told(L, f, push_why(L, f->why));
+    struct stat st;
+    if (stat(f->real, &st))
+        return told_errno(L, f);
+    lua_pushinteger(L, (lua_Integer)st.st_size);
+    return told(L, f, 1);
 }
 
 int host_disk(lua_State *L) {

@@ -86,7 +86,7 @@ static void trust(lua_State *L, struct request *r, const char *what) {
 }
 
 int host_http(lua_State *L) {
-    static const char *const accepted[] = {"method", "url", "headers", "body", "timeout", "ca", "insecure", "user", "password", "connect"};
+    static const char *const accepted[] = {"method", "url", "headers", "body", "timeout", "ca", "insecure", "user", "password", "connect", "certificate"};
     struct request *r = op_new(L, &request_kind, sizeof *r);
     struct arena *a = r->op.arena;
     lua_settop(L, 1);
@@ -113,6 +113,8 @@ int host_http(lua_State *L) {
         return luaL_error(L, "ctx.http: connect must be of the form HOST:PORT");
     r->spec.user = option(L, a, "user").s;
     r->spec.password = option(L, a, "password").s;
+    lua_getfield(L, 1, "certificate");
+    r->spec.wants_certificate = lua_toboolean(L, -1);
     trust(L, r, "ctx.http");
     right_need_http(L, "ctx.http", &r->spec);
     r->op.label = arena_printf(a, "%s %s", r->spec.method, url.secret ? "***" : url.s);

@@ -4,9 +4,11 @@
 #include "io/archive.h"
 #include "value/file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -25,6 +27,7 @@ struct local {
     const char *why;           /* the reason of an error, or NULL */
     struct stat st;
     char *text;
+    struct val *names;
     char sha256[65];
     struct archive_member members[max_members];
     size_t nmembers;
@@ -72,6 +75,28 @@ static int push_stat(lua_State *L, const struct local *l) {
     lua_setfield(L, -2, "kind");
     lua_pushinteger(L, st->st_mode & 07777);
     lua_setfield(L, -2, "mode");
+    return 1;
+}
+
+static int is_entry(const struct dirent *e) {
+    return strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0;
+}
+
+static void work_files(struct local *l) {
+    struct dirent **entries = NULL;
+    const int n = scandir(l->real, &entries, is_entry, alphasort);
+    if (n < 0)
+        cannot(l, "read");
+    l->names = val_list_new(l->op.arena);
+    for (int i = 0; i < n; i++) {
+        val_list_add(l->op.arena, l->names, val_str(l->op.arena, entries[i]->d_name));
+        free(entries[i]);
+    }
+    free((void *)entries);
+}
+
+static int push_files(lua_State *L, const struct local *l) {
+    lval_push(L, l->names);
     return 1;
 }
 
@@ -250,6 +275,11 @@ static struct local *local_new(lua_State *L, const char *name, const struct loca
 int host_stat(lua_State *L) {
     static const struct local_fn fn = {work_stat, push_stat};
     return op_wait(L, &local_new(L, "ctx.stat", &fn, RIGHT_LOOK)->op);
+}
+
+int host_files(lua_State *L) {
+    static const struct local_fn fn = {work_files, push_files};
+    return op_wait(L, &local_new(L, "ctx.files", &fn, RIGHT_LOOK)->op);
 }
 
 int host_text(lua_State *L) {

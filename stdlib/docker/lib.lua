@@ -257,4 +257,19 @@ function lib.has_image(images, ref)
   return images[full] == true or any(images, function(there, name) return there == true and lib.full_name(name) == full end)
 end
 
+local ucp_volumes = { ["ucp-auth-store-data"] = true, ["ucp-kv"] = true, ["ucp-controller-server-certs"] = true, ["ucp-client-root-ca"] = true,
+                      ["ucp-cluster-root-ca"] = true, ["ucp-auth-api-certs"] = true, ["ucp-node-certs"] = true }
+
+-- The kind of a backup, from the names in the archive. → kind, version
+function lib.backup_kind(a)
+  local version = lib.dtr_version(a)
+  if version then return "dtr", version end
+  for _, name in ipairs(a.names) do
+    local plain = string.gsub(name, "^%./", "")
+    if ucp_volumes[string.match(plain, "^([^/]+)")] then return "ucp" end
+    if string.find("/" .. plain, "/swarm/docker%-state%.json$") or plain == "docker-state.json" then return "swarm" end
+  end
+  return "unknown"
+end
+
 return lib

@@ -62,4 +62,28 @@ findings.even_replicas = finding {
   end,
 }
 
+findings.certificate = finding {
+  summary = "The certificate that DTR shows to its clients has expired or expires soon",
+  severity = "fault",
+  needs = { "dtr" },
+  when = function(state, now)
+    local members = {}
+    for id, r in pairs(state.dtr.replicas) do
+      if r.cert_expires or r.health == "healthy" then members[r.node or id] = r end
+    end
+    return library "upkeep".find_expiring_certificates(members, now, "DTR", "Install a new certificate in DTR. Clients refuse an expired certificate")
+  end,
+}
+
+findings.backup_missing = finding {
+  summary = "DTR has no recent backup that can be read",
+  description = "The key `backups` of the site names the folder and the number of days.",
+  severity = "warning",
+  needs = { "swarm", "dtr", "backup_folder" },
+  when = function(state, now)
+    if lib.missing(state.dtr) then return nil end
+    return library "upkeep".find_missing_backup(state, now, "dtr", "DTR", ".tar")
+  end,
+}
+
 return findings

@@ -237,6 +237,7 @@ internal.build_state = func {
       local f, x = seen.found[id], seen.asked[id]
       local r = { node = f and f.node or places[id], answers = f ~= nil or reports_well(voice, id), volumes = volumes_of(seen, id) }
       r.health, r.why = health_of(seen, voice, id)
+      r.cert_expires = x and x.cert_expires
       if f then r.containers = count(f.containers) end
       if f and not up(f, "rethinkdb") then r.stopped = true end
       if f and seen.nodes[f.node] then

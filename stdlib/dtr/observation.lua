@@ -139,13 +139,13 @@ local function get(ctx, base, path, login)
   local d = ctx.site.dtr
   if d and d.ca and not d.insecure then
     for _, spec in ipairs{ { url = d.url .. path, connect = string.gsub(base, "^https://", "") }, { url = base .. path } } do
-      spec.ca, spec.timeout = d.ca, http_timeout
+      spec.ca, spec.timeout, spec.certificate = d.ca, http_timeout, not login
       if login then spec.user, spec.password = login.username, login.password end
       local answer = ctx.http(spec)
       if answer.failure ~= "tls" then return answer, false end
     end
   end
-  local spec = { url = base .. path, timeout = http_timeout, insecure = true }
+  local spec = { url = base .. path, timeout = http_timeout, insecure = true, certificate = not login }
   if login and not (d and d.insecure) then
     return { ok = false, message = "the administrator's password is not sent to a replica whose certificate cannot be verified. Add DTR's CA to the site: " ..
       "dtr: { ca: FILE }" }, true
@@ -165,7 +165,7 @@ end
 -- Asks a replica for its health and, with `login`, for cluster_status. → an entry of `asked` (see dtr.build_state)
 local function ask_replica(ctx, base, login)
   local answer, unverified = get(ctx, base, "/_ping")
-  local r = { ping = read_ping(answer), unverified = unverified }
+  local r = { ping = read_ping(answer), unverified = unverified, cert_expires = answer.certificate and swarm.certificate_expiry(answer.certificate) }
   if r.ping.status and login then
     local status = get(ctx, base, "/api/v0/meta/cluster_status", login)
     r.told = status.ok and dtr.parse_cluster_status(status.body, status.date) or nil

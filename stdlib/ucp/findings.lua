@@ -58,4 +58,25 @@ findings.login_refused = finding {
   end,
 }
 
+findings.certificate = finding {
+  summary = "The certificate that UCP shows to its clients has expired or expires soon",
+  severity = "fault",
+  needs = { "ucp" },
+  when = function(state, now)
+    local members = filter(state.ucp.managers, function(m) return m.ping == "healthy" or m.ping == "unhealthy" end)
+    return library "upkeep".find_expiring_certificates(members, now, "UCP", "Install a new certificate in UCP. Clients refuse an expired certificate")
+  end,
+}
+
+findings.backup_missing = finding {
+  summary = "UCP has no recent backup that can be read",
+  description = "The key `backups` of the site names the folder and the number of days.",
+  severity = "warning",
+  needs = { "swarm", "ucp", "backup_folder" },
+  when = function(state, now)
+    if not lib.installed(state.ucp) then return nil end
+    return library "upkeep".find_missing_backup(state, now, "ucp", "UCP", ".tar")
+  end,
+}
+
 return findings

@@ -55,6 +55,7 @@ local function manager(seen, name)
               auth = state_of(e, "ucp-auth-store", "ucp-auth-store-data") }
   if p then
     m.ping = p.status == 200 and "healthy" or p.status and "unhealthy" or "silent"
+    m.cert_expires = p.cert_expires
     if m.ping ~= "healthy" then m.why = "GET /_ping: " .. p.why end
   end
   if not m.answers then m.why = e and tostring(e.why) or "the site does not contain it, so quorate did not ask it" end
@@ -280,10 +281,10 @@ end
 local function ask(ctx, url)
   local ucp, answer = ctx.site.ucp, nil
   if ucp and ucp.ca and not ucp.insecure then
-    answer = ctx.http{ url = url, ca = ucp.ca, timeout = http_timeout }
+    answer = ctx.http{ url = url, ca = ucp.ca, certificate = true, timeout = http_timeout }
     if answer.status or answer.failure ~= "tls" then return answer end
   end
-  return ctx.http{ url = url, insecure = true, timeout = http_timeout }
+  return ctx.http{ url = url, insecure = true, certificate = true, timeout = http_timeout }
 end
 
 -- Web servers can answer each path with a web page and status 200. Such an answer does not come from UCP's /_ping.
@@ -333,6 +334,7 @@ observation.observe = func {
     end
     for name, answer in pairs(ctx.all(asks)) do
       seen.pings[name] = is_page(answer) and { why = "a web page, and not the answer of UCP" } or { status = answer.status, why = words(answer) }
+      seen.pings[name].cert_expires = answer.certificate and swarm.certificate_expiry(answer.certificate)
     end
     seen.credentials = site and site.username and site.password and "unproved" or "missing"
     if any(seen.pings, function(p) return p.status == 200 end) then seen.credentials = log_in(ctx, site) end

@@ -7,21 +7,6 @@
 local function text(description) return { type = "string", description = description } end
 local function flag(description) return { type = "boolean", description = description } end
 
-local ucp_volumes = { ["ucp-auth-store-data"] = true, ["ucp-kv"] = true, ["ucp-controller-server-certs"] = true, ["ucp-client-root-ca"] = true,
-                      ["ucp-cluster-root-ca"] = true, ["ucp-auth-api-certs"] = true, ["ucp-node-certs"] = true }
-
--- The kind of a backup, from the names in the archive. → kind, version
-local function judged(a)
-  local version = lib.dtr_version(a)
-  if version then return "dtr", version end
-  for _, name in ipairs(a.names) do
-    local plain = string.gsub(name, "^%./", "")
-    if ucp_volumes[string.match(plain, "^([^/]+)")] then return "ucp" end
-    if string.find("/" .. plain, "/swarm/docker%-state%.json$") or plain == "docker-state.json" then return "swarm" end
-  end
-  return "unknown"
-end
-
 -- The manifest of a file; nil if it cannot be read, or if its digest is not the digest of the file.
 local function manifest(ctx, file)
   local text = ctx.text(file .. ".json", 65536)
@@ -62,7 +47,7 @@ return probe {
       r.why = a.message
       return r
     end
-    r.kind, r.version = judged(a)
+    r.kind, r.version = lib.backup_kind(a)
     local m = manifest(ctx, with.file)
     if m then
       r.manifest, r.kind, r.version, r.cluster_id, r.node, r.address = true, m.kind or r.kind, m.version or r.version, m.cluster_id, m.node, m.address

@@ -21,6 +21,7 @@ local replica = { type = "map", keys = {
   needed = moving(number("number of replicas that is enough for a majority until all members know a new list; absent if the majority of `members` is needed")),
   side = text("the replica's side of a network cut, if it is known"),
   volumes = words({ "present", "absent", "corrupt", "unknown" }, "state of the replica's volumes"),
+  cert_expires = evidence(text("time when the certificate of the replica's nginx expires")),
   last_good = { type = "number", description = "age of the newest report about the replica's health", unit = "s", evidence = true },
   version = text("the replica's version of DTR"), image = evidence(text("the image of DTR's tool for this version")) } }
 

@@ -14,6 +14,19 @@ local function read_engine(ctx, name)
   return e
 end
 
+-- The size of a manager's newest Raft snapshot; 0 before the first snapshot. The names have the term and the index with fixed widths, so the last name is
+-- the newest one (https://github.com/moby/swarmkit/issues/3113).
+local function read_snapshot_size(ctx, name, e)
+  if e.swarm_dir ~= "present" then return unobserved("quorate cannot read files on the leader " .. name) end
+  local folder = e.root_dir .. "/swarm/raft/snap-v3-encrypted"
+  local names, why = ctx.list(name, folder)
+  if not names then return unobserved(name .. ": " .. tostring(why)) end
+  names = filter(names, function(file) return string.find(file, "%.snap$") ~= nil end)
+  if #names == 0 then return 0 end
+  local bytes, problem = ctx.size(name, folder .. "/" .. names[#names])
+  return bytes or unobserved(name .. ": " .. problem)
+end
+
 -- Different engines with the same node ID are clones. But one engine can also have two names in the site. The ID of the network `bridge` shows whether two
 -- answers come from one engine, because each start of an engine creates this network with a new ID (seen on Docker Engine 20.10.24). If an engine does not
 -- return this network, it counts as a clone. → { [node ID] = names }, or nil if there are no clones
@@ -306,6 +319,8 @@ local function run(ctx)
   if main then
     for key, value in pairs(read_swarm(ctx, names, engines, leader, main)) do s[key] = value end
     s.others = read_others(ctx, names, engines, found.leaders, leader)
+    local name = names.ids[leader]
+    if name then engines[name].snapshot_bytes = read_snapshot_size(ctx, name, engines[name]) end
   else
     s.managers = read_managers(names, engines)
     s.cluster.autolock = read_autolock(s) -- without a quorum, GET /swarm fails, so only the engines show whether autolock is on
@@ -388,6 +403,7 @@ return probe {
       swarm_dir = { type = "string", enum = { "empty", "present", "unknown" }, description = "content of the swarm folder" },
       disk_free_percent = evidence(number("free disk space of the root folder, in percent")),
       clock_offset_ms = evidence(number("clock of the engine minus the clock of this machine, in ms")),
+      snapshot_bytes = evidence(number("size of the newest Raft snapshot; only of the leader")),
       cert_expires = evidence(text("time when the node certificate expires")),
       key_locked = flag("the key of the node is encrypted, because the swarm is autolocked"),
       joined_through = evidence(text("address of the manager through which the engine joined the swarm")),

@@ -28,8 +28,11 @@ return probe {
       of = { type = "map", keys = {
         answers = flag("the manager's engine answers"), ping = words({ "healthy", "unhealthy", "silent", "unknown" }, "result of GET /_ping of this manager"),
         why = evidence(text("the answer of /_ping or of the engine")),
+        cert_expires = evidence(text("time when the certificate of this manager's controller expires")),
         kv = words({ "running", "stopped", "absent", "unknown" }, "ucp-kv on this manager"),
         auth = words({ "running", "stopped", "absent", "unknown" }, "ucp-auth-store on this manager"), version = text("version of UCP on this manager") } } },
+    store = evidence{ type = "map", description = "size of ucp-kv", keys = {
+      node = text("the manager whose files were read"), bytes = number("size of the database"), quota = number("quota in bytes, if an option of the container sets it") } },
     agents = moving{ type = "map", keys = { desired = number("number of desired tasks"), running = number("number of running tasks") },
       description = "tasks of the services that set up UCP; absent if the tasks cannot be read, or UCP is not installed" },
     leftovers = evidence{ type = "map", of = number("number of containers and volumes"), description = "containers and volumes of UCP, by inventory name" },
@@ -37,5 +40,9 @@ return probe {
     nodes = evidence{ type = "map", of = text("Status.Message"), description = "the swarm's messages about its nodes, by host name" },
     credentials = evidence(words({ "proved", "refused", "unproved", "missing" }, "whether the site's user can log in")),
   } },
-  run = function(ctx) return ucp.observe(ctx) end,
+  run = function(ctx)
+    local u = ucp.observe(ctx)
+    if lib.installed(u) then u.store = ucp.read_store_size(ctx, u) end
+    return u
+  end,
 }

@@ -1,0 +1,87 @@
+-- Finds the newest readable backup of each kind and cluster in a folder and its direct subfolders. Backups can be large, so the probe reads only files
+-- that can change the result, and begins with the newest one.
+
+local most_reads = 30
+local day = 24 * 60 * 60 * 1000 -- ms
+
+-- The manifest beside a file. It is read with patterns, because a damaged manifest must not end the probe.
+local function read_manifest(ctx, file)
+  local text = ctx.text(file .. ".json", 65536) or ""
+  local function field(name) return string.match(text, '"' .. name .. '":%s*"?([%w_-]+)') end
+  if not field("sha256") then return {} end
+  return { sha256 = field("sha256"), kind = field("kind"), cluster_id = field("cluster_id"), created = math.tointeger(tonumber(field("created") or "")) }
+end
+
+local function may_be_backup(name, names)
+  return names[name .. ".json"] or any({ "%.tar$", "%.tar%.gz$", "%.tgz$", "%.zip$", "%.gpg$", "%.asc$" }, function(ending) return string.find(name, ending) ~= nil end)
+end
+
+-- Adds the files of a folder to `files`, and the reasons why something could not be read to `doubts`.
+local function collect(ctx, folder, depth, files, doubts)
+  local names, why = ctx.files(folder)
+  local has = {}
+  if not names then doubts[#doubts + 1] = why end
+  for _, name in ipairs(names or {}) do has[name] = true end
+  for _, name in ipairs(names or {}) do
+    local path = folder .. "/" .. name
+    local st, problem = ctx.stat(path)
+    if not st then
+      if may_be_backup(name, has) then doubts[#doubts + 1] = problem end
+    elseif st.kind == "directory" and depth > 0 and name ~= "lost+found" then
+      collect(ctx, path, depth - 1, files, doubts)
+    elseif st.kind == "file" and may_be_backup(name, has) then
+      local m = read_manifest(ctx, path)
+      files[#files + 1] = { file = path, made = m.created or st.modified, kind = m.kind, cluster_id = m.cluster_id, sha256 = m.sha256 }
+    end
+  end
+end
+
+-- Reads a file to its end, and sets its `kind` or its `problem`.
+local function check(ctx, f, doubts)
+  local a = lib.read_archive(ctx, f.file)
+  if not a.ok then
+    f.problem = a.message
+  elseif a.format == "openpgp" then
+    doubts[#doubts + 1] = f.file .. " is encrypted"
+    f.kind = nil
+  elseif f.sha256 and ctx.sha256(f.file) ~= f.sha256 then
+    f.problem = f.file .. " does not have the checksum that its manifest has"
+  else
+    f.kind, f.readable = f.kind or lib.backup_kind(a), true
+  end
+end
+
+local function text(description) return { type = "string", description = description } end
+
+return probe {
+  summary = "The newest readable backups in a folder on this machine",
+  inputs = { folder = { type = "path", required = true, description = "folder with backups; its direct subfolders are searched, too" },
+             days = { type = "integer", min = 1, default = 7, description = "older backups are not read" } },
+  schema = { type = "map", keys = {
+    folder = text("the folder"), days = { type = "integer", description = "older backups were not read" },
+    doubts = { type = "list", of = text("reason"), description = "why the folder could have more backups" },
+    files = { type = "list", description = "the files that were read, and the newest older backup of each kind; the newest file is first", of = { type = "map", keys = {
+      file = text("path"), kind = text("swarm, ucp or dtr, if it is known"), cluster_id = text("ID of the swarm, from the manifest"),
+      made = { type = "integer", description = "when the backup was made, in ms since 1970; without a manifest, when the file was changed" },
+      readable = { type = "boolean", description = "the file was read to its end" }, problem = text("why the file cannot be used") } } } } },
+  run = function(ctx, with)
+    local r, files, settled, reads = { folder = with.folder, days = with.days, files = list{}, doubts = list{} }, list{}, {}, 0
+    collect(ctx, (string.gsub(with.folder, "(.)/+$", "%1")), 1, files, r.doubts)
+    for _, f in ipairs(sorted(files, function(x) return -x.made end)) do
+      local key, is_old = f.kind and f.kind .. " " .. (f.cluster_id or ""), ctx.now() - f.made > with.days * day
+      if key and not settled[key] or not key and not is_old then
+        if not is_old then
+          reads = reads + 1
+          if reads > most_reads then
+            r.doubts[#r.doubts + 1] = "quorate read only " .. most_reads .. " files"
+            break
+          end
+          check(ctx, f, r.doubts)
+        end
+        if key then settled[key] = is_old or f.readable end
+        f.sha256, r.files[#r.files + 1] = nil, f
+      end
+    end
+    return r
+  end,
+}
