@@ -21,7 +21,7 @@ recovers() {
 	in_debian useradd --create-home --skel /srv operator1
 	same "" as_operator ls -A
 	until_ 60 no_quorum node2
-	as_operator quorate run swarm/recover-quorum --site /mnt/site.yaml --attest node1 --yes --input managers=1 "${quick[@]}"
+	as_operator quorate run swarm/recover-quorum --site /mnt/site.yaml --attest node1 --yes --input autolock=off "${quick[@]}"
 	one_leader
 	same "" ghosts
 	as_operator quorate show last --site /mnt/site.yaml
@@ -31,7 +31,7 @@ recovers() {
 from_package() {
 	new_debian "$1"
 	cp "$package" "$shared"
-	in_debian sh -ec 'cd /mnt; apt-get -qq update; apt -qq install -y --no-install-recommends ./quorate.deb'
+	in_debian sh -ec 'cd /mnt; apt-get -qq update; apt -qq install -y --no-install-recommends ./quorate.deb' >/dev/null
 	run -0 in_debian quorate --version
 	[[ $output != *'cannot load'* ]]
 	recovers
@@ -43,7 +43,7 @@ from_package() {
 from_git() {
 	new_debian "$1"
 	copy_sources "$shared/origin"
-	in_debian sh -ec 'apt-get -qq update; apt-get -qq install -y --no-install-recommends git make
+	in_debian sh -ec 'apt-get -qq update; apt-get -qq install -y --no-install-recommends git make >/dev/null
 		git clone -q file:///mnt/origin /root/quorate; cd /root/quorate; make deps; make install CFLAGS=-O0; rm -r /root/quorate'
 	in_debian quorate --version | grep -Ex "  commit +$(git -C "$shared/origin" rev-parse --short=12 HEAD)"
 	recovers
