@@ -9,7 +9,7 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-as_operator() { in_debian runuser -u operator1 -- env -C /home/operator1 "$@"; }
+as_operator() { in_debian setpriv --reuid 1000 --regid 1000 --clear-groups env -C /home/operator HOME=/home/operator "$@"; }
 
 # A user with an empty home folder recovers a swarm that has lost one of two managers. quorate reaches the survivor with TLS.
 recovers() {
@@ -18,7 +18,7 @@ recovers() {
 	cp -r "$QUORATE_LAB/tls" "$shared"
 	grep -v '^store:' "$QUORATE_LAB/site.yaml" >"$shared/site.yaml"
 	chmod -R a+rX "$shared"
-	in_debian useradd --create-home --skel /srv operator1
+	in_debian install -d -o 1000 -g 1000 /home/operator
 	same "" as_operator ls -A
 	until_ 60 no_quorum node2
 	as_operator quorate run swarm/recover-quorum --site /mnt/site.yaml --attest node1 --yes --input autolock=off "${quick[@]}"
