@@ -125,7 +125,7 @@ static void add_losses(const struct report *r) {
         const struct history_step *s = it.value;
         if (!s->destroys || !s->acted_number)
             continue;
-        const char *label = !s->has_succeeded ? "Possibly destroyed" : s->is_permanent ? "Permanently destroyed" : "Destroyed";
+        const char *label = s->has_succeeded ? "Destroyed" : "Possibly destroyed";
         const char *key = arena_printf(a, "%s %s", label, s->destroys);
         if (!map_get(losses, key))
             map_put(losses, key, html_add(a, r->page, "losses", label, html_sentence(a, s->destroys)));
