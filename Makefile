@@ -168,7 +168,7 @@ build/portable/libjansson.a: FORCE
 build/portable/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) build/portable/libcurl.a build/portable/libjansson.a
 	$(call say,LINK,$@)
 	$(Q)set -o pipefail; LC_ALL=C $(CC) -static-pie -s -Wl,--gc-sections $(filter-out -pie,$(ALL_LDFLAGS)) -o $@ $^ \
-		$$(pkg-config --static --libs $(PKGS:libuv=libuv-static) libarchive openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d' >&2
+		$$(pkg-config --static --libs $(PKGS:libuv=libuv-static) libarchive openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d; /: note: the message above/d' >&2
 
 clean:
 	rm -rf build
