@@ -77,7 +77,7 @@ peak_of() {
 	"$lab" fault node2 backup corrupt
 	quorate_as cut run dtr/backup --input file=big.tar --yes
 	exits cut 1
-	says cut 'cut off|damaged'
+	says cut 'could not read .* to its end'
 	same "$before" stat -c '%i %s %y' "$file"
 	"$lab" fault node2 backup
 	rm -f "$file"*
@@ -146,7 +146,7 @@ peak_of() {
 	head -c 4096 "$home/dtr.tar" >"$home/cut.tar"
 	quorate_as cut run dtr/restore-from-backup --input file=cut.tar --yes
 	refused cut
-	says cut 'cut off'
+	says cut 'could not read .* to its end'
 	quorate_as other run dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6 --yes
 	refused other
 	says other 'only the version of the backup'
