@@ -55,6 +55,21 @@ cases:
       never: ["replace[node1].leave", "replace[node1].machine", "replace[node1].join"]
       state: state.swarm.quorum.voters == 3 and state.swarm.nodes.old1 == nil
 
+  - name: if the lost manager is not in the site, a worker takes its place
+    set: &not_in_site
+      swarm.managers.cccc3node3ccccccccccccccc: { host: node3, addr: "10.0.0.3:2377", answers: false, in_raft: true, reachability: unreachable, members: [] }
+      swarm.engines.node3: null
+    expect: { verdict: safe, order: ["replace[node3].remove", add], never: ["replace[node3].machine", demote], state: state.swarm.quorum.voters == 3 }
+
+  - name: if no worker can take its place, one of the two other managers becomes a worker
+    set: &no_worker { <<: *not_in_site, swarm.services.web.local_volume: true }
+    expect: { verdict: safe, order: [demote], never: [add], state: state.swarm.quorum.voters == 1 }
+
+  - { name: a worker that cannot join as a manager stops the run, set: *not_in_site, fail: { join: failed }, expect: { exit: 1, never: [demote] } }
+  - { name: a failed demotion stops the run, set: *no_worker, fail: { demote: failed }, expect: { exit: 1 } }
+  - { name: an incomplete demotion has an unknown outcome, set: *no_worker, fail: { demote: half }, expect: { exit: 7 } }
+  - { name: a demotion with a late error is reported, set: *no_worker, fail: { demote: late_error }, expect: { exit: 1 } }
+
   - name: if the engine does not leave, its record stays
     set: *broken
     attest: []

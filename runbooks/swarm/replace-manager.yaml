@@ -19,6 +19,10 @@ inputs:
     type: duration
     default: 1m
     description: How long to wait for the machine that takes the place of a lost manager
+  make_odd:
+    type: boolean
+    default: ${{ not all(swarm.manager_records(state.swarm, inputs.managers), function(x) return swarm.can_take_place(state.swarm, x) end) }}
+    description: If the number of managers is even at the end, add a manager or, if this is not possible, demote one. The default is yes if a manager is not in the site, or if its machine has joined again already
   data_path_addr:
     type: map
     default: {}
@@ -63,7 +67,7 @@ steps:
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: "${{ steps.leave.ok and not steps.leave.skipped }}" }
         timeout: 3m
       - id: machine
-        if: state.swarm.engines[item.name] ~= nil and swarm.node_id(state.swarm, item.name) == "" and not swarm.can_join(state.swarm, item.name)
+        if: swarm.can_take_place(state.swarm, item) and not swarm.can_join(state.swarm, item.name)
         title: Wait for an empty machine in place of ${{ item.name }}
         wait_for: swarm.can_join(state.swarm, item.name)
         every: 3s
@@ -84,6 +88,19 @@ steps:
           listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
           data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
+
+  - id: add
+    if: inputs.make_odd and swarm.managers_agree(state.swarm) and state.swarm.quorum.voters % 2 == 0 and count(swarm.new_managers(state.swarm, state.swarm.quorum.voters + 1, {}, "zone")) > 0
+    title: Add a manager, because ${{ state.swarm.quorum.voters }} managers tolerate no more failures than ${{ state.swarm.quorum.voters - 1 }}
+    uses: runbook:swarm/add-managers
+    with: { data_path_addr: "${{ inputs.data_path_addr }}" }
+
+  - id: demote
+    if: inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil and count(swarm.lost_managers(state.swarm)) == 0
+    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because ${{ state.swarm.quorum.voters }} managers tolerate no more failures than ${{ state.swarm.quorum.voters - 1 }}
+    uses: swarm.demote
+    with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
+    timeout: 2m
 
   - id: services
     title: Wait until every service has its tasks

@@ -98,7 +98,7 @@ functions.broken_managers = func {
       local e = m.name and s.engines[m.name]
       local gone = not e or not e.answers and not e.refuses
       local broken = not lib.is_available(m) and (gone or e.answers and (e.local_state == "error" or e.local_state == "inactive"))
-      -- A new manager at the same address can answer in place of the old one, so the leader may report the old one as reachable.
+      -- If a new manager has the same address, the leader reports the old one as reachable (seen on Docker Engine 20.10.24).
       local replaced = lib.is_replaced(s, id, m) and (not lib.is_available(m) or swarm.node_state(s, id) == "down")
       if id ~= s.leader and (broken or replaced) then names[lib.label(m, id)] = true end
     end
@@ -222,14 +222,14 @@ functions.lost_managers = func {
   end,
 }
 
--- A machine of a former manager can become a manager if its engine still has the old node ID, or if it is in no swarm and has no swarm state.
+-- A machine of a former manager can become a manager if its engine still has the old state, or if it is in no swarm and has no swarm state.
 functions.machines_back = func {
   summary = "machines_back(swarm, wanted) → whether the managers and the machines that can become managers are at least `wanted`; also true if there are two leaders, so that the wait ends",
   call = function(s, wanted)
     if s.split then return true end
     local names = {}
     for _, x in ipairs(left_over(s)) do
-      if x.role == "manager" and (swarm.has_engine(s, x.name, x.node_id) or swarm.can_join(s, x.name)) then names[x.name] = true end
+      if x.role == "manager" and (swarm.has_old_state(s, x.name, x.node_id) or swarm.can_join(s, x.name)) then names[x.name] = true end
     end
     return s.quorum.voters + count(names) >= wanted
   end,

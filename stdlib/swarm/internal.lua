@@ -379,15 +379,18 @@ local function is_own(ctx, node, info, pem)
   return bridge.ok and has(ctx.read(node, root .. "/network/files/local-kv.db", 16 << 20), bridge.body.Id)
 end
 
--- The address that was given to `docker swarm join`, or nil. The engine stores it as RemoteAddr (nodeStartConfig in
--- https://github.com/moby/moby/blob/master/daemon/cluster/noderunner.go).
-local function joined_through(ctx, node, root)
+-- Reads the addresses that were given to `docker swarm join` (nodeStartConfig in https://github.com/moby/moby/blob/master/daemon/cluster/noderunner.go).
+-- → the address of the manager; { listen_addr, data_path_addr }. A data path address that equals the advertised address is left out, because it is the default.
+local function read_join_options(ctx, node, root)
   local text = ctx.read(node, root .. "/swarm/docker-state.json", 65536)
-  return text and string.match(text, '"RemoteAddr"%s*:%s*"([^"]+)"') or nil
+  if not text then return nil end
+  local function field(name) return string.match(text, '"' .. name .. '"%s*:%s*"([^"]+)"') end
+  local data = field("DataPathAddr")
+  return field("RemoteAddr"), { listen_addr = field("ListenAddr"), data_path_addr = not address.same_host(data, field("AdvertiseAddr")) and data or nil }
 end
 
 internal.read_engine_files = func {
-  summary = "read_engine_files(ctx, node, info) → {swarm_dir, key_locked, cert_expires, disk_free_percent} of an engine, from its GET /info; for probes and runs",
+  summary = "read_engine_files(ctx, node, info) → {swarm_dir, key_locked, cert_expires, disk_free_percent, joined_through, addresses} of an engine, from its GET /info; for probes and runs",
   call = function(ctx, node, info)
     local root, r = info.DockerRootDir, { swarm_dir = "unknown" }
     local function unseen(why)
@@ -416,7 +419,7 @@ internal.read_engine_files = func {
     local locked, locked_why = lib.key_locked(ctx, node, root)
     if locked == nil then locked = unobserved(node .. ": " .. tostring(locked_why)) end
     r.swarm_dir, r.key_locked = "present", locked
-    r.joined_through = joined_through(ctx, node, root)
+    r.joined_through, r.addresses = read_join_options(ctx, node, root)
     r.cert_expires = pem and swarm.certificate_expiry(pem) or unobserved(node .. ": " .. tostring(pem_why or "swarm-node.crt is not a PEM certificate"))
     return r
   end,

@@ -22,9 +22,7 @@ return func {
   summary = "read_addresses(ctx, node, info, files) → {listen_addr, data_path_addr} of an engine, from its GET /info and read_engine_files; without an address that is not known or is the default; for runs",
   call = function(ctx, node, info, files)
     local its = info.Swarm or {}
-    local text = files.swarm_dir == "present" and ctx.read(node, info.DockerRootDir .. "/swarm/docker-state.json", 65536)
-    local notes = text and json.decode(text)
-    if notes then return { listen_addr = notes.ListenAddr, data_path_addr = notes.DataPathAddr ~= "" and notes.DataPathAddr or nil } end
+    if files.addresses then return files.addresses end
     local own = find(its.RemoteManagers or {}, function(m) return m.NodeID == its.NodeID end)
     local port, data = string.match(own and own.Addr or "", ":(%d+)$"), tunnel_address(ctx, node)
     if not data then ctx.log(node .. ": its data path address is not known. If the node has its own one, set the input data_path_addr") end

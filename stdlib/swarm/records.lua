@@ -104,6 +104,14 @@ records.manager_records = func {
   end,
 }
 
+records.can_take_place = func {
+  summary = "can_take_place(swarm, item) → whether the site has a machine for this item of manager_records, and the machine has not joined again already",
+  call = function(s, item)
+    local id = swarm.node_id(s, item.name)
+    return s.engines[item.name] ~= nil and (id == "" or id == item.node_id)
+  end,
+}
+
 records.record_contents = func {
   summary = "record_contents(swarm, node_id) → the labels and former tasks of a record, such as \" (labels: zone=b)\", or \"\"",
   call = function(s, id) return contents(s.nodes[id] or {}) end,

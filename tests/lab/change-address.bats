@@ -114,3 +114,20 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	cli_shows node1 node2
 	same worker eval 'label_of node2 | cut -d" " -f1'
 }
+
+@test "if the site file has the old address of the leader, a join fails and adds no manager" {
+	lab_up 2 --workers 1
+	docker_on node2 swarm leave
+	move node1
+	until_ 60 same "active true" raft_state node1
+	cat >"$BATS_FILE_TMPDIR/join.yaml" <<-END
+		{ runbook: join, version: 1.0.0, title: Join node2, state: { swarm: { probe: swarm.cluster } },
+		  steps: [{ id: join, uses: swarm.join, with: { node: node2, left: true } }] }
+	END
+	SITE=$QUORATE_LAB/site.yaml quorate_as join run "$BATS_FILE_TMPDIR/join.yaml" --yes --accept-risk swarm.odd_voters
+	said join | tail -n 12 | sed 's/^/# /' >&3
+	exits join 1
+	says join 'swarm/change-address'
+	same 1 swarm_of node1 .Managers
+	same node1 reachable_managers
+}

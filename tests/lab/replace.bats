@@ -84,7 +84,6 @@ replace_when_removed() { until_ 200 removed && replace node3; }
 	docker_on node3 swarm leave --force
 	docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "10.99.$QUORATE_LAB_NET.1:2377"
 	until_ 60 is_down "$old"
-	docker_on node1 node ls | sed 's/^/# /' >&3
 	"$lab" mark
 	quorate_as twice run swarm/replace-manager --yes
 	exits twice 0

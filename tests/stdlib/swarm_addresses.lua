@@ -9,11 +9,12 @@ local swarm = H.family("swarm")
 -- The addresses of an engine with this content of docker-state.json (or none) and this network `ingress`.
 local function read(state, network)
   local logs = 0
-  local ctx = { read = function() return state and "{}" end, log = function() logs = logs + 1 end }
-  H.env.json = { decode = function() return state end }
+  local files = { ["/d/swarm/docker-state.json"] = state, ["/d/swarm/certificates/swarm-node.crt"] = "BEGIN CERTIFICATE-----aWQx-----END" } -- aWQx is "id1"
+  local ctx = { read = function(_, path) return files[path] end, list = function() return state and list{ "swarm" } end, disk = function() end,
+                log = function() logs = logs + 1 end }
   function ctx.docker() return { get = function(_, path) return { ok = network ~= nil and path:find("^/networks/ingress") ~= nil, body = network } end } end
   local info = { DockerRootDir = "/d", Swarm = { NodeID = "id1", NodeAddr = "10.0.0.1", RemoteManagers = { { NodeID = "id2", Addr = "10.0.0.2:2377" }, { NodeID = "id1", Addr = "10.0.0.1:2400" } } } }
-  local r = swarm.read_addresses(ctx, "node1", info, { swarm_dir = state and "present" or "unknown" })
+  local r = swarm.read_addresses(ctx, "node1", info, swarm.read_engine_files(ctx, "node1", info))
   return tostring(r.listen_addr) .. " " .. tostring(r.data_path_addr) .. (logs > 0 and " warns" or "")
 end
 
@@ -23,8 +24,15 @@ local function ingress(host)
 end
 
 test("docker-state.json has the listen address and the data path address", function()
-  same("10.0.0.1:2400 10.1.0.1", read{ ListenAddr = "10.0.0.1:2400", DataPathAddr = "10.1.0.1" })
-  same("10.0.0.1:2400 nil", read{ ListenAddr = "10.0.0.1:2400", DataPathAddr = "" })
+  same("10.0.0.1:2400 10.1.0.1", read '{"ListenAddr":"10.0.0.1:2400","DataPathAddr":"10.1.0.1"}')
+  same("10.0.0.1:2400 nil", read '{"ListenAddr":"10.0.0.1:2400","DataPathAddr":""}')
+  same("0.0.0.0:2400 nil", read '{"ListenAddr":"0.0.0.0:2400","AdvertiseAddr":"10.0.0.1:2400","DataPathAddr":"10.0.0.1"}')
+end)
+
+test("a step that was interrupted while an engine left still returns the addresses", function()
+  local function state(e) return { swarm = { engines = { node1 = e } } } end
+  local before = swarm.leave.before(state{ node_id = "id1", addresses = { data_path_addr = "10.1.0.1" } }, { node = "node1" })
+  same("10.1.0.1", swarm.leave.done(state{ answers = true, local_state = "inactive" }, { node = "node1" }, before).addresses.data_path_addr)
 end)
 
 test("without the file, the addresses come from the API, as far as it has them", function()

@@ -237,7 +237,9 @@ return action {
       RemoteAddrs = remotes, Availability = with.availability or "active",
       JoinToken = role == "worker" and tokens.body.JoinTokens.Worker or tokens.body.JoinTokens.Manager }, { timeout = 60 })
     if not joined.ok and not lib.says(joined, "attempt to join the swarm will continue") then
-      local advice = lib.says(joined, "valid join token") and "The token was rotated while it was used; try again." or nil
+      local advice = lib.says(joined, "valid join token") and "The token was rotated while it was used; try again." or
+        lib.says(joined, "while dialing") and node .. " cannot reach the leader at " .. remotes[1] ..
+          ". If the leader has a new address, write it into the site file, and run: quorate plan swarm/change-address" or nil
       return lib.fail(ctx, node, "POST /swarm/join", joined, advice)
     end
     local id

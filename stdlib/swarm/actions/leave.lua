@@ -116,7 +116,8 @@ return action {
     if its.LocalNodeState == "locked" then
       return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then let it leave")
     end
-    if with.node_id and id ~= with.node_id then
+    local hides_id = id == "" and its.LocalNodeState == "error"
+    if with.node_id and id ~= with.node_id and not hides_id then
       return ctx.fail(node .. ": its node ID is " .. (id == "" and "not known" or id) .. ", and the step expects " .. with.node_id .. ", so it does not leave")
     end
     if its.ControlAvailable and with.replaced_by then
