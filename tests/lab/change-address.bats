@@ -125,7 +125,6 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 		  steps: [{ id: join, uses: swarm.join, with: { node: node2, left: true } }] }
 	END
 	SITE=$QUORATE_LAB/site.yaml quorate_as join run "$BATS_FILE_TMPDIR/join.yaml" --yes --accept-risk swarm.odd_voters
-	said join | tail -n 12 | sed 's/^/# /' >&3
 	exits join 1
 	says join 'swarm/change-address'
 	same 1 swarm_of node1 .Managers

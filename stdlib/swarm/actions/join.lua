@@ -75,6 +75,13 @@ local function dressed(ctx, with, swarm)
   return true
 end
 
+-- quorate joins through the advertised address of the leader. If this address is wrong, the join ends before the swarm knows the new node, so the quorum is
+-- safe (seen on Docker Engine 20.10.24). → the advice for this error, otherwise nil
+local function advice_for_connection(message, leader_addr)
+  return lib.says({ message = message }, "while dialing") and "The node cannot reach the leader at " .. leader_addr ..
+    ". Check the network. If the leader has a new address, write it into the site file, and run: quorate plan swarm/change-address" or nil
+end
+
 return action {
   summary  = "Let an engine join the swarm as a manager or a worker",
   describe = "join ${node} as a ${role}",
@@ -238,13 +245,16 @@ return action {
       JoinToken = role == "worker" and tokens.body.JoinTokens.Worker or tokens.body.JoinTokens.Manager }, { timeout = 60 })
     if not joined.ok and not lib.says(joined, "attempt to join the swarm will continue") then
       local advice = lib.says(joined, "valid join token") and "The token was rotated while it was used; try again." or
-        lib.says(joined, "while dialing") and node .. " cannot reach the leader at " .. remotes[1] ..
-          ". If the leader has a new address, write it into the site file, and run: quorate plan swarm/change-address" or nil
+        advice_for_connection(joined.message, remotes[1])
       return lib.fail(ctx, node, "POST /swarm/join", joined, advice)
     end
     local id
     local member = lib.poll(ctx, 90, 0.5, function()
       local _, now = lib.info(ctx, node, 20)
+      local advice = not id and now.LocalNodeState == "error" and advice_for_connection(now.Error, remotes[1])
+      if advice then
+        ctx.fail(node .. ": it could not join (" .. lib.own_words(now.Error) .. "). Before the next attempt, run docker swarm leave --force on " .. node .. ".\n" .. advice)
+      end
       if (now.NodeID or "") == "" then return false end
       id = now.NodeID
       local record = lib.record(engine, id)
