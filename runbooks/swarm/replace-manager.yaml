@@ -21,7 +21,7 @@ inputs:
     description: How long to wait for the machine that takes the place of a lost manager
   make_odd:
     type: boolean
-    default: ${{ not all(swarm.manager_records(state.swarm, inputs.managers), function(x) return swarm.can_take_place(state.swarm, x) end) }}
+    default: ${{ swarm.lacks_replacement(state.swarm, inputs.managers) }}
     description: If the number of managers is even at the end, add a manager or, if this is not possible, demote one. The default is yes if a manager is not in the site, or if its machine has joined again already
   data_path_addr:
     type: map

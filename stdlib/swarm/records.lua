@@ -2,13 +2,20 @@
 
 local records = {}
 
+-- An engine with an expired certificate reports its node ID only in its error: "certificate (1 - ID) not valid after" (seen on Docker Engine 20.10.24).
+-- Older records of its machine have other IDs.
+local function is_other_node(s, name, id)
+  local own = string.match(tostring((s.engines[name] or {}).error), "certificate %(1 %- (%w+)%)")
+  return own ~= nil and own ~= id and s.nodes[own] ~= nil
+end
+
 records.node_records = func {
   summary = "node_records(swarm, names) → the nodes with these names, as a list of {name, node_id, role, labels, availability}; without the records of former nodes",
   call = function(s, names)
     local r = list{}
     for id, n in pairs(s.nodes) do
       local name = lib.label(n, id)
-      if contains(names, name) and not n.ghost then r[#r + 1] = lib.node_item(s, name, id, { role = n.role }) end
+      if contains(names, name) and not n.ghost and not is_other_node(s, name, id) then r[#r + 1] = lib.node_item(s, name, id, { role = n.role }) end
     end
     return sorted(r, "name")
   end,
@@ -109,6 +116,15 @@ records.can_take_place = func {
   call = function(s, item)
     local id = swarm.node_id(s, item.name)
     return s.engines[item.name] ~= nil and (id == "" or id == item.node_id)
+  end,
+}
+
+records.lacks_replacement = func {
+  summary = "lacks_replacement(swarm, names) → whether these managers have more records than machines that can take their place",
+  call = function(s, names)
+    local items, machines = swarm.manager_records(s, names), {}
+    for _, x in ipairs(items) do machines[x.name] = swarm.can_take_place(s, x) or nil end
+    return #items > count(machines)
   end,
 }
 

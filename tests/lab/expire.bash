@@ -21,4 +21,4 @@ expire() {
 		-in "$dir/node.csr" -out "$(certificate "$1")"
 	"$lab" start "$1"
 }
-expired() { [[ $(raft_state "$1") = 'error '*'not valid after'* ]]; }
+expired() { [[ $(raft_state "$1") = 'error '*'certificate (1 - '*') not valid after'* ]]; }

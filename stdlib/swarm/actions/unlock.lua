@@ -70,6 +70,7 @@ return action {
     if m then
       m.answers, m.reachability, m.members = true, "unknown", keys(s.managers)
       lib.settle(s)
+      e.cluster_id = e.leader and s.cluster.id or nil
     end
     for _, other in pairs(s.engines) do
       if other.answers and (other.local_state == "pending" or other == e) then other.local_state = seen(s.quorum, "held") and "active" or "pending" end
