@@ -4,6 +4,7 @@
 -- The request is never repeated, and the engine is checked first. On an engine in no swarm, the request creates a new, empty swarm (seen on Docker Engine
 -- 20.10.24). On an autolocked manager, the request makes the engine inactive, and the state of the swarm stays on its disk
 -- (https://github.com/moby/moby/issues/36852). On a worker, the engine may hang (https://github.com/moby/moby/pull/34881).
+-- The engine removes the containers of its own tasks, and the swarm then starts new tasks (seen on Docker Engine 20.10.24).
 
 local address = library "address"
 
@@ -30,6 +31,8 @@ local function forced(state, with)
       nodes[engine.node_id] = lib.new_record(name, engine, "worker", false, "unknown")
     end
   end
+  -- A probe cannot read the records without a quorum, but a world file can have them. The records of nodes that report no node ID stay, too.
+  for other, n in pairs(s.nodes) do nodes[other] = nodes[other] or copy(n) end
   -- If the other managers have a majority without the survivor, they continue as a second swarm.
   local others, second, names = 0, nil, list{}
   for other, m in pairs(s.managers) do
