@@ -62,11 +62,16 @@ return action {
     if e.local_state ~= "locked" then return { node_id = e.node_id or "" } end
     if next(s.managers) == nil then assume_managers(s) end
     local id, m = find_record(s.managers, with.node)
-    local worker, n = find_record(s.nodes, with.node)
-    id = id or worker or lib.future_id(with.node)
+    id = id or find_record(s.nodes, with.node) or lib.future_id(with.node)
     e.local_state, e.control, e.node_id, e.error = "active", m ~= nil, id, nil
     e.members = map(s.managers, function(o) return o.addr end)
-    if n then n.state = "ready" end
+    for other, n in pairs(s.nodes) do
+      if other == id then
+        n.state = "ready"
+      elseif n.name == with.node then
+        n.ghost, n.why = true, with.node .. " has another node ID now"
+      end
+    end
     if m then
       m.answers, m.reachability, m.members = true, "unknown", keys(s.managers)
       lib.settle(s)
