@@ -178,7 +178,8 @@ local function work_out(s)
     local believes = e.members
     if e.answers and e.control and e.node_id and believes and believes[e.node_id] and n < most then
       n = n + 1
-      ids[n], names[n], members[n], clusters[n] = e.node_id, name, believes, e.cluster_id
+      ids[n], names[n], members[n] = e.node_id, name, believes
+      clusters[n] = e.cluster_id or s.others and s.managers[e.node_id] and s.cluster.id -- a manager that has just returned reports no cluster ID
     end
   end
   local v = { n = n, ids = ids, names = names, mates = {}, deciding = {} }
