@@ -165,7 +165,7 @@ bool slot_take(struct live *l);
 /* Like slot_take, but always succeeds. Use this for actions that had begun before the run was resumed. */
 void slot_hold(struct live *l);
 void slot_free(struct live *l);
-/* Tries to begin all queued items, in order. Items that still get no slot are queued again. */
+/* Tries to begin the queued items, in order, while a slot is free. Items that still get no slot are queued again. */
 void queue_retry(struct exec *x);
 
 /* ---- resume.c ---- */

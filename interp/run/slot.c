@@ -67,6 +67,10 @@ void queue_retry(struct exec *x) {
     x->nqueue = x->capqueue = 0;
     x->slots_freed = false;
     for (size_t i = 0; i < n; i++) {
+        if (x->acts >= x->spec->parallel) { /* checking all items after each action would take quadratic time */
+            *mem_push(x->queue, x->nqueue, x->capqueue) = queue[i];
+            continue;
+        }
         queue[i]->queued = queue[i]->looked = false;
         if (queue[i]->item->status == ITEM_NEW)
             begin(queue[i]); /* `begin` probes the state again if it is too old */
