@@ -1,4 +1,4 @@
-/* Measures what planning and exploration cost, with the code behind `quorate plan`, and how the cost grows with replicas, steps, events and workers.
+/* Measures what planning and exploration cost, with the code behind `quorate plan`, and how the cost grows with replicas, steps and events.
  * Each result is the shortest processor time of several rounds, by default at most 5 (QUORATE_ROUNDS=N). The argument selects rows by a part of
  * their name. */
 #include "cmd/cmd.h"
@@ -183,54 +183,10 @@ static void growth(void) {
             growth_row(n, steps);
 }
 
-/* ---- workers ---- */
-
-/* Three managers, two of which are lost, and n workers. */
-static void swarm_text(struct buf *b, int n) {
-    static const char members[] = "{ id1: \"10.0.0.1:2377\", id2: \"10.0.0.2:2377\", id3: \"10.0.0.3:2377\" }";
-    buf_printf(b, "world: workers\nnodes:\n");
-    for (int i = 1; i <= n + 3; i++)
-        buf_printf(b, "  node%d: { address: 10.0.%d.%d }\n", i, i / 200, i % 200);
-    buf_printf(b, "state:\n  swarm:\n    cluster: { autolock: \"off\" }\n    leaders: {}\n    split: false\n    nodes: {}\n    services: {}\n"
-                  "    quorum: { held: false, voters: 3, needed: 2, answering: 1, why: nobody leads }\n    engines:\n");
-    for (int i = 1; i <= n + 3; i++)
-        if (i == 2 || i == 3)
-            buf_printf(b, "      node%d: { answers: false, control: false, why: refused, address: 10.0.0.%d, members: {} }\n", i, i);
-        else
-            buf_printf(b, "      node%d: { answers: true, local_state: active, control: %s, node_id: id%d, address: 10.0.%d.%d, host: node%d, version: 20.10.24,"
-                          " root_dir: /var/lib/docker, swarm_dir: present, key_locked: false, clock_offset_ms: %d, members: %s }\n",
-                       i, i == 1 ? "true" : "false", i, i / 200, i % 200, i, i % 7, members);
-    buf_printf(b, "    managers:\n");
-    for (int i = 1; i <= 3; i++)
-        buf_printf(b, "      id%d: { name: node%d, addr: \"10.0.0.%d:2377\", answers: %s, in_raft: true, reachability: unknown, members: [%s] }\n", i, i, i,
-                   i == 1 ? "true" : "false", i == 1 ? "id1, id2, id3" : "");
-}
-
-/* The ratio is the time per node, divided by the time per node with 10 workers. A ratio of 1 means that the cost grows linearly. */
-static void workers(void) {
-    double first = 0;
-    printf("\n%8s %-8s %9s %9s %9s %11s %6s\n", "workers", "", "states", "clusters", "plan ms", "explore ms", "ratio");
-    for (int n = 10; n <= 1000; n *= 10) {
-        struct buf world = BUF_INIT;
-        swarm_text(&world, n);
-        const struct embedded_file own[] = {
-            {"runbooks/bench/worlds/workers.yaml", (const unsigned char *)world.data, (const unsigned char *)world.data + world.len}, {0}};
-        const struct subject s = {"workers", "swarm/recover-quorum", "bench/worlds/workers.yaml", 1, "node2,node3", own};
-        const struct cost c = best(&s);
-        const double each = (c.plan_ms + c.explore_ms) / (n + 3);
-        first = first > 0 ? first : each;
-        printf("%8d %-8s %9zu %9zu %9.1f %11.1f %6.2f\n", n, c.verdict, c.states, c.clusters, c.plan_ms, c.explore_ms, each / first);
-        fflush(stdout);
-        buf_done(&world);
-    }
-}
-
 int main(int argc, char **argv) {
     const char *word = argc > 1 ? argv[1] : NULL;
     table(word);
     if (!word || strstr("growth", word))
         growth();
-    if (!word || strstr("workers", word))
-        workers();
     return 0;
 }
