@@ -140,8 +140,12 @@ const struct val *library_files(const struct library *lib, struct arena *a) {
     if (n)
         qsort(files, n, sizeof *files, by_name);
     struct val *m = val_map_new(a);
-    for (size_t i = 0; i < n; i++)
-        val_map_set(a, m, files[i], val_str(a, map_get(lib->loaded, files[i])));
+    for (size_t i = 0; i < n; i++) {
+        const struct source *src = map_get(lib->loaded, files[i]);
+        char hex[65];
+        sha256_hex(src->text, src->len, hex);
+        val_map_set(a, m, files[i], val_str(a, hex));
+    }
     return m;
 }
 

@@ -164,6 +164,22 @@ static int steps_index(lua_State *L) {
     return 1;
 }
 
+static void push_lasting_value(lua_State *L, const struct val *v) {
+    struct sandbox *b = sandbox_of(L);
+    if (!b->lasting) {
+        lua_newtable(L);
+        b->lasting = luaL_ref(L, LUA_REGISTRYINDEX);
+    }
+    lua_rawgeti(L, LUA_REGISTRYINDEX, b->lasting);
+    if (lua_rawgetp(L, -1, v) == LUA_TNIL) {
+        lua_pop(L, 1);
+        lval_push(L, v);
+        lua_pushvalue(L, -1);
+        lua_rawsetp(L, -3, v);
+    }
+    lua_replace(L, -2);
+}
+
 static bool push_scope_name(lua_State *L, const char *name) {
     struct sandbox *b = sandbox_of(L);
     const struct scope *s = b->scope;
@@ -191,7 +207,7 @@ static bool push_scope_name(lua_State *L, const char *name) {
         lua_newuserdatauv(L, 0, 0);
         luaL_setmetatable(L, "quorate.steps");
     } else if (i >= 1 && i <= 4 && v[i]) {
-        lval_push(L, v[i]);
+        (s->lasting ? push_lasting_value : lval_push)(L, v[i]);
         view_read(L);
     } else
         luaL_error(L, i == 4 || i == 5 ? "there is no '%s' here: only steps with for_each or try_each, and the steps inside them, have one"

@@ -24,10 +24,7 @@ static const struct source *read_file(struct library *lib, const char *file, str
         return NULL;
     if (!files_is_embedded(lib->files, file))
         sandbox_foreign(lib->sandbox);
-    char hex[65];
-    sha256_hex(src->text, src->len, hex);
-    map_put(lib->loaded, file, arena_strdup(lib->arena, hex));
-    sandbox_source(lib->sandbox, src);
+    map_put(lib->loaded, file, sandbox_source(lib->sandbox, src));
     return src;
 }
 

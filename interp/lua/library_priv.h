@@ -57,7 +57,7 @@ struct library {
     struct map *entries, *families; /* entries: name → struct entry, also for old names. families: name → struct family */
     const char **names;
     size_t nnames;
-    struct map *loaded;   /* file → digest */
+    struct map *loaded;   /* file → struct source */
     int shipped_env;      /* registry reference of the environment for expressions in shipped runbooks. 0: not created yet */
 };
 

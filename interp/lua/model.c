@@ -193,8 +193,7 @@ static int do_set_path(lua_State *L) {
     lval_push(L, j->v);
     lua_rawset(L, -3);
     model_push_on(L, j->to);
-    j->to->parts.n = 0;
-    walk_check(L, -1, "the state", &j->to->parts, NULL);
+    j->to->hash = walk_check(L, (struct walk_known){0});
     j->to->fresh = true;
     j->ok = true;
     return 0;
@@ -217,7 +216,6 @@ static enum call_result call(struct sandbox *b, const struct model *m, lua_CFunc
     sandbox_count(b, false);
     enum call_result r = sandbox_run(b, b->L, fn, j, a, sig, err);
     sandbox_count(b, true);
-    b->branch = NULL;
     b->model = outer;
     if (err->nerrors > before && since != err->last)
         err_while(err, since, "while calling %s %s", j->def->name, j->part ? j->part : def_fn_key(j->fn));
@@ -236,10 +234,11 @@ static bool takes_before(lua_State *L) {
 static void apply(lua_State *L, struct job *j) {
     const bool branch = !j->to->ref, before = takes_before(L);
     int n = 2;
-    if (branch)
-        branch_push(L, j->to);
-    else
-        model_push_on(L, j->to);
+    model_push_on(L, j->to);
+    if (branch) {
+        draft_push(L, lua_gettop(L));
+        lua_replace(L, -2);
+    }
     const int state = lua_gettop(L);
     if (j->v)
         lval_push(L, j->v);
@@ -280,11 +279,11 @@ static int do_apply(lua_State *L) {
     }
     if (j->ends && !strcmp(j->ends, "impossible"))
         return 0; /* the caller discards the changes */
-    j->to->parts.n = 0;
-    walk_check(L, state, "the state", &j->to->parts, j->to->from ? &j->to->from->known : NULL);
+    lua_settop(L, state);
+    j->to->hash = walk_check(L, j->to->from ? j->to->from->known : (struct walk_known){0});
     j->to->fresh = true;
     if (!j->to->ref)
-        branch_done(L, state, j->to);
+        j->to->ref = luaL_ref(L, LUA_REGISTRYINDEX);
     return 0;
 }
 

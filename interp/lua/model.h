@@ -13,7 +13,7 @@ struct table;
 
 struct model *model_new(struct sandbox *sandbox);
 struct model *model_clone(const struct model *m); /* copies all parts */
-/* Returns a model to which an effect can be applied. If the effect reads a part of m, the part is copied. All other parts are shared with m. m must
+/* Returns a model to which an effect can be applied. Only the tables that the effect changes are copied. All others are shared with m. m must
  * live until its last branch is freed. Do not call model_set for a branch. The third argument of an effect, `before`, is m itself, so a faulty effect
  * could change m. To detect a change, the caller must hash m again at the end. */
 struct model *model_branch(const struct model *m);
@@ -32,9 +32,9 @@ bool model_all(const struct model *m, struct arena *a, const struct val **ret, s
  * or secrets. Because the functions could change these tables, the caller must hash the model again at the end. If the hash differs, a function has
  * changed the model, and the results must be discarded. */
 void model_hash(const struct model *m, uint64_t ret[2]);
-/* Like model_hash, but uses the hashes that `known` has for parts of the model. known may be NULL. */
+/* Like model_hash, but uses the hashes that `known` has for tables of the model. known may be NULL. */
 void model_hash_known(const struct model *m, const struct table *known, uint64_t ret[2]);
-/* Adds the parts of a hashed model to `known`, and allows `once` to keep results for these parts. The model must not be changed or freed before
+/* Allows `known` to keep the hashes of the tables of a hashed model, and `once` to keep results for its parts. The model must not be changed or freed before
  * `known` is freed. */
 void model_keep(struct model *m, struct table *known, struct arena *a);
 

@@ -9,69 +9,10 @@
 /* max_depth and max_nodes limit the tables of scripts. `deepest` is for states from files and probes, which have their own limits. */
 enum { max_depth = 64, max_nodes = 1000000, deepest = 4000 };
 
-/* --- late copies --- */
-
-/* Most effects change few entries of a large map, such as the nodes of a swarm. So the copy of a large map first has only late copies of the entries.
- * A late copy is an empty table that refers to the original entry. The entry is copied when a script first reads the late copy. */
-static const char original; /* a late copy stores its original under the address of this variable */
-
-static void clone_value(lua_State *L, bool reading, bool late, int depth);
-
-/* Replaces the table on top of the stack by a late copy. */
-static void clone_late(lua_State *L) {
-    lua_createtable(L, 0, 1);
+void walk_set_entry(lua_State *L, int idx) {
     lua_pushvalue(L, -2);
-    lua_rawsetp(L, -2, &original);
-    lua_rawgeti(L, LUA_REGISTRYINDEX, sandbox_of(L)->lates);
-    lua_setmetatable(L, -2);
-    lua_replace(L, -2);
-}
-
-static bool is_late(lua_State *L, int idx) {
-    return sandbox_has_mt(L, idx, sandbox_of(L)->mt_late);
-}
-
-void walk_late(lua_State *L, int idx) {
-    if (!is_late(L, idx))
-        return;
-    struct sandbox *b = sandbox_of(L);
-    idx = lua_absindex(L, idx);
-    luaL_checkstack(L, 8, "a table is nested too deeply");
-    lua_rawgetp(L, idx, &original);
-    const int from = lua_gettop(L);
-    lua_pushnil(L);
-    lua_rawsetp(L, idx, &original);
-    lua_pushnil(L);
-    lua_setmetatable(L, idx);
-    b->trusted++; /* no script limit applies to this copy. After an error, sandbox_pcall restores the counter */
-    for (lua_pushnil(L); lua_next(L, from);) {
-        clone_value(L, false, true, 0);
-        lua_pushvalue(L, -2);
-        lua_insert(L, -2); /* stack: key, key, value */
-        lua_rawset(L, idx);
-    }
-    b->trusted--;
-    lua_settop(L, from - 1);
-}
-
-static int late_index(lua_State *L) {
-    lua_settop(L, 2);
-    walk_late(L, 1);
-    lua_rawget(L, 1);
-    return 1;
-}
-
-static int late_newindex(lua_State *L) {
-    lua_settop(L, 3);
-    walk_late(L, 1);
-    lua_rawset(L, 1);
-    return 0;
-}
-
-void walk_open(struct sandbox *b, lua_State *L) {
-    static const luaL_Reg late[] = {{"__index", late_index}, {"__newindex", late_newindex}, {0}};
-    sandbox_new_metatable(L, "quorate.late", late, &b->mt_late);
-    b->lates = luaL_ref(L, LUA_REGISTRYINDEX);
+    lua_insert(L, -2); /* stack: key, key, value */
+    lua_rawset(L, idx);
 }
 
 /* --- copy --- */
@@ -128,27 +69,11 @@ static bool clone_few(lua_State *L, int idx, bool reading, bool late, int depth)
     return true;
 }
 
-/* Whether the value on top of the stack is a map without a metatable. */
-static bool can_be_late(lua_State *L) {
-    if (!lua_istable(L, -1) || lua_rawlen(L, -1))
-        return false;
-    const bool marked = lua_getmetatable(L, -1);
-    lua_pop(L, marked);
-    return !marked;
-}
-
 static void clone_many(lua_State *L, int idx, bool reading, bool late, int depth) {
-    lua_createtable(L, (int)lua_rawlen(L, idx), late ? most_pairs : 0);
+    lua_createtable(L, (int)lua_rawlen(L, idx), 0);
     const int to = lua_gettop(L);
-    for (lua_pushnil(L); lua_next(L, idx);) {
-        if (late && can_be_late(L))
-            clone_late(L);
-        else
-            clone_value(L, reading, late, depth);
-        lua_pushvalue(L, -2);
-        lua_insert(L, -2); /* stack: key, key, value */
-        lua_rawset(L, to);
-    }
+    for (lua_pushnil(L); lua_next(L, idx); walk_set_entry(L, to))
+        clone_value(L, reading, late, depth);
 }
 
 static void clone_list(lua_State *L, int idx, bool reading, bool late, int depth) {
@@ -169,9 +94,12 @@ static void clone(lua_State *L, int idx, bool reading, bool late, int depth) {
     if (depth > most)
         luaL_error(L, "a table is nested deeper than %d levels, or contains itself", most);
     luaL_checkstack(L, 6, "a table is nested too deeply");
-    branch_whole(L, idx);
+    if (!late)
+        draft_expand(L, idx);
     if (sandbox_has_mt(L, idx, b->mt_list))
         clone_list(L, idx, reading, late, depth);
+    else if (late && !lua_rawlen(L, idx))
+        draft_push(L, idx);
     else if (lua_rawlen(L, idx) || !clone_few(L, idx, reading, late, depth))
         clone_many(L, idx, reading, late, depth);
 }
@@ -210,202 +138,176 @@ static void hash_bytes(char tag, const void *data, size_t len, uint64_t h[2]) {
     h[1] = mix(mix(b + w) ^ 0xa4093822299f31d0u);
 }
 
-static void hash_table(lua_State *L, int idx, int depth, uint64_t h[2], bool *opaque);
+static struct walk_hash hash_word(uint64_t word, uint64_t seed) {
+    return (struct walk_hash){.h = {mix(word ^ seed), word + seed}};
+}
 
-static void hash_typed(lua_State *L, int idx, int type, int depth, uint64_t h[2], bool *opaque) {
-    switch (type) {
-    case LUA_TBOOLEAN: {
-        char t = (char)lua_toboolean(L, idx);
-        hash_bytes('b', &t, 1, h);
-        return;
-    }
-    case LUA_TNUMBER: {
-        int is;
-        lua_Integer i = lua_tointegerx(L, idx, &is);
-        double d = (double)lua_tonumber(L, idx);
-        if (is) { /* 1 and 1.0 are equal */
-            h[0] = mix((uint64_t)i ^ 0x082efa98ec4e6c89u);
-            h[1] = mix(h[0] + 0x3f84d5b5b5470917u);
-        } else
-            hash_bytes('d', &d, sizeof d, h);
-        return;
-    }
-    case LUA_TSTRING: {
+/* For all values except tables. */
+static struct walk_hash hash_scalar(lua_State *L, int idx, int type) {
+    struct walk_hash r = {.opaque = 0};
+    if (type == LUA_TSTRING) {
         size_t len;
         const char *s = lua_tolstring(L, idx, &len);
-        if (len <= longest_interned) {
-            h[0] = mix((uint64_t)(uintptr_t)s ^ 0x243f6a8885a308d3u);
-            h[1] = mix(h[0] + 0xa4093822299f31d0u);
-        } else
-            hash_bytes('s', s, len, h);
-        return;
-    }
-    case LUA_TTABLE:
-        hash_table(L, lua_absindex(L, idx), depth + 1, h, opaque);
-        return;
-    default: {
+        if (len <= longest_interned)
+            return hash_word((uint64_t)(uintptr_t)s, 0x243f6a8885a308d3u);
+        hash_bytes('s', s, len, r.h);
+    } else if (type == LUA_TBOOLEAN) {
+        return hash_word((uint64_t)lua_toboolean(L, idx), 0x3f84d5b5b5470917u);
+    } else if (type == LUA_TNUMBER) {
+        int is;
+        const lua_Integer i = lua_tointegerx(L, idx, &is);
+        if (is) /* 1 and 1.0 are equal */
+            return hash_word((uint64_t)i, 0x082efa98ec4e6c89u);
+        const double d = (double)lua_tonumber(L, idx);
+        hash_bytes('d', &d, sizeof d, r.h);
+    } else {
         bool unobserved;
-        *opaque = true;
         const char *text = opaque_text(L, idx, &unobserved);
-        if (text)
-            hash_bytes(unobserved ? 'o' : 'u', text, strlen(text), h);
-        else
-            hash_bytes('x', "", 0, h);
+        hash_bytes(!text ? 'x' : unobserved ? 'o' : 'u', text ? text : "", text ? strlen(text) : 0, r.h);
+        r.opaque = 1;
     }
-    }
+    return r;
 }
 
-static void hash_value(lua_State *L, int idx, int depth, uint64_t h[2], bool *opaque) {
-    hash_typed(L, idx, lua_type(L, idx), depth, h, opaque);
-}
+static const struct walk_hash empty_table = {.h = {0xbe5466cf34e90c6cu, 0xc0ac29b7c97c50ddu}};
 
-/* The hash is a sum over all entries, so the order of the entries does not matter. */
-static void add_entry(uint64_t sum[2], const uint64_t key[2], const uint64_t value[2]) {
+/* The hash of a table is a sum over all entries. So the order of the entries does not matter, and an entry can be removed again. sign: 1 or -1. */
+static inline void add_entry(struct walk_hash *sum, int sign, struct walk_hash key, struct walk_hash value) {
     for (int i = 0; i < 2; i++)
-        sum[i] += mix(key[i] * 0x9e3779b97f4a7c15u + mix(value[i] + 0x452821e638d01377u));
+        sum->h[i] += (uint64_t)sign * mix(key.h[i] * 0x9e3779b97f4a7c15u + mix(value.h[i] + 0x452821e638d01377u));
+    sum->opaque += (size_t)sign * (key.opaque + value.opaque);
+    sum->entries += (size_t)sign;
 }
 
-static void finish_table(const uint64_t sum[2], uint64_t h[2]) {
-    h[0] = mix(sum[0] ^ 0xbe5466cf34e90c6cu);
-    h[1] = mix(sum[1] ^ 0xc0ac29b7c97c50ddu);
+static struct walk_hash hash_table(lua_State *L, int idx, struct walk_known known, int depth);
+
+static inline struct walk_hash hash_value(lua_State *L, int idx, struct walk_known known, int depth) {
+    const int type = lua_type(L, idx);
+    return type == LUA_TTABLE ? hash_table(L, lua_absindex(L, idx), known, depth + 1) : hash_scalar(L, idx, type);
 }
 
-static void hash_table(lua_State *L, int idx, int depth, uint64_t h[2], bool *opaque) {
+static struct key address_key(lua_State *L, int idx) {
+    const uint64_t address = (uint64_t)(uintptr_t)lua_topointer(L, idx);
+    return (struct key){{mix(address), address}};
+}
+
+const struct walk_hash *walk_find(lua_State *L, int idx, struct walk_known known) {
+    return known.hashes ? table_get(known.hashes, address_key(L, idx)) : NULL;
+}
+
+static struct walk_hash hash_table(lua_State *L, int idx, struct walk_known known, int depth) {
+    const struct walk_hash *had = walk_find(L, idx, known);
+    if (had)
+        return *had;
     if (depth > deepest)
         luaL_error(L, "a table is nested deeper than %d levels, or contains itself", deepest);
     luaL_checkstack(L, 4, "a table is nested too deeply");
-    uint64_t sum[2] = {1, 2};
-    for (lua_pushnil(L); lua_next(L, idx); lua_pop(L, 1)) {
-        uint64_t k[2], v[2];
-        hash_value(L, -2, depth, k, opaque);
-        hash_value(L, -1, depth, v, opaque);
-        add_entry(sum, k, v);
+    struct walk_hash sum = empty_table;
+    for (lua_pushnil(L); lua_next(L, idx); lua_pop(L, 1))
+        add_entry(&sum, 1, hash_value(L, -2, known, depth), hash_value(L, -1, known, depth));
+    if (known.arena) {
+        struct walk_hash *kept = arena_new_of(known.arena, struct walk_hash);
+        *kept = sum;
+        *table_slot(known.hashes, address_key(L, idx)) = kept;
     }
-    finish_table(sum, h);
+    return sum;
 }
 
-void walk_hash(lua_State *L, int idx, struct walk_hash *ret) {
-    hash_value(L, idx, 0, ret->h, &ret->opaque);
+struct walk_hash walk_hash(lua_State *L, int idx, struct walk_known known) {
+    return hash_value(L, idx, known, 0);
 }
 
-void walk_hash_add(lua_State *L, int key, const struct walk_hash *value, struct walk_hash *sum) {
-    uint64_t k[2];
-    hash_value(L, lua_absindex(L, key), 0, k, &sum->opaque);
-    add_entry(sum->h, k, value->h);
-    sum->opaque |= value->opaque;
-}
-
-/* --- check that a table contains only data --- */
+/* --- check that a state contains only data --- */
 
 struct check {
-    const char *what;
     size_t nodes;
-    struct walk_hash hash;
-    struct walk_parts *parts; /* or NULL */
-    const struct walk_known *known; /* or NULL */
+    struct walk_known known;
 };
 
-struct key walk_key(const void *table) {
-    struct key k = key_of("part");
-    key_add_ptr(&k, table);
-    return k;
-}
+static bool check_value(lua_State *L, struct check *c, int depth, struct walk_hash *ret);
 
-/* Stores the hash of the table on top of the stack in h. The table never changes, so its hash is also stored in c->known. */
-static void hash_original(lua_State *L, struct check *c, uint64_t h[2]) {
-    void **slot = c->known && c->known->hashes ? table_slot(c->known->hashes, walk_key(lua_topointer(L, -1))) : NULL;
-    struct walk_hash now = {.opaque = false}, *had = slot ? *slot : NULL;
-    if (!had) {
-        walk_hash(L, -1, &now);
-        if (slot) {
-            had = arena_new_of(c->known->arena, struct walk_hash);
-            *had = now;
-            *slot = had;
-        } else
-            had = &now;
-    }
-    memcpy(h, had->h, sizeof had->h);
-    c->hash.opaque |= had->opaque;
-}
-
-static void check(lua_State *L, int idx, struct check *c, int depth, uint64_t h[2]);
-
-static void check_part(lua_State *L, struct check *c, uint64_t h[2]) {
-    const bool opaque = c->hash.opaque;
-    const struct walk_hash *had = c->known && c->known->hashes ? table_get(c->known->hashes, walk_key(lua_topointer(L, -1))) : NULL;
-    c->hash.opaque = had && had->opaque;
-    if (had)
-        memcpy(h, had->h, sizeof had->h);
-    else
-        check(L, lua_gettop(L), c, 1, h);
-    if (c->parts && c->parts->n < most_parts)
-        c->parts->of[c->parts->n++] = (struct part_hash){.table = lua_topointer(L, -1), .hash = {{h[0], h[1]}, c->hash.opaque}};
-    c->hash.opaque |= opaque;
-}
-
-/* Checks the value on top of the stack. The key must be below the value on the stack. */
-static void check_value(lua_State *L, int idx, int key, struct check *c, int depth, uint64_t h[2]) {
-    const int type = lua_type(L, -1);
-    switch (type) {
-    case LUA_TTABLE:
-        if (is_late(L, -1)) {
-            lua_rawgetp(L, -1, &original);
-            lua_pushvalue(L, -3);
-            lua_pushvalue(L, -2);
-            lua_rawset(L, idx); /* lua_next allows assignments to existing keys (https://www.lua.org/manual/5.4/manual.html#pdf-next) */
-            hash_original(L, c, h);
-            lua_pop(L, 1);
-            return;
+/* Replaces the draft on top of the stack by an ordinary table. If nothing was changed, this is the original, and the function returns false without
+ * computing the hash. */
+static bool check_draft(lua_State *L, struct check *c, int depth, struct walk_hash *ret) {
+    const int result = lua_gettop(L), from = result + 1;
+    const bool has_changes = draft_unpack(L, result);
+    bool copied = false;
+    lua_copy(L, from, result);
+    for (lua_pushnil(L); has_changes && draft_next_change(L, from + 1); lua_pop(L, 2)) {
+        struct walk_hash value;
+        const bool gone = lua_isnil(L, -1), hashed = !gone && check_value(L, c, depth + 1, &value);
+        lua_pushvalue(L, -2);
+        const bool existed = lua_rawget(L, from) != LUA_TNIL; /* stack: key, new value, old value */
+        if (draft_is_same(L, -1, -2))
+            continue;
+        if (!copied) {
+            *ret = walk_hash(L, from, c->known);
+            lua_createtable(L, 0, (int)ret->entries + !existed);
+            lua_replace(L, result);
+            for (lua_pushnil(L); lua_next(L, from);)
+                walk_set_entry(L, result);
+            copied = true;
         }
-        if (!depth)
-            check_part(L, c, h);
-        else
-            check(L, lua_gettop(L), c, depth + 1, h);
-        return;
-    case LUA_TUSERDATA:
-        if (view_raw(L, -1)) { /* replace the read-only view by a copy */
-            walk_clone(L, -1, false, false);
-            check(L, lua_gettop(L), c, depth + 1, h);
-            lua_pushvalue(L, -4);
-            lua_pushvalue(L, -2);
-            lua_rawset(L, idx); /* lua_next allows assignments to existing keys (https://www.lua.org/manual/5.4/manual.html#pdf-next) */
-            lua_pop(L, 2);
-            return;
-        }
-        if (!strcmp(view_type(L, -1), "userdata"))
-            luaL_error(L, "%s has an internal object at '%s'", c->what, key == LUA_TSTRING ? lua_tostring(L, -2) : "[]");
-        break;
-    case LUA_TFUNCTION:
-    case LUA_TLIGHTUSERDATA:
-    case LUA_TTHREAD:
-        luaL_error(L, "%s has a %s at '%s'", c->what, luaL_typename(L, -1), key == LUA_TSTRING ? lua_tostring(L, -2) : "[]");
-        break;
-    default:
-        break;
+        const struct walk_hash key = walk_hash(L, -3, c->known);
+        if (existed)
+            add_entry(ret, -1, key, walk_hash(L, -1, c->known));
+        if (!gone)
+            add_entry(ret, 1, key, hashed ? value : walk_hash(L, -2, c->known));
+        lua_pushvalue(L, -3);
+        lua_pushvalue(L, -3);
+        lua_rawset(L, result);
     }
-    hash_typed(L, -1, type, depth, h, &c->hash.opaque);
+    lua_settop(L, result);
+    return copied;
 }
 
-static void check(lua_State *L, int idx, struct check *c, int depth, uint64_t h[2]) {
-    if (depth > max_depth)
-        luaL_error(L, "%s is nested deeper than %d levels, or contains itself", c->what, max_depth);
-    luaL_checkstack(L, 6, "a table is nested too deeply");
-    uint64_t sum[2] = {1, 2}, k[2], v[2];
-    for (lua_pushnil(L); lua_next(L, idx); lua_pop(L, 1)) {
-        if (++c->nodes > max_nodes)
-            luaL_error(L, "%s has more than %d values", c->what, max_nodes);
+static struct walk_hash check_table(lua_State *L, struct check *c, int depth) {
+    const int idx = lua_gettop(L);
+    struct walk_hash sum = empty_table, value;
+    for (lua_pushnil(L); lua_next(L, idx);) {
         const int key = lua_type(L, -2);
+        const bool can_change = lua_type(L, -1) >= LUA_TTABLE;
         if (key != LUA_TSTRING && !lua_isinteger(L, -2) && !opaque_text(L, -2, NULL))
-            luaL_error(L, "%s has a key of type %s", c->what, view_type(L, -2));
-        check_value(L, idx, key, c, depth, v);
-        hash_typed(L, -2, key, depth, k, &c->hash.opaque);
-        add_entry(sum, k, v);
+            luaL_error(L, "the state has a key of type %s", view_type(L, -2));
+        if (!check_value(L, c, depth + 1, &value))
+            value = walk_hash(L, -1, c->known);
+        add_entry(&sum, 1, hash_scalar(L, -2, key), value);
+        if (can_change)
+            walk_set_entry(L, idx); /* lua_next allows assignments to existing keys (https://www.lua.org/manual/5.4/manual.html#pdf-next) */
+        else
+            lua_pop(L, 1);
     }
-    finish_table(sum, h);
+    return sum;
 }
 
-void walk_check(lua_State *L, int idx, const char *what, struct walk_parts *ret, const struct walk_known *known) {
-    struct check c = {.what = what, .parts = ret, .known = known};
-    uint64_t h[2];
-    check(L, lua_absindex(L, idx), &c, 0, h);
+/* Checks the value on top of the stack, and replaces a draft or a read-only view by a table. The key must be below the value on the stack. Returns
+ * whether *ret has the hash (see check_draft). */
+static bool check_value(lua_State *L, struct check *c, int depth, struct walk_hash *ret) {
+    const int type = lua_type(L, -1);
+    if (++c->nodes > max_nodes)
+        luaL_error(L, "the state has more than %d values", max_nodes);
+    if (type == LUA_TUSERDATA && view_raw(L, -1)) {
+        walk_clone(L, -1, false, false);
+        lua_replace(L, -3);
+        lua_pop(L, 1);
+    } else if (type != LUA_TTABLE) {
+        if (type == LUA_TUSERDATA ? !strcmp(view_type(L, -1), "userdata") : type == LUA_TFUNCTION || type == LUA_TLIGHTUSERDATA || type == LUA_TTHREAD)
+            luaL_error(L, "the state has %s %s at '%s'", type == LUA_TUSERDATA ? "an" : "a", type == LUA_TUSERDATA ? "internal object" : luaL_typename(L, -1),
+                       lua_type(L, -2) == LUA_TSTRING ? lua_tostring(L, -2) : "[]");
+        *ret = hash_scalar(L, -1, type);
+        return true;
+    }
+    if (depth > max_depth)
+        luaL_error(L, "the state is nested deeper than %d levels, or contains itself", max_depth);
+    luaL_checkstack(L, 12, "a table is nested too deeply");
+    if (is_draft(L, -1))
+        return check_draft(L, c, depth, ret);
+    *ret = check_table(L, c, depth);
+    return true;
+}
+
+struct walk_hash walk_check(lua_State *L, struct walk_known known) {
+    struct check c = {.known = known};
+    struct walk_hash hash;
+    return check_value(L, &c, 0, &hash) ? hash : walk_hash(L, -1, known);
 }

@@ -204,6 +204,9 @@ void sandbox_many_states(struct sandbox *b) {
 }
 
 void sandbox_few_states(struct sandbox *b) {
+    if (b->lasting)
+        luaL_unref(b->L, LUA_REGISTRYINDEX, b->lasting);
+    b->lasting = 0;
     if (!--b->untidy)
         lua_gc(b->L, LUA_GCRESTART);
 }
@@ -256,9 +259,10 @@ struct scratch *scratch_push(lua_State *L) {
 
 /* --- errors with positions --- */
 
-void sandbox_source(struct sandbox *b, const struct source *src) {
+struct source *sandbox_source(struct sandbox *b, const struct source *src) {
     struct source *copy = source_new(b->arena, src->name, src->text, src->len);
     map_put(b->sources, copy->name, copy);
+    return copy;
 }
 
 struct mark sandbox_line_mark(const struct source *src, int line) {

@@ -27,11 +27,13 @@ static int f_seen(lua_State *L) {
     lua_settop(L, 2);
     if (!view_raw(L, 1)) {
         luaL_checktype(L, 1, LUA_TTABLE);
-        branch_whole(L, 1);
         lua_pushvalue(L, 1);
     }
     lua_pushvalue(L, 2);
-    lua_rawget(L, -2);
+    if (is_draft(L, -2))
+        lua_gettable(L, -2);
+    else
+        lua_rawget(L, -2);
     const char *why = opaque_text(L, -1, &unobserved);
     if (why && unobserved) {
         lua_pushnil(L);
@@ -222,6 +224,7 @@ void sandbox_open_libs(struct sandbox *b, lua_State *L) {
         lua_error(L);
     lua_pushvalue(L, g);
     lua_setupvalue(L, -2, 1);
-    lua_call(L, 0, 0);
+    lua_pushcfunction(L, order_sort_by);
+    lua_call(L, 1, 0);
     lua_settop(L, g - 1);
 }

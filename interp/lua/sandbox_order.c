@@ -133,49 +133,99 @@ void order_keys(lua_State *L, int idx) {
     lua_settop(L, raw);
 }
 
+static int rank_of(int type) {
+    return type == LUA_TNUMBER ? 1 : type == LUA_TSTRING ? 2 : type == LUA_TBOOLEAN ? 3 : 0;
+}
+
+/* Whether the key at position a of argument 2 must come before the key at position b. */
+static bool comes_before(lua_State *L, lua_Integer a, lua_Integer b) {
+    const int first = rank_of(lua_rawgeti(L, 2, a)), second = rank_of(lua_rawgeti(L, 2, b));
+    if ((!first || !second) && !lua_compare(L, -2, -1, LUA_OPEQ)) {
+        lua_pushliteral(L, "sorted: can sort only numbers, strings and booleans");
+        lua_error(L);
+    }
+    sandbox_charge(L, ordered_key, first == 2 ? lua_rawlen(L, -2) : 0);
+    const bool before = first != second ? first < second : first == 3 ? lua_toboolean(L, -2) < lua_toboolean(L, -1) : first && lua_compare(L, -2, -1, LUA_OPLT);
+    lua_pop(L, 2);
+    return before;
+}
+
+/* A merge sort of the positions. qsort cannot be used, because a comparison can raise a Lua error. */
+int order_sort_by(lua_State *L) {
+    const size_t n = lua_rawlen(L, 1);
+    lua_Integer *from = lua_newuserdatauv(L, 2 * n * sizeof *from, 0), *to = from + n;
+    for (size_t i = 0; i < n; i++)
+        from[i] = (lua_Integer)i + 1;
+    for (size_t width = 1; width < n; width *= 2) {
+        for (size_t out = 0; out < n;) {
+            const size_t middle = out + width < n ? out + width : n, end = middle + width < n ? middle + width : n;
+            for (size_t a = out, b = middle; out < end; out++)
+                to[out] = a == middle || (b < end && comes_before(L, from[b], from[a])) ? from[b++] : from[a++];
+        }
+        lua_Integer *merged = to;
+        to = from;
+        from = merged;
+    }
+    lua_createtable(L, (int)n, 0);
+    for (size_t i = 0; i < n; i++) {
+        lua_rawgeti(L, 1, from[i]);
+        lua_rawseti(L, -2, (lua_Integer)i + 1);
+    }
+    lval_mark_list(L, -1);
+    return 1;
+}
+
 /* Pushes the table of argument 1. Returns whether the argument was a view. */
 static bool target(lua_State *L) {
     opaque_raise(L, 1);
     if (view_raw(L, 1))
         return true;
-    if (strcmp(view_type(L, 1), "table") != 0)
+    if (!lua_istable(L, 1))
         luaL_typeerror(L, 1, "table");
-    branch_whole(L, 1);
+    draft_expand(L, 1);
     lua_pushvalue(L, 1);
     return false;
 }
+
+/* Pushes a table with the keys of argument 1. */
+static void target_keys(lua_State *L) {
+    luaL_checkany(L, 1);
+    if (!draft_push_keys(L, 1))
+        target(L);
+}
+
+enum source_kind { FROM_TABLE, FROM_VIEW, FROM_DRAFT };
 
 /* The iterator that pairs returns. Upvalues:
  *   - 1: the sorted keys
  *   - 2: the position in the keys
  *   - 3: the table
- *   - 4: whether pairs was called with a view */
+ *   - 4: enum source_kind */
 static int step(lua_State *L) {
     lua_Integer i = lua_tointeger(L, lua_upvalueindex(2));
-    lua_settop(L, 0);
-    for (;;) {
-        lua_settop(L, 0);
+    const lua_Integer kind = lua_tointeger(L, lua_upvalueindex(4));
+    for (;; lua_pop(L, 2)) {
         if (lua_rawgeti(L, lua_upvalueindex(1), ++i) == LUA_TNIL)
             return 1;
-        lua_pushvalue(L, 1);
-        if (lua_rawget(L, lua_upvalueindex(3)) != LUA_TNIL)
+        lua_pushvalue(L, -1);
+        if ((kind == FROM_DRAFT ? lua_gettable : lua_rawget)(L, lua_upvalueindex(3)) != LUA_TNIL)
             break; /* skip keys that were removed during the iteration */
     }
     lua_pushinteger(L, i);
     lua_replace(L, lua_upvalueindex(2));
-    if (lua_toboolean(L, lua_upvalueindex(4)))
+    if (kind == FROM_VIEW)
         view_read(L);
     return 2;
 }
 
 static int f_pairs(lua_State *L) {
     luaL_checkany(L, 1);
-    bool view = target(L);
+    const enum source_kind kind = draft_push_keys(L, 1) ? FROM_DRAFT : target(L) ? FROM_VIEW : FROM_TABLE;
     int table = lua_gettop(L);
     order_keys(L, table);
     lua_pushinteger(L, 0);
-    lua_pushvalue(L, table);
-    lua_pushboolean(L, view);
+    lua_pushvalue(L, kind == FROM_DRAFT ? 1 : table);
+    lua_pushinteger(L, kind);
     lua_pushcclosure(L, step, 4);
     return 1;
 }
@@ -216,22 +266,14 @@ static int f_next(lua_State *L) {
 
 /* Returns an array of the keys. */
 static int f_keys(lua_State *L) {
-    luaL_checkany(L, 1);
-    target(L);
+    target_keys(L);
     order_keys(L, -1);
-    lua_newtable(L);
-    lua_Integer n = (lua_Integer)lua_rawlen(L, -2);
-    for (lua_Integer i = 1; i <= n; i++) {
-        lua_rawgeti(L, -2, i);
-        lua_rawseti(L, -2, i);
-    }
     lval_mark_list(L, -1);
     return 1;
 }
 
 static int f_size(lua_State *L) {
-    luaL_checkany(L, 1);
-    target(L);
+    target_keys(L);
     int table = lua_gettop(L);
     lua_Integer n = 0;
     for (lua_pushnil(L); lua_next(L, table); lua_pop(L, 1))
@@ -242,8 +284,7 @@ static int f_size(lua_State *L) {
 }
 
 static int f_is_list(lua_State *L) {
-    luaL_checkany(L, 1);
-    target(L);
+    target_keys(L);
     lua_pushboolean(L, lval_is_list(L, lua_gettop(L)));
     return 1;
 }
@@ -259,7 +300,7 @@ static int f_list(lua_State *L) {
         lua_replace(L, 1);
     }
     lua_settop(L, 1);
-    branch_whole(L, 1);
+    draft_expand(L, 1);
     if (lua_getmetatable(L, 1) && lua_topointer(L, -1) != sandbox_of(L)->mt_list) /* other metatables protect a library, ctx or an environment */
         return luaL_error(L, "list: this table cannot be made a list");
     lua_settop(L, 1);

@@ -47,12 +47,10 @@ struct sandbox {
     size_t tidy_at;       /* bytes in use at which sandbox_tidy collects */
     struct fault fault;
 
-    int globals, lists, intern, families, expr_env, scope_names; /* registry references */
-    int branches, kept, lates; /* registry references: metatable of branches, results of `once`, metatable of late copies */
-    const void *mt_list, *mt_view, *mt_opaque, *mt_secret, *mt_def, *mt_branch, *mt_late;
-    const struct model *branch; /* the model of the branch that a running function is changing, or NULL */
-    const void *branch_table, *branch_copied[8]; /* the table of this branch, and the parts of `branch` that were copied into the table */
-    size_t nbranch_copied;
+    int globals, lists, views, intern, families, expr_env, scope_names; /* registry references */
+    int lasting;      /* registry reference: address of a value → the value in Lua (scope.lasting). 0: no table yet */
+    int drafts, kept; /* registry references: metatable of drafts, results of `once` */
+    const void *mt_list, *mt_view, *mt_opaque, *mt_secret, *mt_def, *mt_draft;
 
     struct library *lib;
     const struct scope *scope;   /* the scope of the running expression, or NULL */
@@ -78,7 +76,7 @@ enum call_result sandbox_pcall(struct sandbox *b, lua_State *L, int nargs, int n
 enum call_result sandbox_run(struct sandbox *b, lua_State *L, lua_CFunction fn, void *ud, struct arena *a, struct call_signal *sig, struct err *err);
 bool sandbox_has_mt(lua_State *L, int idx, const void *mt);
 int sandbox_new_metatable(lua_State *L, const char *name, const luaL_Reg *methods, const void **ret);
-void sandbox_source(struct sandbox *b, const struct source *src);
+struct source *sandbox_source(struct sandbox *b, const struct source *src); /* keeps a copy for error messages, and returns it */
 /* Whether the error on top of the stack means that the machine has no memory left. `status` is the result of the lua_pcall that caught the error.
  * See sandbox_try.c. */
 bool sandbox_without_memory(lua_State *L, int status);
@@ -103,6 +101,8 @@ void sandbox_open_data(lua_State *L, int globals);
 extern const char sandbox_prelude[];
 /* Pushes an array of the keys of the raw table at idx, in sorted order: numbers before strings. */
 void order_keys(lua_State *L, int idx);
+/* The Lua function sort_by(items, keys) for `sorted`: returns a list of the items in the order of their keys. Items with equal keys keep their order. */
+int order_sort_by(lua_State *L);
 
 /* opaque.c: unknown values, unobserved values and secrets. */
 void opaque_open(struct sandbox *b, lua_State *L);
@@ -129,45 +129,46 @@ void lval_mark_list(lua_State *L, int idx);
 bool lval_is_list(lua_State *L, int idx); /* whether a raw table is marked as a list, or its keys start at 1 */
 
 /* model_walk.c: operations on whole tables. All functions of this file can raise Lua errors. */
-/* Pushes a copy of a table. With `reading`, an unknown value in the table raises its signal. With `late`, entries of large maps are copied when
- * they are first read, so the original must never change. */
+/* Pushes a copy of a table. With `reading`, an unknown value in the table raises its signal. With `late`, the copies of maps are drafts, so the
+ * original must never change. */
 void walk_clone(lua_State *L, int idx, bool reading, bool late);
-/* Copies the entries of a late copy now. Does nothing for other tables. */
-void walk_late(lua_State *L, int idx);
-void walk_open(struct sandbox *b, lua_State *L);
-/* The hash of a Lua value. walk_hash sets `opaque` if the value contains an unknown value, an unobserved value or a secret. Otherwise, `opaque` does
- * not change. */
+/* Stores the key and the value on top of the stack in the table at idx. The key stays on the stack, for lua_next. */
+void walk_set_entry(lua_State *L, int idx);
 struct walk_hash {
     uint64_t h[2];
-    bool opaque;
+    size_t opaque;  /* the number of unknown values, unobserved values and secrets in the value */
+    size_t entries; /* the number of entries of a table */
 };
-void walk_hash(lua_State *L, int idx, struct walk_hash *ret);
-struct walk_known {
-    struct table *hashes; /* walk_key → struct walk_hash */
-    struct arena *arena;
+struct walk_known { /* the hashes of tables that never change */
+    struct table *hashes; /* address of the table → struct walk_hash; or NULL */
+    struct arena *arena;  /* NULL: no hashes are added */
 };
-enum { most_parts = 8 };
-struct walk_parts { /* the hashes of the parts of a state. Only the first most_parts parts have an entry */
-    struct part_hash {
-        const void *table;
-        struct walk_hash hash;
-    } of[most_parts];
-    size_t n;
-};
-/* Raises an error if the table contains anything except data. If no code has read a late copy, replaces the copy by its original table, and adds the
- * hash of the original to `known`. `known` has the hashes of tables that never change, and can be NULL. If ret is not NULL, stores the hashes of the
- * parts of the state in *ret. */
-void walk_check(lua_State *L, int idx, const char *what, struct walk_parts *ret, const struct walk_known *known);
-struct key walk_key(const void *table); /* the key of a table in walk_known.hashes */
-/* Adds an entry to the hash of a table. `key` is the stack index of the entry's key, and `value` is the hash of the entry's value. The order of
- * the entries does not matter. */
-void walk_hash_add(lua_State *L, int key, const struct walk_hash *value, struct walk_hash *sum);
+/* Returns the hash that `known` has for a table, or NULL. */
+const struct walk_hash *walk_find(lua_State *L, int idx, struct walk_known known);
+/* Returns the hash of a value without drafts. */
+struct walk_hash walk_hash(lua_State *L, int idx, struct walk_known known);
+/* Raises an error if the state on top of the stack contains anything except data. Replaces all drafts, also the state itself, by ordinary tables that
+ * share the unchanged tables with the originals. Returns the hash. Only hashes of originals are added to `known`. */
+struct walk_hash walk_check(lua_State *L, struct walk_known known);
 
-/* model_parts.c: `once`, and branches. A branch is the state that an effect changes. Each part is copied into the branch when the effect first reads
- * the part. C code must call branch_whole before it reads the raw table of a branch or of a late copy. branch_whole copies all missing parts. For
- * other tables, branch_whole does nothing. */
+/* model_draft.c: a draft behaves like a deep copy of a map, but stores only the changes (copy-on-write). So an effect needs time only for the values
+ * that it reads or changes. Indices must not be negative, except for is_draft, draft_expand and draft_is_same. */
+void draft_open(struct sandbox *b, lua_State *L);
+void draft_push(lua_State *L, int idx); /* pushes a draft of a map that never changes */
+bool is_draft(lua_State *L, int idx);
+/* Makes a draft an ordinary table, whose entries can be drafts. Does nothing for other values. C code must call this before it reads a raw table. */
+void draft_expand(lua_State *L, int idx);
+/* If the value is a draft that still has the keys of its original, pushes the original and returns true. */
+bool draft_push_keys(lua_State *L, int idx);
+/* Pushes the original and the table of changes. Returns false if the draft has no such table, and pushes nil in its place. */
+bool draft_unpack(lua_State *L, int idx);
+/* Like lua_next, for a table of changes. The value of a removed entry is nil. */
+bool draft_next_change(lua_State *L, int idx);
+/* Whether replacing one value by the other changes nothing. 1 and 1.0 differ, because they have different texts. */
+bool draft_is_same(lua_State *L, int a, int b);
+
+/* model_parts.c: `once`. */
 void parts_open(struct sandbox *b, lua_State *L, int globals);
-void branch_whole(lua_State *L, int idx);
 bool parts_is_kept(lua_State *L, int idx); /* whether the table is a part of a kept state, and has no unknown or unobserved values */
 
 /* library_env.c: the environments of Lua code. env_push_expression pushes the environment of the expression at this position. In shipped runbooks,

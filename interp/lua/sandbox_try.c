@@ -31,7 +31,7 @@ bool sandbox_try(struct sandbox *b, void (*fn)(void *ud), void *ud) {
     if (!lua_checkstack(b->L, 8))
         return false;
     const int top = lua_gettop(b->L), depth = b->depth, trusted = b->trusted, untidy = b->untidy;
-    const struct model *model = b->model, *branch = b->branch;
+    const struct model *model = b->model;
     const struct scope *scope = b->scope;
     struct arena *scope_arena = b->scope_arena;
     const struct mem_leave before = mem_on_none((struct mem_leave){.fn = leave, .ud = b});
@@ -47,7 +47,6 @@ bool sandbox_try(struct sandbox *b, void (*fn)(void *ud), void *ud) {
     b->depth = depth;
     b->trusted = trusted;
     b->model = model;
-    b->branch = branch;
     b->scope = scope;
     b->scope_arena = scope_arena;
     while (b->untidy > untidy)

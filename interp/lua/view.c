@@ -20,11 +20,12 @@ void lval_push_view(struct lua_State *L, int idx) {
         lua_pushvalue(L, idx);
         return;
     }
-    branch_whole(L, idx); /* the functions of a view read the raw table, so the table must have all parts */
+    draft_expand(L, idx); /* the functions of a view read the raw table */
     lua_newuserdatauv(L, 0, 1);
     lua_pushvalue(L, idx);
     lua_setiuservalue(L, -2, 1);
-    luaL_setmetatable(L, "quorate.view");
+    lua_rawgeti(L, LUA_REGISTRYINDEX, sandbox_of(L)->views);
+    lua_setmetatable(L, -2);
 }
 
 void view_read(lua_State *L) {
@@ -56,12 +57,12 @@ const char *view_type(lua_State *L, int idx) {
 }
 
 static int view_index(lua_State *L) {
-    lua_settop(L, 2);
     lua_getiuservalue(L, 1, 1);
-    opaque_raise(L, 2);
-    lua_insert(L, 2);
-    lua_rawget(L, 2);
-    view_read(L);
+    if (lua_type(L, 2) == LUA_TUSERDATA)
+        opaque_raise(L, 2);
+    lua_pushvalue(L, 2);
+    if (lua_rawget(L, -2) >= LUA_TTABLE)
+        view_read(L);
     return 1;
 }
 
@@ -95,7 +96,7 @@ void view_open(struct sandbox *b, lua_State *L) {
     static const luaL_Reg view[] = {{"__index", view_index}, {"__newindex", view_newindex}, {"__len", view_len},
                                     {"__eq", view_eq}, {"__tostring", view_tostring}, {0}};
     sandbox_new_metatable(L, "quorate.view", view, &b->mt_view);
-    lua_pop(L, 1);
+    b->views = luaL_ref(L, LUA_REGISTRYINDEX);
     sandbox_new_metatable(L, "quorate.list", NULL, &b->mt_list);
     b->lists = luaL_ref(L, LUA_REGISTRYINDEX);
 }

@@ -56,8 +56,9 @@ bool cluster_set_check(struct cluster_set *s) {
     bool same = true;
     for (size_t i = 0; i < n && same; i++) {
         struct key k;
-        model_hash_known(s->all[i]->model, seen, k.h);
         model_keep(s->all[i]->model, seen, s->arena);
+        model_hash_known(s->all[i]->model, seen, k.h);
+        model_keep(s->all[i]->model, s->parts, s->arena);
         same = k.h[0] == s->all[i]->key.h[0] && k.h[1] == s->all[i]->key.h[1];
     }
     table_free(seen);
@@ -131,11 +132,8 @@ const struct cluster *cluster_attested(struct cluster_set *s, const struct clust
         more |= !val_get(all, members->map.pairs[i].key);
         val_map_set(a, all, members->map.pairs[i].key, val_bool(a, true));
     }
-    if (more || !old) {
-        struct model *m = model_clone(c->model);
-        model_set(m, "attested", all);
-        c = cluster_intern(s, m);
-    }
+    if (more || !old)
+        c = cluster_intern(s, model_with(c->model, "attested", all));
     arena_free(a);
     return c;
 }

@@ -45,7 +45,7 @@ struct cluster_set {
      * changes: the results of the rules, by state or by change. Also the events for which use_others (cluster.c) has marked the used names.
      * vals: the values that cluster_val has stored, by content. */
     struct table *clusters, *changes, *vals;
-    struct table *parts; /* the parts of all states by content, with their hashes */
+    struct table *parts; /* the hashes of the tables in all states */
     struct alike *alike; /* NULL: each event is explored with all its choices */
     struct cluster **all;
     size_t n, cap;

@@ -7,7 +7,7 @@
 
 struct evaluator machine_evaluator(const struct machine *m, const struct cluster *at) {
     const struct explore_spec *s = m->spec;
-    return (struct evaluator){.arena = m->scratch, .ld = s->ld, .state = at->model, .site = s->site, .run = s->run, .predicts = true, .err = m->err};
+    return (struct evaluator){.arena = m->scratch, .ld = s->ld, .state = at->model, .site = s->site, .run = s->run, .predicts = true, .lasting = true, .err = m->err};
 }
 
 struct reading {

@@ -120,10 +120,19 @@ static void begin_runbook(struct machine *m, struct item *it) {
  * starts. */
 static void attest(struct machine *m, const struct item *it) {
     const struct step *st = it->fan->step;
+    if (st->kind != STEP_ACTION || !st->def->fn[FN_ATTESTS])
+        return;
+    struct key k = key_of("attest");
+    key_add_ptr(&k, st->def);
+    key_add_ptr(&k, it->with);
+    key_add_ptr(&k, m->at);
+    const struct cluster *after = table_get(m->memo, k);
     const struct val *missing = NULL;
-    struct err *quiet = err_new(m->scratch);
-    if (st->kind == STEP_ACTION && plan_attests(m->scratch, st, m->at->model, it->with, NULL, &missing, quiet) && val_len(missing))
+    if (after)
+        m->at = after;
+    else if (plan_attests(m->scratch, st, m->at->model, it->with, NULL, &missing, err_new(m->scratch)) && missing)
         m->at = cluster_attested(m->set, m->at, missing);
+    *table_slot(m->memo, k) = (void *)(uintptr_t)m->at;
 }
 
 /* Computes the inputs of an act. Returns the reason if they cannot be computed or are wrong, otherwise NULL. */

@@ -15,7 +15,7 @@ struct scope eval_scope(const struct evaluator *ev, struct origin o) {
     const struct item *element = origin_element(o);
     struct origin *kept = arena_new_of(ev->arena, struct origin);
     *kept = o;
-    return (struct scope){.lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run,
+    return (struct scope){.lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run, .lasting = ev->lasting,
                           .item = element ? element->item : NULL, .index = element ? element->index : 0, .step = scope_step, .ud = kept};
 }
 

@@ -13,6 +13,7 @@ struct evaluator {
     struct model *state;
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool predicts;                /* values can have parts that are only known during the run (val_unknown) */
+    bool lasting;                 /* see struct scope */
     struct err *err;              /* also gets the errors of expressions; or NULL */
     struct err *invalid;          /* gets an error if a key does not accept the value of its expression; or NULL */
 };

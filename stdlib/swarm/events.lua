@@ -155,6 +155,12 @@ local function describe(record, parts)
   end
 end
 
+local function description(record)
+  local parts = {}
+  describe(record, parts)
+  return table.concat(parts, "\n")
+end
+
 -- The tasks of each node, as a text: { [node ID] = text }
 local function tasks(s)
   local r = {}
@@ -173,9 +179,7 @@ events.worker_lost = event {
     for name, e in pairs(s.engines) do
       if e.answers and not e.control and e.local_state == "active" then
         local id = e.node_id or ""
-        local parts = list{ runs[id] or "" }
-        describe(e, parts)
-        describe(s.nodes[id] or {}, parts)
+        local parts = { runs[id] or "", once(e, description), s.nodes[id] and once(s.nodes[id], description) }
         workers[#workers + 1] = name
         alike[#alike + 1] = list{ table.concat(parts, "\n"), id, e.host or name, e.address or name }
       end

@@ -63,12 +63,25 @@ local function hidden(state)
   return nil
 end
 
+-- Whether a service has a local volume, or whether this could not be observed.
+local function may_have_volumes(s)
+  local services = seen(s, "services")
+  if not services then return true end
+  for _, name in ipairs(keys(services)) do
+    local service = seen(services, name)
+    if not service then return true end
+    local has_volume, why = seen(service, "local_volume")
+    if has_volume or why then return true end
+  end
+  return false
+end
+
 rules.local_volume = rule {
   summary = "A task with a local volume never starts a second time while its old node may still run",
   needs = { "swarm" },
   why = "two copies of a task write to two volumes, and afterwards nothing shows which volume is right",
   never = function(state, before, by)
-    if by == "event" or not before or not before.swarm then return nil end
+    if by == "event" or not before or not before.swarm or not may_have_volumes(state.swarm) then return nil end
     local node, lost = hidden(before)
     if not node then return nil end
     for name, service in pairs(state.swarm.services) do

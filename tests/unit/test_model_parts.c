@@ -1,4 +1,4 @@
-/* Branches of states. A branch copies a part of the state only when an effect reads it, and keeps the results for parts that stay the same. */
+/* Branches of states. A branch copies a table of the state only when an effect changes it, and keeps the results for parts that stay the same. */
 #include "lua_kit.h"
 
 #include "base/table.h"
@@ -82,6 +82,60 @@ static void a_branch_gives_the_same_result_as_a_clone(void **state) {
     model_free(from);
 }
 
+/* Random reads, assignments, removals and moves of tables. Each state is the original of the next branch. */
+static void random_effects_give_the_same_result_on_a_branch_and_on_a_clone(void **state) {
+    struct kit *k = *state;
+    kit_file(k, "stdlib/swarm/any.lua",
+             "return event { when = function() return true end, effect = function(state, seed)\n"
+             "  local function below(n) seed = (seed * 1103515245 + 12345) % 2147483648; return seed // 65536 % n end\n"
+             "  local function key() return 'k' .. below(4) end\n"
+             "  local function pick()\n"
+             "    local t = state.swarm\n"
+             "    for _ = 1, below(4) do local v = t[key()]; if type(v) == 'table' and not is_list(v) then t = v end end\n"
+             "    return t\n"
+             "  end\n"
+             "  local log = ''\n"
+             "  for _ = 1, 8 do\n"
+             "    local t, name, op = pick(), key(), below(10)\n"
+             "    local v = t[name]\n"
+             "    if op == 0 then t[name] = nil\n"
+             "    elseif op == 1 then t[name] = below(2)\n"
+             "    elseif op == 2 then t[name] = { k0 = {}, k1 = { k2 = false } }\n"
+             "    elseif op == 3 then t[name] = nil; pick()[key()] = v\n"
+             "    elseif op == 4 then t[name] = copy(pick()[key()] or 'none')\n"
+             "    elseif op == 5 then for n, x in pairs(t) do log = log .. n .. type(x); if x == 0 then t[name] = nil end end\n"
+             "    elseif op == 6 then log = log .. size(t) .. table.concat(keys(t)) .. type((seen(t, name)))\n"
+             "    elseif op == 7 then log = log .. tostring((next(t)))\n"
+             "    elseif type(v) == 'table' and is_list(v) then v[1].n = below(3)\n"
+             "    elseif type(v) == 'table' and size(v) == 0 then v[#v + 1] = {}; table.insert(v, #v) end\n"
+             "  end\n"
+             "  state.dtr.n = log\n"
+             "end }");
+    kit_library(k);
+    enum { rounds = 400 };
+    const struct def *d = get(k, "swarm.any", DEF_EVENT);
+    struct model *all[rounds + 1] = {two_parts(k)};
+    struct table *known = table_new();
+    uint64_t x[2], y[2];
+    model_hash(all[0], x);
+    for (int i = 0; i < rounds; i++) {
+        const char *before = all_parts(k, all[i]);
+        model_keep(all[i], known, k->a);
+        struct model *clone = model_clone(all[i]), *branch = all[i + 1] = model_branch(all[i]);
+        if (!model_apply(clone, d, NULL, val_int(k->a, i), k->a, NULL, NULL, k->err) || !model_apply(branch, d, NULL, val_int(k->a, i), k->a, NULL, NULL, k->err))
+            fail_msg("seed %d: %s", i, kit_errors(k));
+        assert_string_equal(all_parts(k, branch), all_parts(k, clone));
+        assert_string_equal(all_parts(k, all[i]), before);
+        model_hash(clone, x);
+        model_hash_known(branch, known, y);
+        assert_memory_equal(x, y, sizeof x);
+        model_free(clone);
+    }
+    table_free(known);
+    for (int i = 0; i <= rounds; i++)
+        model_free(all[i]);
+}
+
 static void a_branch_can_have_many_parts(void **state) {
     struct kit *k = *state;
     kit_file(k, "stdlib/swarm/all.lua", "return event { when = function() return true end, effect = function(state)\n"
@@ -118,7 +172,7 @@ static void a_failed_effect_on_a_branch_does_not_change_other_states(void **stat
     assert_string_equal(ends, "impossible");
     assert_string_equal(all_parts(k, from), "swarm={\"l\":[1,2],\"n\":1} dtr={\"n\":2} ");
     assert_true(model_apply(c, get(k, "swarm.use", DEF_EVENT), NULL, NULL, k->a, NULL, NULL, k->err));
-    assert_string_equal(all_parts(k, c), "swarm={\"l\":[1,2],\"n\":1} dtr={\"n\":1} ");
+    assert_string_equal(all_parts(k, c), "swarm={\"l\":[1,2],\"n\":1} dtr={\"n\":2} ");
     model_free(a);
     model_free(b);
     model_free(c);
@@ -157,6 +211,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         KIT_TEST(a_branch_gives_the_same_result_as_a_clone),
         KIT_TEST(a_branch_can_have_many_parts),
+        KIT_TEST(random_effects_give_the_same_result_on_a_branch_and_on_a_clone),
         KIT_TEST(a_failed_effect_on_a_branch_does_not_change_other_states),
         KIT_TEST(results_that_were_computed_from_a_part_are_kept_with_the_part),
     };
