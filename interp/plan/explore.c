@@ -9,6 +9,8 @@ static const int64_t default_ms = 10000;
 /* Converts work (sandbox_work) to time. Measured on one core of an AMD EPYC, with a swarm of 100 workers, and with 14 commands that can run in any
  * order. */
 static const uint64_t bytes_per_ms = 600000;
+/* Copying the tree of steps is faster than the work of Lua by this factor. Measured with a chain of 1,500 commands, and with 9 commands in any order. */
+static const uint64_t copy_speedup = 3;
 
 /* ---- states ---- */
 
@@ -93,7 +95,7 @@ static void ended(struct search *s, const struct node *at) {
 }
 
 static uint64_t work_done(const struct search *s) {
-    return s->copied + sandbox_work(s->spec->ld->sandbox) - s->work;
+    return s->copied / copy_speedup + sandbox_work(s->spec->ld->sandbox) - s->work;
 }
 
 static size_t bytes_kept(const struct search *s) {
