@@ -262,7 +262,7 @@ static bool is_shown(const struct plan *p, const struct plan_line *l) {
 /* Whether the line belongs to a later item of a try_each. An earlier item already has a plan line for the same step. */
 static bool is_next_item(const struct plan *p, const struct plan_line *l) {
     const struct plan_line *o = p->lines;
-    while (o < l && (o->step != l->step || o->will == WILL_EACH || o->will == WILL_ELSE))
+    while (l->will == WILL_ELSE && o < l && (o->step != l->step || o->will == WILL_EACH || o->will == WILL_ELSE))
         o++;
     return l->will == WILL_ELSE && o < l;
 }
@@ -316,7 +316,7 @@ size_t plan_steps(struct arena *a, const struct plan *p, struct plan_step **ret)
             continue;
         if (s.no_return)
             from = n;
-        size_t at = from;
+        size_t at = strchr(l->path, '[') ? from : n; /* only items of a list can join a group */
         while (at < n && !join_group(a, &groups[at], &s, text))
             at++;
         if (at < n)
