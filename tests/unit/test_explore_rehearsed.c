@@ -33,8 +33,7 @@ static int number_of(const struct step *st) {
     return atoi(st->id + 1);
 }
 
-static void trace(struct tracer *t, int step) {
-    const struct naive_world w = world_now(t);
+static void trace(struct tracer *t, int step, struct naive_world w) {
     if (!memcmp(&w, &t->last, sizeof w))
         return;
     assert_true(t->path.nchanges < NAIVE_ITEMS);
@@ -49,7 +48,7 @@ struct act {
 
 static void acted(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
     const struct act *act = ud;
-    trace(act->tracer, number_of(act->call.step));
+    trace(act->tracer, number_of(act->call.step), world_now(act->tracer));
     act->call.done(act->call.ud, outcome, outputs, message);
 }
 
@@ -71,13 +70,19 @@ static void trace_probe(struct runner *r, const struct probe_call *call) {
 static void trace_begun(struct runner *r, const char *path, const struct step *st, int attempt) {
     struct tracer *t = (struct tracer *)r;
     t->world->ops->begun(t->world, path, st, attempt);
-    trace(t, -1);
+    const struct naive_world now = world_now(t);
+    for (int i = 0; i < NAIVE_NUMBERS; i++) /* several events can happen before one step. Each demo.drift adds 1 to one number */
+        for (struct naive_world w = t->last; w.n[i] < now.n[i];) {
+            w.n[i]++;
+            trace(t, -1, w);
+        }
+    trace(t, -1, now);
 }
 
 static void trace_waited(struct runner *r, const char *path, const struct step *st, const struct val *effect) {
     struct tracer *t = (struct tracer *)r;
     t->world->ops->waited(t->world, path, st, effect);
-    trace(t, number_of(st));
+    trace(t, number_of(st), world_now(t));
 }
 
 static void trace_cancel(struct runner *r, const char *path) {
