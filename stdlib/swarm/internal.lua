@@ -184,12 +184,11 @@ local function work_out(s)
   end
   local v = { n = n, ids = ids, names = names, mates = {}, deciding = {} }
   for i = 1, n do
-    local mask, size = 0, 0
+    local mask, own, id = 0, members[i], ids[i]
     for j = 1, n do
-      if members[i][ids[j]] and members[j][ids[i]] then mask = mask | (1 << (j - 1)) end
+      if own[ids[j]] and members[j][id] then mask = mask | (1 << (j - 1)) end
     end
-    for _ in pairs(members[i]) do size = size + 1 end
-    v.mates[i], v.deciding[i] = mask, bits(mask) >= quorum(size)
+    v.mates[i], v.deciding[i] = mask, bits(mask) >= quorum(count(own))
   end
   for i = 1, n do
     for j = i + 1, n do
