@@ -158,8 +158,10 @@ bool lock_is_question(const char *word) {
 
 bool lock_approved(struct app *c, const char *name, const struct buf *text, bool resume, struct asker *asker, struct lock_waiting *w) {
     const struct question q = {.path = name, .text = arena_strdup(c->arena, text->data)};
-    if (!c->opt.yes && isatty(STDOUT_FILENO)) /* on a terminal, the asker expects that a screen has shown the text, but no screen exists yet */
-        out_printf(stderr, "%s\n", q.text);
+    if (!c->opt.yes && isatty(STDOUT_FILENO)) { /* on a terminal, the asker expects that a screen has shown the text, but no screen exists yet */
+        lock_say(text);
+        out_adds(stderr, "\n");
+    }
     ask(c, asker, &q, w);
     if (w->yes)
         return true;

@@ -79,6 +79,8 @@ preconditions:
     message: "The state of a manager still exists on ${{ table.concat(swarm.survivors(state.swarm), ', ') }}. This state is probably newer than the backup. ${{ swarm.quorum_problem(state.swarm) }}."
   - check: state.swarm.engines[inputs.node].answers
     message: ${{ swarm.describe_engine(state.swarm, inputs.node) }}. Start the engine first, because quorate must read its version and its data folder.
+  - check: run.rehearsal or site.nodes[inputs.node].shell ~= nil
+    message: quorate cannot copy the backup to ${{ inputs.node }}. Add an ssh:// URL for its engine to the site file.
   - check: inputs.address ~= "" and inputs.engine ~= ""
     message: "${{ inputs.file }} does not say at which address and by which engine version it was made. If you know the address and the version: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
   - check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)

@@ -47,8 +47,9 @@ answer() {
 	"$lab" mark
 	answer "$screen" | script -qfec "'$QUORATE' run swarm/recover-quorum --site '$SITE' --store sqlite::memory: --attest node2,node3,node4" "$screen" || status=$?
 	((status == 5))
+	grep -q '^Go on without a majority' "$screen"
 	grep -A3 'These risks are new' "$screen" | grep 'Remove node2 from the old swarm'
-	same "" "$lab" changes
+	same "" eval '"$lab" changes | sed "/volumes/d"' # the lock is a volume
 }
 
 @test "the second manager and the cleared worker become workers, and the summary names the old disks and the copy" {
