@@ -97,7 +97,7 @@ steps:
     message: ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}
 
   - id: force
-    title: "Rebuild the swarm from ${{ inputs.survivor }} alone, with all services, secrets and configs that it knows${{ swarm.can_copy_directory(state.swarm, inputs.survivor) and '' or ' (its swarm folder is NOT copied: quorate cannot read it)' }}"
+    title: "Rebuild the swarm from ${{ inputs.survivor }} alone, with its services, secrets and configs; its tasks restart${{ swarm.can_copy_directory(state.swarm, inputs.survivor) and '' or ' (its swarm folder is NOT copied: quorate cannot read it)' }}"
     if: not state.swarm.quorum.held
     uses: swarm.force_new_cluster
     with: { node: "${{ inputs.survivor }}", autolock: "${{ swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) }}", data_path_addr: "${{ inputs.data_path_addr[inputs.survivor] }}" }

@@ -5,6 +5,7 @@ inputs: { file: /backups/swarm.tgz, managers: 1 }
 attest: [node2, node3]
 
 unreachable:
+  "precondition: run.rehearsal or site.nodes[inputs.node].shell ~= nil": the nodes of a world have no URLs
   "start: locked": there is no leader when the restored engine starts, so the unlock key cannot be checked
 
 cases:
