@@ -43,7 +43,7 @@ cases:
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     expect:
-      order: ["force.return[node2].leave", "force.return[node2].remove", rebuild.backup, "rebuild.reach[node2]", rebuild.uninstall, rebuild.restore, "rebuild.again[node2].promote",
+      order: ["force.return[node2].leave", "force.return[node2].remove", "force.return[node2].join", rebuild.backup, rebuild.uninstall, rebuild.restore, "rebuild.again[node2].promote",
               "rebuild.again[node3].join", rebuild.backup_after]
       state: [ state.swarm.quorum.voters == 5, ucp.problem_summary(state.ucp) == "" ]
 
@@ -142,12 +142,15 @@ cases:
   - name: if a machine cannot join, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
+    set: &outside
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     fail: { "rebuild.reach": failed }
     expect: { exit: 1, never: [rebuild.uninstall] }
 
   - name: if the join of a machine does not end, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
+    set: *outside
     fail: { "rebuild.reach": slow }
     expect: { exit: 7, never: [rebuild.uninstall] }
 
@@ -234,6 +237,7 @@ cases:
   - name: if a former manager joins the wrong side of a split brain, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
+    set: *outside
     happen:
       "rebuild.reach":
         swarm.split: true
