@@ -9,11 +9,38 @@
 
 /* ---- what --yes does not approve ---- */
 
-static bool needs_approval(const struct plan_line *l) {
-    return (l->destroys || l->approve) && (l->will == WILL_RUN || l->will == WILL_MAYBE || l->will == WILL_ELSE);
+/* Returns the risk of a step as text, or NULL. Ignores the steps inside the step. */
+static const char *step_risk(struct arena *a, const struct step *st) {
+    const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
+    if (destroys)
+        return arena_printf(a, "destroys %s", destroys);
+    if (st->kind == STEP_COMMAND)
+        return "runs a command that could destroy data";
+    return st->approve ? "needs an approval" : NULL;
 }
 
-/* Lines have the same key if they do the same with the same certainty. Another step can do the same action, so the key of an action has no path. */
+/* Returns the first risk of a step or of the steps inside it, or NULL. */
+static const char *nested_risk(struct arena *a, const struct step *st) {
+    const char *risk = step_risk(a, st);
+    for (size_t i = 0; !risk && i < st->nchildren; i++)
+        risk = nested_risk(a, st->children[i]);
+    for (size_t i = 0; !risk && i < st->nrescue; i++)
+        risk = nested_risk(a, st->rescue[i]);
+    for (size_t i = 0; !risk && st->sub && i < st->sub->nall; i++)
+        if (!st->sub->all[i]->parent)
+            risk = nested_risk(a, st->sub->all[i]);
+    return risk;
+}
+
+/* The plan lacks the details of steps that run only after a failure, and of runbooks that are planned later. So assume that all their steps run. */
+static const char *line_risk(struct arena *a, const struct plan_line *l) {
+    if (l->will == WILL_ELSE || l->arrival)
+        return nested_risk(a, l->step);
+    return l->will == WILL_RUN || l->will == WILL_MAYBE ? step_risk(a, l->step) : NULL;
+}
+
+/* Two lines have the same key if they have the same action, inputs and certainty. If the inputs are known, the key has no path, because another step can
+ * run the same action. */
 static const char *line_key(struct arena *a, const struct plan_line *l, enum will will) {
     struct buf b = BUF_INIT;
     const bool known = l->step->def && l->with && !plan_has_unknown(l->with);
@@ -24,17 +51,33 @@ static const char *line_key(struct arena *a, const struct plan_line *l, enum wil
     return key;
 }
 
-/* Appends a line for each loss, approval and attestation that only the new plan has. */
+/* counts: for each key, the number of lines of the old plan that no new line has matched yet. */
+static bool take_match(struct map *counts, const char *key) {
+    size_t *count = map_get(counts, key);
+    if (!count || !*count)
+        return false;
+    --*count;
+    return true;
+}
+
+/* Appends a line for each loss, command, approval and attestation that only the new plan has. */
 static void list_new_risks(struct arena *a, const struct plan *then, const struct plan *now, struct buf *out) {
-    struct map *approved = map_new(a);
-    for (size_t i = 0; i < then->nlines; i++)
-        if (needs_approval(&then->lines[i]))
-            map_put(approved, line_key(a, &then->lines[i], then->lines[i].will), &then->lines[i]);
+    struct map *counts = map_new(a);
+    for (size_t i = 0; i < then->nlines; i++) {
+        const char *key = line_key(a, &then->lines[i], then->lines[i].will);
+        size_t *count = map_get(counts, key);
+        if (!count) {
+            count = arena_new_of(a, size_t);
+            map_put(counts, key, count);
+        }
+        ++*count;
+    }
     for (size_t i = 0; i < now->nlines; i++) {
         const struct plan_line *l = &now->lines[i];
-        if (!needs_approval(l) || map_get(approved, line_key(a, l, l->will)) || map_get(approved, line_key(a, l, WILL_RUN)))
+        const char *risk = line_risk(a, l);
+        if (!risk || take_match(counts, line_key(a, l, l->will)) || (l->will == WILL_MAYBE && take_match(counts, line_key(a, l, WILL_RUN))))
             continue;
-        lock_visible(out, arena_printf(a, "  %s: %s %s", l->title, l->destroys ? "destroys" : "needs", l->destroys ? l->destroys : "an approval"));
+        lock_visible(out, l->will == WILL_ELSE ? arena_printf(a, "  %s (%s): %s", l->path, l->why, risk) : arena_printf(a, "  %s: %s", l->title, risk));
         buf_addc(out, '\n');
     }
     const struct val *before = plan_attests_all(a, then), *members = plan_attests_all(a, now);
@@ -47,7 +90,7 @@ static void list_new_risks(struct arena *a, const struct plan *then, const struc
 
 /* ---- the question ---- */
 
-/* Shows the new plan and asks for approval. Returns 0 or the exit status. *ret_waited: a person has answered, so the cluster can have changed again. */
+/* Shows the new plan and asks for approval. Returns 0 or the exit status. *ret_waited: a person has answered, so the cluster may have changed again. */
 static int approve(struct app *c, const char *word, const struct prepared *then, const struct prepared *now, struct execution *e, bool *ret_waited) {
     struct buf b = BUF_INIT, risks = BUF_INIT;
     list_new_risks(c->arena, then->plan, now->plan, &risks);

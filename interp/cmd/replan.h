@@ -5,8 +5,8 @@
 #include "cmd/cmd.h"
 
 /* Returns 0 if the run can begin. *p is then the newest plan. Otherwise returns the exit status, and the reason was printed or is in c->err.
- * If the plan has changed, shows the new plan and asks for approval. --yes approves the new plan only if it destroys nothing more and needs no new
- * attestation. A saved plan is never replaced. word: the runbook, as the user typed it. */
+ * If the plan has changed, shows the new plan and asks for approval. --yes approves the new plan only if it destroys nothing more, has no new
+ * command and needs no new attestation. A saved plan is never replaced. word: the runbook, as the user typed it. */
 int replan(struct app *c, const char *word, struct prepared *p, struct execution *e);
 
 /* ---- saved.c ---- */
