@@ -135,7 +135,7 @@ install: $(BIN)
 uninstall:
 	$(Q)interp/packaging/files uninstall "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
-# The second make starts after the packages are installed. It builds both files if both are wanted, so that two makes never write the same object.
+# The second make starts after the packages are installed. One process builds both files, so that two processes never write the same object.
 .PHONY: packages
 portable deb: packages
 	@:

@@ -16,7 +16,7 @@ static const char *skeleton_path(const struct embedded_file *f) {
 
 bool repository_check_folder(struct app *c, const char *dir) {
     if (!*dir)
-        err_add(c->err, mark_none(), "usage", "the name of the folder is empty");
+        err_add(c->err, mark_none(), "usage", "the name of the folder is empty. Name a folder: quorate new site DIR");
     for (const struct embedded_file *f = embedded_files; f->name && !c->err->nerrors; f++) {
         if (!skeleton_path(f))
             continue;

@@ -138,7 +138,7 @@ static bool is_emergency(const struct observed *o) {
     return false;
 }
 
-/* Adds the part backup_folder. In an emergency, the operator must not wait for large files, or for a file server that is down, too. */
+/* Adds the part backup_folder. Skips this part in an emergency, because large files or an unreachable file server would delay the operator. */
 static void observe_backups(struct app *c, struct observed *o) {
     struct part p = {.name = "backup_folder", .mark = mark_none()};
     if (model_has(o->state, p.name) || !(c->world ? val_get(val_get(c->world, "state"), p.name) : c->site->backups))

@@ -25,7 +25,7 @@ struct observed {
     struct seen *parts;   /* sorted by layer */
     struct part *decls;   /* the parts in the form that advise_on needs */
     size_t n;
-    const char *skipped;  /* what quorate did not probe on purpose, and why; or NULL */
+    const char *skipped;  /* the part that quorate has skipped, with the reason; or NULL */
 };
 
 /* Observes each part of all runbooks once. If runbooks use different probes for a part, prefers the probe FAMILY.cluster, such as swarm.cluster. Also

@@ -9,7 +9,7 @@
 
 const char linkage_name[] = "static";
 
-/* Even a static glibc loads the shared modules that /etc/nsswitch.conf names. They can belong to another version of glibc, and then crash the program. So
+/* Even a static glibc loads the shared modules that /etc/nsswitch.conf names. A module of another glibc version can crash the program. So
  * use only "files" and "dns", which are part of glibc itself (seen with 2.36). */
 __attribute__((constructor)) static void limit_name_services(void) {
     __nss_configure_lookup("hosts", "files dns");

@@ -42,7 +42,7 @@ const char *etcd_record_key(struct etcd *s, struct arena *a, const char *run_id,
 const char *etcd_token(struct etcd *s, struct arena *a);
 /* Reads "SEQ TOKEN". Returns false if the head does not exist or has another form. */
 bool etcd_head_parse(const struct etcd_kv *kv, int64_t *ret_seq, const char **ret_token);
-/* Returns what the user can do about the error `why` of etcd, or NULL. */
+/* Returns advice for the error `why` of etcd, or NULL. */
 const char *etcd_advice(const struct etcd *s, struct arena *a, const char *why);
 bool etcd_fail(struct etcd *s, struct err *err, const char *what, enum etcd_end end, const char *why);
 

@@ -204,7 +204,7 @@ static bool is_unwritable(struct arena *a, const char *path) {
 
 /* Opens a journal in a read-only folder, where SQLite cannot create the index of the WAL. If there is a WAL, the locking mode EXCLUSIVE makes SQLite use an
  * index in memory (https://sqlite.org/wal.html). Without a WAL, the database file has all data. Neither way takes locks, but another user may be allowed to
- * write. db_check_read detects this change. */
+ * write. db_check_read detects a change of the database file. */
 static bool open_unwritable(struct db *db) {
     const char *path = db->spec.path;
     struct buf name = BUF_INIT;

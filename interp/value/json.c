@@ -13,7 +13,7 @@
 
 /* ---- reading ---- */
 
-/* widen_integers replaces an integer by an object with only this key. Its value is a list: the number, whose syntax jansson checks, and its text. */
+/* widen_integers replaces an integer by an object with only this key. The value is [NUMBER, TEXT]. jansson checks the syntax of NUMBER. */
 static const char wide_key[] = "$quorate.integer";
 
 /* is_widened: j comes from the result of widen_integers. */
