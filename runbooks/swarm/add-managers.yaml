@@ -18,7 +18,7 @@ inputs:
     type: list
     items: node
     default: []
-    description: The machines to choose from. By default, quorate uses no worker that would have to leave its tasks with local volumes
+    description: The machines to choose from. By default, quorate skips each worker that has tasks with local volumes and would have to leave the swarm
   spread_by:
     type: string
     default: zone
@@ -26,7 +26,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -45,7 +45,7 @@ preconditions:
   - check: state.swarm.quorum.voters < inputs.managers
     message: "The swarm has ${{ state.swarm.quorum.voters }} managers already. To add more: quorate run swarm/add-managers --input managers=${{ swarm.next_manager_count(state.swarm) }}"
   - check: state.swarm.quorum.voters + count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) == inputs.managers
-    message: "${{ inputs.managers }} managers need ${{ inputs.managers - state.swarm.quorum.voters }} more machines, and quorate found ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) }}. Add machines to the site whose engines are in no swarm, or name workers that may leave the swarm and join again: quorate run swarm/add-managers --input nodes=NODE,NODE"
+    message: "${{ inputs.managers }} managers need ${{ inputs.managers - state.swarm.quorum.voters }} more machines, and quorate found ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) }}. Add engines that are in no swarm to the site file, or name workers that may leave the swarm and join again: quorate run swarm/add-managers --input nodes=NODE,NODE"
 
 steps:
   - id: add

@@ -35,7 +35,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them. Name the addresses that have changed"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. Name the addresses that have changed"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -134,7 +134,7 @@ steps:
     wait_for: count(swarm.stranded_workers(state.swarm)) == 0
     every: 2s
     timeout: 30s
-    message: "Waiting until these workers find the managers: ${{ table.concat(map(swarm.stranded_workers(state.swarm), function(x) return x.name end), ', ') }}. After that, they leave and join again."
+    message: "Waiting until these workers find the managers: ${{ table.concat(map(swarm.stranded_workers(state.swarm), function(x) return x.name end), ', ') }}. Workers that do not find the managers in time leave and join again."
     on_failure: continue
 
   - id: workers

@@ -7,7 +7,7 @@ description: |
   choose the swarm to keep. The machines of the other swarm leave it one by one, and join the swarm to keep with the same role, labels and availability.
   Their tasks end, but their volumes stay. The leader of the other swarm is the last machine to leave, so you can read the state of this swarm until then. This
   machine joins as a worker if the number of managers would be even otherwise.
-  Services, secrets, configs and networks that exist only in the other swarm are lost. To take them along, use swarm/export-objects before, and
+  Services, secrets, configs and networks that exist only in the other swarm are lost. To keep these objects, use swarm/export-objects before, and
   swarm/recreate-objects afterwards. A machine that does not answer is not moved. If it is a manager of the other swarm, it needs an attestation
   (--attest NODE). With it, you confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
@@ -20,7 +20,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
 state:
   swarm: { probe: swarm.cluster }

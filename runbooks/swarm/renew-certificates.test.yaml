@@ -112,7 +112,7 @@ cases:
 
   - name: an unknown node is refused
     inputs: { expired: [node9] }
-    expect: { verdict: refused, message: "does not have a record of each of these nodes: node9" }
+    expect: { verdict: refused, message: "does not have exactly one record of each of these nodes: node9" }
 
   - name: without a quorum, the run is refused
     world: worlds/lost-quorum.yaml

@@ -22,7 +22,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -33,7 +33,7 @@ preconditions:
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)
-    message: "The swarm does not have a record of each of these nodes: ${{ table.concat(inputs.expired, ', ') }}."
+    message: "The swarm does not have exactly one record of each of these nodes: ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a manager."
   - check: swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) == ""
     message: ${{ swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) }}.
 

@@ -26,7 +26,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them. Machines that replace a lost node need them here"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -39,7 +39,7 @@ preconditions:
   - check: count(inputs.managers) > 0
     message: No manager is lost or broken, so there is nothing to replace. quorate diagnose lists all faults of the swarm.
   - check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
-    message: "Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}."
+    message: "Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}. To list the managers, run docker node ls on a manager."
   - check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
     message: "${{ swarm.leader_name(state.swarm) }} leads the swarm. First demote it on another manager (docker node demote), then replace it."
 

@@ -50,7 +50,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them. Machines that replace a lost node need them here"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
   stop_engine:
     type: list
     items: string
@@ -84,7 +84,7 @@ preconditions:
   - check: inputs.address ~= "" and inputs.engine ~= ""
     message: "${{ inputs.file }} does not say at which address and by which engine version it was made. If you know the address and the version: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
   - check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)
-    message: The backup was made at the address ${{ inputs.address }}, but ${{ inputs.node }} has ${{ site.nodes[inputs.node].address and 'the address ' .. site.nodes[inputs.node].address or 'no address in the site file' }}. With another address, other managers could not join, and the swarm would lose its quorum. Give the machine the old address, also in the site file.
+    message: The backup was made at the address ${{ inputs.address }}, but ${{ inputs.node }} has ${{ site.nodes[inputs.node].address and 'the address ' .. site.nodes[inputs.node].address or 'no address in the site file' }}. With another address, other managers could not join, and the swarm would lose its quorum. Give the machine the old address, and write this address into the site file.
   - check: inputs.engine == state.swarm.engines[inputs.node].version
     message: The backup was made by engine ${{ inputs.engine }}, but ${{ inputs.node }} has engine ${{ state.swarm.engines[inputs.node].version }}. Install engine ${{ inputs.engine }} on ${{ inputs.node }}.
   - check: not state.backup.unlock_key or inputs.only_manager

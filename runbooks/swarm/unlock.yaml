@@ -23,7 +23,7 @@ preconditions:
   - check: swarm.obstacle_to_unlocking(state.swarm) == ""
     message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.
   - check: inputs.key_file ~= nil or swarm.has_quorum(state.swarm)
-    message: "quorate has no unlock key, and without a quorum no manager returns it. The key begins with SWMKEY-1-, and was shown when autolock was switched on. Write it into a file: quorate run swarm/unlock --input key_file=FILE"
+    message: "quorate has no unlock key, and without a quorum no manager returns the key. The key begins with SWMKEY-1-, and Docker printed it when autolock was switched on. Write the key into a file: quorate run swarm/unlock --input key_file=FILE"
 
 steps:
   - id: majority

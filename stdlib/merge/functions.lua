@@ -103,15 +103,15 @@ functions.why_first = func {
   end,
 }
 
--- Whether an engine is locked or has an error, and only the swarm of the leader `home` waits for it. The merge does not change this engine. The runbooks that
--- repair it need a single swarm, so the merge has to come first.
+-- Whether an engine is locked or has an error, has a record in the swarm of the leader `home`, and is not a manager of the other swarm.
+-- The merge does not change this engine. The runbooks that repair it need a single swarm, so the merge has to come first.
 local function stays_broken(s, name, home)
   local state, other = s.engines[name].local_state, opposite(s, home)
   local function is_its(record) return record.name == name end
   return (state == "locked" or state == "error") and any(lib.part(s, home).nodes, is_its) and not (other and any(lib.part(s, other).managers, is_its))
 end
 
--- Why one of the swarms cannot take part, or nil.
+-- Why the swarm of the leader `id` cannot be merged, or nil.
 local function unready(s, id)
   local one, name = lib.part(s, id), chosen_by(s, id)
   local held, why = seen(one.quorum, "held")
@@ -157,7 +157,7 @@ functions.obstacle = func {
 }
 
 functions.suggestion = func {
-  summary = "suggestion(swarm) → for findings: an advice with the command that keeps the swarm with fewer managers, and the fix that keeps the other one; nil if swarm/merge cannot be used",
+  summary = "suggestion(swarm) → for findings: the advice with the command that keeps the swarm with fewer managers, and the fix that keeps the other one; nil if swarm/merge cannot be used",
   call = function(s)
     local ids = lib.leaders(s)
     local keep = #ids == 2 and chosen_by(s, s.leader)
@@ -229,16 +229,16 @@ functions.apart = func {
 
 functions.losses = func {
   public = true,
-  summary = "losses(swarm, keep) → sentences about what is lost with the swarm that is given up, and how to take it along",
+  summary = "losses(swarm, keep) → sentences about what is lost with the swarm that is given up, and how to keep these objects",
   call = function(s, keep)
     local id, one = given_up(s, keep)
     if not id then return "" end
     local kept = lib.part(s, lib.home(s, keep)).services
     local only = filter(keys(one.services), function(name) return kept[name] == nil end)
-    local lost = #only > 0 and "Lost with it: the services " .. table.concat(only, ", ") .. ", and the secrets, configs and networks that exist only there" or
-      (next(one.services) == nil and "It has no services" or "Its services also exist in the swarm of " .. keep .. ", and keep the settings that they have there") ..
+    local lost = #only > 0 and "You lose the services " .. table.concat(only, ", ") .. ", and the secrets, configs and networks that exist only in the other swarm" or
+      (next(one.services) == nil and "The other swarm has no services" or "The services of the other swarm also exist in the swarm of " .. keep .. ", and keep the settings that they have there") ..
       ". Secrets, configs and networks that exist only in the other swarm are lost"
-    return lost .. ". To take them along, first run swarm/export-objects with a site file that names only " .. chosen_by(s, id) .. ", and afterwards swarm/recreate-objects"
+    return lost .. ". To keep these objects, first run swarm/export-objects with a site file that names only " .. chosen_by(s, id) .. ", and afterwards swarm/recreate-objects"
   end,
 }
 

@@ -59,7 +59,7 @@ local function find_obstacle(s, managers, addresses, substitute)
   for name, new in pairs(addresses) do
     local e = s.engines[name]
     if not e or not e.answers or not e.node_id or not s.managers[e.node_id] then
-      return name .. " is not a manager that answers. Only the addresses of such managers can be changed"
+      return name .. " is not a manager that answers. Start its engine, or remove its name from the input `addresses`"
     end
     if not address.host(new) then return "Other machines cannot use the new address of " .. name .. ": " .. tostring(new) end
   end

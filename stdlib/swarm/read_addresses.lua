@@ -25,7 +25,7 @@ return func {
     if files.addresses then return files.addresses end
     local own = find(its.RemoteManagers or {}, function(m) return m.NodeID == its.NodeID end)
     local port, data = string.match(own and own.Addr or "", ":(%d+)$"), tunnel_address(ctx, node)
-    if not data then ctx.log(node .. ": its data path address is not known. If the node has its own one, set the input data_path_addr") end
+    if not data then ctx.log(node .. ": its data path address is not known. If the node has a separate data path address, set the input data_path_addr") end
     return { listen_addr = port and "0.0.0.0:" .. port, data_path_addr = not address.same_host(data, its.NodeAddr) and data or nil }
   end,
 }

@@ -298,7 +298,7 @@ local function idle_slots(view, service)
   local slots, global, image = {}, (service.Spec.Mode or {}).Global ~= nil, ((service.Spec.TaskTemplate or {}).ContainerSpec or {}).Image
   for _, t in ipairs(sorted(view.tasks[service.ID] or list{}, function(t) return tostring(t.CreatedAt) end)) do
     local slot = not global and t.Slot or t.NodeID or t.ID
-    local old = (t.Spec.ContainerSpec or {}).Image ~= image and not live[t.Status.State] -- it failed before the service got its present image
+    local old = (t.Spec.ContainerSpec or {}).Image ~= image and not live[t.Status.State] -- the task failed before the service got its present image
     if not old and t.DesiredState ~= "remove" then
       slots[slot] = slots[slot] or {}
       table.insert(slots[slot], 1, t)
@@ -348,7 +348,7 @@ function lib.problems(view, id)
     local nodes = names_text(keys(found.nodes))
     r[#r + 1] = { kind = "image", tasks = found.tasks,
                   what = nodes .. (count(found.nodes) == 1 and " does" or " do") .. " not have the image " .. image .. ", and cannot pull it",
-                  next = "Load it there (docker load), or choose another image: docker service update --image IMAGE " .. name }
+                  next = "Load the image there (docker load), or choose another image: docker service update --image IMAGE " .. name }
   end
   if update then
     local what, command = update(name)

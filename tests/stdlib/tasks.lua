@@ -91,7 +91,7 @@ end)
 test("the image and the nodes without it are named, but not an older image", function()
   local function failed(node, image) return { Slot = 1, NodeID = node, DesiredState = "shutdown", Status = { State = "rejected", Err = "No such image: " .. image }, Spec = { ContainerSpec = { Image = image } } } end
   local ready = { Slot = 1, DesiredState = "ready", Status = { State = "new" } }
-  same("image 1 node1 and node2 do not have the image shop:2, and cannot pull it | Load it there (docker load), or choose another image: docker service update --image IMAGE web\n" ..
+  same("image 1 node1 and node2 do not have the image shop:2, and cannot pull it | Load the image there (docker load), or choose another image: docker service update --image IMAGE web\n" ..
        "update 0 its update is paused | Continue it (docker service update web), or undo it: docker service rollback web",
        problems({}, { failed("id3", "shop:1"), failed("id1", "shop:2"), failed("id2", "shop:2"), ready }, { update = "paused" }))
 end)

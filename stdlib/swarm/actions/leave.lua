@@ -54,7 +54,7 @@ local leave = merge.effect_in_one(function(state, with)
 end)
 
 -- An engine gives its part of the swarm 15 s to stop, and then answers "context deadline exceeded". It has not left, but cannot take part in the swarm either
--- (seen on a busy machine with Docker Engine 20.10.24; Stop in https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go). So it is asked again.
+-- (seen on a busy machine with Docker Engine 20.10.24; Stop in https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go). So quorate retries.
 local attempts = 4
 
 return action {
@@ -151,7 +151,7 @@ return action {
     for _ = 1, attempts do
       left = ctx.docker(node):post("/swarm/leave?force=true", nil, { timeout = 90 })
       if left.ok or not lib.deadline(left.message) then break end
-      ctx.log(node .. " has not stopped its part of the swarm in time; asking it again to leave")
+      ctx.log(node .. " has not left the swarm in time, so quorate repeats the request")
     end
     if not left.ok and not lib.says(left, "not part of a swarm") then
       return lib.fail(ctx, node, "POST /swarm/leave", left)

@@ -1,6 +1,6 @@
 -- Give every node a new certificate by a rotation of the swarm's CA: POST /swarm/update with a higher ForceRotate, like `docker swarm ca --rotate`.
 --
--- The engine has no request that renews the certificate of one node. During a rotation, the swarm tells the nodes to renew their certificates, and the rotation
+-- The engine has no request that renews the certificate of one node. During a rotation, the swarm asks the nodes to renew their certificates, and the rotation
 -- ends when every node has a certificate of the new CA (rootRotationReconciler in https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). Then the join
 -- tokens change.
 
@@ -63,7 +63,7 @@ return action {
       local spec = got.body.Spec
       local ca = spec.CAConfig or {}
       if #(ca.ExternalCAs or {}) > 0 or not is_generated(got.body.TLSInfo) then
-        return ctx.fail(via .. ": the swarm uses a CA that was given to it, and quorate does not replace this CA. Rotate it with docker swarm ca --rotate --ca-cert FILE")
+        return ctx.fail(via .. ": the swarm uses a custom CA, and quorate does not replace this CA. Rotate it with docker swarm ca --rotate --ca-cert FILE")
       end
       ca.ForceRotate = (ca.ForceRotate or 0) + 1
       spec.CAConfig = ca
@@ -80,6 +80,6 @@ return action {
     if ended then return log_expiry(ctx) end
     return ctx.fail(via .. ": the rotation of the CA has begun, but has not ended after " .. patience .. " s" ..
       (late and #late > 0 and ". These nodes have no new certificate: " .. table.concat(late, ", ") or "") ..
-      ". It ends when every node is ready. Start the missing nodes, or remove their records (docker node rm)", { unknown = true })
+      ". The rotation ends when every node is ready. Start the missing nodes, or remove their records (docker node rm)", { unknown = true })
   end,
 }

@@ -106,7 +106,7 @@ return action {
         if not open then return ctx.fail(node .. ": quorate sent the unlock key, but the engine is still locked after 30 s", { unknown = true }) end
         if open.LocalNodeState == "error" then return ctx.fail(node .. ": it was unlocked, but cannot take part in the swarm: " .. tostring(open.Error)) end
         return { node_id = open.NodeID or "" }
-      elseif sent and sent.status ~= 400 and sent.status ~= 401 then -- these two refuse the key
+      elseif sent and sent.status ~= 400 and sent.status ~= 401 then -- these two statuses mean that the engine refuses the key
         return lib.fail(ctx, node, "POST /swarm/unlock", sent)
       end
       reasons[#reasons + 1] = sent and lib.request_text("POST /swarm/unlock", sent) or why
