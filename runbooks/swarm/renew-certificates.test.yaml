@@ -32,6 +32,11 @@ cases:
     inputs: { rotate: true }
     expect: { order: ["again[node4].join", renew], state: state.swarm.quorum.voters == 3 }
 
+  - name: a machine that has become another node during the run does not leave
+    set: *expired
+    happen: { "again[node3].leave": { swarm.engines.node3.node_id: new3, swarm.engines.node3.local_state: active } }
+    expect: { exit: 1, never: ["again[node3].remove"], state: state.swarm.engines.node3.node_id == "new3" }
+
   - name: if the engine does not leave, its record stays
     set: *expired
     fail: { "again[node3].leave": failed }

@@ -45,7 +45,7 @@ steps:
       - id: leave
         title: Remove ${{ item.name }} from the swarm. It gets a new node ID, and ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
-        with: { node: "${{ item.name }}" }
+        with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
       - id: down
         title: Wait until the swarm has noticed that ${{ item.name }} has left

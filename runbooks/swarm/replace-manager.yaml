@@ -52,7 +52,7 @@ steps:
         if: swarm.has_old_state(state.swarm, item.name, item.node_id)
         title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
-        with: { node: "${{ item.name }}" }
+        with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
       - id: down
         title: Wait until the swarm has noticed that ${{ item.name }} is gone

@@ -167,6 +167,19 @@ test("the only remaining manager does not leave", function()
   same(0, #refused("leave", { node1 = manager(1, m3, no(500, no_leader), { error = no_leader }) }, { node = "node1" }, "may have the last usable state"))
 end)
 
+test("an engine with an error and without a node ID leaves only if another manager works", function()
+  local a, with = { node1 = { ["/info"] = info(1, {}, { id = "", state = "error", control = false }) } }, { node = "node1", node_id = "id1" }
+  same(0, #refused("leave", a, with, "may have the last usable state"))
+  a.node2 = manager(2, m3, nodes(m3, 2))
+  a.node1["POST /swarm/leave?force=true"] = function()
+    a.node1["/info"] = info(1, {}, { id = "", state = "inactive", control = false })
+    return ok{}
+  end
+  local ctx, calls = world(a, three)
+  swarm.leave.run(ctx, with)
+  same("node1 POST /swarm/leave?force=true", table.concat(calls, ", "))
+end)
+
 test("a node with an unexpected ID does not leave", function()
   same(0, #refused("leave", { node1 = manager(1, m3, nodes(m3, 1)) }, { node = "node1", node_id = "other" }, "so it does not leave"))
 end)

@@ -9,7 +9,8 @@ local function possible(s, e, with)
   if not e or not e.answers or e.local_state == "locked" then return false end
   if e.local_state == "inactive" then return true end
   if type(with.node_id) == "string" and e.node_id and e.node_id ~= with.node_id then return false end
-  if not e.control then return true end
+  local hides_id = with.node_id and not e.node_id and e.local_state == "error"
+  if not e.control and not hides_id then return true end
   if with.replaced_by then return e.node_id ~= nil and s.managers[e.node_id] ~= nil and count(s.managers) == 1 end
   local leader
   for name, other in pairs(s.engines) do
@@ -61,7 +62,7 @@ return action {
   summary  = "Let an engine leave its swarm; a manager is demoted first",
   describe = "let ${node} leave the swarm",
   inputs   = { node = { type = "node", required = true, description = "node that leaves" },
-               node_id = { type = "string", description = "expected node ID; an engine with another ID does not leave" },
+               node_id = { type = "string", description = "expected node ID; an engine that reports another ID does not leave" },
                replaced_by = { type = "node", description = "a manager of another swarm with a quorum; allows the last manager of a swarm to leave" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "former node ID; if the engine was in no swarm, the input `node_id` or an empty text" },
@@ -116,7 +117,8 @@ return action {
     if its.LocalNodeState == "locked" then
       return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then let it leave")
     end
-    local hides_id = id == "" and its.LocalNodeState == "error"
+    -- An engine with an error may report neither its node ID nor its role. It can be a manager, so it leaves only if another manager has the state of the swarm.
+    local hides_id = with.node_id and id == "" and its.LocalNodeState == "error"
     if with.node_id and id ~= with.node_id and not hides_id then
       return ctx.fail(node .. ": its node ID is " .. (id == "" and "not known" or id) .. ", and the step expects " .. with.node_id .. ", so it does not leave")
     end
@@ -127,14 +129,15 @@ return action {
       local managers, leader = count(nodes.body, function(n) return n.ManagerStatus ~= nil end), lib.leader_in(theirs.body)
       if managers ~= 1 then return ctx.fail(node .. ": its swarm still has " .. managers .. " managers, so " .. node .. " is not the last one and does not leave") end
       if not leader or leader == id then return ctx.fail(node .. ": " .. with.replaced_by .. " is not in another swarm with a leader, so " .. node .. " does not leave") end
-    elseif its.ControlAvailable then
+    elseif its.ControlAvailable or hides_id then
       local via, engine, _, leader = lib.spokesman(ctx, node, true)
       if not via then
         return ctx.fail(node .. ": quorate found no other manager that can change the swarm" .. (engine and " (" .. tostring(engine) .. ")" or "") ..
           ". This node may have the last usable state of the swarm, so it does not leave")
       end
-      local record, got = lib.record(engine, id)
-      if not record and got.status ~= 404 then return lib.fail(ctx, via, "GET /nodes/" .. id, got) end
+      local record, got
+      if not hides_id then record, got = lib.record(engine, id) end
+      if got and not record and got.status ~= 404 then return lib.fail(ctx, via, "GET /nodes/" .. id, got) end
       if record and record.ManagerStatus then
         if leader == id then ctx.log(node .. " is the leader; the other managers will elect a new one") end
         lib.demote(ctx, via, engine, id)
