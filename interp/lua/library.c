@@ -43,7 +43,7 @@ enum reader reader_at(const struct library *lib, struct mark at) {
     return at.src && files_has_embedded(lib->files, at.src) ? READER_SHIPPED : READER_SITE;
 }
 
-/* Adds the warnings about a definition to err, unless the last call for this definition had the same err. Adds them again to another struct err, because
+/* Adds the warnings about a definition to err, unless the last call for this definition had the same err. Each new struct err gets the warnings again, because
  * quorate does not print every struct err. */
 static void warn(struct entry *e, struct mark at, struct err *err) {
     if (e->warned == err)

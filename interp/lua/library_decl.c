@@ -37,7 +37,7 @@ const struct field declared_input_fields[] = {
     {"min", F_NUMBER, false, "the smallest number, or the smallest length of a string or list. For a duration: in milliseconds", NULL, NULL},
     {"max", F_NUMBER, false, "the largest number or length", NULL, NULL},
     {"items", F_ANY, false, "the type of the items of a list, such as \"string\"", NULL, NULL},
-    {"exists", F_BOOL, false, "for a path. true: the action reads this file on the operator's machine, so a plan checks that the file can be read", NULL, NULL},
+    {"exists", F_BOOL, false, "true: the input is the path of a file that the action reads on the operator's machine. A plan checks that the file can be read", NULL, NULL},
     {"description", F_STRING, false, "the purpose of the input", NULL, NULL},
     {"unit", F_STRING, false, "the unit of a number. Only for `quorate doc`", NULL, NULL},
     {"keys", F_MAP, false, "the keys of a map, each declared like an input. Only for `quorate doc`", NULL, NULL},
@@ -74,7 +74,7 @@ static const struct field action_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the action reads but does not change", NULL, NULL},
     {"changes", F_LIST, false, "the parts of the state that the action changes. quorate probes them again after the action", NULL, NULL},
     {"destroys", F_STRING, false, "the data that the action destroys. quorate asks for approval before the action", NULL, NULL},
-    {"leaves", F_STRING, false, "what the action leaves behind for people, such as a copy. The run names it at its end. ${NAME} becomes the value of an input or output", NULL, NULL},
+    {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. For the approval, quorate asks for the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
      "again: repeat the action. ask: ask the operator. Default: check if the action has `done`, otherwise ask", NULL, words_on_unknown},

@@ -2,7 +2,7 @@
 
 /* A draft is a table with a metatable and at most two entries. Their keys are the addresses of `original` and `changes`, which scripts cannot make. */
 static const char original, changes;
-/* The table of changes has the assigned values, and the copies of all tables that were read. The address of `removed` stands for nil, and is also a key
+/* The table of changes has the assigned values, and the copies of all tables that were read. The address of `removed` stands for nil. This address is also a key
  * after an entry was added or removed. */
 static const char removed;
 
@@ -36,7 +36,7 @@ bool draft_next_change(lua_State *L, int idx) {
     return false;
 }
 
-/* Replaces the table of the original on top of the stack by a copy that a script can change. */
+/* The table on top of the stack belongs to the original. Replaces this table by a copy that a script can change. */
 static void copy_entry(lua_State *L) {
     struct sandbox *b = sandbox_of(L);
     b->trusted++; /* no script limit applies to this copy. After an error, sandbox_pcall restores the counter */

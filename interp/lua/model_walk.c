@@ -142,7 +142,7 @@ static struct walk_hash hash_word(uint64_t word, uint64_t seed) {
     return (struct walk_hash){.h = {mix(word ^ seed), word + seed}};
 }
 
-/* For all values except tables. */
+/* Hashes a value that is not a table. */
 static struct walk_hash hash_scalar(lua_State *L, int idx, int type) {
     struct walk_hash r = {.opaque = 0};
     if (type == LUA_TSTRING) {
@@ -226,7 +226,7 @@ struct check {
 
 static bool check_value(lua_State *L, struct check *c, int depth, struct walk_hash *ret);
 
-/* Replaces the draft on top of the stack by an ordinary table. If nothing was changed, this is the original, and the function returns false without
+/* Replaces the draft on top of the stack by an ordinary table. If nothing was changed, the result is the original, and the function returns false without
  * computing the hash. */
 static bool check_draft(lua_State *L, struct check *c, int depth, struct walk_hash *ret) {
     const int result = lua_gettop(L), from = result + 1;

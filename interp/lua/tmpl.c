@@ -218,7 +218,7 @@ static const struct val *referred(const struct fill *f, const struct expr *e) {
     return len == strlen(e->text) ? v : NULL;
 }
 
-/* Lua has numbers without a text. So the text of a number, such as 3.10, comes from the value that the expression refers to. */
+/* A Lua number does not keep its spelling. So the text of a number, such as 3.10, comes from the value that the expression refers to. */
 static const struct val *with_text(const struct fill *f, const struct expr *e, const struct val *v) {
     if (!val_is(v, VAL_INT) && !val_is(v, VAL_DOUBLE))
         return v;

@@ -241,7 +241,7 @@ static void result(struct search *s) {
 
 /* ---- events that differ only in a name ---- */
 
-/* Whether this runbook and all runbooks that it uses are shipped and unchanged. Other runbooks can depend on parts of a name, so all events
+/* Whether this runbook and all runbooks that it uses are shipped and unchanged. Other runbooks can treat nodes differently because of their names, so all events
  * must be tried for them. */
 static bool is_shipped(struct search *s, const struct runbook *rb) {
     struct files *files = s->spec->ld->files;

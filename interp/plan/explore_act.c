@@ -156,7 +156,7 @@ static struct model *apply_effects(struct machine *m, const struct item *it, con
     const struct scope sc = eval_scope(&ev, origin_of_item(it));
     const char *part = st->neffects == 1 && model_has(c->model, st->effects[0].path) ? st->effects[0].path : NULL;
     const struct expr *whole = part && c == m->at ? tmpl_expr(st->effects[0].value) : NULL;
-    struct model *model = whole ? expr_state(ev.ld->sandbox, whole, &sc, part, m->scratch, err_new(m->scratch)) : NULL; /* faster, because it needs no val */
+    struct model *model = whole ? expr_state(ev.ld->sandbox, whole, &sc, part, m->scratch, err_new(m->scratch)) : NULL; /* this call is faster, because it creates no struct val */
     if (model)
         return model;
     const struct val *values = eval_effects(&ev, origin_of_item(it)).value; /* the plan reports effects that cannot be evaluated */

@@ -62,7 +62,7 @@ static const struct val *unknown_items(struct machine *m, const char *path, unsi
     return cluster_val(m->set, list);
 }
 
-/* Evaluates `if` and the list. If a result is only known during the run, chooses one. */
+/* Evaluates `if` and the list. If a result is only known during the run, the search tries the possible results (machine_choose). */
 static struct evaluated choose_opening(struct machine *m, const struct fan *f) {
     struct evaluated r = machine_eval(m, eval_if, origin_of_fan(f), f->step->cond, NULL);
     if (r.status == CALL_UNKNOWN) {

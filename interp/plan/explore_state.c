@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Copies and compares the progress of the steps. Of steps and items that are over, only the results that an expression reads count. So two sequences of steps
+/* Copies and compares the progress of the steps. If a step or an item is over, its result is compared only if an expression reads it. So two sequences of steps
  * with the same results lead to the same state. Equal values (cluster_val) and equal paths are stored once, and are compared by address. */
 
 static void copy_inside(struct arena *a, struct item *it);

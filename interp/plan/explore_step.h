@@ -105,7 +105,7 @@ struct evaluator machine_evaluator(const struct machine *m, const struct cluster
 /* Evaluates a key of a step, or returns the stored result. e, t: the expression or the template of this key; the other one is NULL. The value is stored
  * with cluster_val. The result has no `why`. */
 struct evaluated machine_eval(struct machine *m, eval_fn *key, struct origin o, const struct expr *e, const struct tmpl *t);
-/* A key of all data on which the value of this expression or template depends. */
+/* Returns a hash of all data on which the value of this expression or template depends. */
 struct key machine_eval_key(struct machine *m, struct origin o, const struct expr *e, const struct tmpl *t);
 
 /* explore_act.c: the possible outcomes of an act. */

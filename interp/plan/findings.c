@@ -102,7 +102,7 @@ static bool applies(const struct advice *a) {
     return a && (a->kind == ADVICE_APPLIES || a->kind == ADVICE_ANYTIME);
 }
 
-/* Chooses the first repair that applies, or else the last one. fix: a map or a list of maps. Returns false if a repair has a wrong form. */
+/* Chooses the first repair that applies, or else the last repair. fix: a map or a list of maps. Returns false if a repair has a wrong form. */
 static bool choose_repair(const struct look *k, const struct val *fix, struct finding *f) {
     const size_t n = val_is(fix, VAL_LIST) ? val_len(fix) : fix != NULL;
     for (size_t i = 0; i < n && !applies(f->repair); i++) {

@@ -35,11 +35,11 @@ struct findings {
 };
 
 /* Looks for findings in the parts that spec->state has. all: the result of advise_on for this state. Definitions with errors are reported as warnings in
- * err, because users could think that they had found nothing. */
+ * err, because users could otherwise think that these checks had passed. */
 struct findings findings_look(struct arena *a, struct loader *ld, const struct advisor *ad, const struct advise_spec *spec, const struct advice *all, size_t nall,
                               struct err *err);
-/* The finding to repair first: in the lowest layer with a fault, the first one with a runbook that applies, or else the first one. Without a fault, the first
- * warning with a runbook that applies. NULL: there is no such finding. */
+/* Returns the finding to repair first. This is a fault of the lowest layer that has faults. Faults with a runbook that applies have priority.
+ * Without a fault, returns the first warning with a runbook that applies. Returns NULL if no finding qualifies. */
 const struct finding *findings_first(const struct findings *f);
 
 #endif

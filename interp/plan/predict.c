@@ -40,7 +40,7 @@ static void predict_else(struct prediction *w, const struct frame *f, const char
         line_add(w, f, WILL_ELSE, KNOWN_ASSUMED, NULL)->why = arena_printf(w->arena, "only if '%s' fails", other);
 }
 
-/* The same for all steps inside an item that have not begun. */
+/* Calls predict_else for each step inside the item, unless the step has begun. */
 static void predict_else_inside(struct prediction *w, struct frame f, const struct item *it, const char *other) {
     for (struct fan *fan = it->fans; fan < it->fans + it->nfans; fan++)
         if (fan->status == FAN_WAITING) {

@@ -20,7 +20,7 @@ static struct result predict_success(struct prediction *w, const struct frame *f
     const struct step *st = it->fan->step;
     if (predict_has_errors(w))
         return result_open;
-    it->status = ITEM_ACTED; /* only these attempts are repeated in the plan, because they have changed the state */
+    it->status = ITEM_ACTED; /* the plan retries only attempts with this status, because they have changed the state */
     result_mark(w, it->path, known);
     const struct evaluated r = predict_quietly(w, f, eval_verify);
     if (r.status == CALL_OK && !r.ok && step_is_modelled(st) && known_expr(w, f, st->verify) != KNOWN_UNKNOWN)
@@ -193,7 +193,7 @@ static bool line_attests(struct prediction *w, struct plan_line *l) {
     const struct val *all = NULL, *named = val_get(w->ev.run, "attested");
     struct err *errs = err_new(w->arena);
     if (!plan_attests(w->arena, l->step, w->ev.state, l->with, NULL, &all, errs)) {
-        l->why = errs->first->message; /* the plan can do without the fact, because the run calls plan_attests again before the action */
+        l->why = errs->first->message; /* the plan does not need the fact, because the run calls plan_attests again before the action */
         return !strcmp(errs->first->code, "unobserved") || plan_attests(w->arena, l->step, w->ev.state, l->with, NULL, &all, w->ev.err);
     }
     struct val *missing = val_map_new(w->arena);
@@ -266,7 +266,7 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
 }
 
 /* Computes the inputs of a step, and reports the errors that would prevent the step from starting. Invalid inputs are not an error if the step may be
- * skipped, because its `if` can exclude them. */
+ * skipped, because its `if` can be false for these inputs. */
 static const struct val *predict_inputs(struct prediction *w, const struct frame *f, const struct item *it) {
     const struct step *st = it->fan->step;
     struct evaluator ev = w->ev;
@@ -282,7 +282,7 @@ static const struct val *predict_inputs(struct prediction *w, const struct frame
 
 struct result predict_attempt(struct prediction *w, const struct frame *f, struct item *it) {
     const struct step *st = it->fan->step;
-    const struct evaluated timeout = f->maybe ? predict_quietly(w, f, eval_timeout) : eval_timeout(&w->ev, f->at); /* `if` can exclude an invalid timeout */
+    const struct evaluated timeout = f->maybe ? predict_quietly(w, f, eval_timeout) : eval_timeout(&w->ev, f->at); /* an invalid timeout is not an error if the step may be skipped */
     const struct val *with = it->retries ? it->with : predict_inputs(w, f, it); /* all attempts use the inputs of the first attempt */
     if (predict_has_errors(w))
         return result_open;

@@ -25,7 +25,7 @@ struct question {
     const char *missing;  /* for an attestation: all members about which the same question must be answered before this step, as a value for --attest */
     bool fact;            /* the question is whether something has happened, not whether the run is allowed to continue. --yes never answers this question */
     bool action;          /* for a fact: the question is whether the action of a step has happened */
-    bool repeats;         /* for an action: if the answer is no, quorate begins the action again. Not in a rollback */
+    bool repeats;         /* for an action: if the answer is no, quorate begins the action again. This does not apply in a rollback */
 };
 /* how: the source of a yes ("--yes", "--approve", "terminal"), or the reason for a no ("denied on the terminal", ANSWER_NOBODY). If the
  * answer to a question with `fact` is not yes, ANSWER_NO says that the user typed no, and any other text says that there was no clear answer. */

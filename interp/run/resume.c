@@ -157,7 +157,7 @@ void orphan_end(struct live *l, bool not_done, const char *why) {
     if (words)
         val_show(words, &b, 200);
     ask_fact(l, arena_printf(x->scratch, "%s%s%s: this step had begun, but its outcome is unknown (%s). Did it happen?", title, words ? ", the command " : "",
-                             words ? b.data : "", why ? why : "the state does not show it"));
+                             words ? b.data : "", why ? why : "the state does not show the outcome"));
     buf_done(&b);
 }
 

@@ -27,7 +27,7 @@ struct bind {
     struct bind_want *wants;
     struct val *values; /* name → value of all inputs that are BOUND */
     bool started, failed;
-    bool last; /* nothing else can be computed, so defaults that read all inputs do not wait for the remaining inputs any more */
+    bool last; /* no other input can be computed. Defaults that read all inputs now stop waiting for the remaining inputs */
 };
 
 struct bind *bind_new(struct arena *a, const struct bind_spec *spec) {

@@ -127,7 +127,7 @@ static void read_default(struct loading *ld, struct input *in, const struct val 
     }
 }
 
-/* The values of a string are strings, also if the author wrote numbers, as in `enum: [3.9, 3.10]`. */
+/* The allowed values of a string input are strings, even if the author wrote numbers, as in `enum: [3.9, 3.10]`. */
 static const struct val *all_texts(struct arena *a, const struct val *list) {
     if (!list)
         return NULL;

@@ -73,7 +73,7 @@ static const struct field require_fields[] = {
 
 static const struct field backups_fields[] = {
     {"folder", F_STRING, true, "the folder on this machine; quorate also searches its direct subfolders", NULL, NULL},
-    {"days", F_INT, false, "diagnose warns if a layer has no readable backup from this number of days (default: 7)", NULL, NULL},
+    {"days", F_INT, false, "the maximum age of a backup in days (default: 7). diagnose warns if a layer has no newer readable backup", NULL, NULL},
     {0},
 };
 
@@ -319,7 +319,7 @@ static void read_backups(struct reading *r, const struct val *v) {
     if (days < 1 || days > most_days)
         err_add(r->err, val_get(v, "days")->mark, "bad-value", "'days' must be from 1 to %d, not %lld", most_days, days);
     if (!*val_get_str(v, "folder", ""))
-        err_add(r->err, v->mark, "bad-value", "'folder' must not be empty");
+        err_add(r->err, v->mark, "bad-value", "'folder' must be the path of the folder with the backups, not an empty text");
     r->site->backups = val_map_with(r->arena, val_map_with(r->arena, v, "days", val_int(r->arena, days)), "folder", val_str(r->arena, path_in(r, v, "folder")));
 }
 

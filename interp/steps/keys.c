@@ -89,7 +89,7 @@ struct evaluated eval_text(const struct evaluator *ev, struct origin o, const ch
 
 /* ---- conditions ---- */
 
-/* Evaluates a condition that must have the result `wanted`. otherwise: the beginning of `why` after the other result. */
+/* Evaluates a condition that must have the result `wanted`. If the result differs, `why` begins with the text `otherwise`. */
 static struct evaluated require(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e, bool wanted, const char *otherwise) {
     if (!e)
         return absent;

@@ -22,7 +22,7 @@ struct evaluated {
     enum call_result status;
     bool ok;                 /* the status is CALL_OK, and the condition is true or the value can be used */
     const struct val *value;
-    const char *why;         /* the reason for people if the step is skipped or fails because of this result */
+    const char *why;         /* the message for the operator if the step is skipped or fails because of this result */
     const char *detail;      /* the fact that is not known, or the message of the error without its position; or NULL */
 };
 
@@ -37,14 +37,14 @@ const char *eval_error_text(struct arena *a, const struct err *errs);
 
 /* Each of these functions evaluates a key of the step o.fan. If the step does not have the key, the result is `ok`. */
 typedef struct evaluated eval_fn(const struct evaluator *ev, struct origin o);
-/* With origin_of_fan. A step is skipped if a result is not ok. If the status is not CALL_OK, the step also blocks the steps that need it. */
+/* Call these with origin_of_fan. A step is skipped if a result is not ok. If the status is not CALL_OK, the step also blocks the steps that need it. */
 eval_fn eval_if;
 eval_fn eval_items;    /* for_each and try_each. value: the list */
-/* With origin_of_item, before the first attempt. An item is skipped if a result is not ok, but it fails if the status is not CALL_OK. */
+/* Call these with origin_of_item, before the first attempt. An item is skipped if a result is not ok, but it fails if the status is not CALL_OK. */
 eval_fn eval_if_again; /* see step_checks_again */
 eval_fn eval_unless;
-/* With origin_of_item. An attempt fails if a result is not ok. */
-eval_fn eval_inputs;   /* `with`, `command` and `on`. value: the inputs with their defaults, also if they are invalid; or NULL */
+/* Call these with origin_of_item. An attempt fails if a result is not ok. */
+eval_fn eval_inputs;   /* `with`, `command` and `on`. value: the inputs with their defaults, even if they are invalid; or NULL */
 eval_fn eval_timeout;  /* value: the time limit in ms. 0: no limit, or the limit is only known during the run */
 eval_fn eval_wait;     /* the attempt fails only after its timeout */
 eval_fn eval_verify;

@@ -130,7 +130,7 @@ bool fan_is_skipped_by_hand(const struct fan *f) {
 }
 
 static enum turn turn_of(const struct fan *f) {
-    const struct item *refused = fan_find_refusal(f); /* the exploration does not keep this item, but all its refusals are harmless */
+    const struct item *refused = fan_find_refusal(f); /* can be NULL in the exploration, where all refusals are harmless */
     return turn_after(f->outcome, f->outcome == OUT_SKIPPED ? f->already : !refused || refused_harmlessly(refused));
 }
 
@@ -253,7 +253,7 @@ static enum outcome try_each_outcome(struct fan *f) {
     return f->winner ? OUT_OK : other ? other->outcome : skipped ? OUT_SKIPPED : f->over == f->count ? OUT_FAILED : OUT_NONE;
 }
 
-/* The same for steps without try_each. After more than max_failures failures, the remaining items never begin, and the fan ends when no item is under
+/* Like try_each_outcome, for all other steps. After more than max_failures failures, the remaining items never begin, and the fan ends when no item is under
  * way. */
 static enum outcome items_outcome(const struct fan *f) {
     if (!fan_gave_up(f) && f->over < f->count)

@@ -1,4 +1,4 @@
-/* tree.h: the progress of the steps, and what follows when an attempt, an item or a step ends.
+/* tree.h: the progress of the steps, and the transitions at the end of an attempt, an item or a step.
  *
  * Planning, exploration and runs all keep their progress in this tree. So `needs`, `parallel`, `max_failures`, `try_each`, `first_of`, `retry`, `rescue`
  * and `on_failure` have the same meaning everywhere. The caller only chooses which step continues, and provides the paths and the outcomes of attempts.
@@ -83,9 +83,9 @@ struct item {
     bool effected;           /* the `effect` of this wait has happened, but did not make its condition true */
 };
 
-/* The fans and items that can possibly continue, in the order of their changes. The caller looks at the entries and then sets n to 0. */
+/* The fans and items that can possibly continue, in the order of their changes. The caller handles the entries and then sets n to 0. */
 struct agenda {
-    struct arena *arena; /* also for new fans and items */
+    struct arena *arena; /* holds the entries, and new fans and items */
     struct touched {
         struct fan *fan;
         struct item *item;
