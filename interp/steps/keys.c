@@ -182,6 +182,10 @@ struct evaluated eval_timeout(const struct evaluator *ev, struct origin o) {
     return r;
 }
 
+static const struct val *unknown_output(struct arena *a, const struct item *it, const char *name) {
+    return val_unknown(a, arena_printf(a, "%s.outputs.%s", it->path, name));
+}
+
 struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const struct val *base) {
     const struct step *st = o.fan->step;
     struct evaluated all = absent;
@@ -190,7 +194,7 @@ struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const
         val_map_set(ev->arena, out, base->map.pairs[i].key, base->map.pairs[i].val);
     for (size_t i = 0; i < st->noutputs && all.status != CALL_ERROR; i++) {
         const struct evaluated r = eval_template(ev, o, NULL, st->outputs[i].value);
-        val_map_set(ev->arena, out, st->outputs[i].name, r.ok ? r.value : val_null());
+        val_map_set(ev->arena, out, st->outputs[i].name, r.ok ? r.value : unknown_output(ev->arena, o.item, st->outputs[i].name));
         if (!r.ok && all.ok) {
             all = r;
             all.why = arena_printf(ev->arena, "its output '%s' cannot be evaluated: %s", st->outputs[i].name, r.why);
@@ -208,7 +212,7 @@ const struct val *outputs_predicted(struct arena *a, const struct item *it, cons
     for (size_t i = 0; i < (action ? val_len(declared) : sizeof streams / sizeof *streams); i++) {
         const char *name = action ? declared->map.pairs[i].key : streams[i];
         const struct val *v = val_get(predicted, name);
-        val_map_set(a, out, name, v ? v : val_unknown(a, arena_printf(a, "%s.outputs.%s", it->path, name)));
+        val_map_set(a, out, name, v ? v : unknown_output(a, it, name));
     }
     return out;
 }

@@ -48,7 +48,7 @@ eval_fn eval_inputs;   /* `with`, `command` and `on`. value: the inputs with the
 eval_fn eval_timeout;  /* value: the time limit in ms. 0: no limit, or the limit is only known during the run */
 eval_fn eval_wait;     /* the attempt fails only after its timeout */
 eval_fn eval_verify;
-/* value: the values in `base` and the step's own `outputs`. */
+/* value: the values in `base` and the step's own `outputs`. An output that cannot be evaluated is a val_unknown. */
 struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const struct val *base);
 /* Evaluates all entries of `effect` in the same state. value: path → new value, without the entries that cannot be evaluated. */
 eval_fn eval_effects;
