@@ -275,7 +275,7 @@ test-plans: $(OUT)/tests/model/model
 test-repair: $(BIN)
 	@tests/run repair repair $(BIN)
 
-# The validator, axe-core and the driver for Chromium come from npm. They need Node.js 20.19 or later.
+# The validator, axe-core and the driver for Chromium come from npm. They need Node.js 18.19 or later, which Debian 12 has.
 build/browser/installed: tests/browser/package.json tests/browser/package-lock.json
 	@command -v npm >/dev/null || .ci/install 'For the HTML pages' nodejs npm
 	$(Q)mkdir -p $(@D) && cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund && touch $(@F)
