@@ -12,7 +12,7 @@
 
 /* Prints plans and runs as HTML pages. */
 
-/* A report shows fewer details if it is larger than this, so that it fits into a mail or a ticket. */
+/* The size limit of a report, which must fit into a mail or a ticket. Above the limit, the report shows fewer details. */
 enum { bytes_per_step = 600, min_steps = 100 };
 
 bool prints_html(const struct app *c) {
@@ -85,7 +85,7 @@ void html_print_report(struct app *c, struct event *const *events, size_t n) {
 struct html_screen {
     struct screen screen;
     struct app *app;
-    struct val *records; /* the events as the texts that a journal has */
+    struct val *records; /* the events in the format of the journal */
 };
 
 static void keep_record(struct screen *screen, const struct event *e, const struct run *r) {

@@ -18,7 +18,7 @@ const char *next_command(struct app *c, const struct plan *p, const char *word);
 /* Calls the library's function PART.picture, which describes a part of the state in one line. Returns NULL if the library does not have this
  * function, or if the function fails. */
 const char *picture_text(struct app *c, const struct model *state, const char *part);
-/* Returns the texts about a plan that all its forms show, without the pictures. */
+/* Returns the texts that the screen and the HTML page of a plan share. Does not set the pictures. */
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command);
 /* Appends the short form of the plan (ui/plan_screen.h). command: the next command for the user, or NULL if the run continues by itself. */
 void plan_show(struct app *c, const struct prepared *p, const char *command, struct style style, struct buf *out);

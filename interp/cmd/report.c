@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* Prints a report about a run in Markdown, for people who were not there. Does not need the runbook, because the runbook can have changed after the
+/* Prints a report about a run in Markdown, for people who were not there. Does not need the runbook, because the runbook may have changed after the
  * run. Texts from other sources are in code spans, so that they cannot become links, mentions, HTML, headings or lists. */
 
 static size_t longest_run(const char *s, char of) {

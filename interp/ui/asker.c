@@ -44,7 +44,7 @@ static void at_once_no(void *ud) {
     const bool several = len != one && !(k->q.again && len == 2 * one + 1);
     k->done(k->ud, false,
             !who        ? ANSWER_NOBODY
-            : k->q.disk ? arena_printf(k->ui->arena, ANSWER_NOBODY ". Only if nothing needs the old data of %s, add --attest %s", k->q.attest, who)
+            : k->q.disk ? arena_printf(k->ui->arena, ANSWER_NOBODY ". Add --attest %s only if nothing needs the old data of %s", who, k->q.attest)
                         : arena_printf(k->ui->arena, ANSWER_NOBODY ". Only if %s can never start again with %s old state, add --attest %s", who,
                                        several ? "their" : "its", who));
     free(k);

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* Journals have the losses of a step and the kind of an attestation only in the texts that run/question.c writes. */
+/* A journal records the losses of a step and the kind of an attestation only in the texts that run/question.c writes. */
 static const char disk_words[] = "nothing needs the old data of ", disk_note[] = "attested that nothing needs the old data of this machine: ";
 
 struct reader {
@@ -15,7 +15,7 @@ struct reader {
     struct arena *arena;
     struct history_entry **tail;
     const struct val *about; /* the process that wrote the current event */
-    struct val *disks;       /* keys: machines whose attestation only gives up their old data */
+    struct val *disks;       /* keys: machines with the attestation that nothing needs their old data */
     struct val *named;       /* keys: all attested machines */
     struct val *returned;    /* keys: attested machines that were available after their attestation */
     struct val *automatic;   /* the decision that lists the steps which --yes has approved in this process, or NULL */
@@ -219,7 +219,7 @@ static void read_step_event(struct reader *r, const struct event *e) {
 
 /* ---- the run ---- */
 
-/* An attestation is about the old member. So it does not explain a later silence of a machine that has answered in between. */
+/* An attestation applies only to the old member. After a machine has answered again, the drawings no longer mark it as lost. */
 static const struct val *still_attested(struct reader *r, const struct val *drawing) {
     struct val *names = val_map_new(r->arena);
     for (size_t i = 0; i < val_len(r->h->attested); i++) {

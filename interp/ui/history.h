@@ -1,4 +1,4 @@
-/* history.h: collects the steps, states and decisions of a run from its events. Does not need the runbook, which can have changed after the run. */
+/* history.h: collects the steps, states and decisions of a run from its events. Does not need the runbook, which may have changed after the run. */
 #ifndef UI_HISTORY_H
 #define UI_HISTORY_H
 
@@ -45,7 +45,7 @@ struct history {
     size_t nattempts;
     struct map *steps;          /* path → struct history_step */
     struct map *parts;          /* name → struct history_part, only for parts with a drawing */
-    const struct val *attested; /* a map whose keys are the attested machines, without those whose old data was only given up */
+    const struct val *attested; /* a map whose keys are the machines that cannot come back with their old state */
     struct val *decisions;      /* {decisions: […]} for html/report.html */
     struct val *remaining;      /* texts about failed postconditions and a kept lock, since the last resume */
     const struct event *started, *last;

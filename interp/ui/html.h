@@ -1,11 +1,11 @@
-/* html.h: fills the templates in ui/html with values. Only the templates contain markup. Each value is masked and escaped, and no tag can prevent this.
+/* html.h: fills the templates in ui/html with values. Only the templates contain markup. Every tag masks and escapes its value.
  *
  *   {{key}}            the value as text
  *   {{#key}}…{{/key}}  the content once for a map, or once for each map in a list. Tags in the content read only the keys of this map
  *   {{?key}}…{{/key}}  the content, unless the value is missing, null, false or empty
  *   {{^key}}…{{/key}}  the content, if the value is missing, null, false or empty
  *   {{>file}}          another template
- * Indents and empty lines of the templates are left out. */
+ * html_render leaves out the indents and empty lines of the templates. */
 #ifndef UI_HTML_H
 #define UI_HTML_H
 

@@ -13,13 +13,13 @@ static const struct {
     const char *name, *label, *meaning;
 } states[STATE_COUNT] = {
     {"leader", "leader", "The leader of its group."},
-    {"up", "available", "It works, and takes part in its group."},
-    {"silent", "no answer", "It may still run, for example behind a network cut."},
+    {"up", "available", "The member works and takes part in its group."},
+    {"silent", "no answer", "The member may still run, for example behind a network cut."},
     {"faulty", "fault", "The word in the box names the problem."},
-    {"locked", "locked", "It runs, but waits for the unlock key."},
-    {"unknown", "not known", "quorate does not know whether it works."},
-    {"new", "new", "It is available, and the earlier state did not list it. A machine that joins again is a new member."},
-    {"attested", "lost", "It does not answer, and the operator attested that it cannot come back with its old state."},
+    {"locked", "locked", "The member runs, but waits for the unlock key."},
+    {"unknown", "not known", "quorate does not know whether the member works."},
+    {"new", "new", "The member is available, and the earlier state did not list it. A machine that joins again is a new member."},
+    {"attested", "lost", "The member does not answer. The operator attested that the member cannot come back with its old state."},
 };
 
 /* ---- read a drawing ---- */
@@ -74,7 +74,7 @@ static struct member_index index_members(struct arena *a, const struct val *draw
     return all;
 }
 
-/* A member without an ID, such as a locked engine, has its name as its ID. It is then compared by its name. */
+/* A member without an ID, such as a locked engine, has its name as its ID. So this function also compares IDs with names. */
 static bool is_listed(struct member_index index, const struct member *m) {
     return map_get(index.by_id, m->id) || map_get(index.by_id, m->name) || map_get(index.by_name, m->id);
 }
@@ -230,7 +230,7 @@ struct tally {
     size_t n;
 };
 
-/* Counts the workers by their label. Each worker is a small square. Workers that are not available are named, unless all have the same label. */
+/* Counts the workers by their label. Each worker is a small square. Names the unavailable workers, unless all workers have the same label. */
 static void add_tallies(struct canvas *c, const struct val *workers, struct val *figure) {
     struct arena *a = c->arena;
     struct map *tallies = map_new(a);

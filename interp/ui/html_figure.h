@@ -6,7 +6,7 @@
 #include "base/map.h"
 #include "value/val.h"
 
-/* What all figures of a page share. */
+/* The data that all figures of a page share. */
 struct canvas {
     struct arena *arena;
     /* Returns the drawing of a part, or NULL if the part has none. */

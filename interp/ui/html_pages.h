@@ -9,8 +9,8 @@
 enum html_detail {
     DETAIL_ALL,   /* complete values, all notes, and the printed lines */
     DETAIL_LONG,  /* shortened values, and the last notes */
-    DETAIL_SHORT, /* the same with shorter values */
-    DETAIL_NONE,  /* the same without inputs and outputs */
+    DETAIL_SHORT, /* like DETAIL_LONG, with shorter values */
+    DETAIL_NONE,  /* like DETAIL_SHORT, without inputs and outputs */
 };
 /* kept: the result of kept_texts (screens.h), or NULL. */
 const struct val *html_report(struct canvas *c, const struct history *h, const struct val *kept, enum html_detail detail);

@@ -57,14 +57,16 @@ static void add_summary(const struct report *r, const struct history_part *part)
     struct arena *a = r->arena;
     const char *first = drawing_summary(a, part->first.drawing), *last = drawing_summary(a, part->last.drawing);
     const char *before = first ? arena_printf(a, "At first, %s had %s. ", part->title, first) : "";
-    const char *after = last && part->first.drawing != part->last.drawing
-                            ? arena_printf(a, "%s, %s had %s.", r->is_complete ? "At the end" : "In the last record", first ? "it" : part->title, last)
-                            : "";
+    const char *when = r->is_complete ? "At the end" : "In the last record", *after = "";
+    if (last && part->first.drawing != part->last.drawing)
+        after = arena_printf(a, "%s, %s had %s.", when, first ? "it" : part->title, last);
+    else if (first && !last)
+        after = arena_printf(a, "%s, the quorum of %s was not known.", when, part->title);
     if (*before || *after)
         html_add(a, r->page, "summary", NULL, arena_printf(a, "%s%s", before, after));
 }
 
-/* Does not repeat a message that the unfolded step or the list of the remaining work has. */
+/* Returns a general text if the page already shows the message in the unfolded step or under "Still to do". */
 static const char *result_message(const struct report *r) {
     const char *message = val_get_str(r->h->last->data, "message", "");
     if (r->blamed && r->status == EXIT_UNKNOWN)
@@ -116,7 +118,7 @@ static void add_result(const struct report *r) {
 
 /* ---- losses, warnings and remaining work ---- */
 
-/* A step that began and did not succeed can have destroyed the data, too. */
+/* A step that began and did not succeed may still have destroyed the data. */
 static void add_losses(const struct report *r) {
     struct arena *a = r->arena;
     struct map *losses = map_new(a);
@@ -189,7 +191,7 @@ static void add_part(const struct report *r, struct canvas *c, const struct hist
     struct arena *a = r->arena;
     struct val *pair = html_add(a, r->page, "parts", part->title, NULL);
     const struct history_state *first = &part->first, *last = &part->last;
-    const char *doubt = r->open ? arena_printf(a, "The outcome of step %zu is unknown, so the cluster can be in another state.", r->open->number) : NULL;
+    const char *doubt = r->open ? arena_printf(a, "The outcome of step %zu is unknown, so the drawing may be out of date.", r->open->number) : NULL;
     html_append(a, pair, "figures", figure_make(c, &(struct figure_spec){.caption = part->is_late ? "First recorded state" : "Before", .remark = history_clock(a, first->at),
                                                                          .drawing = first->drawing, .attested = first->attested}));
     struct val *after = first->drawing == last->drawing

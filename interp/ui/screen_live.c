@@ -98,7 +98,7 @@ static void add_running(struct arena *a, const struct live_screen *v, const stru
 static void add_hint(struct arena *a, const struct live_screen *v, bool acting, struct style s, struct buf *out) {
     const bool real = val_get_bool(v->run->started, "real", true);
     para_line(out, s, 2, 2, LOOK_DIM,
-              v->run->stopping ? "Stopping. Ctrl-C again cancels the running steps. Then their outcomes can stay unknown."
+              v->run->stopping ? "Stopping. A second Ctrl-C cancels the running steps. Their outcomes may then be unknown."
               : acting         ? "Ctrl-C lets the running steps end, then stops the run."
               : real           ? arena_printf(a, "Ctrl-C stops the run. To continue it: quorate resume %s", v->run->id)
                                : "Ctrl-C stops the run.");

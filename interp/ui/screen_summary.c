@@ -24,6 +24,8 @@ static char *tolerance_text(struct arena *a, const char *part, const struct val 
 static void observe_part(struct summary *v, const char *part, const struct val *value) {
     const char *text = v->spec->picture ? v->spec->picture(v->spec->ud, part, value) : NULL;
     map_put(v->tolerance, part, tolerance_text(v->arena, part, value));
+    if (!text && map_get(v->now, part)) /* the earlier picture is out of date */
+        text = arena_printf(v->arena, "%s: not known", layer_title(part));
     if (!text)
         return;
     char *copy = arena_strdup(v->arena, text);
@@ -63,18 +65,23 @@ static void print_pictures(const char *label, const struct map *pictures, struct
         }
 }
 
-/* Prints the data that the run has destroyed, or may have destroyed. *ret_final: some of this data cannot be restored. */
-static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final) {
+/* Prints the data that the run has destroyed, or may have destroyed. A failed step counts, because an engine can report an error after
+ * the change. *ret_final: some of this data cannot be restored. *ret_all_failed: all steps with a permanent loss have failed. */
+static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
     struct buf texts = BUF_INIT;
     *ret_final = false;
+    *ret_all_failed = true;
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value;
         const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
         const char *text = d && it->attempt ? val_get_str(d->decl, "destroys", NULL) : NULL;
-        if (!text || (it->outcome != OUT_OK && it->outcome != OUT_UNKNOWN))
+        if (!text || (it->outcome != OUT_OK && it->outcome != OUT_UNKNOWN && it->outcome != OUT_FAILED))
             continue;
-        *ret_final |= val_get_bool(d->decl, "no_return", false);
-        text = it->outcome == OUT_UNKNOWN ? arena_printf(a, "perhaps %s", text) : text;
+        if (val_get_bool(d->decl, "no_return", false)) {
+            *ret_final = true;
+            *ret_all_failed &= it->outcome == OUT_FAILED;
+        }
+        text = it->outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
         if (!strstr(texts.data, text))
             buf_printf(&texts, "%s%s", texts.len ? "; " : "", text);
     }
@@ -118,17 +125,19 @@ static const char *attested_text(struct arena *a, const struct summary *v, const
 
 bool summary_print(const struct summary *v, const struct run *r, struct style s, struct buf *out) {
     struct arena *a = arena_new();
-    bool final;
+    bool final, all_failed;
     print_pictures("before", v->before, s, out);
     print_pictures("now", v->now, s, out);
     print_pictures("", v->tolerance, s, out);
-    print_gone(a, r, s, out, &final);
+    print_gone(a, r, s, out, &final, &all_failed);
     print_kept(a, r, s, out);
     if (v->blocked)
         print_row("not run", arena_printf(a, "%zu step%s", v->blocked, v->blocked == 1 ? "" : "s"), s, out);
     const char *lost = final ? attested_text(a, v, r) : NULL;
     buf_addc(out, '\n');
-    if (lost)
+    if (lost && all_failed)
+        para_line(out, s, 0, 6, LOOK_WARN, arena_printf(a, "Do not start %s with the old data. The run may have changed the members already.", lost));
+    else if (lost)
         para_line(out, s, 0, 6, LOOK_WARN, arena_printf(a, "NEVER start the old disks of %s again. They would continue the old cluster.", lost));
     arena_free(a);
     return final;
