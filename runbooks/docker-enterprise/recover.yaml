@@ -104,6 +104,8 @@ steps:
     uses: runbook:swarm/recover-quorum
     with:
       managers: ${{ inputs.managers }}
+      # UCP may delete its databases on a machine that joins as a worker. Without a backup, an old manager can have the last good copy.
+      rejoin_as_workers: ${{ inputs.ucp_backup ~= nil }}
       grace: ${{ inputs.grace }}
       replacements: ${{ inputs.replacements }}
       data_path_addr: ${{ inputs.data_path_addr }}

@@ -52,6 +52,10 @@ inputs:
     type: map
     default: {}
     description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
+  rejoin_as_workers:
+    type: boolean
+    default: true
+    description: Let old managers join as workers if the swarm has enough managers. With false, they stay outside the swarm
 
 state:
   swarm: { probe: swarm.cluster }
@@ -136,7 +140,7 @@ steps:
         timeout: 3m
       - id: join
         title: Join ${{ item.name }} again, with the role ${{ state.swarm.quorum.voters < inputs.managers and item.role or "worker" }}
-        if: state.swarm.quorum.voters < inputs.managers or not contains(inputs.join, item.name)
+        if: state.swarm.quorum.voters < inputs.managers or not contains(inputs.join, item.name) and (inputs.rejoin_as_workers or item.role == "worker")
         uses: swarm.join
         with:
           node: ${{ item.name }}
@@ -201,7 +205,7 @@ steps:
         # A machine joins as a worker only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
         if: >-
           swarm.can_join(state.swarm, item.name) and (state.swarm.quorum.voters < inputs.managers and item.role == "manager" or
-          not contains(inputs.join, item.name) and (not steps.leave.skipped or item.role == "worker" and state.swarm.engines[item.name].swarm_dir == "empty"))
+          not contains(inputs.join, item.name) and (inputs.rejoin_as_workers and not steps.leave.skipped or item.role == "worker" and state.swarm.engines[item.name].swarm_dir == "empty"))
         uses: swarm.join
         with:
           node: ${{ item.name }}

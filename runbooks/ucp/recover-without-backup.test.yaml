@@ -43,7 +43,7 @@ cases:
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     expect:
-      order: ["force.return[node2].leave", "force.return[node2].remove", "force.return[node2].join", rebuild.backup, rebuild.uninstall, rebuild.restore, "rebuild.again[node2].promote",
+      order: ["force.return[node2].leave", "force.return[node2].remove", rebuild.backup, "rebuild.reach[node2]", rebuild.uninstall, rebuild.restore, "rebuild.again[node2].promote",
               "rebuild.again[node3].join", rebuild.backup_after]
       state: [ state.swarm.quorum.voters == 5, ucp.problem_summary(state.ucp) == "" ]
 
@@ -134,6 +134,12 @@ cases:
     fail: { backup: failed }
     expect: { exit: 1, never: [rebuild.uninstall], state: [ state.ucp.installed ] }
 
+  - name: if the backup fails, an old manager with a copy of UCP's data is still outside the swarm
+    world: worlds/five-lost-three.yaml
+    attest: [node3, node4, node5]
+    fail: { backup: failed }
+    expect: { exit: 1, never: ["force.return[node2].join"], state: [ state.swarm.engines.node2.local_state == "inactive" ] }
+
   - name: with UCP 3.1, a failed backup stops UCP on the manager, but keeps its data
     set: { ucp.version: 3.1.4 }
     fail: { backup: fails }
@@ -142,15 +148,12 @@ cases:
   - name: if a machine cannot join, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
-    set: &outside
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     fail: { "rebuild.reach": failed }
     expect: { exit: 1, never: [rebuild.uninstall] }
 
   - name: if the join of a machine does not end, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
-    set: *outside
     fail: { "rebuild.reach": slow }
     expect: { exit: 7, never: [rebuild.uninstall] }
 
@@ -237,7 +240,6 @@ cases:
   - name: if a former manager joins the wrong side of a split brain, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
-    set: *outside
     happen:
       "rebuild.reach":
         swarm.split: true

@@ -6,6 +6,7 @@ description: |
   Use this runbook only if you have no backup of UCP, because data that only the lost managers had is lost. If you have a backup, use ucp/restore-from-backup.
   If the swarm has no quorum, a new cluster is forced from the remaining manager. On this manager, UCP is backed up, uninstalled, and restored from the new
   backup. Then other machines become managers again, and a second backup is made. Existing tasks may be stopped or suspended.
+  After a new cluster is forced, the other old managers stay outside the swarm until the backup is saved, so that they keep their copies of UCP's data.
   From UCP 3.2 on, the backup of a manager that has lost its quorum can fail. Then UCP is not changed, and only an older backup can help.
   Uninstalling UCP waits for every node. So the records of dead nodes are removed before the uninstall. Docker's instructions remove them after the restore.
   Each manager that does not answer needs an attestation (--attest NODE): this machine can never start again with its old state.
@@ -108,6 +109,8 @@ steps:
     with:
       survivor: ${{ inputs.survivor }}
       managers: 1
+      # UCP may delete its databases on a machine that joins as a worker. If the backup fails, an old manager can have the last good copy.
+      rejoin_as_workers: false
       grace: ${{ inputs.grace }}
       autolock: ${{ inputs.autolock }}
       copy_aside: ${{ inputs.copy_aside }}
