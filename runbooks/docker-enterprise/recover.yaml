@@ -77,7 +77,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. Machines that replace a lost node need them here"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
   outside:
     type: list
     items: node

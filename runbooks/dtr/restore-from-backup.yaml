@@ -28,7 +28,7 @@ inputs:
     type: string
     pattern: "^[0-9a-f]{12}$"
     default: ${{ dtr.backed_up_replica(state.dtr, state.backup.node, state.backup.replica) }}
-    description: The ID of the replica that was backed up, which the restored replica gets; without it, a new ID
+    description: The ID of the replica that was backed up. The restored replica gets this ID, or a new ID if this input has no value
   node:
     type: node
     default: ${{ dtr.best_restore_node(state.dtr, site.nodes, inputs.replica) }}
@@ -56,7 +56,7 @@ inputs:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: "Why the volumes dtr-registry-ID of the old replicas can be deleted: their images are stored elsewhere, or were copied. After they were copied, the run waits until the images are in the volume of the new replica"
+    description: "Why the volumes dtr-registry-ID of the old replicas can be deleted: their images are stored elsewhere, or were copied. With 'copied', the run waits until the images are in the volume of the new replica"
   external_url:
     type: string
     default: ${{ dtr.external_url(site, inputs.node) }}

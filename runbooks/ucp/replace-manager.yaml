@@ -5,7 +5,7 @@ version: 1.0.0
 title: Replace a faulty manager while UCP has its quorum
 description: |
   A manager is lost, or UCP does not work on it, but the other managers keep the quorum of the swarm and of UCP's databases. The runbook first waits, because
-  UCP can repair some faults by itself. Then it demotes the manager and removes it from the swarm. Its machine, or a new machine with the same name, joins with
+  UCP can repair some faults by itself. Then the runbook demotes and removes the manager. The same machine, or a new machine with the same name, joins with
   the same labels, and gets UCP's data from the other managers. The tasks on this manager restart. The runbook never uninstalls or restores UCP.
   A manager that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with its old state.
 
@@ -26,7 +26,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, the nodes keep theirs, if quorate can read them. Machines that replace a lost node need them here"
+    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, a node keeps its setting if quorate can read it. A machine that replaces a lost node gets this setting only from this input"
 
 state:
   swarm: { probe: swarm.cluster }

@@ -1,4 +1,4 @@
--- The faults that `quorate diagnose` looks for in DTR. If DTR was not found, the capabilities of DTR tell whether this is a fault.
+-- The faults that `quorate diagnose` looks for in DTR. If DTR was not found, the capabilities of DTR decide whether this is a fault.
 
 local findings = {}
 
@@ -48,7 +48,7 @@ findings.replica_unhealthy = finding {
 }
 
 findings.even_replicas = finding {
-  summary = "The number of replicas does not protect DTR well",
+  summary = "DTR has only one replica, or an even number of replicas",
   severity = "warning",
   needs = { "dtr" },
   when = function(state)

@@ -307,7 +307,7 @@ observation.observe = func {
       return ctx.fail(why)
     end
     local d = dtr.build_state(seen)
-    -- The engine reads all folders of a volume for its size. So quorate only asks for the volumes that a removal or a restore would delete.
+    -- Measuring a large volume can take long. So quorate only asks for the volumes that a removal or a restore would delete.
     local at_risk = filter(found, function(_, id) return not d.quorum.held or d.replicas[id] ~= nil and d.replicas[id].health ~= "healthy" end)
     if d.quorum.held and not next(at_risk) then return d end
     seen.sizes = ask_sizes(ctx, at_risk)

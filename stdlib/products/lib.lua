@@ -148,7 +148,7 @@ function lib.other_product(kind, containers)
   return nil
 end
 
--- Whether a URL has an answer for this path alone. Load balancers can give the same answer to every path, so that it shows nothing about the product.
+-- Whether a URL has an answer for this path alone. Load balancers can give the same answer to every path, and this answer shows nothing about the product.
 -- `ask(path)`: sends a GET request for a path of the URL. → true or false, and the answer
 function lib.answers(ask, path)
   local answer = ask(path)

@@ -217,7 +217,7 @@ local function controller_port(e)
   return nil
 end
 
--- All managers have the same port. So a manager that does not tell its port is asked at the port of another manager.
+-- All managers have the same port. So a manager that does not report its port is asked at the port of another manager.
 observation.controller_ports = func {
   summary = "controller_ports(seen) → the port of UCP's controller on each manager, by node",
   call = function(seen)
@@ -287,7 +287,7 @@ local function ask(ctx, url)
   return ctx.http{ url = url, insecure = true, certificate = true, timeout = http_timeout }
 end
 
--- Web servers can answer each path with a web page and status 200. Such an answer does not come from UCP's /_ping.
+-- Web servers can answer each path with a web page and status 200. This answer does not come from UCP's /_ping.
 local function is_page(answer) return answer.ok and type(answer.body) == "string" and string.find(answer.body, "^%s*<") ~= nil end
 
 -- Asks UCP's URL in the site which product answers there. → whether the answer is like UCP's, and the name of another product

@@ -89,7 +89,7 @@ replacement.obstacle_to_replacing = func {
     end
     for name, m in pairs(u.managers) do
       if m.answers and not swarm_manager(s, name) then
-        return name .. " is not a manager of the swarm, but still has UCP's databases. If UCP does not remove them within a few minutes, remove the " ..
+        return name .. " is not a manager of the swarm, but still has UCP's databases. If the databases remain after a few minutes, remove the " ..
           "containers and volumes ucp-* on " .. name .. " (docker rm -f, docker volume rm)"
       end
     end

@@ -11,7 +11,7 @@ return action {
                stdin = { type = "path", description = "file for the standard input of the container" },
                stdout = { type = "path", description = "file for the standard output of the container" } },
   outputs  = { exit = { type = "integer", description = "exit status of the container" },
-               stdout = { type = "string", description = "standard output of the container; empty if it went to a file. If it is longer than 1 MiB, a step that reads it fails" } },
+               stdout = { type = "string", description = "standard output of the container; empty if it went to a file. A step fails if it reads an output that is longer than 1 MiB" } },
 
   images = function(_, with) return { [with.node] = with.image } end,
 

@@ -45,7 +45,7 @@ local function check(ctx, f, doubts)
     doubts[#doubts + 1] = f.file .. " is encrypted"
     f.kind = nil
   elseif f.sha256 and ctx.sha256(f.file) ~= f.sha256 then
-    f.problem = f.file .. " does not have the checksum that its manifest has"
+    f.problem = f.file .. " does not match the checksum in its manifest"
   else
     f.kind, f.readable = f.kind or lib.backup_kind(a), true
   end

@@ -14,10 +14,10 @@ local function names(what, id)
   return r
 end
 
--- DTR's tool has no option that keeps a volume. So quorate deletes the other parts through the engine.
+-- quorate assumes that DTR's tool deletes all volumes of the replica. So quorate deletes the other parts through the engine.
 local function destroy_except_images(ctx, d, id, node)
   if lib.busy(d) then return ctx.fail("DTR's tool runs on " .. next(d.busy) .. ". Wait until this tool has ended") end
-  if not node then return ctx.fail("it is not known on which node the replica " .. id .. " runs. Add all nodes of DTR to the site") end
+  if not node then return ctx.fail("quorate does not know on which node the replica " .. id .. " runs. Add all nodes of DTR to the site") end
   products.delete(ctx, node, names("containers", id), filter(names("volumes", id), function(name) return name ~= "dtr-registry-" .. id end))
   return {}
 end

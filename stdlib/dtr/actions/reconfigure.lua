@@ -7,7 +7,7 @@ local products = library "products"
 local function lost_tags(version, with)
   local settings = with.settings
   if any(with.args or {}, function(word) return string.find(word, "^%-[%w-]*storage") ~= nil end) then
-    return "a change of the storage can drop all tags. Write its options under 'settings' instead of 'args', so that quorate can check them"
+    return "a change of the storage can drop all tags. Write the storage options under 'settings' instead of 'args', so that quorate can check them"
   end
   if dtr.storage_change_drops_tags(version, settings["nfs-storage-url"]) then
     return "DTR " .. version .. " drops all tags when nfs-storage-url is reconfigured; upgrade to 2.6.4 or later first"

@@ -6,7 +6,7 @@ local products = library "products"
 
 -- Why the copy on the node may still be needed; nil if it can be deleted. `local_state`: the state of the node's engine in the swarm.
 local function refusal(u, node, local_state)
-  if local_state ~= "inactive" then return "quorate could not confirm that it has left the swarm" end
+  if local_state ~= "inactive" then return "quorate could not confirm that this node has left the swarm" end
   for _, key in ipairs{ "kv", "auth" } do
     local healthy = count(u.managers, function(m, name) return name ~= node and m.ping == "healthy" and m[key] ~= "stopped" and m[key] ~= "absent" end)
     if healthy < lib.majority(u.managers, key).needed then return "too few other managers are healthy" end
@@ -37,7 +37,7 @@ return action {
     local node, engine, u = with.node, ctx.docker(with.node), ucp.observe(ctx)
     local info = engine:get("/info", { timeout = 30 })
     local why = refusal(u, node, info.ok and (info.body.Swarm or {}).LocalNodeState)
-    if why then return ctx.fail(node .. ": its copy of UCP's databases is not deleted, because " .. why .. " (" .. ucp.picture(u) .. ")") end
+    if why then return ctx.fail(node .. ": quorate did not delete UCP's databases, because " .. why .. " (" .. ucp.picture(u) .. ")") end
     products.delete(ctx, node, map(products.ucp.manager_containers, "value"), map(products.ucp.manager_volumes, "value"))
     return {}
   end,
