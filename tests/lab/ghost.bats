@@ -63,7 +63,7 @@ runbooks() {
 	quorate_as ghost run ghost.yaml --yes --accept-risk swarm.odd_voters
 	exits ghost 0
 	says ghost 'accepted risk, swarm.odd_voters'
-	says ghost "the result differs from the prediction, but the run can continue (state.swarm.quorum.voters: predicted 2, observed 3)"
+	says ghost 'the result differs from the prediction, but the run can continue \(state.swarm.quorum.voters: predicted 2, observed 3\)'
 }
 
 @test "the swarm has one record without an engine" { same 1 count ghosts; }

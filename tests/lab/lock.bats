@@ -223,7 +223,7 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	as bob six unlock "$run" --yes
 	exits six 0
 	says six '^node1: removed'
-	says six '^node3: (silent|no answer)'
+	says six '^node3: this engine could still have the lock'
 	same "- - $run" holders
 	reach bob node3
 	as bob seven unlock "$run" --yes

@@ -83,7 +83,8 @@ changed() {
 		  - { id: active, uses: swarm.set_availability, with: { node_id: $node, availability: active } }
 		  - { id: back, uses: swarm.scale, with: { service: idle, replicas: 0 } }
 	YAML
-	quorate_as scale run "$BATS_TEST_TMPDIR/scale.yaml" --yes
+	# web has a local volume. If its task runs on the worker, the loss of this worker can break the rule.
+	quorate_as scale run "$BATS_TEST_TMPDIR/scale.yaml" --yes --accept-risk swarm.local_volume
 	exits scale 0
 	changed . idle
 	changed '.Mode.Replicated.Replicas = 2' web

@@ -131,7 +131,7 @@ forms_of() {
 	wrong repair 4 'node4 does not answer and may have' run dtr/repair-replicas --input replicas=1 --input join_on=node3 --yes
 	wrong emergency 4 'node4 does not answer and may have' run dtr/emergency-repair --input replicas=1 --yes
 	wrong backup 4 'No replica' run dtr/backup --input file=x.tar --yes
-	wrong cut 4 'cut off|incomplete|read to its end' run dtr/restore-from-backup --input file=cut.tar --input node=node3 --input replicas=1 --yes
+	wrong cut 4 'could not read cut.tar to its end' run dtr/restore-from-backup --input file=cut.tar --input node=node3 --input replicas=1 --yes
 }
 
 @test "after the loss of the quorum, UCP and DTR are not changed, and older plans are refused" {
