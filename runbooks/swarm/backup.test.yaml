@@ -71,6 +71,11 @@ cases:
     inputs: { file: /backups/swarm.tgz, node: node1 }
     expect: { verdict: refused, message: node1 is the leader }
 
+  - name: a backup of a manager whose engine does not answer is refused
+    world: worlds/lost-one.yaml
+    inputs: { file: /backups/swarm.tgz, node: node3 }
+    expect: { verdict: refused, message: The engine of node3 does not answer }
+
   - name: a backup of a worker is refused
     inputs: { file: /backups/swarm.tgz, node: node4 }
     expect: { verdict: refused, message: is not a reachable manager }

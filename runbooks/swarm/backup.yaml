@@ -45,6 +45,8 @@ preconditions:
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: (state.swarm.engines[inputs.node] or {}).answers ~= false
+    message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). Try again, or choose another manager: quorate run swarm/backup --input node=NODE"
   - check: swarm.is_working_manager(state.swarm, inputs.node)
     message: "${{ inputs.node }} is not a reachable manager (${{ swarm.picture(state.swarm) }}). Choose another manager: quorate run swarm/backup --input node=NODE"
   - check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
