@@ -72,7 +72,8 @@ preconditions:
     message: "Do not restore a backup yet: ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again. Only if these machines can never start again with their old state: quorate run ucp/restore-from-backup --input file=BACKUP --attest ${{ table.concat(ucp.silent_nodes(state.ucp, site.nodes), ',') }}"
   - check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
     message: "Do not restore a backup yet: ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works. To remove all parts of UCP that were found, and restore the backup: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
-  - check: ucp.problem_summary(state.ucp) ~= "" or inputs.though_healthy
+  # ucp.trouble is an alias of ucp.problem_summary. The check keeps its text of version 0.1.0, because a script can search a plan for this text.
+  - check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
     message: "UCP is healthy (${{ ucp.picture(state.ucp) }}), so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
     message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If it cannot work again, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
