@@ -208,16 +208,18 @@ static void still_waiting(void *ud) {
         const struct item *it = i.value;
         if (!waits(it))
             continue;
-        struct buf b = BUF_INIT, since = BUF_INIT;
+        if (!p->timer)
+            p->timer = loop_timer(p->loop, waiting_ms, still_waiting, p);
         const int64_t now = clock->wall_ms(clock);
-        duration_print(&since, now > it->started_at ? (now - it->started_at) / 1000 * 1000 : 0);
+        if (now - it->started_at < 1000) /* an earlier wait has started the timer */
+            continue;
+        struct buf b = BUF_INIT, since = BUF_INIT;
+        duration_print(&since, (now - it->started_at) / 1000 * 1000);
         add_words(a, now, it->path, (struct event_words){"wait", LOOK_PLAIN, arena_printf(a, "still waiting, for %s so far", since.data), NULL}, p->style, &b);
         out_buf(p->out, &b);
         fflush(p->out);
         buf_done(&b);
         buf_done(&since);
-        if (!p->timer)
-            p->timer = loop_timer(p->loop, waiting_ms, still_waiting, p);
     }
     arena_free(a);
 }
