@@ -7,7 +7,7 @@ load scenario
 
 id=00000000000a
 volume=dtr-registry-$id
-image=127.0.0.1:4443/admin/sleep:1 # an engine accepts any certificate of a registry on its own machine
+image=127.0.0.1:4443/admin/sleep:1 # an engine accepts any certificate of a registry on its own machine (seen on Docker Engine 20.10.24)
 
 setup_file() {
 	lab_claim "$QUORATE"

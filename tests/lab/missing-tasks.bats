@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Services that lack tasks for different reasons. quorate must name each cause and a command that removes it, and must restart only tasks that this can help.
+# Services that lack tasks for different reasons. quorate must name each cause and a command that removes the cause. quorate may restart a task only if a restart can help.
 
 bats_require_minimum_version 1.5.0
 load scenario

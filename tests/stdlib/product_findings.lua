@@ -1,4 +1,4 @@
--- What `quorate diagnose` finds about the certificates and the databases of UCP and DTR. tests/cases/cli/findings-worlds.case has the other findings.
+-- Tests the findings of `quorate diagnose` about the certificates and the databases of UCP and DTR. tests/cases/cli/findings-worlds.case has the other findings.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

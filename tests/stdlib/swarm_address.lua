@@ -1,4 +1,4 @@
--- Which managers have to change their address, what a person has to do for it, and when `quorate diagnose` reports a wrong address.
+-- Tests the choice of managers that must change their address, the commands for the operator, and the finding about a wrong address.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -1,4 +1,4 @@
--- What `quorate diagnose` finds in a swarm: machines, certificates and services. tests/cases/engines has the other findings.
+-- Tests the findings of `quorate diagnose` in a swarm: machines, certificates and services. tests/cases/engines has the other findings.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -32,7 +32,7 @@ end
 local all = { "two_swarms", "clones", "no_quorum", "quorum_unknown", "even_managers", "engine_error", "locked", "manager_unavailable", "worker_unavailable",
               "other_swarm", "stale_record", "wrong_address", "certificate", "clock", "disk", "tasks_missing", "uneven_tasks" }
 
--- The only findings of a swarm, as "code severity: what", one in each line.
+-- Returns all findings of a swarm, as "code severity: what", one in each line.
 local function only(change)
   local lines = {}
   for _, code in ipairs(all) do

@@ -1,4 +1,4 @@
--- Which records of nodes can be deleted, and which machines become managers.
+-- Tests which records of nodes can be deleted, and which machines become managers.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

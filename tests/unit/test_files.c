@@ -146,7 +146,7 @@ static void only_lua_and_yaml_files_are_found(void **state) {
     put(t, "swarm/deep/a.yml", "x");
     assert_int_equal(mkfifo(path_of(t, "pipe.lua"), 0600), 0);
     assert_true(add(t, ""));
-    lists(t, "", "", "swarm/deep/a.yaml "); /* the other ending has the same meaning */
+    lists(t, "", "", "swarm/deep/a.yaml "); /* .yml and .yaml have the same meaning */
 }
 
 static void links_are_followed_and_loops_are_stopped(void **state) {
