@@ -93,7 +93,7 @@ steps:
         if: swarm.has_old_state(state.swarm, item.name, item.node_id)
         title: Remove ${{ item.name }} from the swarm, which stops its tasks
         uses: swarm.leave
-        with: { node: "${{ item.name }}" }
+        with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
       - id: remove
         if: swarm.node_state(state.swarm, item.node_id) ~= "gone"
