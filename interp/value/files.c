@@ -127,7 +127,7 @@ void files_add_embedded(struct files *f, const struct embedded_file *table) {
     struct layer *l = layer_new(f);
     l->embedded = table;
     for (; table->name; table++)
-        map_put(l->names, table->name, (void *)(uintptr_t)table);
+        add_name(f, l, table->name, (void *)(uintptr_t)table);
 }
 
 void files_add_sources(struct files *f, const struct map *sources) {
