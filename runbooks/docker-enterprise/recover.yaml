@@ -164,7 +164,7 @@ steps:
     title: Replace the managers on which UCP does not work
     if: steps.ucp.skipped and count(swarm.broken_managers(state.swarm)) == 0 and count(ucp.faulty_managers(state.ucp, state.swarm)) > 0
     uses: runbook:ucp/replace-manager
-    with: { grace: "${{ inputs.grace }}", data_path_addr: "${{ inputs.data_path_addr }}" }
+    with: { grace: "${{ inputs.grace }}", replacements: "${{ inputs.replacements }}", data_path_addr: "${{ inputs.data_path_addr }}" }
 
   - id: dtr_heals
     title: Wait until DTR is healthy again by itself
