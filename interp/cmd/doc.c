@@ -218,7 +218,7 @@ static void unknown(struct app *c, const char *name) {
     struct diag *d = err_add(c->err, mark_none(), "unknown-name", "unknown runbook, library entry or topic '%s'", name);
     if (near)
         diag_hint(c->err, d, "did you mean '%s'?", near);
-    diag_note(c->err, d, "quorate doc lists names, and quorate doc swarm lists all names that belong to swarm");
+    diag_note(c->err, d, "to list all names of a family, such as swarm: quorate doc swarm");
 }
 
 /* Returns the Lua file with the helpers of a family if the name is FAMILY.lib, such as "swarm.lib", or else NULL. */

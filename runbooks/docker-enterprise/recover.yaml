@@ -6,6 +6,7 @@ description: |
   Check each layer, first Swarm, then UCP, then DTR, and run the runbook that applies to it.
   A layer is changed only when the layer below it works, and only after it had time to recover without help.
   If the state of a layer cannot be read yet, its runbook is planned, explored and approved when the run reaches it.
+  If UCP has lost its quorum and you have no backup, run ucp/recover-without-backup first. That runbook saves UCP's data before old managers join again.
 source: { document: disaster-recovery, section: Disaster recovery }
 
 inputs:

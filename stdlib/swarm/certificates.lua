@@ -17,7 +17,9 @@ certificates.expired_nodes = func {
 -- A node with a valid certificate must not leave the swarm, because it loses its node ID. If the clock of a machine is wrong, its engine can call a valid
 -- certificate expired.
 
-local most_apart = 60 * 60 * 1000 -- ms; new certificates are also valid for the last hour (CertBackdate in https://github.com/moby/swarmkit/blob/master/ca/certificates.go)
+-- The maximum difference between clocks, in ms. A new certificate is valid from one hour before it was issued (CertBackdate in
+-- https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
+local most_apart = 60 * 60 * 1000
 
 certificates.obstacle_to_renewal = func {
   summary = "obstacle_to_renewal(swarm, expired, rotate) → why the certificates cannot be renewed now, and what to do; \"\" if they can. expired: names of the nodes that join again; rotate: whether the CA is rotated",

@@ -52,8 +52,13 @@ end
 
 local agent = { Spec = { Name = "ucp-agent", TaskTemplate = { ContainerSpec = { Image = "docker/ucp-agent:3.1.4@sha256:01" } } } }
 
--- Runs the probe. engines: a list, with false for an engine that does not answer; o: nodes, services, tasks (lists of the leader), pings { [node number] = HTTP
--- status or false }, login (HTTP status), site, other_name (UCP's certificate has another name), front { [path] = body } (answers at UCP's URL in the site).
+-- Runs the probe. In the list `engines`, false stands for an engine that does not answer. `o` has these fields:
+--   nodes, services, tasks   the lists of the leader
+--   pings                    for each node number, an HTTP status or false
+--   login                    the HTTP status of the login
+--   site                     the site
+--   other_name               whether UCP's certificate has another name
+--   front                    for each path, the answer at UCP's URL in the site
 local function look(engines, o)
   o = o or {}
   local asked = list{}

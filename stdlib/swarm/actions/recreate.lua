@@ -56,7 +56,7 @@ local function ids_in(raw)
   return r
 end
 
--- Why a created service differs from the file, or why this is not known; nil if the service is equal.
+-- Returns a message if the created service differs from the file, or if quorate cannot read the service. Otherwise returns nil.
 local function not_kept(ctx, engine, name, id, body)
   local lost, why = objects.read_lost(ctx, engine, id, body)
   if not lost then return "service " .. name .. " was created, but quorate could not read it afterwards: " .. why end
