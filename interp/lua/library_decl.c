@@ -93,7 +93,7 @@ static const struct field action_fields[] = {
     {"done", F_ANY, false, "function(state, with, before): checks whether the action took effect, for example if no answer came. "
      "Returns the outputs (a table), false, or \"pending\"", NULL, NULL},
     {"attests", F_ANY, false, "function(state, with): returns the members that must be attested before the action, as { MEMBER = REASON }", NULL, NULL},
-    {"follow", F_ANY, false, "function(ctx, with): waits until the work that the action had started has ended, but starts nothing. "
+    {"follow", F_ANY, false, "function(ctx, with): waits for the work that the action had started, or completes this work. It must not start the action again. "
      "`quorate resume` calls it before `done`, if quorate had stopped during the action", NULL, NULL},
     {"images", F_ANY, false, "function(state, with): returns the images from which the action starts containers, as { NODE = IMAGE or a list }", NULL, NULL},
     {"run", F_ANY, false, "function(ctx, with): carries out the action. Required, unless `planned` is true", NULL, NULL},

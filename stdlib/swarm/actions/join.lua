@@ -54,7 +54,7 @@ end
 -- Whether a record is known to lack the labels or the availability of the step. Without a leader, records do not have these fields.
 local function bare(n, with) return n.labels ~= nil and n.availability ~= nil and lacks(with, n.labels, n.availability) end
 
-local function dress(ctx, via, engine, id, with)
+local function set_labels(ctx, via, engine, id, with)
   lib.update_node(ctx, via, engine, id, function(spec)
     spec.Labels = spec.Labels or {}
     for k, v in pairs(with.labels or {}) do spec.Labels[k] = v end
@@ -63,15 +63,15 @@ local function dress(ctx, via, engine, id, with)
 end
 
 -- Sets the labels and the availability of a node that has joined with the role of the step, but lacks them. `swarm`: the field Swarm in the node's GET /info.
--- → true if they were set
-local function dressed(ctx, with, swarm)
-  if swarm.LocalNodeState ~= "active" or (swarm.NodeID or "") == "" then return false end
+-- → true if they were set, false if the node has them already, and nil if the node is not known to be ready with this role
+local function complete_join(ctx, with, swarm)
+  if swarm.LocalNodeState ~= "active" or (swarm.NodeID or "") == "" then return nil end
   local via, engine = lib.spokesman(ctx, with.node, true)
   local record = via and lib.record(engine, swarm.NodeID)
-  if not record or record.Spec.Role ~= (with.role or "manager") or record.Status.State ~= "ready" then return false end
+  if not record or record.Spec.Role ~= (with.role or "manager") or record.Status.State ~= "ready" then return nil end
   if not lacks(with, record.Spec.Labels or {}, record.Spec.Availability) then return false end
   ctx.progress("the node has joined already; setting its labels and availability")
-  dress(ctx, via, engine, swarm.NodeID, with)
+  set_labels(ctx, via, engine, swarm.NodeID, with)
   return true
 end
 
@@ -198,13 +198,25 @@ return action {
     return { node_id = id }
   end,
 
+  -- Completes a join that was interrupted before the node got its labels. A second attempt cannot do this if the step has `if: swarm.can_join(...)`, because
+  -- that condition is false after the join.
+  follow = function(ctx, with)
+    if not lacks(with, {}, "active") then return end
+    ctx = merge.ctx_of_one(ctx, with.via, with.node)
+    lib.poll(ctx, 90, 1, function()
+      local answer, info = lib.info(ctx, with.node, 20)
+      if not answer.ok or info.LocalNodeState == "pending" then return false end
+      return info.LocalNodeState ~= "active" or complete_join(ctx, with, info) ~= nil
+    end)
+  end,
+
   run = function(ctx, with)
     local node, role = with.node, with.role or "manager"
     ctx = merge.ctx_of_one(ctx, with.via, node)
     local answer, info = lib.info(ctx, node, 30)
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     if (info.LocalNodeState or "inactive") ~= "inactive" then
-      if dressed(ctx, with, info) then return { node_id = info.NodeID } end
+      if complete_join(ctx, with, info) then return { node_id = info.NodeID } end
       return ctx.fail(node .. ": it is in a swarm already ('" .. info.LocalNodeState .. "'). Let it leave that swarm first")
     end
     if swarm.read_engine_files(ctx, node, answer.body).swarm_dir == "present" then
@@ -264,7 +276,7 @@ return action {
     if not member then
       return ctx.fail(node .. ": it was asked to join, but quorate could not confirm within 90 s that it is ready as a " .. role, { unknown = true })
     end
-    if next(with.labels or {}) ~= nil or (with.availability or "active") ~= "active" then dress(ctx, via, engine, id, with) end
+    if next(with.labels or {}) ~= nil or (with.availability or "active") ~= "active" then set_labels(ctx, via, engine, id, with) end
     return { node_id = id }
   end,
 }
