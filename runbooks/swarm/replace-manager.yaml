@@ -96,7 +96,7 @@ steps:
     with: { data_path_addr: "${{ inputs.data_path_addr }}" }
 
   - id: demote
-    if: inputs.make_odd and swarm.managers_agree(state.swarm) and swarm.spare_manager(state.swarm) ~= nil and count(swarm.lost_managers(state.swarm)) == 0
+    if: inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil and (state.swarm.quorum.voters > 2 or swarm.managers_agree(state.swarm)) and count(swarm.lost_managers(state.swarm)) == 0
     title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because ${{ state.swarm.quorum.voters }} managers tolerate no more failures than ${{ state.swarm.quorum.voters - 1 }}
     uses: swarm.demote
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
