@@ -43,7 +43,7 @@ site() {
 }
 
 @test "healthy products are not repaired" {
-	wrong quorum 4 'ucp/|dtr/|swarm/' run swarm/recover-quorum --yes
+	wrong quorum 4 'has its quorum.*nothing to recover' run swarm/recover-quorum --yes
 	wrong repair 4 'nothing to repair' run dtr/repair-replicas --input replicas=1 --yes
 	wrong emergency 4 'quorate run dtr/repair-replicas' run dtr/emergency-repair --input replicas=1 --yes
 	wrong dtr_restore 4 'quorate run dtr/repair-replicas' run dtr/restore-from-backup --input file=dtr.tar --yes
@@ -142,7 +142,7 @@ forms_of() {
 	wrong stale 6 'quorum' run old.plan --yes
 	wrong ucp 4 'swarm/recover-quorum' run ucp/backup --input file=x.tar --yes
 	wrong swarm 4 'Use swarm/recover-quorum' run swarm/backup --input file=x.tar.gz --yes
-	wrong all 4 'quorate run docker-enterprise/recover' run docker-enterprise/backup --input folder=. --yes
+	wrong all 4 'quorate plan docker-enterprise/recover --site' run docker-enterprise/backup --input folder=. --yes
 	wrong rebalance 4 'Use swarm/recover-quorum' run swarm/rebalance --yes
 	wrong restore 4 'only when the swarm has its quorum.*Use swarm/recover-quorum' run ucp/restore-from-backup --input file=ucp.tar --yes
 	wrong unattested 5 'attest node2,node3' run swarm/recover-quorum --yes
