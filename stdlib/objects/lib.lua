@@ -115,9 +115,14 @@ function objects.update_service(ctx, name, change)
   end
 end
 
+-- An engine keeps its copy of a removed network until the last container on this network has stopped, and GET /networks still lists the copy. Only copies
+-- have `Peers`, and the engine lists a copy only if the swarm has no network with its ID (seen on Docker Engine 20.10.24 and 28.5.2).
+local function is_removed(network) return network.Scope == "swarm" and network.Peers ~= nil end
+
 -- The networks, configs, secrets and services of the swarm, by kind, as the engine returns them. Services can refer to the swarm's own networks `host` and
 -- `bridge` by ID, but the engine does not list these networks (filterPredefinedNetworks in
--- https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/networks.go). So they are read by name.
+-- https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/networks.go). So they are read by name. `removed_networks` has the names of the networks
+-- that only this engine still has.
 function objects.list_all(ctx, via, engine)
   local r = {}
   for _, kind in ipairs{ "networks", "configs", "secrets", "services" } do
@@ -125,6 +130,8 @@ function objects.list_all(ctx, via, engine)
     if not got.ok then return swarm.fail(ctx, via, "GET /" .. kind, got) end
     r[kind] = got.body
   end
+  r.removed_networks = map(filter(r.networks, is_removed), function(n) return n.Name end)
+  r.networks = filter(r.networks, function(n) return not is_removed(n) end)
   for _, name in ipairs{ "host", "bridge" } do
     local path = "/networks/" .. name .. "?scope=swarm"
     local got = engine:get(path, newest(30))

@@ -14,8 +14,10 @@ setup_file() {
 	docker_on node1 network create -d overlay back
 	docker_on node1 config create conf "$lab"
 	docker_on node1 secret create pw - <<<very-secret
-	docker_on node1 service create -d --quiet --no-resolve-image --name api --network back --secret pw --config conf lab/sleep
-	until_ 60 tasks_run api 1
+	# The tasks ignore the signal. So each engine keeps its copy of the network for 20 s after the last test has removed the service.
+	docker_on node1 service create -d --quiet --no-resolve-image --name api --mode global --stop-signal SIGWINCH --stop-grace-period 20s \
+		--network back --secret pw --config conf lab/sleep
+	until_ 60 tasks_run api 3
 }
 teardown_file() { lab_close; }
 setup() {
@@ -96,7 +98,7 @@ teardown() { lab_evidence; }
 	quorate_as with run swarm/recreate-objects --yes --input file=objects.json --input secrets="$home/secrets"
 	exits with 0
 	tasks_run web 3
-	tasks_run api 1
+	tasks_run api 3
 	quorate_as again run swarm/export-objects --yes --input file=again.json
 	cmp "$home/objects.json" "$home/again.json"
 }

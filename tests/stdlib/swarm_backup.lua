@@ -353,6 +353,20 @@ test("a replaced service has only the settings of the file, and keeps its counte
   same(3, service.Spec.TaskTemplate.ForceUpdate)
 end)
 
+test("an engine's copy of a removed network does not count as a network of the swarm", function()
+  local objects, copy, lists = swarm.portable_objects(raw()), raw().networks, 0
+  objects.services, objects.configs, objects.secrets = {}, {}, {}
+  for _, n in ipairs(copy) do n.Peers = list{ { IP = "10.0.0.1" } } end
+  local one = manager("id1", { ["GET /networks"] = copy, ["GET /configs"] = list{}, ["GET /secrets"] = list{}, ["GET /services"] = list{}, ["POST /networks/create"] = { Id = "N" } })
+  E_json.decode = function() return objects end
+  local function recreate() return act("recreate", { file = "/o.json", only = list{} }, { node1 = one }, { files = { ["/o.json"] = '{"kind": "swarm-objects"}' } }) end
+  local got = recreate()
+  has(got.failed, "node1 still uses these networks, which were removed from the swarm: back. Nothing was changed.")
+  same(0, #got.asked)
+  one["GET /networks"] = function() lists = lists + 1 return lists < 3 and copy or list{} end
+  same("node1 POST /networks/create", table.concat(recreate().asked, " "))
+end)
+
 test("missing objects are created with IDs instead of names, and one failure does not stop the others", function()
   local made
   local one = manager("id1", { ["GET /networks"] = list{}, ["GET /configs"] = list{}, ["GET /secrets"] = list{}, ["GET /services"] = list{}, ["POST /networks/create"] = { Id = "N" },

@@ -45,6 +45,20 @@ local function refuse_unsupported(ctx, via, release, services)
   end
 end
 
+-- Lists the objects of the swarm when the engine has no copy of a removed network that is wanted. Until then, the engine refuses to create a network with this
+-- name (seen on Docker Engine 20.10.24 and 28.5.2).
+local function list_without_copies(ctx, via, engine, wanted)
+  local copies
+  local raw = lib.poll(ctx, 120, 2, function()
+    local listed = objects.list_all(ctx, via, engine)
+    copies = table.concat(filter(listed.removed_networks, function(name) return wanted.networks[name] ~= nil end), ", ")
+    if copies == "" then return listed end
+    ctx.progress("waiting until " .. via .. " has released these removed networks: " .. copies)
+  end)
+  return raw or ctx.fail(via .. " still uses these networks, which were removed from the swarm: " .. copies ..
+    ". Nothing was changed. Stop the containers that `docker network inspect` lists there, or restart this engine. Then run this runbook again.")
+end
+
 local function ids_in(raw)
   local r = { networks = {}, configs = {}, secrets = {}, services = {} }
   for _, n in ipairs(raw.networks) do
@@ -90,7 +104,7 @@ return action {
       if not wanted.services[name] then return ctx.fail(with.file .. ": it has no service '" .. name .. "'") end
     end
     local via, engine, release = objects.spokesman(ctx)
-    local raw = objects.list_all(ctx, via, engine)
+    local raw = list_without_copies(ctx, via, engine, wanted)
     local ids, given = ids_in(raw), {}
     for name in pairs(wanted.secrets) do
       local st = with.secrets and not ids.secrets[name] and ctx.stat(with.secrets .. "/" .. name)
