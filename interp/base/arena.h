@@ -44,7 +44,7 @@ char *mem_strdup(const char *s);
 /* Like arena_grow and arena_push, for an array on the heap. */
 void *mem_grow(void *list, size_t n, size_t *cap, size_t size);
 #define mem_push(list, n, cap) ((list) = mem_grow((list), (n), &(cap), sizeof *(list)), &(list)[(n)++])
-/* Prints the reason on standard error and ends the process with status 9. Used for errors after which no caller can continue. */
+/* Prints the reason on standard error and ends the process with status 9. Use this function only if no caller can continue after the error. */
 _Noreturn void mem_die(const char *why);
 /* Ends the process because memory ran out, unless mem_on_none has set a function. Also called when a library reports that memory ran out. */
 _Noreturn void mem_none(void);

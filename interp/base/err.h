@@ -74,7 +74,7 @@ void err_render(const struct err *e, struct buf *out);
  * becomes a space. Used for text that does not come from quorate. */
 void buf_add_visible(struct buf *b, const char *s, size_t len);
 /* Like buf_add_visible, but for a text with several lines, and shows at most 100 of them. Each line after the first begins with `indent` spaces and
- * ": ". quorate's own lines never begin with ": ", so readers can recognize the other text. */
+ * ": ". quorate's own lines never begin with ": ", so readers can see that these lines do not come from quorate. */
 void buf_add_lines(struct buf *b, const char *s, size_t len, size_t indent);
 
 struct mark mark_none(void);

@@ -27,7 +27,7 @@ static void add_shown(struct buf *b, const char *s, size_t len) {
     }
 }
 
-/* Masks secrets first. A secret with a tab, for example, could not be recognized after the tab has become a space. */
+/* Masks secrets first. For example, redact_text would not find a secret after its tab has become a space. */
 void buf_add_visible(struct buf *b, const char *s, size_t len) {
     if (!redact_found(s, len)) {
         add_shown(b, s, len);

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-enum { max_secrets = 4096, line_min = 8, window = 16 }; /* window: a number of bytes. Every escape is shorter */
+enum { max_secrets = 4096, line_min = 8, window = 16 }; /* every escape is shorter than `window` bytes */
 enum { limited_min = 8, limited_secrets = 1024, limited_bytes = 32 << 10 };
 
 struct secret {
@@ -68,7 +68,7 @@ static void add_hex(const char *s, size_t len, char *room) {
     }
 }
 
-/* Adds the characters of the base64 form that do not depend on the bytes around the secret. `before` is the number of bytes that precede the
+/* Adds the base64 form, but only the characters that do not depend on the bytes around the secret. `before` is the number of bytes that precede the
  * secret in its group of three. */
 static void add_base64(const char *s, size_t len, char *room) {
     static const char *const alphabets[] = {"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",
@@ -267,9 +267,9 @@ bool redact_add_limited(const char *secret, size_t len, const char **ret_why) {
                    ? "hooks can hide at most 1024 secrets, with 32 KiB in total; if a secret has several lines, each line counts, too"
                    : NULL;
     if (*ret_why)
-        return false; /* even if the value is registered already. Otherwise, hooks could find secrets by guessing */
+        return false; /* also refuse a value that is registered already. Otherwise, hooks could find secrets by guessing */
     const bool ok = redact_add(secret, len, ret_why);
-    /* A value that was known already uses the limit too. Otherwise, a hook could test its guesses by counting how many more secrets it can add. */
+    /* A value that is registered already also counts towards the limit. Otherwise, a hook could use the remaining limit to test a guessed secret. */
     all.nlimited += all.n > n ? all.n - n : 1;
     all.limited_used += all.used > used ? all.used - used : len;
     return ok;
@@ -312,7 +312,7 @@ static size_t orig(const struct redact_view *w, size_t i) {
     return w->pos ? w->pos[i] : i;
 }
 
-/* Returns the length of the text before the first escape that may be incomplete, because the text may continue in the next piece. */
+/* The text may continue in the next piece, so escapes at its end may be incomplete. Returns the length of the text before these escapes. */
 static size_t whole_escapes(const struct redact_view *w, enum redact_escape e) {
     for (size_t i = w->len > window ? w->len - window : 0; i < w->len; i++)
         if (w->text[i] == redact_escape_char(e) || (e == REDACT_PLUS && w->text[i] == '%'))

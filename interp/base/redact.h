@@ -3,7 +3,7 @@
  * quorate recognizes a secret by its value. Code that gets a secret (an input, a credential, a token from a server) registers it here once. Before a text
  * is printed or recorded, redact_text masks these forms of each secret:
  *   - the value itself, also with quotes escaped as in shell commands and YAML, and with U+FFFD in place of invalid UTF-8
- *   - its base64 form in both alphabets and at all three offsets, also if JSON text with the value was encoded
+ *   - its base64 form in both alphabets and at all three offsets, also if the value was inside a JSON text before the encoding
  *   - its hexadecimal digits
  *   - each of these after URL encoding, backslash escapes (JSON, C, the shell, quorate's own \x0a) or XML character references, or after two of these
  *     encodings
@@ -47,9 +47,9 @@ bool redact_found(const char *text, size_t len);
 void redact_text(const char *text, size_t len, struct buf *out);
 /* Returns a copy of the text with masked secrets, or `text` itself if it contains no secret. */
 const char *redact_str(struct arena *a, const char *text);
-/* For callers that process a stream in pieces. Returns the number of bytes at the end of text that may belong to a secret which continues in the next
- * piece. The caller must put these bytes before the next piece, or drop them. Adjacent secrets cannot make the result longer than 6 * redact_longest() +
- * 16. */
+/* For callers that process a stream in pieces. A secret may begin at the end of text and continue in the next piece. Returns how many bytes at the end of text
+ * may belong to this secret. The caller must put these bytes before the next piece, or drop them. Adjacent secrets cannot make the result longer than
+ * 6 * redact_longest() + 16. */
 size_t redact_tail(const char *text, size_t len);
 /* Appends the next piece of a stream until b has b->max bytes. When b is full, further calls append nothing. If the stream does not fit into b, b does
  * not end with a part of a secret. */

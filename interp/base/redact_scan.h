@@ -9,14 +9,14 @@
 
 struct redact_node {
     uint32_t child, sibling; /* the first child and the next sibling in the trie; 0: none */
-    uint32_t fail;           /* the node of the longest proper suffix of this node's text that has a node */
-    uint32_t term;           /* the node of the longest pattern that is a suffix of this node's text, or 0 */
+    uint32_t fail;           /* the failure link: the longest proper suffix of this node's text that is in the trie */
+    uint32_t term;           /* the output link: the longest pattern with which this node's text ends, or 0 */
     uint32_t depth;
     unsigned char byte, edges;
     bool ends;               /* this node's text is a pattern */
 };
 
-/* Values of redact_node.edges: the sides of a base64 pattern where the neighbouring character also contains bits of the secret. */
+/* Values of redact_node.edges. The character before or after a base64 pattern can also contain bits of the secret. */
 enum { REDACT_LEFT = 1, REDACT_RIGHT = 2 };
 
 /* Node 0 is the root. The caller owns the memory. */

@@ -17,7 +17,7 @@ enum { max_names = 1000, max_member = 1 << 20, block = 64 << 10, tar_block = 512
 
 /* ---- libarchive and zlib, loaded at the first use ---- */
 
-enum { gzip_window = 15 + 16 }; /* reads gzip with any window (inflateInit2 in zlib.h) */
+enum { gzip_window = 15 + 16 }; /* selects the gzip format with any window size (inflateInit2 in zlib.h) */
 
 #define ARCHIVE_FUNCTIONS(X)                                                                                                           \
     X(archive_read_new) X(archive_read_support_filter_gzip) X(archive_read_support_format_tar) X(archive_read_support_format_zip)     \

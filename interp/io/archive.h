@@ -1,4 +1,4 @@
-/* archive.h: reads an archive (tar, tar.gz, zip) to its end and checks that it is complete. Of an encrypted archive, only the first bytes are checked.
+/* archive.h: reads an archive (tar, tar.gz, zip) to its end and checks that it is complete. If the archive is encrypted, quorate checks only its first bytes.
  * libarchive is loaded when the first tar or zip archive is read. */
 #ifndef IO_ARCHIVE_H
 #define IO_ARCHIVE_H
@@ -24,8 +24,8 @@ struct archive_report {
     size_t nnames;
 };
 
-/* Checks an archive and fills in the n members (n may be 0). Ignores a "./" at the beginning of names. A larger archive needs no more memory. This function
- * blocks, so do not call it on the thread of the event loop. */
+/* Checks an archive and fills in the n members (n may be 0). Ignores a "./" at the beginning of names. The memory use does not depend on the size of the
+ * archive. This function blocks, so do not call it on the thread of the event loop. */
 void archive_read(struct arena *a, const char *path, struct archive_member *members, size_t n, struct archive_report *ret);
 
 #define ARCHIVE_LIBRARY_MISSING "install the package libarchive13: quorate cannot load libarchive.so.13"

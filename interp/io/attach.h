@@ -4,7 +4,7 @@
  * Standard input comes from a file or a text. After the input, quorate closes only the sending direction of the connection. So the container sees the
  * end of its input, and its output still arrives.
  *
- * quorate writes standard output to a file, or keeps its first part in memory. Of standard error, quorate keeps the last part. So a backup of any size
+ * quorate writes standard output to a file, or keeps its first part in memory. quorate keeps only the last part of standard error. So a backup of any size
  * needs the same memory. */
 #ifndef IO_ATTACH_H
 #define IO_ATTACH_H
@@ -34,7 +34,7 @@ struct attach_spec {
     const char *output_file;   /* new file for standard output, with mode 0600, synced at the end. NULL: standard output is kept in memory */
     size_t max_out, max_err;   /* maximum bytes of standard output and standard error in memory. Defaults: 1 MiB and 256 KiB */
     int64_t timeout_ms;        /* maximum time from attach_start to the end of the output. 0: no limit */
-    /* Called for each line of output that does not go to a file and is not empty. Lines are cut at 4 KiB. May be NULL. */
+    /* Called for each non-empty line of output, unless the output goes to a file. Lines are cut at 4 KiB. May be NULL. */
     void (*line)(void *ud, bool is_err, const char *line, size_t len);
     void (*done)(void *ud, const struct attach_result *r); /* called once, from the loop. r is valid only during the call */
     void *ud;

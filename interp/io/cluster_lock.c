@@ -4,13 +4,13 @@
 #include <string.h>
 
 static const int64_t watch_ms = 3000;    /* time between two checks */
-/* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. If the second `resume`
- * has read the labels of the earlier volume, it can still delete the new volume, but only within fresh_ms + remove_ms (see cluster_lock_ask.c), unless an
- * engine is slow. */
+/* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. If the second `resume` has read the
+ * labels of the earlier volume, it can still delete the new volume. Unless an engine is slow, this happens within fresh_ms + remove_ms (see
+ * cluster_lock_ask.c). */
 static const int64_t settle_ms = 4500;
 static const int64_t jitter_ms = 300;    /* minimum time before quorate creates missing volumes again after LOCK_WAIT. A random time is added */
 static const int64_t asleep_ms = 10000;  /* if the last check is older than this, the process or its machine may have slept */
-enum { max_tries = 8 };                  /* after this many LOCK_WAIT verdicts, quorate gives up */
+enum { max_tries = 8 };                  /* after this many LOCK_WAIT verdicts, quorate stops trying to take the lock */
 
 struct engines_wire {
     struct lock_wire wire;

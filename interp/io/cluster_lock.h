@@ -35,8 +35,8 @@ typedef void cluster_lock_fn(void *ud);
 /* Tries to take the lock, and then calls `done`. The verdict is one of
  *   LOCK_HELD: this run holds the lock.
  *   LOCK_MINORITY: the volumes stay. Ask the operator whether a minority is enough, or call cluster_lock_release.
- *   LOCK_REFUSED: quorate has removed the volumes of this run, except where cluster_lock_left returns true. Exception: all volumes stay if
- *     cluster_lock_stop was called after a resumed run had begun to replace its earlier lock. */
+ *   LOCK_REFUSED: quorate has removed the volumes of this run, except where cluster_lock_left returns true. Exception: if a resumed run is already replacing
+ *   its earlier lock, cluster_lock_stop leaves all volumes in place. */
 void cluster_lock_take(struct cluster_lock *k, cluster_lock_fn *done, void *ud);
 enum lock_verdict cluster_lock_verdict(const struct cluster_lock *k);
 /* Stops cluster_lock_take as soon as possible, with the verdict LOCK_REFUSED. */
@@ -44,7 +44,7 @@ void cluster_lock_stop(struct cluster_lock *k);
 
 /* Returns the last answer of each engine, in the order of `nodes`. After LOCK_REFUSED, returns the answers that led to this verdict. */
 const struct lock_answer *cluster_lock_answers(const struct cluster_lock *k, size_t *ret_n);
-/* Call this after a removal of volumes. Returns whether engine i may still have a volume that quorate should have removed. */
+/* Call this after a removal of volumes. Returns true if the removal on engine i may have failed. */
 bool cluster_lock_left(const struct cluster_lock *k, size_t i);
 /* Returns the labels of this run's volumes, except `node`, which differs between the volumes. They are complete before quorate creates the first volume. */
 const struct lock_holder *cluster_lock_holder(const struct cluster_lock *k);

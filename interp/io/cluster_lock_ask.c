@@ -23,7 +23,8 @@ enum { max_looks = 3 };                  /* after this many slow answers, quorat
  * the list to check whether the name is free, and who holds the lock. quorate sends GET /volumes/NAME in these cases:
  * - quorate expects the volume to exist.
  * - The list shows the volume without labels. Another run may be creating the volume (list in moby's volume/service/store.go).
- * - The list takes too long. From API 1.42 on, the list of a manager waits for the swarm. GET /volumes/NAME does not wait for the swarm if the volume is local.
+ * - The request for the list takes too long. From API 1.42 on, a manager waits for the swarm before it sends the list. GET /volumes/NAME does not wait for the
+ *   swarm if the volume is local.
  *
  * quorate does not interpret error texts here. The lock never counts as free after a refusal or a timeout. */
 
@@ -75,7 +76,7 @@ void cluster_lock_ask(struct site_engine *e, enum op op) {
     send_request(e, first_request(e));
 }
 
-/* Chooses the next request after a request that did not show whether the volume exists. Returns false if no other request can help. */
+/* Chooses the next request if quorate still does not know whether the volume exists. Returns false if no other request can help. */
 static bool second_request(const struct site_engine *e, const struct http_result *r, enum request *ret) {
     const bool slow_list = e->request == REQUEST_LIST && r->failure == HTTP_TIMEOUT && r->sent;
     if (e->second || (r->failure != HTTP_OK && !slow_list) || e->request == REQUEST_CREATE)
@@ -120,7 +121,7 @@ static void seen_holder(struct site_engine *e, const struct lock_holder *h) {
     struct lock_answer *ans = &k->answers[e->at];
     const struct lock_holder *old = &ans->holder;
     e->maybe = false; /* the volume exists, so a late request of this run cannot create it any more */
-    /* An engine that comes back may still have an earlier volume of this run. This volume does not belong to another run, but it does not count for
+    /* An engine that is reachable again may still have an earlier volume of this run. This volume does not belong to another run, but it does not count for
      * the current lock either. */
     ans->seen = is_ours(k, h) ? LOCK_OURS : k->watching && is_earlier(e, h) ? LOCK_SILENT : LOCK_OTHERS;
     e->ours = ans->seen == LOCK_OURS;
@@ -136,7 +137,7 @@ static void seen_holder(struct site_engine *e, const struct lock_holder *h) {
 }
 
 /* Each volume has a label with the node name under which quorate created it. So if quorate finds the same volume under two node names, both names
- * belong to the same engine. Returns the other node, or NULL if no other node shows this volume. */
+ * belong to the same engine. Returns the other node, or NULL if no other node has this volume. */
 static struct site_engine *same_engine(const struct site_engine *e, const struct lock_holder *h) {
     struct cluster_lock *k = e->k;
     const bool ours = is_ours(k, h);

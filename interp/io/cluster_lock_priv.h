@@ -4,8 +4,8 @@
 
 #include "io/cluster_lock.h"
 
-/* What quorate does with the volume on one engine. OP_LOOK: find out who has it. OP_WATCH: the same, but the last answer stays valid if the engine is silent.
- * OP_CREATE: create it. OP_EXTEND: create it while quorate watches the lock. OP_REMOVE: remove it. */
+/* The operations on the volume of one engine. OP_LOOK: find out who has the volume. OP_WATCH: the same, but the last answer stays valid if the engine does not
+ * answer. OP_CREATE: create it. OP_EXTEND: create it while quorate watches the lock. OP_REMOVE: remove it. */
 enum op { OP_LOOK, OP_CREATE, OP_CLEAR /* check the volume, then remove it if may_remove allows this */, OP_REMOVE, OP_WATCH, OP_EXTEND };
 
 enum request { REQUEST_LIST, REQUEST_INSPECT, REQUEST_CREATE, REQUEST_REMOVE };
@@ -56,7 +56,7 @@ struct cluster_lock {
      * reached a majority yet. kept: cluster_lock_keep was called. resumed: the run has begun to replace its earlier lock. used: see cluster_lock_untouched */
     bool stopped, took_over, watching, minority, kept, resumed, used;
     bool replaces;                  /* a resumed run is replacing its earlier lock. On each engine, the run removes the old volume and immediately creates a new volume */
-    bool gives_back;                /* the lock is being released. Also remove earlier volumes of this run from engines that were silent until now */
+    bool gives_back;                /* the lock is being released. Also remove earlier volumes of this run from engines that did not answer until now */
     int64_t looked_mono, looked_wall; /* when quorate last began to check the lock on the engines: time on the monotonic clock, and on the wall clock */
     struct waiting_act *waiting;    /* changes that wait until quorate has checked the engines again */
     uint64_t timer;

@@ -45,7 +45,7 @@ static void tell_line(struct container_output *s, struct output_stream *of) {
 }
 
 static void keep(struct container_output *s, struct output_stream *of, const char *data, size_t len) {
-    if (of->is_err && of->kept.len + len > of->kept.max) { /* of standard error, keep the last part */
+    if (of->is_err && of->kept.len + len > of->kept.max) { /* keep only the last part of standard error */
         size_t drop = of->kept.len / 2;
         const char *nl = memchr(of->kept.data + drop, '\n', of->kept.len - drop);
         if (nl) /* keep only whole lines */

@@ -21,7 +21,7 @@ struct container_output {
     uint64_t bytes;              /* of standard output */
     struct sha256 sha;           /* of standard output */
     char why[300];               /* the reason of the last error */
-    void (*tell)(void *ud, bool is_err, const char *line, size_t len); /* called for each line that is not empty and does not go to a file. May be NULL */
+    void (*tell)(void *ud, bool is_err, const char *line, size_t len); /* called for each non-empty line, unless the line goes to a file. May be NULL */
     void *ud;
     /* the next fields are private */
     unsigned char frame[output_frame_head];

@@ -188,7 +188,7 @@ void endpoint_forward(struct endpoint *e, struct loop *l, struct arena *a, const
     words[k++] = "ExitOnForwardFailure=yes";
     words[k++] = "-o";
     words[k++] = "StreamLocalBindUnlink=yes";
-    /* do not share the connection of another ssh process, because that process can run longer than quorate, and would keep the forward */
+    /* do not share the connection of another ssh process, because that process could keep forwarding the socket after quorate has ended */
     words[k++] = "-o";
     words[k++] = e->control ? "ControlMaster=yes" : "ControlMaster=no";
     words[k++] = "-o";

@@ -14,7 +14,7 @@
  * versions, such as 1.52, omit parts of answers (https://docs.docker.com/reference/api/engine/version-history/). */
 enum { our_oldest = 24, our_newest = 51 };
 /* The last API version in which a manager does not ask the swarm about volumes (clusterVolumesVersion in
- * https://github.com/moby/moby/blob/master/daemon/server/router/volume/volume_routes.go). Without a leader, the answer of the swarm is an error. */
+ * https://github.com/moby/moby/blob/master/daemon/server/router/volume/volume_routes.go). If the swarm has no leader, it answers with an error. */
 enum { volumes_newest = 41 };
 static const int64_t answer_ms = 5 * 1000, ping_after_ms = 2 * 1000, ssh_ready_ms = 15 * 1000, ssh_look_ms = 50;
 
@@ -218,7 +218,7 @@ static void on_look(void *ud, const struct http_result *r) {
     arena_free(a);
     if (newest) {
         found(w, oldest, newest);
-    } else if (r->sent && !w->pinged) { /* the request was sent, and no API version came back */
+    } else if (r->sent && !w->pinged) { /* the request was sent, but quorate received no API version */
         loop_timer_stop(w->loop, w->next);
         ping(w);
     } else if (!w->ping) {

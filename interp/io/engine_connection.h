@@ -1,8 +1,8 @@
-/* engine_connection.h: finds a working endpoint of one engine. quorate tries the endpoints in order, and uses the first endpoint that answers, until a
+/* engine_connection.h: finds a working endpoint of one engine. quorate tries the endpoints in order. It uses the first endpoint that answers, until a
  * connection to this endpoint fails. There is only one search at a time, and all requests to the engine wait for its result.
  *
  * To test an endpoint, quorate sends GET /version, which returns the API versions that the engine supports. If this request is refused or takes more than 2 s,
- * quorate also sends GET /_ping. One answer is enough, because each request can fail although the engine works:
+ * quorate also sends GET /_ping. quorate needs only one of the two answers, because either request can fail although the engine works:
  * - A proxy can refuse one of the two requests, for example https://github.com/Tecnativa/docker-socket-proxy with VERSION=0.
  * - /version waits for containerd (fillPlatformVersion in moby's daemon/info_unix.go).
  * - From Docker Engine 23.0 on, /_ping also reads the status of the swarm, which can take long if the swarm has no leader (swarmStatus in moby's

@@ -20,7 +20,7 @@ struct engine_request {
     void *ud;
     struct http_request *http; /* the running HTTP request */
     size_t endpoint;           /* index of the endpoint in use */
-    uint64_t timer;            /* timeout of the search for an endpoint, or timer that ends a request which was not sent */
+    uint64_t timer;            /* timer that ends the search for an endpoint, or ends an unsent request */
     /* waiting: the request waits for the end of the search for an endpoint. failing: this search has failed. retried: the request could not be sent, so
      * quorate has begun a second search */
     bool newest_api, waiting, failing, retried, cancelled;

@@ -1,7 +1,7 @@
 /* engines.h: the Docker engines of a site, and how to connect to them.
  *
  * A node has one or more endpoints: unix://PATH, tcp://HOST:PORT (with TLS if `ca`, `cert` or `insecure` is set) or ssh://[USER@]HOST[:PORT][/PATH]. quorate
- * tries the endpoints in order, and uses the first endpoint that answers, until a connection to this endpoint fails (see engine_connection.h). Requests use
+ * tries the endpoints in order. It uses the first endpoint that answers, until a connection to this endpoint fails (see engine_connection.h). Requests use
  * the newest API version that both quorate and the engine support. Exceptions: `newest_api`, and requests for volumes, which use an older version if possible.
  *
  * For an ssh endpoint, quorate runs `ssh -N -L` to the remote socket, with BatchMode, ExitOnForwardFailure and strict host keys. The endpoint is
@@ -18,7 +18,7 @@ struct engine_spec {
     const char *const *endpoints;   /* URLs, ended by NULL */
     const char *source;             /* which setting selects the URLs, such as "from DOCKER_HOST", for messages; NULL: the site file */
     const char *ca, *cert, *key;    /* files for TLS, or NULL */
-    bool insecure;                  /* do not verify the certificate of the engine. Only set if the site has `verify: false`, or if docker's settings say so */
+    bool insecure;                  /* do not verify the engine's certificate. Set only by `verify: false` in the site, or by docker's settings */
     const char *ssh_config;         /* file for ssh -F, or NULL */
 };
 
@@ -27,7 +27,7 @@ struct engines;
 /* runtime_dir is the path of a new private folder (0700) for forwarded sockets. If the path exists already, quorate uses another name that begins with this
  * path. The folder is created when it is first needed, and engines_free removes it. */
 struct engines *engines_new(struct loop *l, struct http *h, const char *runtime_dir);
-void engines_free(struct engines *e); /* ends the ssh forwards */
+void engines_free(struct engines *e); /* ends the ssh processes */
 void engines_add(struct engines *e, const struct engine_spec *spec); /* copies everything in spec */
 /* If quorate has no working endpoint for the node, returns "URL: reason" for each endpoint that failed in the last search. Otherwise, or if no endpoint has
  * failed, returns NULL. The text is valid until the next request to this node. */

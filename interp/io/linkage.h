@@ -1,9 +1,10 @@
-/* linkage.h: the differences between the normal program and the portable file. The normal program loads libcurl and libarchive at their first use. The
- * portable file is static and contains both. For the portable file, make compiles each file that includes this header again, with QUORATE_PORTABLE. */
+/* linkage.h: the differences between the normal program and the portable build. The normal program loads libcurl and libarchive at their first use. The
+ * portable build is one static file that contains both libraries. For this build, make compiles each file that includes this header again, with
+ * QUORATE_PORTABLE. */
 #ifndef IO_LINKAGE_H
 #define IO_LINKAGE_H
 
-/* Loads the first shared library in `files` that exists, and returns its handle, or NULL. The list ends with NULL. Always succeeds in the portable file. */
+/* Loads the first shared library in `files` that exists, and returns its handle, or NULL. The list ends with NULL. Always succeeds in the portable build. */
 void *linkage_open(const char *const *files);
 
 /* Returns a pointer to a function of the library, or NULL. */

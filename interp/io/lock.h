@@ -25,7 +25,7 @@ struct lock_holder {
 };
 
 enum lock_seen {
-    LOCK_SILENT, /* no answer shows who has the volume. Also used while quorate watches the lock, if the engine still has an earlier volume of this run */
+    LOCK_SILENT, /* quorate does not know who has the volume. Also used while quorate watches the lock, if the engine still has an earlier volume of this run */
     LOCK_FREE,   /* the volume does not exist */
     LOCK_OURS,   /* the volume belongs to this run */
     LOCK_OTHERS, /* the volume belongs to another run or to an earlier attempt of this run, or has none of quorate's labels */
@@ -43,7 +43,7 @@ struct lock_answer {
 enum lock_verdict {
     LOCK_HELD,     /* this run has the volume on a majority of the engines, and no other holder was seen */
     LOCK_MINORITY, /* no other holder was seen, but too few engines answer to rule out another holder */
-    LOCK_WAIT,     /* another run started at the same time and must give up its volumes. Keep the volumes of this run and check again */
+    LOCK_WAIT,     /* another run started at the same time and must remove its volumes. Keep the volumes of this run and check again */
     LOCK_REFUSED,  /* another run holds the lock or has priority. Remove the volumes of this run */
 };
 
@@ -55,12 +55,12 @@ bool lock_same(const struct lock_holder *a, const struct lock_holder *b);
 /* Decides what to do after quorate has tried to create the volume on each engine that answers. us: the ID of this run. If two runs start at the same
  * time, the run with a majority has priority. If neither run has a majority, the run with the lower ID has priority. */
 enum lock_verdict lock_judge(const struct lock_answer *answers, size_t n, const char *us);
-/* Whether this run has certainly lost the lock. `answers` has the last answer of each engine, even if the engine is silent now. `had` marks the engines
+/* Whether this run has certainly lost the lock. `answers` has the last answer of each engine, even if the engine no longer answers. `had` marks the engines
  * that had the volume of this run. The lock is lost in these cases:
- *   - One of these engines now has the volume of another run. This shows that an operator has removed the volume of this run by hand, perhaps also
- *     from engines that are silent now.
+ *   - One of these engines now has the volume of another run. So an operator has removed the volume of this run by hand, perhaps also
+ *     from engines that no longer answer.
  *   - The run had a majority, and now has the volume on fewer engines than a majority.
- *   - The run had only a minority, with the approval of an operator. Now one of these engines has lost the volume, or an engine shows another holder. */
+ *   - The run had only a minority, with the approval of an operator. Now one of these engines has lost the volume, or an engine reports another holder. */
 bool lock_lost(const struct lock_answer *answers, const bool *had, size_t n, bool minority);
 /* Returns the fencing number for a new lock. This is the wall clock in milliseconds, or the greatest fencing number in `answers` plus 1 if that is
  * larger. If the clocks are right, the new number is also greater than the numbers of all earlier locks. */
@@ -73,7 +73,7 @@ bool lock_read(struct arena *a, const char *json, size_t len, struct lock_holder
 /* Reads an engine's list of volumes. Returns false if the answer is not a list of volumes. *ret_there: whether the volume of the lock is in the list. If
  * so, *ret is the holder. */
 bool lock_listed(struct arena *a, const char *json, size_t len, bool *ret_there, struct lock_holder *ret);
-/* Appends "run X of USER on HOST (process N), since TIME", or a text that says that the volume has none of quorate's labels. The text is safe to print. */
+/* Appends "run X of USER on HOST (process N), since TIME", or a note that the volume has none of quorate's labels. The text is safe to print. */
 void lock_describe(const struct lock_holder *h, struct buf *out);
 
 #endif

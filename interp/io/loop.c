@@ -113,8 +113,8 @@ static void on_wake(uv_async_t *h) {
     look_at_children(l);
 }
 
-/* libuv before 1.45 runs its timers before it waits (uv_run in src/unix/core.c). If the alarm fires then, libuv must not wait, because perhaps no other event
- * would wake it. */
+/* libuv before 1.45 runs its timers before it waits (uv_run in src/unix/core.c). If the alarm fires at this point, libuv must not start waiting, because it
+ * could wait forever. */
 static void on_alarm(uv_timer_t *h) {
     uv_stop(h->loop);
 }
@@ -489,7 +489,7 @@ bool loop_once(struct loop *l) {
             uv_update_time(&l->uv);
             uv_timer_start(&l->alarm, on_alarm, d > 0 ? (uint64_t)d : 0, 0);
         }
-        /* libuv does not know about children and holds. The active wake handle makes uv_run wait even if libuv has nothing else to do */
+        /* libuv does not know about child processes and loop_hold. The active wake handle makes uv_run wait even if libuv has nothing else to do */
         uv_ref((uv_handle_t *)&l->wake);
         uv_run(&l->uv, UV_RUN_ONCE);
         uv_unref((uv_handle_t *)&l->wake);

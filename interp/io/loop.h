@@ -22,7 +22,7 @@ bool loop_is_virtual(const struct loop *l);
 /* Waits until at least one callback is due, and runs all callbacks that are due. Returns false if nothing is running (no timer, work, process, watch or
  * loop_hold), because the loop would wait forever. Signal handlers do not count as running. */
 bool loop_once(struct loop *l);
-/* Makes a waiting loop_once return. Can be called from any callback or thread. */
+/* Wakes loop_once if it is waiting, so that it returns. Can be called from any callback or thread. */
 void loop_wake(struct loop *l);
 
 typedef void loop_fn(void *ud);

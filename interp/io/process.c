@@ -15,7 +15,7 @@
 
 static const size_t default_output = 1 << 20;
 static const int64_t default_grace_ms = 5000;
-static const int64_t linger_ms = 500; /* after a child has ended, quorate waits this long for other processes that still have its streams open */
+static const int64_t linger_ms = 500; /* after a child has ended, quorate waits this long until other processes close the child's streams */
 enum { line_max = 16384 }; /* the callback `line` gets a longer line in pieces */
 
 struct stream {
@@ -129,8 +129,8 @@ static void on_linger(void *ud) {
     finish(p);
 }
 
-/* Finishes when the child has ended and its streams are closed, or after linger_ms. But after TERM, other processes of the group can use the streams
- * until KILL. */
+/* After the child has ended, waits at most linger_ms until its streams are closed. If quorate has sent TERM, the other processes of the group can use the
+ * streams until quorate sends KILL. */
 static void maybe_done(struct process *p) {
     if (!p->exited)
         return;

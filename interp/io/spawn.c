@@ -25,8 +25,8 @@ struct report {
     int error;
 };
 
-/* Returns the signals whose disposition can differ from the default: those that quorate handles or ignores, and those that differed at the first call,
- * because the caller of quorate ignores them or a sanitizer handles them. Resetting all signals would need more than 60 system calls for each child. */
+/* Returns the signals whose disposition can differ from the default. quorate itself handles or ignores some signals. The first call also finds the signals that
+ * the parent process ignores or that a sanitizer handles. Resetting all signals would need more than 60 system calls for each child. */
 static const sigset_t *changed_signals(void) {
     static const int own[] = {SIGABRT, SIGBUS, SIGCHLD, SIGHUP, SIGINT, SIGPIPE, SIGTERM};
     static sigset_t changed;

@@ -110,7 +110,7 @@ struct eval {
     struct arena *a;
     struct err *err;
     const struct val *ret;
-    const char *part;          /* the part of a new state that gets the value, see expr_state. NULL: no new state */
+    const char *part;          /* the value becomes this part of a new state, see expr_state. NULL: no new state */
     struct model *model;
 };
 

@@ -43,8 +43,8 @@ enum reader reader_at(const struct library *lib, struct mark at) {
     return at.src && files_has_embedded(lib->files, at.src) ? READER_SHIPPED : READER_SITE;
 }
 
-/* Adds the warnings about a definition to err, unless the last call for this definition had the same err. Each new struct err gets the warnings again, because
- * quorate does not print every struct err. */
+/* Adds the warnings about a definition to err, unless the previous call has added them to the same err. quorate does not print every struct err, so each new
+ * struct err gets the warnings again. */
 static void warn(struct entry *e, struct mark at, struct err *err) {
     if (e->warned == err)
         return;
@@ -69,7 +69,7 @@ static const struct def *get(struct library *lib, struct entry *e, enum def_kind
         return NULL;
     }
     if (d->kind != kind) {
-        struct diag *x = err_add(err, at, arena_printf(err->arena, "unknown-%s", def_kind_name(kind)), "'%s' is %s %s, and %s %s is wanted here", e->name,
+        struct diag *x = err_add(err, at, arena_printf(err->arena, "unknown-%s", def_kind_name(kind)), "'%s' is %s %s, but quorate expects %s %s here", e->name,
                                  def_kind_article(d->kind), def_kind_name(d->kind), def_kind_article(kind), def_kind_name(kind));
         diag_note(err, x, "declared in %s", d->src->name);
         return NULL;

@@ -73,8 +73,8 @@ struct library *library_new(struct arena *a, struct sandbox *sandbox, const stru
 const struct def *library_get(struct library *lib, const char *name, enum def_kind kind, struct mark at, struct err *err);
 /* Returns a capability or a finding. Expressions can use both as conditions, as in `swarm.quorum`. Returns NULL if the name is neither of them. */
 const struct def *library_condition(struct library *lib, const char *name, struct mark at);
-/* Stores all definitions of a kind in *ret, sorted by name. Loads only files that can contain this kind. If some definitions cannot be loaded,
- * returns false, and *ret has the others. */
+/* Stores all definitions of a kind in *ret, sorted by name. Loads only the files that can contain definitions of this kind. If some definitions cannot be
+ * loaded, returns false, and *ret has the others. */
 bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *const **ret, size_t *ret_n, struct err *err);
 /* Whether a definition has this name, or had it in an older release. Does not load the definition. */
 bool library_has(const struct library *lib, const char *name);

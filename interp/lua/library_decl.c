@@ -77,11 +77,11 @@ static const struct field action_fields[] = {
     {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. For the approval, quorate asks for the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
-     "again: repeat the action. ask: ask the operator. Default: check if the action has `done`, otherwise ask", NULL, words_on_unknown},
+     "again: repeat the action. ask: ask the operator. The default is check for actions with `done`, and ask for other actions", NULL, words_on_unknown},
     {"membership", F_STRING, false, "a name such as swarm. Actions with the same `membership` never run at the same time", NULL, NULL},
     {"settle", F_DURATION, false, "the longest time until the predicted change is visible (default 60s)", NULL, NULL},
     {"shows", F_DURATION, false, "the longest time until a part of the change is visible (default: the value of `settle`). "
-     "If `done` returns false for this time, quorate assumes that the action did not happen", NULL, NULL},
+     "If `done` still returns false after this time, quorate assumes that the action did not happen", NULL, NULL},
     {"timeout", F_DURATION, false, "the time limit of one attempt, if the step has no `timeout` (default: none)", NULL, NULL},
     {"effect", F_ANY, false, "function(state, with, before): predicts the result. Changes `state`, which is a copy, and can return outputs. "
      "`before` is the state before the change. If the action would fail in this state, the function returns false and the reason", NULL, NULL},
@@ -89,7 +89,7 @@ static const struct field action_fields[] = {
      "nothing (the step fails), \"ok\", \"unknown\", or false (impossible in this state)", NULL, NULL},
     {"outcome_texts", F_MAP, false, "a description of each outcome, such as \"joins the minority side\"", NULL, NULL},
     {"planned", F_BOOL, false, "true: the action can be planned and rehearsed, but has no `run` yet", NULL, NULL},
-    {"before", F_ANY, false, "function(state, with): returns a value for `done`, which quorate records before the action", NULL, NULL},
+    {"before", F_ANY, false, "function(state, with): returns a value for `done`. quorate records this value before the action", NULL, NULL},
     {"done", F_ANY, false, "function(state, with, before): checks whether the action took effect, for example if no answer came. "
      "Returns the outputs (a table), false, or \"pending\"", NULL, NULL},
     {"attests", F_ANY, false, "function(state, with): returns the members that must be attested before the action, as { MEMBER = REASON }", NULL, NULL},
@@ -114,7 +114,7 @@ static const struct field rule_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the rule reads. If a runbook does not probe all these parts, the rule is not checked", NULL, NULL},
     {"never", F_ANY, false, "function(state, before, by): returns the problem with the change from `before` to `state`, or nothing. "
      "`by` is \"step\" or \"event\"", NULL, NULL},
-    {"harm", F_STRING, false, "the harm if the rule is broken, such as: two swarms. Plans that cannot cause this harm say so", NULL, NULL},
+    {"harm", F_STRING, false, "the harm if the rule is broken, such as: two swarms. If a plan cannot cause this harm, the plan has a note about this", NULL, NULL},
     {"finally", F_ANY, false, "function(state): returns the problem that is left at the end of a run, or nothing", NULL, NULL},
     {0},
 };
@@ -123,8 +123,8 @@ static const struct field event_fields[] = {
     COMMON,
     {"needs", F_LIST, false, "the parts of the state that the event reads", NULL, NULL},
     {"when", F_ANY, true, "function(state): returns whether the event can happen, or a list of the ways in which it can happen. "
-     "state.attested has the members that cannot return. An optional second result has a list for each way, "
-     "with the kind of the way and other names of the objects that it changes. Only a few ways of each kind are explored", NULL, NULL},
+     "state.attested has the members that cannot return. An optional second result has one list for each way. "
+     "This list has the kind of the way, and then other names of the objects that the way changes. quorate explores only a few ways of each kind", NULL, NULL},
     {"effect", F_ANY, true, "function(state, way, before): changes `state`, which is a copy. `before` is the state before the change", NULL, NULL},
     {0},
 };
@@ -144,7 +144,7 @@ static const struct field finding_fields[] = {
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},
     {"when", F_ANY, true, "function(state, now): returns a list with an entry for each cause that it finds, or nothing. `now` is a time such as "
      "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do), "
-     "`fix` = { runbook = NAME, inputs = { … } } (or a list of them; the first one that applies is used), "
+     "`fix` = { runbook = NAME, inputs = { … } } (or a list of fixes; quorate uses the first fix that applies), "
      "and `severity`, if it differs from that of the finding. An optional second result is a list of "
      "texts about facts that could not be checked", NULL, NULL},
     {0},
@@ -305,7 +305,7 @@ static void check_describe(struct decl *d, const struct val *decl) {
         else if (dollar && !known)
             diag_keys(d->err, err_advise(d->err, at, "bad-describe", "'describe' contains ${%s}, which is not an input", name), name, names, val_len(inputs));
         else if (!dollar && known)
-            diag_hint(d->err, err_advise(d->err, at, "bad-describe", "'describe' prints {%s} as it is", name), "write ${%s}", name);
+            diag_hint(d->err, err_advise(d->err, at, "bad-describe", "'describe' does not replace {%s} by the input's value", name), "write ${%s}", name);
     }
 }
 

@@ -210,7 +210,7 @@ static bool push_scope_name(lua_State *L, const char *name) {
         (s->lasting ? push_lasting_value : lval_push)(L, v[i]);
         view_read(L);
     } else
-        luaL_error(L, i == 4 || i == 5 ? "there is no '%s' here: only steps with for_each or try_each, and the steps inside them, have one"
+        luaL_error(L, i == 4 || i == 5 ? "'%s' does not exist here: only steps with for_each or try_each and their inner steps can read it"
                                        : "'%s' cannot be read here", name);
     lua_pushvalue(L, -1);
     lua_setfield(L, -3, name);

@@ -72,7 +72,8 @@ static size_t begins_definition(const char *line, const char **name, int *kind) 
     return 0;
 }
 
-/* Whether the last `return` at the beginning of a line has a form such as `return action {` or `return m.leave`. A module returns only a name. */
+/* Whether the last `return` at the beginning of a line has a form such as `return action {` or `return m.leave`. A module, in contrast, returns a plain
+ * variable. */
 static bool returns_one_definition(const struct source *src) {
     for (uint32_t i = src->nlines; i > 0; i--) {
         const char *p = source_line(src, i);

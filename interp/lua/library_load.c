@@ -190,7 +190,7 @@ static int load_definition(lua_State *L) {
     if (e->kind >= 0 && e->kind != (int)ld->def->kind) {
         const enum def_kind wanted = (enum def_kind)e->kind;
         err_add(ld->err, mark_whole(ld->src), "wrong-kind",
-                e->module ? "this line defines %s %s, but the file returns %s %s" : "a file in this folder defines %s %s, but this is %s %s",
+                e->module ? "this line defines %s %s, but the file returns %s %s" : "a file in this folder must define %s %s, but this file returns %s %s",
                 def_kind_article(wanted), def_kind_name(wanted), def_kind_article(ld->def->kind), def_kind_name(ld->def->kind));
         ld->ok = false;
     }
@@ -330,7 +330,7 @@ const struct def *entry_find(struct library *lib, lua_State *L, struct entry *e)
     return d;
 }
 
-/* Chooses between the site's lib.lua and the shipped one. Files of the site get the site's lib.lua, if it exists. In a family with shipped files,
+/* Chooses between the site's lib.lua and the shipped lib.lua. Files of the site get the site's lib.lua, if it exists. In a family with shipped files,
  * shipped files never get the site's lib.lua, because they pass a ctx with all permissions to the functions of lib.lua. */
 static struct helpers *helpers_for(struct family *f, enum reader reader) {
     struct helpers *own = &f->lib[READER_SITE], *shipped = &f->lib[READER_SHIPPED];

@@ -21,7 +21,7 @@ struct entry { /* a definition, which may not be loaded yet */
     const char *name, *family, *file; /* "swarm.leave", "swarm", "stdlib/swarm/actions/leave.lua" */
     bool own;                         /* from a file of the site */
     struct entry *shipped;            /* if `own` is set: the shipped definition with the same name, or NULL */
-    int kind;                         /* enum def_kind, or -1 if neither the path of the file nor the module shows the kind */
+    int kind;                         /* enum def_kind, or -1 if the kind is not known from the path of the file or from the module */
     struct module *module;            /* NULL: the file has only this definition */
     const char *member;               /* name of the definition in the module, such as "leave" */
     size_t at, len;                   /* position of the text of the definition in the module */

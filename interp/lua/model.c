@@ -115,7 +115,7 @@ static int do_get(lua_State *L) {
         j->ok = true;
     else
         j->ok = !j->a || lval_to(L, -1, j->a, arena_printf(j->a, "state.%s", j->part), &j->ret, j->err);
-    j->second = lua_isnil(L, -1) ? NULL : val_null(); /* any value except NULL shows that the part exists */
+    j->second = lua_isnil(L, -1) ? NULL : val_null(); /* any value except NULL means that the part exists */
     return 0;
 }
 
@@ -149,7 +149,7 @@ bool model_all(const struct model *m, struct arena *a, const struct val **ret, s
 
 /* --- setting the value at a path --- */
 
-/* Whether the value on top of the stack is a map. len: the length of its path, which is the beginning of j->path. */
+/* Whether the value on top of the stack is a map. The first len bytes of j->path are the path of this value. */
 static bool can_have_keys(lua_State *L, struct job *j, size_t len) {
     if (lua_istable(L, -1))
         return true;

@@ -27,15 +27,15 @@ bool model_has(const struct model *m, const char *part);
 bool model_get(const struct model *m, const char *part, struct arena *a, const struct val **ret, struct err *err);
 /* Stores all parts in *ret, as one map. */
 bool model_all(const struct model *m, struct arena *a, const struct val **ret, struct err *err);
-/* Stores a 128-bit hash of the content. Equal states in one sandbox have equal hashes. Pure functions get a read-only view of a model. After
- * model_hash, and until the model changes, pure functions get the tables themselves, which is faster, unless the model has unknown or unobserved values
- * or secrets. Because the functions could change these tables, the caller must hash the model again at the end. If the hash differs, a function has
+/* Stores a 128-bit hash of the content. Equal states in one sandbox have equal hashes. Pure functions get a read-only view of a model. After model_hash, and
+ * until the model changes, pure functions get the tables themselves, which is faster. They still get a view if the model has unknown or unobserved values or
+ * secrets. A function without a view could change the tables, so the caller must hash the model again at the end. If the hash differs, a function has
  * changed the model, and the results must be discarded. */
 void model_hash(const struct model *m, uint64_t ret[2]);
 /* Like model_hash, but uses the hashes that `known` has for tables of the model. known may be NULL. */
 void model_hash_known(const struct model *m, const struct table *known, uint64_t ret[2]);
-/* Allows `known` to keep the hashes of the tables of a hashed model, and `once` to keep results for its parts. The model must not be changed or freed before
- * `known` is freed. */
+/* Lets `known` cache the hashes of the model's tables, and lets `once` cache results for the model's parts. The model must be hashed already.
+ * It must not be changed or freed before `known` is freed. */
 void model_keep(struct model *m, struct table *known, struct arena *a);
 
 /* Applies the effect of an action or event to m. Clone m first if the old state is still needed.
@@ -48,7 +48,7 @@ void model_keep(struct model *m, struct table *known, struct arena *a);
  * A function that computes with an unknown or unobserved value causes an error with the code unpredictable. */
 bool model_apply(struct model *m, const struct def *d, const char *outcome, const struct val *with, struct arena *a,
                  const struct val **ret_outputs, const char **ret_ends, struct err *err);
-/* Applies the effect of an action to m. If the effect says that the action would fail in this state, *ret_refusal is the reason, and the caller
+/* Applies the effect of an action to m. If the effect reports that the action would fail in this state, *ret_refusal is the reason, and the caller
  * must discard m. Otherwise *ret_refusal is NULL. */
 bool model_effect(struct model *m, const struct def *d, const struct val *with, struct arena *a, const struct val **ret_outputs, const char **ret_refusal,
                   struct err *err);

@@ -1,9 +1,9 @@
 #include "lua/sandbox_priv.h"
 
-/* A draft is a table with a metatable and at most two entries. Their keys are the addresses of `original` and `changes`, which scripts cannot make. */
+/* A draft is a table with a metatable and at most two entries. Their keys are the addresses of `original` and `changes`. Scripts cannot create these keys. */
 static const char original, changes;
-/* The table of changes has the assigned values, and the copies of all tables that were read. The address of `removed` stands for nil. This address is also a key
- * after an entry was added or removed. */
+/* The table of changes has the assigned values, and the copies of all tables that were read. As a value, the address of `removed` means nil. As a key, this
+ * address means that an entry was added or removed. */
 static const char removed;
 
 bool is_draft(lua_State *L, int idx) {
@@ -117,7 +117,7 @@ static int draft_index(lua_State *L) {
 }
 
 static int draft_newindex(lua_State *L) {
-    if (lua_type(L, 2) != LUA_TSTRING) { /* the table can become a list, and the length of a draft is always 0 */
+    if (lua_type(L, 2) != LUA_TSTRING) { /* with this key, the table can become a list. A draft cannot be a list, because its length is always 0 */
         draft_expand(L, 1);
         lua_rawset(L, 1);
         return 0;

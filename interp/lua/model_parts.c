@@ -91,11 +91,11 @@ void model_hash(const struct model *m, uint64_t ret[2]) {
     model_hash_known(m, NULL, ret);
 }
 
-/* --- results that are kept --- */
+/* --- cached results of `once` --- */
 
 /* The table `kept` has an entry for each part of a kept model. The entry is true if the part has no
- * unknown or unobserved values and no secrets, otherwise false. When `once` first looks for a result, the entry becomes a table with this boolean at
- * [1], and the results by function. */
+ * unknown or unobserved values and no secrets, otherwise false. When `once` first looks for a result, the entry becomes a table. This table has the boolean at
+ * [1], and maps each function to its result. */
 static int do_keep(lua_State *L) {
     const struct model *m = lua_touserdata(L, 1);
     lua_rawgeti(L, LUA_REGISTRYINDEX, m->sandbox->kept);
@@ -134,7 +134,7 @@ bool parts_is_kept(lua_State *L, int idx) {
     return plain;
 }
 
-/* Pushes the table of kept results for the part at idx, which can be nil. Returns false if results for this value cannot be kept. If the function
+/* Pushes the table of cached results for the part at idx. The part can be nil. Returns false if results for this value cannot be cached. If the function
  * returns true, it also replaces a view at idx by the table of the part. */
 static bool remembered(lua_State *L, int idx) {
     struct sandbox *b = sandbox_of(L);

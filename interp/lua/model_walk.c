@@ -6,7 +6,7 @@
 
 /* Copies, checks and hashes whole tables without converting them to val. */
 
-/* max_depth and max_nodes limit the tables of scripts. `deepest` is for states from files and probes, which have their own limits. */
+/* max_depth and max_nodes limit the tables of scripts. `deepest` limits the depth of states from files and probes, because their readers have other limits. */
 enum { max_depth = 64, max_nodes = 1000000, deepest = 4000 };
 
 void walk_set_entry(lua_State *L, int idx) {

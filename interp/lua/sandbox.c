@@ -14,9 +14,9 @@ static const struct sandbox_limits defaults = {.instructions = 10000000, .memory
 
 /* --- limits --- */
 
-/* The instruction counter does not count the work of C functions. So the allocator also charges for memory, with one instruction for charged_bytes
- * bytes, and sandbox_charge charges for other work. The time limit ends scripts that call slow functions again and again. The time limit is only checked
- * between instructions. */
+/* The instruction counter does not count the work of C functions. So the allocator also charges for memory, at one instruction per charged_bytes bytes.
+ * sandbox_charge charges for other work. The time limit ends scripts that call slow functions again and again. The time limit is only checked between
+ * instructions. */
 enum { charged_bytes = 64, longest_ms = 30000 };
 
 static void *allocate(void *ud, void *p, size_t old, size_t size) {
@@ -27,8 +27,8 @@ static void *allocate(void *ud, void *p, size_t old, size_t size) {
         b->used -= old;
         return p ? pool_realloc(b->pool, p, old, 0) : NULL;
     }
-    /* quorate's own states do not count towards the limit of scripts. Between sandbox_many_states and sandbox_few_states, all memory that was in use when
-     * the call began does not count. */
+    /* quorate's own states do not count towards the limit of scripts. Between sandbox_many_states and sandbox_few_states, only the memory that the running call
+     * adds counts. */
     if (size > old && !b->trusted && b->used + (size - old) > b->max + (b->untidy ? b->since : b->models)) {
         b->refused = size; /* Lua 5.4 collects garbage and tries again (https://www.lua.org/source/5.4/lmem.c.html) */
         return NULL;

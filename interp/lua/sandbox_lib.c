@@ -21,7 +21,7 @@ static int f_tostring(lua_State *L) {
 }
 
 /* seen(t, key): returns t[key], or nil and the reason if this value could not be observed. Without `seen`, reading an unobserved value ends the
- * expression. Reading an unknown value ends the expression also with `seen`. */
+ * expression. Reading an unknown value always ends the expression, even with `seen`. */
 static int f_seen(lua_State *L) {
     bool unobserved;
     lua_settop(L, 2);

@@ -145,10 +145,10 @@ struct walk_known { /* the hashes of tables that never change */
 };
 /* Returns the hash that `known` has for a table, or NULL. */
 const struct walk_hash *walk_find(lua_State *L, int idx, struct walk_known known);
-/* Returns the hash of a value without drafts. */
+/* Returns the hash of a value. The value must not contain drafts. */
 struct walk_hash walk_hash(lua_State *L, int idx, struct walk_known known);
-/* Raises an error if the state on top of the stack contains anything except data. Replaces all drafts, also the state itself, by ordinary tables that
- * share the unchanged tables with the originals. Returns the hash. Only hashes of originals are added to `known`. */
+/* Raises an error if the state on top of the stack contains anything except data. Replaces all drafts, including the state itself, by ordinary tables.
+ * Unchanged tables are shared with the originals. Returns the hash. Only hashes of originals are added to `known`. */
 struct walk_hash walk_check(lua_State *L, struct walk_known known);
 
 /* model_draft.c: a draft behaves like a deep copy of a map, but stores only the changes (copy-on-write). So an effect needs time only for the values
@@ -160,11 +160,11 @@ bool is_draft(lua_State *L, int idx);
 void draft_expand(lua_State *L, int idx);
 /* If the value is a draft that still has the keys of its original, pushes the original and returns true. */
 bool draft_push_keys(lua_State *L, int idx);
-/* Pushes the original and the table of changes. Returns false if the draft has no such table, and pushes nil in its place. */
+/* Pushes the original and the table of changes. If the draft has no table of changes, pushes nil in its place and returns false. */
 bool draft_unpack(lua_State *L, int idx);
 /* Like lua_next, for a table of changes. The value of a removed entry is nil. */
 bool draft_next_change(lua_State *L, int idx);
-/* Whether replacing one value by the other changes nothing. 1 and 1.0 differ, because they have different texts. */
+/* Whether the values at a and b are identical. 1 and 1.0 differ, because they have different texts. */
 bool draft_is_same(lua_State *L, int a, int b);
 
 /* model_parts.c: `once`. */

@@ -259,7 +259,7 @@ static enum call_result eval_string(const struct fill *f, const struct tmpl *t, 
             v = unobserved ? val_unobserved(f->a, text) : val_unknown(f->a, text);
             r = unobserved ? CALL_UNOBSERVED : CALL_UNKNOWN;
         } else if (val_is_null(v)) {
-            diag_hint(f->err, err_add(f->err, t->parts[i].expr->mark, "template-nil", "this is nil, but a text is needed"), "use (…) or \"\"");
+            diag_hint(f->err, err_add(f->err, t->parts[i].expr->mark, "template-nil", "nil cannot be a part of a string"), "use (…) or \"\"");
             r = CALL_ERROR;
         } else {
             add_text(&b, v);
@@ -291,7 +291,7 @@ static enum call_result eval(const struct fill *f, const struct tmpl *t, const s
     for (size_t i = 0; i < t->nitems; i++) {
         const struct val *v = NULL;
         enum call_result r = eval(f, t->items[i], &v);
-        if (r != CALL_OK) { /* continue, so that the user sees several errors at once. An error is more important than a signal */
+        if (r != CALL_OK) { /* continue, so that the user sees several errors at once. An error takes precedence over a signal */
             all = all == CALL_OK || r == CALL_ERROR ? r : all;
             continue;
         }

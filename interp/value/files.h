@@ -31,7 +31,7 @@ void files_add_embedded(struct files *f, const struct embedded_file *table);
  * returns NULL and adds an error. */
 const struct source *files_read(struct files *f, const char *name, struct err *err);
 bool files_has(const struct files *f, const char *name);
-/* Makes the files below `folder` in the binary hide the other files in the binary. The files below `folder` get names without `folder`. `resume` uses
+/* Gives the embedded files below `folder` precedence over the other embedded files. Their names in the tree do not begin with `folder`. `resume` uses
  * this function to continue a run with the runbooks of an older release. Only the `folder` of the last call has an effect. */
 void files_prefer_embedded(struct files *f, const char *folder);
 /* Returns the path of a file that is in a folder on disk, otherwise NULL. */
@@ -43,10 +43,10 @@ bool files_has_embedded(const struct files *f, const struct source *src);
 /* Sets whether layers that are added after this call belong to the site. */
 void files_own(struct files *f, bool own);
 bool files_is_own(const struct files *f, const char *name);
-/* If the file `name` belongs to the site and hides a file that does not belong to the site, returns the second name of the hidden file. Otherwise
+/* If `name` is a file of the site and hides a file from outside the site, returns the second name of the hidden file. Otherwise
  * returns NULL. All functions that take the name of a file accept second names. */
 const char *files_hidden(const struct files *f, const char *name);
-/* Returns the first name of a file, also if `name` is its second name. */
+/* Returns the normal name of a file. `name` can be the normal name or the second name. */
 const char *files_path(const char *name);
 /* Stores all names with this prefix and suffix in *ret, sorted and without duplicates, and returns their number. */
 size_t files_list(const struct files *f, const char *prefix, const char *suffix, const char *const **ret);

@@ -29,7 +29,7 @@ static const struct val *scalar(struct arena *a, const struct val *v) {
     return whole ? val_marked(a, val_str(a, "***"), v->mark) : v;
 }
 
-/* If a masked key is equal to another key of the map, it gets a number, so that no entry is lost. */
+/* Adds a number to a masked key that equals another key of the map, so that no entry is lost. */
 static const char *key_of(struct arena *a, const struct val *original, const struct val *m, const char *key) {
     const char *s = redact_str(a, key);
     if (s == key)

@@ -66,20 +66,20 @@ const struct val *val_strn(struct arena *a, const char *s, size_t len);
 const struct val *val_printf(struct arena *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Returns the number or boolean v with the text that its author wrote. */
 const struct val *val_written(struct arena *a, const struct val *v, const char *text);
-/* If v is a string with line ends, returns the string with one space in place of each line end and the spaces around it, and without spaces at the end.
+/* Joins the lines of a string. Each line end becomes one space, together with the spaces around it. Spaces at the end of the string are removed.
  * Returns other values unchanged. */
 const struct val *val_one_line(struct arena *a, const struct val *v);
 /* Returns the text of a number or a boolean as a string, and other values unchanged. A number has the text that its author wrote. */
 const struct val *val_as_text(struct arena *a, const struct val *v);
-/* Returns v, but each number in it whose text would be lost, such as 3.10, becomes a string. Used where a text is needed. */
+/* Returns v with strings in place of numbers that would lose their spelling, such as 3.10. Used where a text is needed. */
 const struct val *val_keep_texts(struct arena *a, const struct val *v);
-/* Like val_keep_texts, for the words of a command. Booleans such as False also become strings. Labels need val_keep_texts, because the string "False" is true
- * in a condition. */
+/* Like val_keep_texts, for the words of a command. Booleans such as False also become strings. For labels, use val_keep_texts instead, because the string
+ * "False" is true in a condition. */
 const struct val *val_keep_words(struct arena *a, const struct val *v);
 /* JSON cannot store both a number and its text. Returns the texts of the numbers in v as a map with the same keys (in lists: the indexes), or NULL if no
  * number has a text. */
 const struct val *val_texts(struct arena *a, const struct val *v);
-/* Returns v with the texts that val_texts has returned. Ignores texts that do not fit. */
+/* Returns v with the texts that val_texts has returned. Ignores a text if v has no number at the same place. */
 const struct val *val_with_texts(struct arena *a, const struct val *v, const struct val *texts);
 /* Returns the same value with another position. */
 const struct val *val_marked(struct arena *a, const struct val *v, struct mark m);

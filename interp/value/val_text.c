@@ -1,4 +1,4 @@
-/* The texts of values: for messages, and as the author of a number wrote it. */
+/* Converts values to text for messages, and keeps the original spelling of numbers. */
 #include "value/val.h"
 
 #include "base/redact.h"
@@ -12,7 +12,7 @@ enum { number_size = 32 }; /* bytes for the text of a number */
 
 /* ---- text for messages ---- */
 
-/* Stores the text that a number or a boolean has if its author wrote no other text. */
+/* Stores the default text of a number or a boolean, ignoring its original spelling. */
 static void usual_text(const struct val *v, char ret[number_size]) {
     if (v->kind == VAL_BOOL)
         snprintf(ret, number_size, "%s", v->boolean ? "true" : "false");
@@ -22,7 +22,7 @@ static void usual_text(const struct val *v, char ret[number_size]) {
         snprintf(ret, number_size, "%.14g", isnan(v->number) ? fabs(v->number) : v->number); /* print NaN without its sign */
 }
 
-/* Prints the text of a number or a boolean, also if it is secret. */
+/* Prints the text of a number or a boolean, even if the value is secret. */
 static void scalar_text(const struct val *v, struct buf *out) {
     char s[number_size];
     usual_text(v, s);

@@ -9,8 +9,8 @@
 
 const struct yaml_limits yaml_default_limits = {.max_bytes = 16 << 20, .max_depth = 64, .max_nodes = 1000000};
 
-/* The value of an anchor. val is NULL until the value is complete. An alias that is read while val is NULL is inside the value, and would make the
- * value contain itself. */
+/* The value of an anchor. val is NULL until the value is complete. If val is still NULL at an alias, the alias is inside the value, and the value would contain
+ * itself. */
 struct anchor {
     const struct val *val;
     size_t nodes, depth; /* the number of values in val, and its nesting depth, after all aliases are expanded */
@@ -179,7 +179,7 @@ static bool count(struct reader *r, size_t nodes, size_t depth, struct mark at) 
     return true;
 }
 
-/* Stores the value of <<. on_close merges it, because the map's own keys take precedence, and they can also come later. */
+/* Stores the value of <<. on_close merges the value later, because the map's own keys take precedence and can come after <<. */
 static void merge_later(struct reader *r, struct frame *f, const struct val *v) {
     bool fits = v->kind == VAL_MAP || v->kind == VAL_LIST;
     for (size_t i = 0; v->kind == VAL_LIST && i < v->list.n; i++)
@@ -205,7 +205,7 @@ static void add_missing(struct arena *a, struct val *map, const struct val *own,
     }
 }
 
-/* Returns the map with the merged keys at the place of <<. Of several maps, the first that has a key takes precedence. */
+/* Returns the map with the merged keys at the place of <<. If several merged maps have the same key, the first map takes precedence. */
 static struct val *with_merged(struct arena *a, const struct frame *f) {
     const struct val *own = f->container;
     struct val *map = val_map_new(a);

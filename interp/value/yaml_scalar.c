@@ -109,7 +109,7 @@ const struct val *yaml_scalar(struct arena *a, const struct yaml_text *t, struct
         if (!strncmp(t->tag, core, sizeof core - 1) && !strcmp(t->tag + sizeof core - 1, tags[i].name)) {
             const struct val *v = plain(a, t->s, t->len, t->mark, err);
             if (!(tags[i].kinds & 1u << v->kind))
-                err_add(err, t->mark, "unknown-tag", "'%s' does not have the type of its tag", t->s);
+                err_add(err, t->mark, "unknown-tag", "'%s' does not have the type that its YAML tag requires", t->s);
             else if (v->kind == VAL_INT && tags[i].kinds & 1u << VAL_DOUBLE)
                 v = val_double(a, (double)v->integer);
             return v;

@@ -8,7 +8,7 @@ struct yaml_text {
     const char *s;   /* ends with a NUL byte */
     size_t len;
     const char *tag; /* or NULL */
-    bool plain;      /* the text has no quotes, and is no block */
+    bool plain;      /* the text has no quotes and is not a block scalar */
     struct mark mark;
 };
 
