@@ -77,7 +77,7 @@ static bool add_site_folders(struct app *c) {
     return ok;
 }
 
-/* With --rev, checks that quorate reads at least one folder from the commit, and that no runbook on the command line is a file of the work tree. */
+/* With --rev, checks that quorate reads at least one folder from the commit. Also checks that the command line names no runbook file of the work tree. */
 static bool rev_is_used(struct app *c) {
     if (!c->opt.rev)
         return true;
@@ -174,7 +174,7 @@ static void add_engines(struct app *c) {
     }
 }
 
-/* Sets the time that findings read: the time of the world file, or else the current time. */
+/* Sets the time with which findings are evaluated. This is the time in the world file, or else the current time. */
 static void set_now(struct app *c) {
     struct buf b = BUF_INIT;
     time_print(&b, clock_system()->wall_ms(clock_system()));

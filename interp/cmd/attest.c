@@ -186,8 +186,8 @@ bool attest_known(struct app *c, const struct runbook *rb, const struct model *s
         const char *word = val_cstr(val_at(words, i)), *other, *label = label_of(&all, word, &other);
         if ((!label || other) && !names_has(seen, word) && !(c->saved && names_has(c->saved->attested, word)))
             refuse(c, &all, word, label, other, plan && plan->refused);
-        else if (label && !other && (!plan || plan->refused) && !names_has(val_get(c->run_val, "attested"), label)) /* other plans already show this warning */
-            once(c, label);
+        else if (label && !other && (!plan || plan->refused) && !names_has(val_get(c->run_val, "attested"), label))
+            once(c, label); /* if the plan is not refused, the plan itself shows this warning */
         val_list_add(c->arena, seen, val_at(words, i));
     }
     return c->err->nerrors == errors;

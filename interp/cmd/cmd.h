@@ -59,7 +59,7 @@ struct app {
     struct site *site;
     const struct source *site_text; /* the text of the site file, even if --world replaces the site; NULL without a site file */
     const char *commit; /* the commit that --rev selects, or NULL */
-    const char *commit_dir; /* a folder in which --rev is this commit */
+    const char *commit_dir; /* the folder in whose repository quorate has resolved --rev to `commit` */
     struct files *files;
     struct sandbox *sandbox;
     struct library *lib;
@@ -138,7 +138,7 @@ bool world_parse(struct arena *a, const struct source *src, const struct val **r
 bool world_check(const struct val *world, bool named, struct err *err);
 /* Returns a site that has the nodes of a world and no engines. The inputs, the library, UCP and DTR come from the real site, which can be NULL. */
 struct site *world_site(struct arena *a, const struct val *world, const struct site *real);
-/* Return the values of `site` and `run` for expressions. */
+/* These functions return the values of `site` and `run` for expressions. */
 const struct val *site_seen(struct arena *a, const struct site *s, const struct val *nodes);
 const struct val *run_seen(struct arena *a, const struct val *attested, bool rehearsal);
 
@@ -168,9 +168,9 @@ void secret_hide(struct app *c, const char *from);
 /* Returns the value of `site` for tasks. Tasks also get the CA certificates and the TLS settings of UCP and DTR, which expressions do not see. On
  * failure, returns false with an error in c->err. */
 bool credentials(struct app *c, const struct val **ret);
-/* Reads the password of UCP and adds it to the value of `site` for tasks. Does nothing with --world, or if the runbook uses neither UCP nor DTR,
- * because the user should not have to type a password that is not needed. rb: NULL if the command runs all probes. Call this function after app_world.
- * If probes will run, calls app_require_http first. On failure, returns false with an error in c->err. */
+/* Reads the password of UCP and adds it to the value of `site` for tasks. Does nothing with --world, or if the runbook uses neither UCP nor DTR. The user
+ * should not have to type an unnecessary password. rb: NULL if the command runs all probes. Call this function after app_world. If probes will run, calls
+ * app_require_http first. On failure, returns false with an error in c->err. */
 bool credentials_for(struct app *c, const struct runbook *rb);
 
 /* ---- journal.c ---- */
@@ -186,11 +186,11 @@ const char *journal_others(struct app *c);
 
 /* ---- attest.c ---- */
 
-/* Returns the machines that --attest names. The state was not observed yet, so a name that the site does not have is returned as the user typed it. A
- * machine that quorate never tried to reach must be named twice, unless it was already attested in the saved plan. */
+/* Returns the machines that --attest names. The state has not been observed yet. So if the site does not have a name, this function returns the name as the
+ * user typed it. A machine that quorate never tried to reach must be named twice, unless it was already attested in the saved plan. */
 const struct val *attest_given(struct app *c);
 /* Finds the machines that --attest names, among the nodes of the site and the members in the observed state. Stores these machines in run.attested.
- * Also stores in each node of the site why its engine did not answer. */
+ * If an engine did not answer, also stores the reason in its node of the site. */
 bool attest_observed(struct app *c, const struct runbook *rb, const struct model *state);
 /* Adds an error for each name of --attest that matches no machine, or several machines. The known machines are the nodes of the site, the members in
  * the state, and the members for which the plan or `asked` ({member: …}) needs an attestation. plan and asked can be NULL. If the plan is refused,
@@ -240,8 +240,8 @@ bool prepare_explore(struct arena *a, const struct prepare_spec *spec, const str
 /* Returns a copy of the plan that has the result of the exploration. */
 const struct plan *plan_with(struct arena *a, const struct plan *p, const struct explored *e);
 void prepared_free(struct prepared *p);
-/* Returns the reason why the plan must not be carried out, or NULL. Possible reasons are a capability or a precondition that is false or cannot be
- * checked, a missing image, program or file, and a rule that the plan can break. */
+/* Returns the reason why the plan must not be carried out, or NULL. A plan is refused if a capability or a precondition is false or cannot be checked. It is
+ * also refused if an image, a program or a file is missing, or if the plan can break a rule. */
 const char *plan_refusal(struct arena *a, const struct plan *p);
 /* Loads a runbook, and makes and explores its plan with the options of the command line. On failure, returns
  * false with an error in c->err. */
@@ -260,10 +260,9 @@ struct lock_before {
     bool alone; /* the journal shows that no other process on any machine works on this run */
 };
 struct execution;
-/* Takes the lock on the engines, or in the journal if the site has no engines. Does nothing in a rehearsal, or if no step of
- * the runbook needs the lock. If another run could still change the cluster, asks the operator whether to continue, for example if only a minority of the
- * engines can be locked. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The reason was printed
- * or is in c->err. */
+/* Takes the lock on the engines, or in the journal if the site has no engines. Does nothing in a rehearsal, or if no step of the runbook needs the lock. If
+ * another run could still change the cluster, asks the operator whether to continue. This happens, for example, if quorate can lock only a minority of the
+ * engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The reason was printed or is in c->err. */
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e);
 /* Releases the lock, unless the run keeps it for a later resume. Prints the engines from which the lock could not be removed. */
 void lock_end(struct app *c, struct execution *e);
@@ -285,7 +284,7 @@ struct execution {
     /* set by lock_begin */
     struct cluster_lock *lock;         /* the lock on the engines, or NULL */
     const char *site;            /* the ID of the site that was locked in the journal, or NULL */
-    bool broke_off;              /* the journal must keep the entry of this run as a warning for the next run, because an outcome is unknown or was not recorded */
+    bool broke_off;              /* an outcome is unknown or not recorded, so the journal must keep this run's entry as a warning for the next run */
     const struct val *locked;
 };
 /* Lists the steps that a rollback would undo, and asks for approval. If the rollback is approved, returns 0, and *ret_how is the source of the
@@ -309,13 +308,13 @@ extern const struct here this_machine;
 /* Finds a run in the store by its ID. The word "last" means the newest run. */
 bool find_run(struct app *c, struct store *s, const char *word, const char **ret_id);
 /* Returns all records of a run. If the journal could not be reached during the run, adds the records that this machine has kept, and prints a note.
- * If these records contradict the journal, leaves them out and prints the reason, or with `whole` returns false with an error. */
+ * If these records contradict the journal, leaves them out and prints the reason. If `whole` is set, a contradiction is an error instead. */
 bool read_records(struct app *c, struct store *s, const char *id, bool whole, struct store_record **ret, size_t *ret_n);
 bool read_events(struct app *c, struct store *s, const char *id, struct event ***ret, size_t *ret_n);
-/* Adds the error that a run has no records, because its process ended before it could write the first record, or has only just begun. */
+/* Adds the error for a run without records. Either its process ended before it wrote the first record, or the run has only just begun. */
 void no_records(struct app *c, const char *id);
-/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the events can be replayed, which gives the times and
- * outcomes of the steps. */
+/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. The caller needs the runbook to replay the events, and so to get the
+ * times and outcomes of the steps. */
 const struct runbook *runbook_then(struct app *c, const struct event *first);
 /* Corrects the cause of a failure in `events`, if the runbook has not changed. The journal stays the same. Versions up to 0.1.0 could record the wrong
  * step as the cause. */
@@ -326,9 +325,9 @@ void correct_ends(struct app *c, struct event **events, size_t n);
 /* Inserts the texts of `list` before the words in w. */
 void words_from(struct app *c, struct words *w, const struct val *list);
 
-/* Calls app_language. If the command's argument is a saved plan, also takes over the runbook and the options of the plan. Checks that the site has not
- * changed since the plan was made, and without --world, that no run has used the plan. The name of a saved plan ends with .plan or .json, or the file begins with the
- * key "quorate-plan". */
+/* Calls app_language. If the command's argument is a saved plan, also reads the runbook and the options from the plan. Checks that the site has not changed
+ * since the plan was made. Without --world, also checks that no run has used the plan. A file is a saved plan if its name ends with .plan or .json, or if it
+ * begins with the key "quorate-plan". */
 bool saved_begin(struct app *c);
 /* Checks that the runbooks and the library have not changed since the saved plan was made. If a file has changed, returns false with errors (code
  * plan-stale). Call this function before probing. rb: NULL if the runbook could not be read. For a missing runbook, the error also names the folder
@@ -350,9 +349,9 @@ bool saved_write(struct app *c, const struct prepared *p, const char **ret_id);
  * - clean: true if quorate has compared the runbook, the library and the site file with their commits, and found no difference. A site file outside git
  *   is ignored. */
 const struct val *git_of(struct app *c, const struct runbook *rb);
-/* Checks the requirements of the site (`require:`). The runbook, the library and the site file must be the same as in their commits. With `signed:
- * true`, git verify-commit must also accept these commits. If a requirement is not met, returns false with an error (code git-required), and the caller must run
- * nothing, not even the site's probes. */
+/* Checks the requirements of the site (`require:`). The runbook, the library and the site file must be the same as in their commits. With `signed: true`, git
+ * verify-commit must also accept these commits. If a requirement is not met, returns false with an error (code git-required). The caller must then run nothing,
+ * not even the site's probes. */
 bool git_required(struct app *c, const struct runbook *rb);
 /* Creates a repository in a folder that is not in a repository yet. Returns NULL, or the reason for a failure. */
 const char *git_init(struct arena *a, const char *dir);

@@ -11,7 +11,7 @@ static void add_output(struct buf *b, const struct command_info *cmd) {
         buf_printf(b, "%s%s", w == output_words(cmd) ? "" : " ", *w);
 }
 
-/* Returns the shell function that lists the runbooks or runs for a command. NULL: the command takes neither, so the shell only offers files. */
+/* Returns the shell function that lists the runbooks or runs for a command. NULL: the command takes no runbook and no run, so the shell offers only files. */
 static const char *names_of(const struct command_info *cmd) {
     return strstr(cmd->args, "RUNBOOK") ? "_quorate_runbooks" : !strncmp(cmd->args, "RUN", 3) || !strncmp(cmd->args, "[RUN]", 5) ? "_quorate_runs" : NULL;
 }

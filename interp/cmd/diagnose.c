@@ -89,7 +89,7 @@ static const char *command_for(struct app *c, const struct diagnosis *d, const s
     return s;
 }
 
-/* The command that repairs a finding. NULL: no runbook applies, the runbook cannot be used now, or another layer must be repaired first. */
+/* Returns the command that repairs a finding. Returns NULL if no runbook applies, the runbook cannot be used now, or another layer must be repaired first. */
 static const char *repair_command(struct app *c, const struct diagnosis *d, const struct finding *f) {
     const bool can = f && f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
     return can && (!d->first->fault || !strcmp(f->layer, d->first->layer)) ? command_for(c, d, f->repair, f->inputs) : NULL;

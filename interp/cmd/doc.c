@@ -256,7 +256,7 @@ int cmd_doc(struct app *c) {
     if (!name) {
         list(c, NULL);
         out_adds(stdout, "\nquorate doc NAME describes an entry of these lists, and quorate doc NAME --source prints its text.\n"
-                         "quorate doc swarm lists everything that belongs to swarm, also functions.\n");
+                         "quorate doc swarm lists all entries of the family swarm, including functions.\n");
         list_topics();
     } else if (d) {
         print_def(c, d, name);

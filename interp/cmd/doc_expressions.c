@@ -58,7 +58,7 @@ const struct doc_function doc_functions[] = {
     {"select", "", NULL, NULL},
     {"tonumber", "", NULL, NULL},
     {"tostring", "(v)", "as in Lua. For a list or a map, the result is only the word \"table\". json.encode returns the content", "tostring({1, 2}) == \"table\""},
-    {"type", "(v)", "as in Lua. Other results are \"secret\", \"unobserved\" and \"unknown\"", "type({}) == \"table\""},
+    {"type", "(v)", "as in Lua. The result can also be \"secret\", \"unobserved\" and \"unknown\"", "type({}) == \"table\""},
     {0},
 };
 

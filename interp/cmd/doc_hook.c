@@ -42,9 +42,9 @@ void doc_ctx(void) {
         if (failures[i]) /* `run` never sees "cancelled": it ends with its step */
             doc_entry(2, http_failure_name((enum http_failure)i), "", failures[i]);
     doc_heading("if a change fails");
-    doc_text("Your `run` decides how the step ends. ctx.fail(text) reports that nothing was changed. If a change is possible, use ctx.fail(answer.message, { "
-             "unknown = answer.unknown }). If answer.unknown is true, quorate then calls `done` of the action. quorate also calls `done` if `run` ends with an error or a timeout after a "
-             "request that could have changed something.");
+    doc_text("Your `run` decides how the step ends. ctx.fail(text) reports that nothing was changed. If something may have changed, use "
+             "ctx.fail(answer.message, { unknown = answer.unknown }). If answer.unknown is true, quorate then calls `done` of the action. quorate also "
+             "calls `done` if `run` ends with an error or a timeout after a request that could have changed something.");
 }
 
 void doc_kind(const char *kind) {

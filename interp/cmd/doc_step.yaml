@@ -20,7 +20,7 @@ steps:
     timeout: 2m
     message: Start more nodes if tasks stay pending.
 
-  # A program on this machine. With `on: NODE`, it runs on this node over ssh.
+  # A program on this machine. With `on: NODE`, the program runs on NODE over ssh.
   - id: log
     command: [logger, -t, quorate, "restarted ${{ count(inputs.services) }} services"]
     on_failure: continue

@@ -1,4 +1,4 @@
-/* embedded.h: declares the table of the files that the binary contains. These files are the library, the runbooks with their tests and worlds, the
+/* embedded.h: declares the table of the files that are embedded in the binary. These files are the library, the runbooks with their tests and worlds, the
  * runbooks of earlier releases, and the examples of `quorate doc` and `quorate new`. embed.awk writes the table when the program is built. */
 #ifndef CMD_EMBEDDED_H
 #define CMD_EMBEDDED_H

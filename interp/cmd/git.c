@@ -180,9 +180,9 @@ static const char *difference(struct arena *a, const struct source *src, const c
     return same_text(src, then->text, then->len) ? NULL : "differs from the commit";
 }
 
-/* Returns the first file or folder of the library that differs from its commit, or that quorate could not compare, or NULL. *why: the reason. Compares the
- * texts, because `git status` leaves out ignored files and files that `git update-index` has marked as unchanged (manual page git-update-index(1)). quorate
- * reads each file only once, so it runs exactly the text that was compared. */
+/* Returns the first file or folder of the library that differs from its commit or could not be compared. *why is the reason. Returns NULL if all files are the
+ * same. Compares the texts, because `git status` leaves out ignored files and files that `git update-index` has marked as unchanged (manual page
+ * git-update-index(1)). quorate reads each file only once, so it runs exactly the text that was compared. */
 static const char *changed_file(struct app *c, const struct folder *f, const char **why) {
     struct map *committed = map_new(c->arena);
     for (; f->dir; f++) {
@@ -312,12 +312,13 @@ static bool resolve(struct app *c, const char *dir, struct mark at) {
     const struct answer w = ask_with(c->arena, argv, NULL, 0);
     if (!w.text) {
         const bool unknown = !strcmp(w.why, "fatal: Needed a single revision");
-        diag_hint(c->err, failed(c, at, dir, unknown ? "git does not find this commit" : w.why), "--rev accepts a commit, a tag or a branch of git");
+        diag_hint(c->err, failed(c, at, dir, unknown ? "git cannot find this commit" : w.why), "--rev accepts a commit, a tag or a branch of git");
         return false;
     }
     const char *commit = arena_strndup(c->arena, w.text, strcspn(w.text, "\n"));
     if (c->commit && strcmp(c->commit, commit)) {
-        const char *why = arena_printf(c->arena, "it is the commit %.12s there, but the commit %.12s in the folder '%s'", commit, c->commit, c->commit_dir);
+        const char *why = arena_printf(c->arena, "the name means the commit %.12s there, but the commit %.12s in the folder '%s'", commit, c->commit,
+                                       c->commit_dir);
         diag_hint(c->err, failed(c, at, dir, why), "use a tag or a branch that is the same commit in all folders");
         return false;
     }

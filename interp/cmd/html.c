@@ -19,7 +19,7 @@ bool prints_html(const struct app *c) {
     return c->opt.output && !strcmp(c->opt.output, "html");
 }
 
-/* Calls the library's function PART.drawing. Without this function, a value with `members` and `quorum` is its own drawing. */
+/* Calls the library's function PART.drawing. Without this function, uses the value itself as the drawing if it has `members` and `quorum`. */
 static const struct val *describe_part(void *ud, const char *part, const struct val *value) {
     struct app *c = ud;
     struct arena *a = c->arena;
@@ -28,11 +28,11 @@ static const struct val *describe_part(void *ud, const char *part, const struct 
         return NULL;
     if (!library_has(c->lib, name))
         return val_get(value, "members") && val_get(value, "quorum") ? value : NULL;
-    struct err *errors = err_new(a); /* the page shows an error of the function, and the command continues */
+    struct err *errors = err_new(a); /* if the function fails, the page shows the error and the command continues */
     const struct def *function = library_get(c->lib, name, DEF_FUNC, mark_none(), errors);
     const struct val *drawing = NULL;
     struct model *state = model_new(c->sandbox);
-    model_set(state, part, redacted(a, value)); /* the function could cut a secret, and a piece would not be masked */
+    model_set(state, part, redacted(a, value)); /* mask first, because the function could return a piece of a secret, which masking would not find */
     const enum call_result result = function ? model_call_on_part(state, function, part, a, &drawing, errors) : CALL_ERROR;
     model_free(state);
     if (result == CALL_OK && (val_get(drawing, "members") || val_get(drawing, "groups") || val_get(drawing, "notes")))
@@ -51,7 +51,7 @@ void html_print_plan(struct app *c, const struct plan *p, const char *command) {
     buf_done(&b);
 }
 
-/* The journal does not name the action of a step. So only an unchanged runbook can say what the actions have left behind. */
+/* The journal does not name the action of a step. So quorate needs the unchanged runbook to list the copies that the actions have kept. */
 static const struct val *find_kept(struct app *c, struct event *const *events, size_t n) {
     const struct runbook *rb = runbook_then(c, events[0]);
     if (!rb)

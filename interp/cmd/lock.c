@@ -188,7 +188,7 @@ static bool minority(struct app *c, const struct cluster_lock *k, bool resume, s
     lock_add_same(answers, n, &b);
     buf_printf(&b, ", and %zu would be a majority.\n", lock_majority(lock_engines(answers, n)));
     lock_show_silent(answers, n, &b);
-    buf_adds(&b, "Go on without a majority?");
+    buf_adds(&b, "Continue without a majority?");
     const bool yes = lock_approved(c, "lock.minority", &b, resume, asker, w);
     buf_done(&b);
     return yes;
@@ -212,7 +212,7 @@ static const char *const *held_before(struct app *c, const struct lock_before *b
     return names;
 }
 
-/* Asks whether the holder's process has ended. quorate cannot find this out for a process on another machine. */
+/* Asks whether the holder's process has ended. quorate cannot check a process on another machine. */
 static bool has_ended(struct app *c, const struct lock_holder *h, struct asker *asker, struct lock_waiting *w) {
     struct buf b = BUF_INIT;
     buf_adds(&b, "The lock of this run belongs to ");

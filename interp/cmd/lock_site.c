@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-/* On a site without engines, the lock is an entry in the journal. The journal also shows whether a process still works on the run of this entry. If not,
- * the next run can start. If the earlier run broke off, the next run prints a warning. */
+/* On a site without engines, the lock is an entry in the journal. The journal also shows whether a process still works on the run of this entry. If no process
+ * does, the next run can start. If the earlier run ended abnormally, the next run prints a warning. */
 
 static struct lock_holder holder_of(const struct store_owner *o) {
     return (struct lock_holder){.run = o->run, .user = o->user, .host = o->host, .pid = o->pid, .since = o->since};
@@ -23,7 +23,7 @@ static void add_broken_off(const struct store_owner *by, struct buf *b) {
     lock_describe(&h, b);
     /* etcd only shows that a process on another machine has not renewed its lease in time */
     buf_adds(b, owner_life(by) == OWNER_GONE ? "\nIts process has ended, but" : "\nIts process has ended or cannot reach the journal, and");
-    buf_adds(b, " a step could be half done or still under way.\nTo continue that run: quorate resume ");
+    buf_adds(b, " a step could be half done or still running.\nTo continue that run: quorate resume ");
     lock_visible(b, by->run);
     buf_addc(b, '\n');
 }
@@ -56,7 +56,7 @@ static int without_lock(struct app *c, bool resume, struct lock_waiting *w, stru
     struct buf b = BUF_INIT;
     buf_adds(&b, "Another run could change the cluster at the same time: no node of ");
     add_site(c, &b);
-    buf_printf(&b, " has an engine, and no other process sees the journal %s.\nGo on without a lock?", e->store->url);
+    buf_printf(&b, " has an engine, and no other process sees the journal %s.\nContinue without a lock?", e->store->url);
     const bool yes = lock_approved(c, "lock.none", &b, resume, e->asker, w);
     buf_done(&b);
     if (!yes)
@@ -69,7 +69,7 @@ static void warn_of(struct app *c, const struct store_owner *by) {
     struct buf b = BUF_INIT;
     buf_adds(&b, "quorate: warning: the last run of ");
     add_site(c, &b);
-    buf_adds(&b, " broke off:\n");
+    buf_adds(&b, " ended abnormally:\n");
     add_broken_off(by, &b);
     lock_say(&b);
     buf_done(&b);
@@ -101,10 +101,10 @@ static void show(struct app *c, const struct store *s, const struct site_taker *
     buf_printf(&b, " is %s in the journal %s", by->owner && !by->broke_off ? "held" : "free", s ? s->url : app_store(c, &(struct mark){0}));
     if (!s)
         buf_printf(&b, ", which does not exist or is empty%s%s", journal_others(c) ? "\n" : "", journal_others(c) ? journal_others(c) : "");
-    buf_adds(&b, !by->owner ? "\n" : by->broke_off ? ". The last run broke off:\n" : ":\n");
+    buf_adds(&b, !by->owner ? "\n" : by->broke_off ? ". The last run ended abnormally:\n" : ":\n");
     if (by->owner && by->broke_off) {
         add_broken_off(by->owner, &b);
-        buf_adds(&b, "To give up this run: quorate unlock ");
+        buf_adds(&b, "To abandon this run: quorate unlock ");
         lock_visible(&b, by->owner->run);
         buf_addc(&b, '\n');
     } else if (by->owner) {

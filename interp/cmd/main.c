@@ -45,7 +45,8 @@ const struct command_info command_infos[] = {
      OPT_FROM, 1, 2, cmd_new},
     {"export", "RUN", "Print a run as a file for quorate import. The file has a checksum. RUN is the ID of the run, or 'last' for the newest run.",
      OPT_SITE | OPT_STORE, 1, 1, cmd_export},
-    {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, both must be the same.", OPT_SITE | OPT_STORE, 1, 1, cmd_import},
+    {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
+     OPT_SITE | OPT_STORE, 1, 1, cmd_import},
     {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
     {"schema", "[runbook|test]", "Print the JSON Schema of runbooks or of their tests. Editors can use this schema.", 0, 0, 1, cmd_schema},
     {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
@@ -61,7 +62,8 @@ const struct option_info option_infos[] = {
      "an input; NAME=@FILE reads the value from a YAML file, or a secret from a text file"},
     {"inputs", 'I', "FILE", OPT_INPUT, KIND_TEXT, offsetof(struct options, inputs_file), "a YAML file with inputs"},
     {"attest", 'A', "NODE,...", OPT_ATTEST, KIND_WORDS, offsetof(struct options, attest),
-     "you have checked that these machines cannot come back with their old state; --yes does not include this. Name a machine twice if quorate has not tried to reach it"},
+     "you have checked that these machines cannot come back with their old state. --yes does not confirm this. Name a machine twice if "
+     "quorate has not tried to reach it"},
     {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (journaled)"},
     {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (journaled)"},
     {"retry", 0, NULL, OPT_RESUME, KIND_FLAG, offsetof(struct options, retry), "repeat the steps that made the run fail"},
@@ -259,9 +261,9 @@ static bool word_known(const char *what, const char *word, const char *const *ac
     return false;
 }
 
-/* Opens /dev/null for each standard stream that is closed. Otherwise, the next file that quorate opens, such as the journal, would get the number of
- * the stream, and quorate would write its output into that file. Standard input gets a descriptor that can only write, and an output stream gets a
- * descriptor that can only read, so that every use of the stream fails. */
+/* Opens /dev/null for each standard stream that is closed. Otherwise, the next file that quorate opens, such as the journal, would get the number of the
+ * stream, and quorate would write its output into that file. Every use of the stream must still fail, so standard input is opened write-only, and an output
+ * stream is opened read-only. */
 static void streams_taken(void) {
     for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
         if (fcntl(fd, F_GETFD) < 0)

@@ -39,7 +39,8 @@ static void add_head(struct arena *a, struct buf *b, const char *page, const cha
 
 static void add_main_page(struct arena *a, struct buf *b) {
     add_head(a, b, "quorate", "runbooks for clusters that have lost their quorum", "COMMAND [WORD...] [OPTION...]");
-    buf_adds(b, "quorate recovers Docker Swarm clusters, and UCP and DTR on them.\nIt shows a plan before it changes anything, and records each step in a journal.\n"
+    buf_adds(b, "quorate recovers Docker Swarm clusters, including UCP and DTR.\n"
+                "It shows a plan before it changes anything, and records each step in a journal.\n"
                 ".PP\nIf a cluster is down, begin with these commands. They change nothing in the cluster.\n.PP\n.RS\n.EX\n");
     add_line(b, "", "quorate new site --from ssh://root@MANAGER\nquorate diagnose");
     buf_adds(b, ".EE\n.RE\n.SH COMMANDS\n");

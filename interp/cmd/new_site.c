@@ -24,7 +24,7 @@ struct search {
     struct machines all;
     struct endpoint from;
     struct tls_files tls;
-    const char *nodes_why; /* the reason why the first manager that was asked did not list the nodes; or NULL */
+    const char *nodes_why; /* the reason why the first request for the list of nodes failed, or NULL */
     const char *state;     /* LocalNodeState in the GET /info answer of the first engine, such as "active", "inactive" or "locked" */
     bool listed;
     size_t open; /* number of running requests */
@@ -205,7 +205,7 @@ static void print_table(const struct machines *all, struct buf *out) {
     }
 }
 
-/* Returns the name of the file or folder, without its ending. If that name says nothing about the site, uses the name of the first machine. */
+/* Returns the name of the file or folder, without its ending. If this name is empty, "-" or "site", returns "swarm-of-" and the name of the first machine. */
 static const char *site_name(struct arena *a, const char *target, const struct machine *first) {
     const char *base = target;
     for (const char *p = target; *p; p++)
@@ -215,7 +215,7 @@ static const char *site_name(struct arena *a, const char *target, const struct m
     return *name && strcmp(name, "-") && strcmp(name, "site") ? name : arena_printf(a, "swarm-of-%s", first->name);
 }
 
-/* Returns a sentence about facts that could be missing in the file, or NULL. */
+/* Returns a sentence that explains why machines could be missing in the site file, or NULL. */
 static const char *missing_text(const struct search *s) {
     if (s->listed)
         return NULL;

@@ -23,11 +23,11 @@ struct machine {
 
 struct machines {
     struct arena *arena;
-    struct machine **items; /* the first machine has the engine that was asked first */
+    struct machine **items; /* items[0] is the machine whose engine quorate asked first */
     size_t n, cap;
 };
 
-/* Adds the machine of an engine and the managers that the engine knows, from the engine's answer to GET /info. Returns the machine of the engine. */
+/* Reads an engine's answer to GET /info. Adds the machine of the engine, and the managers that the answer lists. Returns the machine of the engine. */
 struct machine *machines_add_info(struct machines *all, const struct val *info);
 /* Adds all nodes from a manager's answer to GET /nodes. */
 void machines_add_nodes(struct machines *all, const struct val *nodes);
@@ -45,8 +45,8 @@ struct tls_files {
     bool insecure;               /* do not check certificates */
 };
 bool tls_is_used(const struct tls_files *tls);
-/* Appends the text of the site file. A comment above each engine that did not answer has the reason. missing: a sentence about facts that the file
- * could lack, or NULL. */
+/* Appends the text of the site file. If an engine did not answer, a comment above it gives the reason. missing: a sentence that explains why machines could be
+ * missing, or NULL. */
 void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out);
 
 #endif

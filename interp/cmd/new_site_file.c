@@ -147,7 +147,7 @@ void machine_find_ways(const struct machines *all, struct machine *m, const stru
         add_way(m, from->url);
     else if (m->address)
         add_ways_to(all->arena, m, m->address, from, tls);
-    if (m != all->items[0] && is_host_name(m->host) && !is_shared(all, m)) /* a certificate or known_hosts can have the host name, but not the address */
+    if (m != all->items[0] && is_host_name(m->host) && !is_shared(all, m)) /* a certificate or known_hosts may list only the host name */
         add_ways_to(all->arena, m, m->host, from, tls);
 }
 

@@ -15,8 +15,8 @@ struct choice {
     int rank;
 };
 
-/* Returns the priority of a probe for a part. FAMILY.cluster has the highest priority, because all runbooks of the layer can use its result. Probes to
- * which the runbook gives no inputs have the next priority. */
+/* Returns the priority of a probe for a part. FAMILY.cluster has the highest priority, because all runbooks of the layer can use its result. A probe without
+ * inputs from the runbook has the second highest priority. */
 static int rank(const struct part *p) {
     const size_t n = strlen(p->name);
     const bool own = !strncmp(p->probe->name, p->name, n) && !strcmp(p->probe->name + n, ".cluster");
@@ -106,7 +106,7 @@ static void answer(struct app *c, struct model *state, struct seen *s, const str
 static void ask_with(struct app *c, struct observed *o, struct seen *s, const struct runbook *rb) {
     struct err *faults = err_new(c->arena), *outer = c->err;
     const struct val *given = NULL;
-    c->err = faults; /* an error in the inputs is not an error of the command, but the reason why this part is missing */
+    c->err = faults; /* an error in the inputs does not fail the command. It becomes the reason why this part is missing */
     (void)inputs_given(c, rb, &given);
     c->err = outer;
     struct model *scratch = model_clone(o->state); /* the inputs can depend on other parts. The results of their probes go into this copy of the state */
@@ -138,7 +138,8 @@ static bool is_emergency(const struct observed *o) {
     return false;
 }
 
-/* Adds the part backup_folder. Skips this part in an emergency, because large files or an unreachable file server would delay the operator. */
+/* Adds the part backup_folder. Skips this part if a layer may have lost its quorum, because large files or an unreachable file server would delay the
+ * operator. */
 static void observe_backups(struct app *c, struct observed *o) {
     struct part p = {.name = "backup_folder", .mark = mark_none()};
     if (model_has(o->state, p.name) || !(c->world ? val_get(val_get(c->world, "state"), p.name) : c->site->backups))

@@ -9,7 +9,7 @@
 
 /* Works like prepare, but also shows a line on the terminal while the user waits. */
 bool prepare_watched(struct app *c, const char *name, struct prepared *ret);
-/* Returns the command that carries out the plan, with all attestations that the run needs. For a refused plan, returns a command that shows more
+/* Returns the command that carries out the plan. The command includes all necessary attestations. For a refused plan, returns a command that shows more
  * details: diagnose, or plan with -v. word: the runbook or the saved plan, as the user typed it. */
 const char *next_command(struct app *c, const struct plan *p, const char *word);
 
@@ -36,7 +36,7 @@ struct screen *html_screen_new(struct app *c);
 
 /* ---- typed.c ---- */
 
-/* Returns the command line for another command. Keeps the options of this command that the other command accepts, except --yes, -v, -o, --color, --out
+/* Returns the command line for another command. Copies each option of the current command if the other command accepts it, except --yes, -v, -o, --color, --out
  * and --detailed-exitcode. word: the argument of the other command, or NULL. attest: more machines for --attest, or NULL. */
 const char *typed_as(struct app *c, const char *command, const char *word, const char *attest);
 

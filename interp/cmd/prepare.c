@@ -89,7 +89,7 @@ const struct plan *plan_with(struct arena *a, const struct plan *p, const struct
 
 /* Explores the plan. On failure, returns false with an error in err, and p->state is freed. */
 static bool explore_whole(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
-    sandbox_many_states(spec->ld->sandbox); /* only the exploration and the search for runbooks have many states */
+    sandbox_many_states(spec->ld->sandbox); /* only the exploration and the search for runbooks evaluate many states */
     const bool explored = prepare_explore(a, spec, p, &p->explored, err);
     if (explored && p->explored && spec->fails)
         explore_advise(a, p->explored, spec->ld, spec->site, spec->run);
@@ -146,7 +146,7 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
 bool prepare(struct app *c, const char *name, struct prepared *ret) {
     c->loader.cache = map_new(c->arena); /* the site does not change any more, and explore_advise loads the same runbooks again */
     struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .site = c->site_val, .run = c->run_val,
-                                .fails = c->opt.verbose || prints_json(c)}; /* other output does not show the failures */
+                                .fails = c->opt.verbose || prints_json(c)}; /* only -v and JSON show the possible failures */
     return explore_options(c, &spec.limits, &spec.accepted) &&
            saved_sources(c, runbook_load(&c->loader, name, mark_none(), &spec.rb, c->err) ? spec.rb : NULL) &&
            (!c->runner->real || git_required(c, spec.rb)) && credentials_for(c, spec.rb) &&

@@ -7,7 +7,7 @@
 
 #include <unistd.h>
 
-/* ---- what --yes does not approve ---- */
+/* ---- new risks, which --yes does not approve ---- */
 
 /* Returns the risk of a step as text, or NULL. Ignores the steps inside the step. */
 static const char *step_risk(struct arena *a, const struct step *st) {
@@ -51,7 +51,7 @@ static const char *line_key(struct arena *a, const struct plan_line *l, enum wil
     return key;
 }
 
-/* counts: for each key, the number of lines of the old plan that no new line has matched yet. */
+/* counts: key → the number of lines in the old plan that are still without a match in the new plan. */
 static bool take_match(struct map *counts, const char *key) {
     size_t *count = map_get(counts, key);
     if (!count || !*count)

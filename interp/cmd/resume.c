@@ -169,20 +169,20 @@ static bool same_runbook(struct app *c, struct taken *t) {
         return true;
     if (same) {
         struct diag *d = err_add(c->err, mark_none(), "runbook-changed", "a runbook that %s uses has changed since the run began%s%s%s", name,
-                                 which ? ": the step '" : "", which ? which : "", which ? "' has begun, and was different then" : "");
+                                 which ? ": the step '" : "", which ? which : "", which ? "' has changed after it began" : "");
         diag_hint(c->err, d, "restore the old runbook (--rev COMMIT reads it from git), or make a new plan");
         return false;
     }
     struct diag *d = err_add(c->err, mark_none(), "runbook-changed", "the runbook %s has changed since the run began: %s%s%s", name,
-                             which ? "its step '" : "its steps are different", which ? which : "", which ? "' has begun, and was different then" : "");
+                             which ? "its step '" : "its steps are different", which ? which : "", which ? "' has changed after it began" : "");
     diag_note(c->err, d, "SHA-256 then: %s", was);
     diag_note(c->err, d, "SHA-256 now:  %s", t->rb->digest);
     diag_hint(c->err, d, "restore the old runbook (--rev COMMIT reads it from git), or make a new plan");
     return false;
 }
 
-/* Finds the inputs again. Most values come from the journal. The journal does not have values that are or contain secrets, so these values are read
- * in the same way as for a new run. */
+/* Finds the inputs again. Most values come from the journal. The journal does not store values that contain secrets. quorate reads these values in the same way
+ * as for a new run. */
 static bool inputs_again(struct app *c, const struct taken *t, const struct val **ret) {
     const struct val *now = NULL, *then = val_get(t->first, "inputs");
     if (!inputs_given(c, t->rb, &now))
@@ -225,7 +225,7 @@ static const char *last_id(struct arena *a, const char *path) {
     return dot ? dot + 1 : id;
 }
 
-/* Reports names in --approve that are neither steps nor questions about the lock, because these names would have no effect. Checks only the IDs,
+/* Reports each name in --approve that is not a step or a question about the lock. The name would otherwise be ignored. Checks only the IDs,
  * because the items of the steps are not known yet. */
 static bool approved_known(struct app *c, const struct runbook *rb) {
     enum { max = 1000 };

@@ -139,7 +139,7 @@ static void show_open(struct app *c, struct store *s, const char *id, const stru
     else if (by)
         out_printf(stdout, "\nThis run has not ended: it is in use by %s.\n", owner_text(c->arena, by));
     else
-        out_printf(stdout, "\nThis run broke off: its process died%s. To continue it: quorate resume %s\n",
+        out_printf(stdout, "\nThis run ended abnormally: its process died%s. To continue it: quorate resume %s\n",
                    s->shared ? " or cannot reach the journal" : "", id);
     for (struct map_iter it = map_iter(open); map_next(&it);)
         if (*(bool *)it.value)

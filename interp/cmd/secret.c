@@ -13,8 +13,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Reads secrets from their sources. If a source does not exist, the caller tries the next source. A source that exists but cannot be used is an
- * error, because quorate must not use another password without a message. Buffers that contained a secret are overwritten. */
+/* Reads secrets from their sources. If a source does not exist, the caller tries the next source. If a source exists but cannot be used, this is an error,
+ * because quorate must not silently use another password. Buffers that contained a secret are overwritten. */
 
 enum { patience_ms = 60 * 1000, max_words = 32 };
 
@@ -37,8 +37,7 @@ static bool absent(const struct looking *l, const char *why) {
     return true;
 }
 
-/* Returns a copy of the text without the line ends at its end, and overwrites the buffer. Adds the value to the secrets that are masked, unless the
- * value is plain. */
+/* Returns a copy of the text without trailing newlines, and overwrites the buffer. Adds the value to the secrets that are masked, unless `plain` is set. */
 static bool take(const struct looking *l, char *text, size_t len, const char **ret) {
     const size_t all = len;
     const char *why = NULL;

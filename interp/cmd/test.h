@@ -78,7 +78,7 @@ void test_run(struct tester *t, const struct test_file *f, const struct val *kas
 
 /* ---- test_judge.c ---- */
 
-/* Add lines about failed expectations. test_fault adds one line, and test_faults_of adds a line for each error in err. */
+/* These functions add lines about failed expectations. test_fault adds one line, and test_faults_of adds a line for each error in err. */
 void test_fault(struct trial *x, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void test_faults_of(struct trial *x, const struct err *err);
 /* Checks that the runbook has all steps that the expectations name. */

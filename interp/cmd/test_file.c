@@ -32,7 +32,7 @@ static const struct field expect_fields[] = {
     {"accept", F_LIST, false, "Rules that may be broken.", NULL, NULL}
 
 static const struct field case_fields[] = {
-    {"name", F_STRING, true, "What the case shows.", NULL, NULL},
+    {"name", F_STRING, true, "A description of the behavior that the case tests.", NULL, NULL},
     COMMON,
     {"fail", F_MAP, false, "Outcomes of steps: STEP[#ATTEMPT] → outcome.", NULL, NULL},
     {"happen", F_MAP, false, "Changes of the cluster when a step begins: STEP → EVENT, EVENT=CHOICE, a list of events, or a map from paths in the state to "
@@ -148,7 +148,7 @@ bool test_world(struct tester *t, const struct test_file *f, const struct val *w
     } else if (files_has(c->files, inside)) {
         src = files_read(c->files, inside, c->err);
     } else {
-        struct diag *d = err_add(c->err, written->mark, "unknown-world", "quorate does not find the world file '%s'", name);
+        struct diag *d = err_add(c->err, written->mark, "unknown-world", "quorate cannot find the world file '%s'", name);
         diag_note(c->err, d, "searched for: %s, and %s in the library", beside, inside);
     }
     if (!src || !world_parse(c->arena, src, &v, c->err))

@@ -129,13 +129,13 @@ static void add_prompt(const struct asking *k, struct buf *b) {
     struct buf names = BUF_INIT;
     add_once(&names, k->second || !k->q.missing ? k->q.attest : k->q.missing);
     if (k->second)
-        buf_printf(b, "Type %s again to go on, or nothing to stop: ", names.data);
+        buf_printf(b, "Type %s again to continue, or nothing to stop: ", names.data);
     else if (k->q.disk)
-        buf_printf(b, "Is it certain that nothing needs the old data of %s?\nThen type its name, or nothing to stop: ", names.data);
+        buf_printf(b, "Is it certain that nothing needs the old data of %s?\nIf so, type its name. Type nothing to stop: ", names.data);
     else if (strchr(names.data, ','))
         buf_printf(b, "Which of these machines can never start again with their old disks: %s?\nType their names, or nothing to stop: ", names.data);
     else
-        buf_printf(b, "Can %s never start again with its old disk?\nThen type its name, or nothing to stop: ", names.data);
+        buf_printf(b, "Is it certain that %s can never start again with its old disk?\nIf so, type its name. Type nothing to stop: ", names.data);
     buf_done(&names);
 }
 
@@ -194,12 +194,12 @@ static void put_question(struct asking *k, bool shown) {
     } else if (k->q.word) {
         buf_printf(&b, "%s: this step cannot be undone. Type the name of the site, ", k->q.path);
         buf_add_visible(&b, k->q.word, strlen(k->q.word));
-        buf_adds(&b, ", to go on, anything else to stop: ");
+        buf_adds(&b, ", to continue, or anything else to stop: ");
     } else if (k->q.action) {
         buf_printf(&b, "%s: make sure that this step is not still running. Type yes if the step is complete, no if the step did nothing%s, anything else to stop: ",
                    k->q.path, k->q.repeats ? " (it runs again)" : "");
     } else {
-        buf_printf(&b, "%s: type yes to go on, anything else to stop: ", k->q.path);
+        buf_printf(&b, "%s: type yes to continue, or anything else to stop: ", k->q.path);
     }
     tcflush(STDIN_FILENO, TCIFLUSH); /* discard input that was typed before the question */
     out_adds(stderr, b.data);
@@ -240,8 +240,8 @@ struct asker *asker_new(struct arena *a, struct loop *l, bool yes, const char *c
     return &ui->asker;
 }
 
-/* Uses read(), because stdio would keep the secret in its buffer. The interrupt key only ends the line, so that the function can turn the echo on again
- * before it raises SIGINT. */
+/* Uses read(), because stdio would keep the secret in its buffer. The interrupt key only ends the line. This function then turns the echo on again and raises
+ * SIGINT itself. */
 char *asker_secret(const char *prompt) {
     enum { max = 4096 };
     struct termios old, quiet;

@@ -18,8 +18,8 @@ struct reader {
     struct val *disks;       /* keys: machines with the attestation that nothing needs their old data */
     struct val *named;       /* keys: all attested machines */
     struct val *returned;    /* keys: attested machines that were available after their attestation */
-    struct val *automatic;   /* the decision that lists the steps which --yes has approved in this process, or NULL */
-    struct val *approved;    /* keys: paths that --yes has approved, and that have not begun yet */
+    struct val *automatic;   /* the one decision for all steps that --yes has approved in this process, or NULL */
+    struct val *approved;    /* keys: paths of the steps that were approved by --yes but have not begun yet */
 };
 
 static const char *time_text(struct arena *a, int64_t at, size_t from, size_t len) {
@@ -145,7 +145,7 @@ static void read_answer(struct reader *r, const struct history_step *step, const
 
 /* ---- steps ---- */
 
-/* Returns the innermost step around this path that has an entry, or NULL. */
+/* Returns the nearest parent step of this path, or NULL. Skips parents without an entry. */
 static struct history_step *find_parent(struct reader *r, const char *path) {
     char *prefix = arena_strdup(r->arena, path);
     for (char *dot; (dot = strrchr(prefix, '.'));) {

@@ -74,7 +74,7 @@ static struct member_index index_members(struct arena *a, const struct val *draw
     return all;
 }
 
-/* A member without an ID, such as a locked engine, has its name as its ID. So this function also compares IDs with names. */
+/* If a member has no ID, such as a locked engine, its name is used as the ID. So this function also compares IDs with names. */
 static bool is_listed(struct member_index index, const struct member *m) {
     return map_get(index.by_id, m->id) || map_get(index.by_id, m->name) || map_get(index.by_name, m->id);
 }

@@ -33,7 +33,7 @@ enum quorum_state { QUORUM_UNKNOWN, QUORUM_HELD, QUORUM_LOST, QUORUM_SPLIT };
 enum quorum_state drawing_quorum(const struct val *drawing);
 /* Returns a text such as "no quorum (1 of 3 managers)", or NULL if the quorum is not known. */
 const char *drawing_summary(struct arena *a, const struct val *drawing);
-/* Returns a text that differs for two drawings if their members, the states of the members, or their quorums differ. Workers do not count. */
+/* Returns a key for comparing drawings. The key covers the members, their states and the quorums. Workers do not count. */
 const char *drawing_signature(struct arena *a, const struct val *drawing);
 /* Returns the members that have a known problem, such as "node2 (no answer) and node3 (locked)", or NULL. */
 const char *drawing_problems(struct arena *a, const struct val *drawing);

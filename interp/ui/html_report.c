@@ -66,7 +66,7 @@ static void add_summary(const struct report *r, const struct history_part *part)
         html_add(a, r->page, "summary", NULL, arena_printf(a, "%s%s", before, after));
 }
 
-/* Returns a general text if the page already shows the message in the unfolded step or under "Still to do". */
+/* Returns the message of the result. If the page already shows this message in an expanded step or under "Still to do", returns a general text instead. */
 static const char *result_message(const struct report *r) {
     const char *message = val_get_str(r->h->last->data, "message", "");
     if (r->blamed && r->status == EXIT_UNKNOWN)
@@ -79,7 +79,7 @@ static void add_result(const struct report *r) {
     static const struct {
         int outcome, status;
         const char *word, *look, *headline;
-    } results[] = {{any, no_status, "NO RESULT", "warn", "The run is still going on, or its process died"},
+    } results[] = {{any, no_status, "NO RESULT", "warn", "The run is still in progress, or its process died"},
                    {OUT_UNKNOWN, any, "UNKNOWN", "warn", "The outcome of a step is unknown"},
                    {OUT_UNDONE, any, "ROLLED BACK", "warn", "The run was rolled back"},
                    {OUT_REFUSED, any, "REFUSED", "bad", "The run stopped"},

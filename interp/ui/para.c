@@ -43,8 +43,7 @@ static void add_to_word(struct para *p, enum look look, const char *text, size_t
     buf_done(&part);
 }
 
-/* The caller must already have masked the secrets in `text`. After this function has wrapped the text, the words of a secret can be on two lines,
- * where masking does not find them. */
+/* The caller must already have masked the secrets in `text`. This function can wrap a secret over two lines, and masking would then not find the secret. */
 static void add_text(struct para *p, enum look look, const char *text) {
     while (*text) {
         const size_t space = strspn(text, blanks), len = strcspn(text + space, blanks);

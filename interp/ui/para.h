@@ -26,7 +26,7 @@ void para_keep(struct para *p, enum look look, const char *text);
 void para_column(struct para *p, size_t column);
 void para_end(struct para *p);
 
-/* Adds a paragraph that has one text and one look. */
+/* Adds a whole paragraph in one text style. */
 void para_line(struct buf *out, struct style s, size_t indent, size_t hang, enum look look, const char *text);
 
 #endif

@@ -92,7 +92,7 @@ static void print_no_return(const struct plan *p, const struct plan_line *l, str
         }
     struct buf b = BUF_INIT;
     if (p->exit)
-        buf_printf(&b, "; the last safe exit is after '%s'", p->exit->path);
+        buf_printf(&b, "; the last safe place to stop is after '%s'", p->exit->path);
     else
         buf_adds(&b, "; the steps before this point change nothing, so you can stop before it");
     below(out, s, l->depth, LOOK_BAD, "point of no return", b.data);
@@ -183,7 +183,7 @@ static void print_untried(const struct val *members, const struct site *site, st
         if (attest_untried(site, members->map.pairs[i].key))
             buf_printf(&names, "%s%s", n++ ? ", " : "", members->map.pairs[i].key);
     if (n) {
-        buf_printf(out, "Better: name the engine%s of ", n == 1 ? "" : "s");
+        buf_printf(out, "Recommended: name the engine%s of ", n == 1 ? "" : "s");
         style_add(out, s, LOOK_WARN, names.data, 0);
         buf_adds(out, " in ");
         style_add(out, s, LOOK_PLAIN, site->src ? site->src->name : "a site file (quorate new site writes one)", 0);

@@ -327,8 +327,8 @@ static void print_attesting(struct arena *a, struct decision d, const char *comm
                                               val_len(d.off) == 1 ? "this machine stays" : "these machines stay", val_len(d.off) == 1 ? "" : "s", names_text(a, d.off),
                                               val_len(d.off) == 1 ? "it" : "them"));
     else
-        note(out, s, LOOK_PLAIN, val_len(d.off) == 1 ? "Only if it stays off: unplug its disk, keep it until the end, and run:"
-                                                     : "Only if all stay off: unplug their disks, keep these until the end, and run:");
+        note(out, s, LOOK_PLAIN, val_len(d.off) == 1 ? "Only if it stays off: unplug its disk, keep the disk until the end, and run:"
+                                                     : "Only if all stay off: unplug their disks, keep them until the end, and run:");
     buf_adds(out, "    ");
     command_add(command, 4, s, out);
 }

@@ -245,8 +245,8 @@ static const char *wait_option(struct arena *a, const struct plan *p, const stru
     return value ? arena_printf(a, "%s=%s", name, value) : NULL;
 }
 
-/* Whether the short plan leaves out this wait. It leaves out a wait of at most 2 minutes if the wait declares an `effect`, the run also continues after
- * a timeout, and no expression sets the timeout. */
+/* Whether the short plan leaves out this wait. The wait must declare an `effect`, and the run must continue after a timeout. The timeout must be at most 2
+ * minutes, and must not come from an expression. */
 static bool is_detail(const struct plan_line *l) {
     static const int64_t brief_ms = 2 * 60 * 1000;
     const struct step *st = l->step;
@@ -267,8 +267,8 @@ static bool is_next_item(const struct plan *p, const struct plan_line *l) {
     return l->will == WILL_ELSE && o < l;
 }
 
-/* Returns the first part of the state that can be restored before this action, but not after it. Returns "" if the action names no part, and NULL if
- * there is no such part. lost: the parts that cannot be restored after the earlier actions. */
+/* Returns the first part of the state for which this action is the point of no return. Returns "" if the action names no part. Returns NULL if the action is
+ * not a new point of no return. lost: the parts that cannot be restored after the earlier actions. */
 static const char *part_lost(struct arena *a, const struct inside *in, struct map *lost) {
     const char *first = NULL;
     if (!in->no_return)
@@ -305,7 +305,7 @@ size_t plan_steps(struct arena *a, const struct plan *p, struct plan_step **ret)
     struct plan_step *steps = arena_array(a, struct plan_step, p->nlines + 1);
     struct group *groups = arena_array(a, struct group, p->nlines + 1);
     struct map *lost = map_new(a);
-    size_t n = 0, number = 0, from = 0; /* from: the first step that later lines can join */
+    size_t n = 0, number = 0, from = 0; /* from: later lines can only be merged into steps from this index on */
     for (size_t i = 0; i < p->nlines; i++) {
         const struct plan_line *l = &p->lines[i];
         if (!is_shown(p, l) || is_next_item(p, l))
@@ -316,7 +316,7 @@ size_t plan_steps(struct arena *a, const struct plan *p, struct plan_step **ret)
             continue;
         if (s.no_return)
             from = n;
-        size_t at = strchr(l->path, '[') ? from : n; /* only items of a list can join a group */
+        size_t at = strchr(l->path, '[') ? from : n; /* only items of a list are merged into one step */
         while (at < n && !join_group(a, &groups[at], &s, text))
             at++;
         if (at < n)

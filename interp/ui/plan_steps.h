@@ -14,7 +14,7 @@ struct plan_step {
     bool unsure;                  /* only the run can decide whether this step runs */
     bool late;                    /* the step belongs to a runbook that is planned again when the run reaches it */
     bool spare;                   /* the step runs only if another step fails, so it has no number */
-    bool attests;                 /* the step can need an attestation. quorate only finds this out during the run */
+    bool attests;                 /* the step can need an attestation. This is only known during the run */
     size_t number;                /* from 1, or 0 if `spare` is set */
 };
 

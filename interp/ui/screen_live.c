@@ -265,7 +265,7 @@ static void print_verdict(struct arena *a, const struct live_screen *v, const st
         enum look look;
     } words[] = {{EXIT_DONE, "DONE", LOOK_GOOD},       {EXIT_POSTCONDITION, "INCOMPLETE", LOOK_WARN}, {EXIT_UNKNOWN, "UNKNOWN", LOOK_WARN},
                  {EXIT_INTERRUPTED, "STOPPED", LOOK_WARN}, {EXIT_REFUSED, "REFUSED", LOOK_BAD},              {-1, "FAILED", LOOK_BAD}};
-    /* an interrupted run can also have a step with an unknown outcome, and several exit statuses mean that a step was refused */
+    /* the outcome has priority over the exit status. An interrupted run can have an unknown outcome, and a refusal can have several exit statuses */
     const int status = r->outcome == OUT_UNKNOWN ? EXIT_UNKNOWN : r->outcome == OUT_REFUSED ? EXIT_REFUSED : r->exit_status;
     size_t i = 0;
     while (words[i].status >= 0 && words[i].status != status)

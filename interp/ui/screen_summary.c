@@ -24,7 +24,7 @@ static char *tolerance_text(struct arena *a, const char *part, const struct val 
 static void observe_part(struct summary *v, const char *part, const struct val *value) {
     const char *text = v->spec->picture ? v->spec->picture(v->spec->ud, part, value) : NULL;
     map_put(v->tolerance, part, tolerance_text(v->arena, part, value));
-    if (!text && map_get(v->now, part)) /* the earlier picture is out of date */
+    if (!text && map_get(v->now, part)) /* the earlier description of this part is out of date */
         text = arena_printf(v->arena, "%s: not known", layer_title(part));
     if (!text)
         return;

@@ -25,7 +25,7 @@ struct live_spec {
  * screen prints the state of the cluster before and after the run. */
 struct screen *screen_live(struct arena *a, const struct live_spec *spec);
 /* Returns a screen that passes all events to `lines`. If a real run has destroyed data permanently, this screen also prints the summary of screen_live to
- * standard error, because the summary names the disks that must never start again. */
+ * standard error. The operator needs this summary, because it names the disks that must never be used again. */
 struct screen *screen_with_summary(struct arena *a, struct screen *lines, const struct live_spec *spec);
 /* Whether out is a terminal on which lines can be erased and drawn again. */
 bool screen_is_live(FILE *out);
@@ -40,13 +40,14 @@ struct event_words {
     const char *more; /* printed after `text` in brackets; or NULL */
 };
 struct event_words event_words(struct arena *a, const struct event *e, const struct run *r, bool verbose);
-/* Whether the step is a wait that timed out. Its message then has the expression of the wait, which only helps the author of the runbook. */
+/* Whether the step is a wait that timed out. Its message then contains the expression of the wait. This expression is useful only for the author of the
+ * runbook. */
 bool wait_ran_out(const struct item *it, const char *message);
 /* Appends the line that screen_plain prints for an event. Appends nothing if the event is not shown. */
 void event_line(const struct event *e, const struct run *r, struct style style, bool verbose, struct buf *out);
-/* Appends the commands that continue a failed or interrupted run, or that roll it back, one on each line. Appends nothing if no command applies. */
+/* Appends the commands to continue or roll back a failed or interrupted run, one on each line. Appends nothing if no command applies. */
 void next_print(const struct run *r, struct buf *out);
-/* Returns a list of texts about the things that the actions have left behind, such as a copy of a folder. */
+/* Returns one text for each item that the actions have kept, such as a copy of a folder. */
 const struct val *kept_texts(struct arena *a, const struct run *r);
 /* Prints the version record, with which all JSON Lines output begins. */
 void json_version(FILE *out);

@@ -1,4 +1,4 @@
-/* style.h: adds colors to texts, and finds out the width of the terminal. */
+/* style.h: adds colors to texts, and detects the width of the terminal. */
 #ifndef UI_STYLE_H
 #define UI_STYLE_H
 
@@ -8,7 +8,7 @@
 
 enum look { LOOK_PLAIN, LOOK_GOOD, LOOK_BAD, LOOK_WARN, LOOK_DIM, LOOK_BOLD };
 
-/* The escape sequences that begin a look, in the order of enum look. The last two entries are the sequence that ends a look, and NULL. out_add prints
+/* The escape sequence for each text style, in the order of enum look. The last two entries are the sequence that resets the style, and NULL. out_add prints
  * no other escape sequences. */
 extern const char *const style_codes[];
 
@@ -23,7 +23,7 @@ struct style style_for(FILE *out, const char *mode);
 size_t style_width(struct style s);
 /* Returns how many columns a text in UTF-8 takes. Each character counts as one column. */
 size_t style_columns(const char *s, size_t len);
-/* Appends text in this look and makes its control characters visible. Adds spaces until the text has at least `width` columns. Returns the number of
+/* Appends text in the style `look` and makes its control characters visible. Adds spaces until the text has at least `width` columns. Returns the number of
  * columns without these spaces. */
 size_t style_add(struct buf *b, struct style s, enum look look, const char *text, size_t width);
 
