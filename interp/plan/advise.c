@@ -139,7 +139,7 @@ static const char *part_missing(struct arena *a, const struct runbook *rb, const
     return NULL;
 }
 
-/* Computes the inputs without running a probe. more: inputs that replace those of the site, or NULL. Returns NULL after an error. */
+/* Computes the inputs without running a probe. more: inputs that override the site's inputs, or NULL. Returns NULL after an error. */
 static struct bind *bind_offline(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct val *more,
                                  const struct advise_spec *spec, struct err *err) {
     const struct site *site = ad->ld->site;

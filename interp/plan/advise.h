@@ -3,8 +3,9 @@
  * A runbook applies if its `requires` and all its preconditions hold, with the inputs from the site and the defaults. A runbook that is not a repair
  * gets ADVICE_ANYTIME instead of ADVICE_APPLIES.
  *
- * Each part of the state is a layer. A runbook belongs to the layer with which its name begins: dtr for dtr/repair-replicas. If the runbook does not
- * read this part, it belongs to the highest layer that it reads. Layers are repaired from the lowest to the highest: Swarm, UCP, DTR, then others. */
+ * Each part of the state is a layer. A runbook belongs to the layer with which its name begins: dtr for dtr/repair-replicas. If the runbook does not read
+ * the part with this name, the runbook belongs to the highest layer that it reads. Layers are repaired from the lowest to the highest: Swarm, UCP, DTR,
+ * then others. */
 #ifndef PLAN_ADVISE_H
 #define PLAN_ADVISE_H
 
@@ -38,7 +39,7 @@ struct advisor *advise_load_heads(struct loader *ld);
 struct advise_spec {
     const struct model *state;    /* not changed. A runbook gets ADVICE_UNTOLD if `state` lacks a part that the runbook reads */
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
-    /* parts: the parts with the probes that filled `state`. A runbook that needs another probe for one of these parts gets ADVICE_UNTOLD.
+    /* parts: the parts of `state`, each with the probe that observed the part. A runbook that needs another probe for one of these parts gets ADVICE_UNTOLD.
      * NULL: probes are not compared. */
     const struct part *parts;
     size_t nparts;
@@ -54,7 +55,7 @@ size_t advise_names(struct arena *a, struct advisor *ad, const struct advise_spe
 
 /* Compares two layers, and returns a number as strcmp does: swarm < ucp < dtr < others by name < NULL. */
 int layer_cmp(const char *a, const char *b);
-/* The name of a layer for people, such as "UCP" for "ucp". */
+/* The display name of a layer, such as "UCP" for "ucp". */
 const char *layer_title(const char *part);
 
 /* *ret: the runbooks without errors. Returns their number. */

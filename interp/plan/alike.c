@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-struct bearer { /* a list of the pairs (struct connection) with the same name, because several machines can have the same host name */
+struct bearer { /* lists the event-choice pairs that share a name. Several machines can have the same host name */
     struct connection *way;
     struct bearer *next;
 };
@@ -14,7 +14,7 @@ struct alike {
     struct arena *arena;
     struct map *used;    /* the names that alike_use has marked */
     struct map *bearers; /* name → struct bearer */
-    struct map *ways;    /* event, choice and other names of the choice → struct connection */
+    struct map *ways;    /* key (the event, the choice and its other names) → event-choice pair */
     const char **texts;  /* the texts from alike_use_text */
     size_t ntexts, cap, named;
 };
@@ -93,7 +93,8 @@ const struct connection *alike_way(struct alike *k, const struct def *event, con
 
 const bool *alike_stand(struct arena *a, const struct val *likes, size_t n) {
     bool *stand = arena_array(a, bool, n + 1);
-    struct map *last = map_new(a); /* kind → the entry in `stand` for the last choice of this kind. stand + n: this kind has only one choice so far */
+    /* kind → the entry in `stand` for the last choice of this kind. The value stand + n means that this kind has only one choice so far */
+    struct map *last = map_new(a);
     for (size_t i = 0; i < n; i++) {
         const char *kind = val_cstr(val_at(val_at(likes, i), 0));
         bool *before = kind ? map_get(last, kind) : NULL;

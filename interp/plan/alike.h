@@ -1,9 +1,9 @@
 /* alike.h: finds events that differ only in a name, so that the exploration needs to try only a few of them. Only the exploration uses this header.
  *
  * If a hundred workers have the same properties, it makes no difference which of them is lost. An event's function `when` returns the list of choices,
- * such as the workers that can be lost. Its second result has the kind of each choice. Choices of the same kind differ only in their names. The
- * exploration tries only the first and the last choice of each kind, because a step can go through a list from either end. The exploration also tries
- * each choice whose name is used, for example in the text of the runbook or in a value of a step, because steps can depend on this name. */
+ * such as the workers that can be lost. The second result of `when` has the kind of each choice. Choices of the same kind differ only in their names. The
+ * exploration tries only the first and the last choice of each kind, because a step can go through a list from either end. Steps can also depend on a name.
+ * So the exploration tries each choice whose name is used, for example in the text of the runbook or in a value of a step. */
 #ifndef PLAN_ALIKE_H
 #define PLAN_ALIKE_H
 
@@ -15,7 +15,7 @@ struct alike;
 struct connection {
     const struct def *event;
     const struct val *choice; /* an item of the list that `when` returned */
-    bool named;               /* a name of the choice is used, or the choice has no name, so the choice must be tried */
+    bool named;               /* the exploration must try this choice, because its name is used or it has no name */
 };
 
 struct alike *alike_new(struct arena *a);

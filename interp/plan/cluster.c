@@ -48,7 +48,7 @@ bool cluster_set_new(struct sandbox *sandbox, struct library *lib, const struct 
     return true;
 }
 
-enum { enough = 16 }; /* how many states cluster_set_check checks if all Lua files are shipped files */
+enum { enough = 16 }; /* if all Lua files are shipped with quorate, cluster_set_check checks only this many states */
 
 bool cluster_set_check(struct cluster_set *s) {
     struct table *seen = table_new();
@@ -249,8 +249,8 @@ static void occur_each(struct cluster_set *s, struct cluster *c, const struct de
 }
 
 /* An event uses only the parts of the state in its `needs` to decide which choices are alike. Other parts can contain the name of a choice, so all
- * names in the other parts count as used. Only one state is examined for each event, because names that appear in later states come from values of
- * steps, and cluster_val marks these names. */
+ * names in the other parts count as used. This function examines only one state for each event. New names in later states come from values of steps, and
+ * cluster_val marks these names. */
 static void use_others(struct cluster_set *s, const struct cluster *c, const struct def *e, struct arena *a) {
     const struct val *all = NULL, *needs = val_get(e->decl, "needs");
     struct key k = key_of("others");
@@ -304,7 +304,7 @@ const struct occurrence *cluster_events(struct cluster_set *s, const struct clus
 
 /* ---- pictures ---- */
 
-/* Adds the picture of one part of the state to b. labelled: the name of the part comes before its picture. */
+/* Adds the one-line summary (`picture`) of one part of the state to b. labelled: the name of the part comes before the summary. */
 static void picture_of(struct cluster_set *s, const struct cluster *c, const char *part, bool labelled, struct buf *b) {
     struct arena *a = arena_new();
     struct err *quiet = err_new(a);

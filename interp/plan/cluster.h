@@ -42,7 +42,7 @@ struct cluster_set {
     struct sandbox *sandbox;
     struct library *lib;
     /* clusters: the states, by content.
-     * changes: the results of the rules, by state or by change. Also the events for which use_others (cluster.c) has marked the used names.
+     * changes: the results of the rules, by state or by change. This map also records the events that use_others (cluster.c) has handled.
      * vals: the values that cluster_val has stored, by content. */
     struct table *clusters, *changes, *vals;
     struct table *parts; /* the hashes of the tables in all states */
@@ -55,12 +55,12 @@ struct cluster_set {
     const char *unjudged; /* why a rule or an event could not be evaluated, as text. Only the first reason is kept. NULL: all could be evaluated */
 };
 
-/* Makes an empty set. The set uses only those rules and events of the library for which the state has all parts in `needs`. */
+/* Makes an empty set. The set uses a rule or an event of the library only if the state has all parts in its `needs`. */
 bool cluster_set_new(struct sandbox *sandbox, struct library *lib, const struct model *state, struct err *err, struct cluster_set **ret);
-/* Checks that no state has changed since it was stored, because rules, events and effects must not change a stored state. If all Lua files
- * are shipped files, checks only the first states, because the tests of the library have checked these files. */
+/* Checks that no state has changed since it was stored, because rules, events and effects must not change a stored state. If all Lua files are shipped with
+ * quorate, checks only the first states, because the library's tests cover these files. */
 bool cluster_set_check(struct cluster_set *s);
-void cluster_set_free(struct cluster_set *s); /* also frees all states in it. s can be NULL */
+void cluster_set_free(struct cluster_set *s); /* also frees all states in the set. s can be NULL */
 
 /* Returns the stored state with this content. Frees the model, or keeps it in the set. */
 const struct cluster *cluster_intern(struct cluster_set *s, struct model *m);

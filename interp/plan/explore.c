@@ -9,7 +9,7 @@ static const int64_t default_ms = 10000;
 /* Converts work (sandbox_work) to time. Measured on one core of an AMD EPYC, with a swarm of 100 workers, and with 14 commands that can run in any
  * order. */
 static const uint64_t bytes_per_ms = 600000;
-/* Copying the tree of steps is faster than the work of Lua by this factor. Measured with a chain of 1,500 commands, and with 9 commands in any order. */
+/* The factor by which copying the tree of steps is faster than Lua's work. Measured with a chain of 1,500 commands, and with 9 commands in any order. */
 static const uint64_t copy_speedup = 3;
 
 /* ---- states ---- */
@@ -45,8 +45,8 @@ static void level_free(struct level *l) {
 
 /* ---- one state ---- */
 
-/* Records the rules that the transition has broken. Returns whether all these rules are accepted. Otherwise the search does not continue from
- * the new state. */
+/* Records the rules that the transition has broken. Returns whether all these rules are accepted. If a broken rule is not accepted, the search does not
+ * continue from the new state. */
 static bool judge(struct search *s, const struct cluster *from, uint32_t parent) {
     const struct machine *m = &s->machine;
     size_t n;
@@ -115,7 +115,7 @@ static bool over_memory(const struct search *s) {
     if (bytes_kept(s) <= most)
         return false;
     sandbox_collect(s->spec->ld->sandbox);
-    return bytes_kept(s) > most / 4 * 3; /* stops if less than a quarter is free. Otherwise garbage would be collected for each of the next states */
+    return bytes_kept(s) > most / 4 * 3; /* the search stops if less than a quarter is free, to avoid a garbage collection for each new state */
 }
 
 static bool over_limit(struct search *s) {

@@ -2,11 +2,11 @@
  *
  * A state consists of the progress of all steps, the state of the cluster, and the number of events so far. From each state, the search tries every
  * outcome of every step that can start or end, in every order that `needs` allows. The search also tries every event that can happen, with at most
- * `events` on one path. It leaves out events that differ only in a name (alike.h). It also leaves out a failure that only prevents other steps from
- * starting, if another path reaches the same state of the cluster. The search continues from each state only once. It tries paths with fewer changes of
- * the cluster first, so it finds the shortest path to a broken rule.
+ * `events` on one path. The search leaves out events that differ only in a name (alike.h). Some failures only prevent other steps from starting. The search
+ * leaves out these failures if another path reaches the same state of the cluster. The search continues from each state only once. It tries paths with
+ * fewer changes of the cluster first, so it finds the shortest path to a broken rule.
  *
- * Expressions are evaluated at the same time as in a run: `if` and `for_each` when the step is reached, `with` when the step starts. If a condition
+ * The search evaluates expressions at the same points as a run: `if` and `for_each` when the step is reached, `with` when the step starts. If a condition
  * is only known during the run, the search tries both results. For an unknown list, the search tries 0, 1 and 2 items (`bounded`).
  *
  * An attestation counts as given when the action that needs it starts. The member is then added to state.attested, which events read. */
@@ -29,17 +29,17 @@ struct explore_breach {
     const char *const *path;   /* the shortest path as lines of text. For a `never` rule, the last line is the forbidden change */
     size_t npath;
     size_t length;             /* how often the cluster changes on this path, including a forbidden change */
-    const char *step;          /* the path of the step, or the text of the event, that makes the forbidden change. NULL for `finally` rules */
+    const char *step;          /* the cause of the forbidden change: the path of a step or the text of an event. NULL for `finally` rules */
     const char *before, *after; /* the state of the cluster before and after the change, as one line of text. For `finally` rules: at the start and at the end */
     const struct model *from, *to; /* the states that `before` and `after` describe. Valid until explored_free, and only if explored.own is set */
     bool finally;              /* a `finally` rule that does not hold after a run without failures and events */
-    bool accepted;             /* the operator has accepted that this rule can be broken, so the plan is not refused because of it */
+    bool accepted;             /* the operator has accepted the risk of this rule, so quorate does not refuse the plan for this rule */
 };
 
 /* One possible failure of a step, and the state of the cluster after this failure. */
 struct explore_fail {
     /* step: the path of the step.
-     * how: what happens to the step, for people, such as "fails" or "times out". */
+     * how: a description of the failure, such as "fails" or "times out". */
     const char *step, *how;
     /* "failed", "lost" (no answer after a success), "lost-before" (no answer, and nothing was changed), "timeout" (of a wait), "refused" (of a runbook),
      * or an outcome that the action declares */

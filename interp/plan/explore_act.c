@@ -50,8 +50,8 @@ static const char *how_of(struct machine *m, const struct def *d, const char *ou
 }
 
 /* Returns the state after an outcome of the action. outcome NULL: the action succeeds. Returns NULL if the outcome is impossible in the current
- * state, or if the function for the outcome raised an error. If the state cannot be predicted, adds the step to left_out, and returns the current state
- * for a successful action, or NULL for another outcome. */
+ * state, or if the function for the outcome raised an error. If the state cannot be predicted, adds the step to left_out. The result is then the current
+ * state for a successful action, and NULL for other outcomes. */
 static const struct cluster *apply(struct machine *m, const struct item *it, const char *outcome, const struct val **ret_outputs,
                                    enum outcome *ret_end) {
     const struct def *d = it->fan->step->def;

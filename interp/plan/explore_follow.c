@@ -36,8 +36,8 @@ static bool is_inside_over(const struct item *it) {
     return it && it->fan && it->status == ITEM_INSIDE && it->inside_over;
 }
 
-/* Whether an expression of this item reads the state after the steps inside the item have ended. An event can happen before this expression is
- * evaluated, so the item then ends in a later transition. */
+/* Whether an expression of this item reads the state after the steps inside the item have ended. In this case, the item ends in a later transition, because
+ * an event can happen before the expression is evaluated. */
 static bool looks_at_end(const struct item *it) {
     const struct step *st = it->fan->step;
     return !it->rescuing && (st->verify || st->noutputs || (st->kind == STEP_RUNBOOK && st->sub->npost));

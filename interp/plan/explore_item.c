@@ -235,7 +235,7 @@ static void finish_wait(struct machine *m, struct item *it) {
         } else {
             it->effected = true;
         }
-    } else if (misses) { /* the states after the timeout are the same as those in which the step still waits */
+    } else if (misses) { /* the timeout leads to no new states: the search reaches them while the step still waits */
         m->nowhere = true;
     } else {
         machine_note(m, it->path, times_out, "timeout", machine_end(it, OUT_FAILED));

@@ -11,7 +11,7 @@ enum { max_fails = 400 }; /* the maximum number of failures in the result */
 struct record {
     uint32_t parent;         /* index in search.records. The first record is its own parent */
     uint32_t nnotes;
-    const struct note *notes; /* the changes between the parent and this state, for people */
+    const struct note *notes; /* descriptions of the changes between the parent and this state */
     const struct cluster *at;
 };
 
@@ -33,7 +33,7 @@ struct search {
     struct cluster_set *set;
     const struct cluster *start;
     /* now: the states from which the search continues now.
-     * same, next: the new states without and with one more change of the cluster. */
+     * same: new states that need no further change of the cluster. next: new states that need one more change. */
     struct level now, same, next;
     struct explore_breach *breaches; /* out->nbreaches entries, in the order in which they were found */
     struct table *seen;      /* the keys of all states that were reached */

@@ -79,7 +79,7 @@ void progress_key(struct key *k, const struct item *it) {
     key_add(k, (uint64_t)inside_outcome(it) << 1 | it->inside_over);
     for (size_t i = 0; i < it->nfans; i++) {
         const struct fan *f = &it->fans[i];
-        /* f->outcome is left out, because its consequences are in f->result, in failed_need of other fans, and in inside_outcome */
+        /* the key needs no f->outcome, because f->result, inside_outcome, and failed_need of other fans already reflect it */
         key_add(k, (uint64_t)f->status << 1 | (f->status == FAN_WAITING && f->failed_need));
         if (f->result)
             key_add_ptr(k, f->result);

@@ -14,9 +14,9 @@
 
 enum { max_choices = 64, max_notes = 16 };
 
-struct note { /* the end of a step, a choice or an event in a transition, as a text for people */
+struct note { /* describes one thing that happened in a transition: the end of a step, a choice or an event */
     /* step: the path of a step, or the text of an event.
-     * how: what happens to the step, such as "times out". NULL: the step succeeds, or the note is about an event. */
+     * how: a description of the outcome, such as "times out". NULL: the step succeeds, or the note is about an event. */
     const char *step, *how;
     const char *outcome;    /* the outcome of a step that did not succeed, such as "failed"; or NULL */
     enum outcome end;       /* the result for the run. OUT_OK after a failure: the run continues */
@@ -77,16 +77,16 @@ bool machine_next(struct machine *m);
 
 /* ---- only for explore_*.c ---- */
 
-/* The result of a step for the run. Returns OUT_OK after a failure if `on_failure` allows the failure, or if a retry, a rescue, another item of try_each
- * or an alternative can still follow. */
+/* The result of a step for the run. Returns OUT_OK for a failure that `on_failure` allows. Also returns OUT_OK if a retry, a rescue, another item of
+ * try_each or an alternative can still follow. */
 enum outcome machine_end(const struct item *it, enum outcome end);
 void machine_note(struct machine *m, const char *step, const char *how, const char *outcome, enum outcome end);
 const char *machine_path(struct machine *m, const char *owner, const struct step *st, const struct val *list, size_t index);
 /* Whether an expression reads the result of the step. */
 bool machine_reads(const struct machine *m, const struct step *st);
 
-/* Whether a failure of this item, or of a step inside it, can be tolerated, or can start a rescue or an alternative. Other failures only block other
- * steps. */
+/* Whether the run can tolerate a failure, or continue with a rescue or an alternative. This covers failures of this item and of the steps inside it. Other
+ * failures only block other steps. */
 bool item_is_fragile(const struct item *it);
 /* Whether the item is an act that can start, or can be repeated after a failure. */
 bool item_is_ready(const struct item *it);
@@ -94,7 +94,7 @@ bool item_is_ready(const struct item *it);
 /* explore_state.c */
 /* Makes a deep copy of the tree, without the items that are over. */
 struct item *progress_copy(struct arena *a, const struct item *root);
-/* Adds to the key all data of the steps inside an item that can influence the later steps of the run. */
+/* Adds the data of the steps inside an item to the key. Leaves out data that cannot influence the later steps of the run. */
 void progress_key(struct key *k, const struct item *it);
 /* Adds to the key the values of an item that expressions can read. */
 void item_values_key(struct key *k, const struct item *it);
@@ -110,7 +110,7 @@ struct key machine_eval_key(struct machine *m, struct origin o, const struct exp
 
 /* explore_act.c: the possible outcomes of an act. */
 struct act_end {
-    const char *outcome, *how; /* how: what happens, for people. NULL for the outcome "ok" */
+    const char *outcome, *how; /* how: a description of the outcome. NULL for the outcome "ok" */
     const struct cluster *to;  /* the state of the cluster after this outcome */
     enum outcome end;
     const struct val *outputs;

@@ -22,7 +22,7 @@ struct look {
 
 /* ---- definitions ---- */
 
-/* The layer of a definition: the highest part that it reads. For a finding, the part with the name of its family has priority.
+/* The layer of a definition: the highest part that it reads. If a finding reads the part that has the name of its family, this part is the layer.
  * *ret_there: the state has all parts that the definition reads, and quorate could observe them. */
 static const char *layer_of(const struct look *k, const struct def *d, bool *ret_there) {
     const struct val *needs = val_get(d->decl, "needs");
@@ -115,7 +115,7 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
         if (!f->repair)
             err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist", f->code, runbook);
     }
-    if (f->repair && f->repair->kind == ADVICE_NOT) { /* then the runbook's own message says what to do instead */
+    if (f->repair && f->repair->kind == ADVICE_NOT) { /* the runbook does not apply, and its message says what to do instead */
         f->advice = f->advice ? f->advice : f->repair->message;
         f->refused = f->repair;
         f->repair = NULL;
@@ -165,7 +165,7 @@ static bool is_quorum(const struct condition *c) {
     return dot && !strcmp(dot, ".quorum");
 }
 
-/* Whether another capability of the same layer describes the fault better. A lost quorum is the reason for other faults. */
+/* Whether another capability of the same layer describes the fault better. A lost quorum has priority, because it causes other faults. */
 static bool is_repeated(const struct findings *to, size_t i) {
     const struct condition *c = &to->conditions[i];
     for (size_t n = 0; n < to->nconditions; n++) {

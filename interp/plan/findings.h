@@ -20,7 +20,7 @@ struct finding {
     bool fault;               /* false: a warning */
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */
-    const char *advice;       /* what a person can do, or NULL */
+    const char *advice;       /* advice for the operator, or NULL */
     const struct advice *repair; /* the runbook that repairs the fault, and whether it applies now; or NULL */
     const struct advice *refused; /* the runbook for this fault, if one of its preconditions does not hold. `repair` is then NULL */
     const struct val *inputs; /* the inputs for this runbook, or NULL */
@@ -38,7 +38,7 @@ struct findings {
  * err, because users could otherwise think that these checks had passed. */
 struct findings findings_look(struct arena *a, struct loader *ld, const struct advisor *ad, const struct advise_spec *spec, const struct advice *all, size_t nall,
                               struct err *err);
-/* Returns the finding to repair first. This is a fault of the lowest layer that has faults. Faults with a runbook that applies have priority.
+/* Returns the finding to repair first. Chooses a fault in the lowest faulty layer, and prefers faults for which a runbook applies.
  * Without a fault, returns the first warning with a runbook that applies. Returns NULL if no finding qualifies. */
 const struct finding *findings_first(const struct findings *f);
 

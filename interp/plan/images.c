@@ -20,7 +20,7 @@ static const char *full_name(struct arena *a, const char *image) {
     return arena_printf(a, "%.*s%s", (int)(tag ? tag - path : (long)strlen(path)), path, digest ? digest : tag ? tag : ":latest");
 }
 
-/* Whether the map has an image with this full name. A world file can have any spelling. */
+/* Whether the map has an image with this full name. A world file can spell the name of an image in any valid form. */
 static bool has_image(struct arena *a, const struct val *images, const char *full) {
     bool found = val_get_bool(images, full, false);
     for (size_t i = 0; !found && i < val_len(images); i++) {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Checks what the steps need outside of the cluster: programs and files on this machine, and ssh to the nodes. */
+/* Checks the requirements of the steps outside the cluster: programs and files on this machine, and ssh to the nodes. */
 
 struct asked {
     struct arena *arena;

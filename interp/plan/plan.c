@@ -237,7 +237,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
             enum call_result r = expr_test(ld->sandbox, c->expr, scope, a, &o->held, &sig, failed ? err_new(a) : err);
             if (r == CALL_ERROR && !failed)
                 return false;
-            if (r == CALL_ERROR) { /* an earlier check that does not hold can cause this error, so the check with the error is left out */
+            if (r == CALL_ERROR) { /* leaves out this check, because an earlier failed check can be the cause of its error */
                 k--;
                 continue;
             }

@@ -27,7 +27,7 @@ enum will {
     WILL_SKIP,     /* the step is skipped, because its `if` is false or its list is empty */
     WILL_ALREADY,  /* the step is skipped, because its `unless` is true */
     WILL_MAYBE,    /* whether the step runs depends on facts that are only known during the run */
-    WILL_NOT,      /* the step does not run, because a step that it needs is predicted to fail or does not run, or because earlier items are predicted to fail */
+    WILL_NOT,      /* the step does not run: a needed step does not run, or a needed step or earlier items are predicted to fail */
     WILL_WAIT,     /* a wait_for that is predicted to succeed, or whose condition reads a fact that is not known */
     WILL_TIME_OUT, /* a wait_for whose condition is false, and does not become true in this plan */
     WILL_EACH,     /* a step with for_each or try_each. The lines of its items follow */
@@ -96,8 +96,9 @@ struct plan {
     const char *means_missing;         /* the missing programs, files and ssh:// URLs, as text (plan_means). NULL: nothing is known to be missing */
     const struct val *attests;         /* members that need an attestation before the run: {member: why} */
     const struct val *attests_later;   /* members that may need an attestation later, for lines with `late`: {member: why} */
-    /* disks: the members in `attests`, `attests_later` and `attested` that the plan uses, such as a machine that joins: {member: why}. Their attestation
-     * says that nothing needs the old data on their disks. For all other members, it says that they cannot come back with their old state. */
+    /* disks: the members whose machines the plan uses, for example for a join: {member: why}. They come from `attests`, `attests_later` and `attested`. For
+     * these members, the operator attests that nothing needs the old data on their disks. For all other members, the operator attests that they cannot come
+     * back with their old state. */
     const struct val *disks;
     const struct val *attested;        /* members that need an attestation, and are in run.attested already: {member: why} */
     size_t changes;                    /* the number of actions and commands that run, or may run */
@@ -127,7 +128,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
                  struct plan_check **ret, size_t *ret_n, struct err *err);
 /* Replaces each "${NAME}" in the text of a definition by the value of this name. */
 const char *text_with(struct arena *a, const char *text, const struct val *values);
-/* The title of a plan line: the step's own title, or a text that says what the step does, or its ID. */
+/* The title of a plan line: the step's own title, or else a description of the step, or else its ID. */
 const char *step_title(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope, const struct val *with);
 /* Whether a list of strings contains the name. */
 bool names_has(const struct val *list, const char *name);
@@ -147,24 +148,25 @@ const struct val *plan_attests_all(struct arena *a, const struct plan *p);
 void plan_images(struct arena *a, const struct model *state, struct plan *p);
 /* Whether a step certainly runs, and its failure ends the run, because no rescue or alternative follows and the failure is not allowed. */
 bool plan_is_needed(const struct plan *p, const struct plan_line *l);
-/* Lists the missing images without which the run fails, with their nodes, and says how to load these images. NULL: no image is known to be
- * missing. */
+/* Lists the missing images that would make the run fail. The text names their nodes, and says how to load the images.
+ * NULL: no image is known to be missing. */
 const char *plan_image_missing(struct arena *a, const struct plan *p);
-/* Checks that this machine has the programs and files that the steps need, and that quorate can run commands on the nodes of command steps. A problem is
- * added to means_missing if the step certainly runs, its failure ends the run, and no earlier step could create the missing program or file. Otherwise only
- * the `why` of the line reports the problem. here NULL: checks nothing. */
+/* Checks that this machine has the programs and files that the steps need, and that quorate can run commands on the nodes of command steps. Adds a problem
+ * to means_missing under three conditions: the step certainly runs, its failure ends the run, and no earlier step could create the missing program or file.
+ * Otherwise only the `why` of the line reports the problem. here NULL: checks nothing. */
 void plan_means(struct arena *a, const struct here *here, const struct val *site, struct plan *p);
 /* Combines means_missing and plan_image_missing in one text. NULL: both are NULL. */
 const char *plan_missing(struct arena *a, const struct plan *p);
 /* Whether a value, or a value inside it, is only known during the run. */
 bool plan_has_unknown(const struct val *v);
-/* Whether an effect raised these errors because it computes with a value that is not known, or because inputs are only known during the run. With an
- * unknown key, a table returns nil, and the effect then raises an ordinary error. */
+/* Whether unknown values caused these errors of an effect. The effect may have computed with an unknown value, or its inputs are only known during the run.
+ * With an unknown key, a table returns nil, and the effect then raises an ordinary error. */
 bool plan_is_unpredictable(const struct err *errs, const struct val *with);
 /* The path of a step instance below its owner: "OWNER.ID". */
 const char *path_step(struct arena *a, const char *owner, const struct step *st);
-/* The path of an item of a list: "PATH[KEY]". KEY is the item itself, or its `node`, `name`, `id` or `node_id`. If the item has none of these, if the
- * KEY is too long, has a secret or a character such as [ or #, or if an earlier item has the same KEY, the path is "PATH[#N]". index counts from 0, N from 1. */
+/* The path of an item of a list: "PATH[KEY]". KEY is the item itself, or its `node`, `name`, `id` or `node_id`. The path is "PATH[#N]" if the item has no
+ * usable KEY. A KEY is not usable if it is too long, contains a secret or a character such as [ or #, or belongs to an earlier item.
+ * index counts from 0, N from 1. */
 const char *path_item(struct arena *a, const char *path, const struct val *list, size_t index);
 
 #endif

@@ -18,7 +18,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     const struct step *st = f->at.fan->step;
     const struct scope sc = eval_scope(&w->ev, f->at);
     const bool maybe = f->maybe && (will == WILL_RUN || will == WILL_WAIT || will == WILL_EACH);
-    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the title describes an item that runs */
+    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the step's title fits only an item that runs */
     struct plan_line *l = arena_push(w->arena, w->lines, w->nlines, w->cap);
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late,
@@ -101,7 +101,7 @@ static struct result predict_item(struct prediction *w, const struct frame *f, s
 }
 
 /* Adds the lines of an item if only the run can decide whether the item is skipped. The predicted state stays the same, but the parts that the item could
- * change get the mark KNOWN_UNKNOWN. why: the reason, for people. */
+ * change get the mark KNOWN_UNKNOWN. why: the reason that the plan shows. */
 static struct result predict_maybe(struct prediction *w, struct frame f, struct item it, const char *why) {
     struct model *kept = w->ev.state;
     struct map *parts = w->parts, *touched = map_new(w->arena);
@@ -121,7 +121,7 @@ static struct result predict_maybe(struct prediction *w, struct frame f, struct 
     return result_open;
 }
 
-/* Ends an item. If its outcome is only known during the run, the plan continues as after a success. */
+/* Ends an item. If its outcome is only known during the run, the plan assumes that the item succeeds. */
 static void end_item(struct prediction *w, struct item *it, struct result r) {
     if (r.end == OUT_NONE)
         item_set_value(w->arena, it, unknown_value(w->arena, it->path, it->item));
@@ -163,9 +163,10 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
             r = predict_item(w, &f, it);
             weakest = known_worst(weakest, r.known);
         } else if (again.status != CALL_OK) {
-            r = predict_maybe(w, f, *it, "whether the item begins depends on its 'if', which is checked again then");
+            r = predict_maybe(w, f, *it, "the run checks the 'if' again just before this item, and may skip it");
         } else {
-            line_add(w, &f, WILL_SKIP, known_expr(w, outer, st->cond), NULL)->why = arena_printf(w->arena, "its 'if' is false by then: %s", st->cond->text);
+            line_add(w, &f, WILL_SKIP, known_expr(w, outer, st->cond), NULL)->why =
+                arena_printf(w->arena, "its 'if' is false after the earlier items: %s", st->cond->text);
             it->cause = "if";
         }
         if (fan->status == FAN_OPEN)

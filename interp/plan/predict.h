@@ -28,7 +28,7 @@ struct prediction {
 struct frame {
     struct origin at;
     const struct bind *bind; /* the inputs of the runbook */
-    enum known known;        /* the mark of the prediction that the item runs */
+    enum known known;        /* how reliable the prediction is that the item runs */
     enum known item_known;   /* the mark of `item` and `index` */
     unsigned depth;
     bool maybe;              /* whether these steps run is only known during the run */

@@ -15,7 +15,7 @@ static struct result predict_failure(struct prediction *w, size_t at, const char
 }
 
 /* The result of a step that succeeds unless its `verify` is certainly false. If the facts of `verify` are only known during the run, the plan assumes that
- * it is true. This function ignores errors in `verify`, because the exploration reports them. */
+ * `verify` is true. This function ignores errors in `verify`, because the exploration reports them. */
 static struct result predict_success(struct prediction *w, const struct frame *f, struct item *it, size_t at, enum known known) {
     const struct step *st = it->fan->step;
     if (predict_has_errors(w))
@@ -106,7 +106,7 @@ static struct result predict_group(struct prediction *w, const struct frame *f, 
 
 /* ---- runbooks ---- */
 
-/* Returns the first precondition that does not hold, or else the first that cannot be checked yet, or NULL. */
+/* Returns the first precondition that does not hold. If there is none, returns the first precondition that cannot be checked yet, or NULL. */
 static const struct plan_check *find_refusal(struct prediction *w, const struct item *it) {
     const struct scope sc = eval_scope(&w->ev, origin_of_runbook(it));
     struct plan_check *pre, *found = NULL;
@@ -131,8 +131,8 @@ static struct bind *bind_known(struct prediction *w, const struct step *st, cons
     return s == BIND_DONE ? b : NULL;
 }
 
-/* Adds a preview of the lines of a runbook that can only be planned during the run, and predicts the state after this runbook. Returns the message of
- * the precondition that does not hold in the predicted state, or NULL. An error only removes the preview. */
+/* Adds a preview of the lines of a runbook that can only be planned during the run, and predicts the state after this runbook. Returns the message of the
+ * precondition that does not hold in the predicted state, or NULL. After an error, planning continues without the preview. */
 static const char *preview_runbook(struct prediction *w, struct frame f, struct item *it, const struct val *with) {
     const struct prediction kept = *w;
     w->ev.state = model_clone(kept.ev.state);
@@ -171,7 +171,7 @@ static struct result predict_late(struct prediction *w, const struct frame *f, s
 
 static struct result predict_sub(struct prediction *w, const struct frame *f, struct item *it, const struct val *with) {
     if (plan_has_unknown(with))
-        return predict_late(w, f, it, with, "the inputs are not known before");
+        return predict_late(w, f, it, with, "the inputs are not known yet");
     struct bind *b = eval_bind(w->arena, &w->ev, it->fan->step, with, false);
     const struct bind_want *wants;
     size_t n;
@@ -179,7 +179,8 @@ static struct result predict_sub(struct prediction *w, const struct frame *f, st
     if (s == BIND_FAILED)
         return result_open;
     if (s == BIND_WANTS)
-        return predict_late(w, f, it, with, n ? arena_printf(w->arena, "state.%s is not observed before", wants[0].part->name) : "the state is not observed before");
+        return predict_late(w, f, it, with,
+                            n ? arena_printf(w->arena, "state.%s was not observed yet", wants[0].part->name) : "the state was not observed yet");
     it->inputs = bind_inputs(b);
     const struct plan_check *refusal = find_refusal(w, it);
     return refusal ? predict_late(w, f, it, with, refusal->message) : predict_group(w, f, it, b, with);

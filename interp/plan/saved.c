@@ -235,8 +235,8 @@ static bool same_with(const struct val *a, const struct val *b) {
     return (val_is_null(a) && val_is_null(b)) || (a && b && val_equal(a, b));
 }
 
-/* Whether the inputs of a line are the same. Ignores inputs that only the new plan has. A newer library has added these inputs to the action. They
- * have their defaults, because the runbook is the same. */
+/* Whether the inputs of a line are the same. Ignores inputs that only the new plan has. A newer library has added these inputs to the action. These inputs
+ * have their default values, because the runbook has not changed. */
 static bool same_inputs(const struct val *then, const struct val *now) {
     if (!val_is(then, VAL_MAP) || !val_is(now, VAL_MAP))
         return same_with(then, now);

@@ -50,7 +50,7 @@ size_t saved_changes(struct arena *a, const struct val *then, const struct val *
 struct saved_fact {
     const char *path;       /* such as "swarm.engines.node3.answers" */
     const char *then, *now; /* the old and the new value as text. NULL: this state does not have the fact */
-    bool evidence;          /* the schema of the probe says that the fact is only shown to people */
+    bool evidence;          /* the schema of the probe marks the fact as information for the operator only */
     unsigned depth;         /* the number of names in the path */
     enum val_kind kind;     /* the kind of the new value, or of the old value if there is no new value */
 };

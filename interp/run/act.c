@@ -49,7 +49,7 @@ static void logged(void *ud, const char *line) {
         return;
     struct pending_event *h = pending_event_new(l->x, l, log_handle);
     if (l->lines++ < max_lines) {
-        const char *whole = redact_str(h->arena, line); /* secrets are masked before the line is cut, because a part of a secret would not be found */
+        const char *whole = redact_str(h->arena, line); /* secrets are masked before the line is cut, because masking cannot find a secret that was cut */
         h->text = arena_strndup(h->arena, whole, strnlen(whole, max_line));
     } else {
         h->text = arena_printf(h->arena, "(the journal keeps only the first %d lines of this attempt)", max_lines);

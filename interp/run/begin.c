@@ -11,7 +11,7 @@ static void begin_act(struct live *l) {
         return;
     const char *change = plan_drift(x, l->item, with);
     if (change && st->def && val_get_str(st->def->decl, "destroys", NULL)) {
-        end_item(l, OUT_REFUSED, NULL, arena_printf(x->scratch, "it destroys data, but it differs from the plan: %s", change), "moved");
+        end_item(l, OUT_REFUSED, NULL, arena_printf(x->scratch, "the step destroys data and differs from the plan: %s", change), "moved");
         return;
     }
     if (request_approval(l, with, live_title(l, with)))

@@ -47,7 +47,7 @@ struct blame item_blame(const struct item *it) {
 }
 
 struct blame run_blame(const struct run *r) {
-    const struct item *inmost = NULL; /* the innermost match is the last one, because the map has each item after the items that contain it */
+    const struct item *inmost = NULL; /* the last match is the innermost item, because the map lists outer items before inner items */
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value;
         if (!item_counts(r, it))

@@ -51,10 +51,10 @@ static void walk_key(struct comparison *w, const struct val *schema, const char 
 static void walk(struct comparison *w, const struct val *schema, const struct val *before, const struct val *after) {
     if (val_get_bool(schema, "evidence", false) || val_get_bool(schema, "moves", false) || same(before, after))
         return;
-    const bool emptied = after && after->kind >= VAL_LIST && !val_len(after) && val_is(before, VAL_MAP); /* all values in the map vanish */
+    const bool emptied = after && after->kind >= VAL_LIST && !val_len(after) && val_is(before, VAL_MAP); /* all values in the map disappear */
     const bool map = emptied || (val_is(after, VAL_MAP) && val_len(after) && !val_unobserved_why(after) && !val_unknown_provider(after));
     if (!map || w->n == max_depth) {
-        /* A value can vanish only if it was observed before. It can vanish even if parts of it were unknown. */
+        /* A value can disappear only if it was observed before. Parts of the value may have been unknown. */
         if (after ? known(before) && known(after) : !val_unobserved_why(before))
             add(w, after);
         return;

@@ -6,7 +6,7 @@
 
 #include "value/val.h"
 
-/* One value that is predicted to change. A map is split into its values. A list, a new empty map, and a map that vanishes
+/* One value that is predicted to change. A map is split into its values. A list, a new empty map, and a map that disappears
  * count as one value. */
 struct change {
     const char **keys;           /* the path to the value; keys[0] is the part of the state */
@@ -21,8 +21,8 @@ struct changes {
     size_t n, cap;
 };
 
-/* Adds the values of a part that differ between before and after. Leaves out values that are unknown before or after, texts for people (`evidence`
- * in the schema), and values that the cluster changes by itself (`moves`). schema may be NULL. The values are not copied. */
+/* Adds the values of a part that differ between before and after. Leaves out values that are unknown in either state. Also leaves out informational texts
+ * (`evidence` in the schema), and values that the cluster changes by itself (`moves`). schema may be NULL. The values are not copied. */
 void compare_changes(struct arena *a, const char *part, const struct val *schema, const struct val *before, const struct val *after,
                      struct changes *c);
 

@@ -1,8 +1,8 @@
 /* coverage.h: measures which branches of a runbook its tests have visited.
  *
  * Examples of branches: a precondition does not hold, `if` is false, a list is empty, an action fails, a wait times out. The list of branches
- * depends only on the runbook and on the outcomes that its actions declare. A refused plan visits the branch of its failed precondition, and only
- * runs can visit the other branches. Steps of sub-runbooks do not count, because these runbooks have their own tests. */
+ * depends only on the runbook and on the outcomes that its actions declare. A refused plan visits the branch of its failed precondition. Only runs can
+ * visit the other branches. Steps of sub-runbooks do not count, because these runbooks have their own tests. */
 #ifndef RUN_COVERAGE_H
 #define RUN_COVERAGE_H
 

@@ -57,7 +57,7 @@ struct live {
     struct prediction *prediction; /* the predicted changes of the attempt, or NULL */
     int64_t settle_ms;       /* maximum time until the change is visible */
     int64_t look_ms;         /* for settling: when the last probes began; monotonic ms */
-    int64_t no_ms;           /* since this time, the action's function `done` has answered only "no"; monotonic ms. -1: the last answer was not "no" */
+    int64_t no_ms;           /* when the action's function `done` began to answer only "no"; monotonic ms. -1: the last answer was not "no" */
     int64_t tell_ms;         /* when to add a note that quorate is still probing; monotonic ms */
     struct bind *bind;       /* for a runbook step: its inputs while they are being computed, otherwise NULL */
     struct bind *bound;      /* for a runbook step: its inputs after they were computed, otherwise NULL */
@@ -170,15 +170,15 @@ void queue_retry(struct exec *x);
 
 /* ---- resume.c ---- */
 
-extern const char skipped_by_hand[]; /* the reason of a step that --skip left out begins with this text */
+extern const char skipped_by_hand[]; /* if --skip leaves out a step, the recorded reason begins with this text */
 
 /* Applies the recorded events and continues the steps that were under way. Returns false after an error. */
 bool resume_start(struct exec *x);
-/* Settles an action that had begun before the run was resumed, and whose outcome is unknown (ITEM_ACTED). Returns false if the caller must
- * check the state, with the action's function `done`, with `verify`, or with the condition of a wait_for. */
+/* Settles an action that had begun before the run was resumed, and whose outcome is unknown (ITEM_ACTED). Returns false if the caller must check the state.
+ * For this check, the caller uses the action's function `done`, `verify`, or the condition of a wait_for. */
 bool orphan_begin(struct live *l);
-/* Call this after the check that orphan_begin needs, unless the check has shown that the action has happened. not_done: the state shows that the
- * action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
+/* Call this after orphan_begin has returned false and the state was checked. Do not call it if the state shows that the action has happened. not_done: the
+ * state shows that the action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
 void orphan_end(struct live *l, bool not_done, const char *why);
 
 /* ---- unmask.c: secrets in recorded values ---- */
@@ -197,13 +197,13 @@ void ask_fact(struct live *l, const char *text);
 /* Asks for missing attestations and approvals before an action. Returns true if the action must not begin now: a question was asked, or the
  * item has ended with an error. */
 bool request_approval(struct live *l, const struct val *with, const char *title);
-/* Adds a note for each member that the plan needs attested and that was attested before the run, with the facts that quorate knew about the member. */
+/* Adds a note for each required attestation that the operator gave before the run. The note has the facts that quorate knew about the member. */
 void note_attested(struct exec *x);
 
 /* ---- refresh_state.c ---- */
 
-/* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, probes it first. Returns
- * false if there is nothing to check, so that the caller must continue. */
+/* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, probes it first. Returns false if
+ * there is nothing to check. The caller must then continue with the item. */
 bool refresh_state(struct live *l);
 
 /* ---- plan_drift.c ---- */
@@ -217,7 +217,7 @@ const char *plan_drift(struct exec *x, const struct item *it, const struct val *
 void begin(struct live *l);
 /* Whether the item must not begin any more, because its step is over or too many items of the list have failed. */
 bool too_late(const struct item *it);
-/* Whether the item must wait, because as many other items of the list are under way as `parallel` allows. Items have to wait only in a resumed
+/* Whether the item must wait, because the running items of the list have reached the limit `parallel`. Items have to wait only in a resumed
  * run, where earlier items can begin again. Items that wait for their next attempt do not block each other. */
 bool no_room(const struct item *it);
 
@@ -229,7 +229,7 @@ bool plan_late(struct live *l);
 
 /* ---- act.c ---- */
 
-/* Waits for an action that an earlier process began and that can still be running. */
+/* Waits for an action that an earlier quorate process began. The action may still be running. */
 void follow_act(struct live *l);
 /* Records the start of an attempt, and begins the action after that. The item must have a slot. */
 void attempt(struct live *l, const struct val *with);
@@ -274,7 +274,7 @@ const char **printed(struct arena *a, const struct event *const *events, size_t 
 void keep_unrecorded(struct exec *x, const struct event *const *events, size_t n);
 /* Reports the outcomes of actions that are neither in the journal nor in the spool. */
 void tell_unkept(struct exec *x);
-/* After a failed append, the journal can contain the start of actions that never began. This function records in the spool that these actions did
+/* After a failed append, the journal can contain start records for actions that never began. This function records in the spool that these actions did
  * not begin, so that a resume does not ask about them. */
 void never_begun(struct exec *x, const struct event *const *events, size_t n);
 

@@ -112,8 +112,8 @@ struct event *event_new(struct arena *a, enum event_type type, int64_t at, const
     return e;
 }
 
-/* The fields in `ours` are never masked, because quorate needs them to read the run again. If a secret has the same text as the value of one of these
- * fields, the secret stays visible. */
+/* The fields in `ours` are never masked, because quorate needs them to read the run again. So a secret stays visible if one of these fields happens to have
+ * the same text. */
 static bool is_ours(const char *key) {
     static const char *const ours[] = {"run", "runbook", "digest", "library", "part", "outcome", "cause", "attest"};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)

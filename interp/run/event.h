@@ -34,8 +34,8 @@ struct event {
     const struct val *data; /* map of the fields that the table in event.c lists for this type */
 };
 
-/* The format of a record. A minor version only adds fields. Records of another major version are refused. 1.1 added `masked`, and 1.2
- * `texts`, the texts of numbers such as 3.10 (val_texts). */
+/* The format of a record. A minor version only adds fields. Records of another major version are refused. Version 1.1 added `masked`. Version 1.2 added
+ * `texts`, which keeps the spelling of numbers such as 3.10 (val_texts). */
 #define EVENT_FORMAT "1.2"
 
 struct event_field {
@@ -54,9 +54,9 @@ enum outcome outcome_of(const char *name);
 
 struct event *event_new(struct arena *a, enum event_type type, int64_t at, const char *path, int attempt, const struct val *data);
 /* Returns the event with *** instead of each known secret inside a text. Values that are flagged as secret can stay, because json_print and val_show mask
- * them. Call this before texts are cut, because a part of a secret would not be found. */
+ * them. Call this before texts are cut, because masking cannot find a secret that was cut. */
 const struct event *event_redacted(struct arena *a, const struct event *e);
-/* Whether a record of `now` would have the same text as `was`, which was read from a record. If `now` is NULL, it counts as the JSON value null. */
+/* Whether the journal would store `now` with the same text as `was`. was: a value from the journal. If `now` is NULL, it counts as the JSON value null. */
 bool is_recorded_as(const struct val *now, const struct val *was);
 /* Appends the event as one line of JSON, without a line end and with masked secrets. */
 void event_print(const struct event *e, struct buf *out);

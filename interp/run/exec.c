@@ -289,7 +289,7 @@ static void interrupt_handle(struct exec *x, struct pending_event *h) {
         const bool asked = l->item->status == ITEM_ASKED && l->item->asked_after;
         if (x->interrupts > 1)
             after_commit(l, cancel_go, NULL);
-        if (asked || (settling && x->interrupts > 1)) { /* leave the outcome unknown instead of waiting for it */
+        if (asked || (settling && x->interrupts > 1)) { /* stop waiting, and record the outcome as unknown */
             l->next = NULL;
             end_item(l, OUT_UNKNOWN, NULL, l->item->message, NULL);
         }

@@ -22,13 +22,13 @@ struct question {
     bool changed;         /* for an approval: the values of the action have changed since the last request for approval */
     bool disk;            /* for an attestation: the question is whether old data on the disk of this member is still needed */
     const char *again;    /* for an attestation: a second question, if quorate never tried to reach the machine; otherwise NULL */
-    const char *missing;  /* for an attestation: all members about which the same question must be answered before this step, as a value for --attest */
+    const char *missing;  /* for an attestation: all members that need the same attestation before this step, as a value for --attest */
     bool fact;            /* the question is whether something has happened, not whether the run is allowed to continue. --yes never answers this question */
     bool action;          /* for a fact: the question is whether the action of a step has happened */
     bool repeats;         /* for an action: if the answer is no, quorate begins the action again. This does not apply in a rollback */
 };
-/* how: the source of a yes ("--yes", "--approve", "terminal"), or the reason for a no ("denied on the terminal", ANSWER_NOBODY). If the
- * answer to a question with `fact` is not yes, ANSWER_NO says that the user typed no, and any other text says that there was no clear answer. */
+/* how: the source of a yes ("--yes", "--approve", "terminal"), or the reason for a no ("denied on the terminal", ANSWER_NOBODY). For a question with `fact`
+ * that got no yes, ANSWER_NO means that the user typed no. Any other text means that there was no clear answer. */
 #define ANSWER_NO "no"
 #define ANSWER_YES "--yes" /* approves all values */
 #define ANSWER_NOBODY "no terminal to ask on"
@@ -53,7 +53,7 @@ struct resume {
     bool retry;               /* try failed steps again */
     bool undo;                /* roll the run back */
     const char *how;          /* for undo: how the operator approved the rollback, "--yes" or "terminal" */
-    const char *because;      /* for skip: the reason, and the person who gave it */
+    const char *because;      /* for skip: why the steps are skipped, and who decided this */
 };
 
 struct exec_spec {
@@ -72,7 +72,7 @@ struct exec_spec {
     struct explore_limits limits; /* for runbooks that are planned during the run */
     const char *const *accepted;  /* rules whose risk was accepted, ended by NULL; or NULL */
     struct cluster_lock *lock;          /* the run must hold the lock, and cluster_lock_watch must have been called. NULL: no lock on engines */
-    bool *broke_off;              /* set at the end: whether an outcome is unknown, or can be missing in the journal; or NULL */
+    bool *broke_off;              /* can be NULL. exec_run sets it to true if an outcome is unknown or may be missing from the journal */
     const struct val *locked;     /* data for EV_LOCK, or NULL: how the lock was taken, or why the run has no lock */
     const struct resume *resume;  /* NULL: a new run */
     const char *asked, *folder;   /* asked: the runbook as the command line names it. folder: the working directory. A later `quorate resume` reads both values

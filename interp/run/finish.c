@@ -8,7 +8,7 @@ struct verdict {
     enum outcome outcome;
     int status;
     const char *message;
-    const char *step; /* path of the step that is the reason, or NULL */
+    const char *step; /* path of the step that caused this verdict, or NULL */
 };
 
 static void run_end(struct exec *x, struct verdict v) {
@@ -43,7 +43,7 @@ static const struct item *first_unknown(const struct exec *x) {
     return NULL;
 }
 
-/* Returns the step that broke a rule last. */
+/* Returns the last step that broke a rule. */
 static struct blame rule_breaker(const struct run *r) {
     const struct item *last = NULL;
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
@@ -74,7 +74,7 @@ static bool cut_short(struct exec *x, struct verdict *ret) {
     return r->stopping || unknown;
 }
 
-/* Returns the verdict for a run or rollback that failed. refused: the item whose refusal is the reason, or NULL. The cause of the refusal determines
+/* Returns the verdict for a run or rollback that failed. refused: the refused item that caused the failure, or NULL. The cause of the refusal determines
  * the exit status. */
 static struct verdict failed(struct exec *x, const struct item *refused) {
     static const struct {
@@ -101,7 +101,7 @@ static struct verdict of_undo(struct exec *x) {
     return v;
 }
 
-/* Whether the item is a first_of that was only skipped because the operator skipped its last alternative. */
+/* Whether the item is a first_of, and was skipped only because the operator skipped its last alternative. */
 static bool is_skipped_inside(const struct item *it) {
     return item_has_alternatives(it) && it->nfans && fan_is_skipped_by_hand(&it->fans[it->nfans - 1]);
 }

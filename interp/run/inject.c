@@ -180,7 +180,8 @@ bool inject_judge(const struct injections *l, struct err *err) {
             err_add(err, in->mark, "injection", "'%s' did not take place: the run did not reach that %s", in->text,
                     in->attempt ? "attempt of the step" : strchr(in->step, '[') ? "item of the step" : "step");
         else if (!in->done)
-            err_add(err, in->mark, "injection", "'%s' did not take place, although the run reached the step. Check that it applies to this kind of step", in->text);
+            err_add(err, in->mark, "injection",
+                    "'%s' did not take place, although the run reached the step. Check that this kind of step can have this outcome or event", in->text);
         ok &= in->done && !in->problem;
     }
     return ok;

@@ -1,7 +1,7 @@
 /* inject.h: the outcomes and events that a rehearsal or a test asks for.
  *
- * Steps are named as in step_name.h. #N selects only attempt N of the step. If several outcomes fit an attempt, the first outcome with #N counts, or
- * else the first outcome. */
+ * Steps are named as in step_name.h. #N selects only attempt N of the step. If several outcomes match an attempt, the first outcome with #N is used. If
+ * none has #N, the first outcome is used. */
 #ifndef RUN_INJECT_H
 #define RUN_INJECT_H
 
@@ -17,7 +17,7 @@ struct injection {
                                 NULL: inject_check sets the default */
     const char *event_name, *choice; /* choice: the text of one of the event's choices; NULL: the first choice */
     const struct def *event; /* set by inject_check */
-    const struct val *set;   /* changes that a test makes instead of an event: state path → value */
+    const struct val *set;   /* a test can change the state directly, without an event: state path → value */
     bool met;                /* the run has reached the step, or the attempt if `attempt` is set */
     bool done;               /* the outcome or event has taken place */
     const char *problem;     /* the reason why the outcome or event could not take place */

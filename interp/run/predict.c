@@ -93,8 +93,8 @@ void predict_then(struct live *l) {
     model_free(m);
 }
 
-/* Calls the action's function `done` to check whether the action has happened. If the action has no `done`, or after an error, *ret stays as it is.
- * rest: a value that should change has not changed. */
+/* Calls the action's function `done` to check whether the action has happened. If the action has no `done`, or after an error, *ret does not change.
+ * rest: a part of the predicted change is not visible yet. */
 static void ask_done(struct live *l, bool rest, enum seen *ret) {
     const struct item *it = l->item;
     const struct def *def = it->fan->step->def;

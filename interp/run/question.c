@@ -45,8 +45,8 @@ static const char *second_question(struct arena *a, const struct site *site, con
                         attest_untried_text(a, site, member), member);
 }
 
-/* Returns the members about which quorate asks the same question as about this member. The question is either whether the old data of a member is still
- * needed, or whether the member can come back. */
+/* Returns the members that need the same kind of attestation as this member. There are two kinds: nothing needs the member's old data, or the member cannot
+ * come back. */
 static const struct val *asked_alike(struct arena *a, const struct val *with, const struct val *missing, const char *member) {
     struct val *alike = val_map_new(a);
     for (size_t i = 0; i < val_len(missing); i++)

@@ -5,8 +5,9 @@
 #include <string.h>
 
 /* When a run is resumed, quorate resets some steps, so that these steps can continue or begin again. quorate resets steps with an unknown outcome,
- * and steps that were interrupted or not approved. --retry also resets failed and refused steps if can_retry allows it, and --done and --skip reset the
- * steps that they name. The groups around a reset step are reset, too. Steps that were skipped because they need a reset step are also reset. */
+ * and steps that were interrupted or not approved. --retry also resets failed and refused steps if can_retry allows it. --done and --skip reset the steps
+ * that they name. The groups around a reset step are reset, too. If a step was skipped because it needs one of these steps, quorate also resets
+ * the skipped step. */
 
 static void inside_again(struct item *owner) {
     owner->inside_over = false;
@@ -129,8 +130,8 @@ static bool is_reason(const struct fan *f) {
     return true;
 }
 
-/* Whether --retry applies to an item. For a group, --retry only checks `verify` and the postconditions again, so it does not apply if a step
- * inside is the reason for the failure. */
+/* Whether --retry applies to an item. For a group, --retry only checks `verify` and the postconditions again. So --retry does not apply to the group if a
+ * step inside caused the failure. */
 static bool can_retry(const struct item *it) {
     /* The reasons for these refusals can disappear. After a refusal with the cause "moved", the plan is out of date, so a retry would be refused again. */
     static const char *const refusals[] = {"precondition", "rule", NULL};

@@ -278,7 +278,7 @@ static void go_on(struct live *l) {
         if (it->status == ITEM_ACTING)
             take_up(live_of(x, it));
         else if (it->status == ITEM_ACTED && it->fan->step->kind != STEP_WAIT)
-            slot_hold(live_of(x, it)); /* an action counts for the limits in slot.c until the action is settled */
+            slot_hold(live_of(x, it)); /* an action occupies a slot (slot.c) until it is settled */
     }
 }
 
@@ -312,7 +312,8 @@ bool resume_start(struct exec *x) {
         x->ev.run = val_map_with(x->arena, x->ev.run, "attested", x->run->attested);
     if (!all_there(x, "--done", re->done, true) || !all_there(x, "--skip", re->skip, false))
         return false;
-    for (const char *const *p = re->skip; p && *p; p++) /* skip steps in the same batch as EV_RESUMED, so that the journal stores both or nothing */
+    /* skip steps in the same batch as EV_RESUMED, so that the journal stores either all these events or none */
+    for (const char *const *p = re->skip; p && *p; p++)
         skip(x, *p);
     unmask_begin(x);
     observed_then(x);

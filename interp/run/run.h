@@ -50,7 +50,7 @@ struct run {
     const char *message;
     size_t acting;            /* number of items in ITEM_ACTING */
     size_t unknown;           /* number of items that ended with an unknown outcome */
-    const char *cause;        /* "prediction" or "lock" if this is the reason why the run stops; otherwise NULL */
+    const char *cause;        /* why the run stops: "prediction" or "lock". NULL for all other reasons */
     const struct val *attested; /* members attested so far: a list of names */
     size_t events;
     bool undoing;             /* the run is rolled back: only undo steps begin */
@@ -68,8 +68,8 @@ bool run_apply(struct run *r, const struct event *e, struct err *err);
 void run_look_at_all(struct run *r);
 struct item *run_item(const struct run *r, const char *path);
 struct fan *run_fan(const struct run *r, const char *path);
-/* The step instance that made a run (or its rollback) fail, and the reason. Steps whose failure was tolerated, and steps that were replaced by
- * other steps, are never the reason. path is NULL if no step is the reason. */
+/* The step instance that made a run (or its rollback) fail, and the reason. A tolerated failure or a replaced step never counts as the cause. path is NULL
+ * if no step caused the failure. */
 struct blame {
     const char *path, *why;
 };
@@ -80,13 +80,13 @@ struct blame item_blame(const struct item *it);
 struct blame run_blame_corrected(const struct run *r);
 /* Whether `quorate resume` without --retry can continue a run that ended with this status. */
 bool run_can_go_on(int exit_status);
-/* Whether `resume --retry` can try again a step that made the run (or its rollback) fail. */
+/* Whether `resume --retry` can repeat a step that made the run (or its rollback) fail. */
 bool run_can_retry(const struct run *r);
-/* Whether `resume --retry` can try again a rescue step that made the run fail. */
+/* Whether `resume --retry` can repeat a rescue step that made the run fail. */
 bool run_rescue_failed(const struct run *r);
 /* Whether --done or --skip is possible for a step instance when the run is resumed. */
 bool run_can_claim(const struct run *r, const struct item *it);
-/* Whether --skip is possible for this step, because the run (or its rollback) failed when the `if` or the list of the step could not be evaluated. */
+/* Whether the run (or its rollback) failed because quorate could not evaluate the step's `if` or list. --skip is then possible for this step. */
 bool run_undecided(const struct run *r, const struct fan *f);
 /* Returns the item to undo next, or NULL. Candidates are successful items with `undo` steps that are not undone yet. The item that was completed last
  * is undone first. */

@@ -55,8 +55,9 @@ struct runner {
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
 /* Returns a runner that changes only a model of the cluster. At first, the model has the values in `state`, which come from a world file. */
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state);
-/* Sets the outcomes and events of a rehearsal; inject_check must have accepted them. attested: a list of names. When the first action that needs
- * attestations begins, the model gets the names as state.attested. The library's events read state.attested, and do not bring these members back. */
+/* Sets the outcomes and events of a rehearsal; inject_check must have accepted them. attested: a list of names. The model gets these names as
+ * state.attested at the start of the first action that needs an attestation. The library's events read state.attested, and do not bring these members
+ * back. */
 void runner_world_inject(struct runner *r, struct injections *injections, const struct val *attested);
 /* Sets a path below `state` in the model ("swarm.cluster.autolock"). null removes it. */
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err);

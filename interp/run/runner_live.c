@@ -17,7 +17,7 @@ static const int64_t probe_timeout_ms = 120 * 1000; /* for a probe that declares
 struct live_runner {
     struct runner runner;
     const struct task_world *world;
-    struct map *acts; /* path → struct act *. A pointer to the runner instead means that the action is over */
+    struct map *acts; /* path → struct act *. After an action is over, its entry points to the runner */
 };
 
 /* ---- probes ---- */
@@ -90,7 +90,7 @@ static void command_line(void *ud, bool is_err, const char *line, size_t len) {
 
 static const char *last_words(struct arena *a, const struct buf *said) {
     struct buf masked = BUF_INIT, *b = &masked;
-    redact_text(said->data, said->len, &masked); /* secrets are masked before the text is cut, because a part of a secret would not be found */
+    redact_text(said->data, said->len, &masked); /* secrets are masked before the text is cut, because masking cannot find a secret that was cut */
     size_t end = b->len;
     while (end && (b->data[end - 1] == '\n' || b->data[end - 1] == ' '))
         end--;
@@ -105,8 +105,8 @@ static const char *last_words(struct arena *a, const struct buf *said) {
     return words;
 }
 
-/* If quorate did not keep the whole output of a command, adds a line to the log and returns an unobserved value. So a step that reads the output fails,
- * and never uses a part of a text as the whole. Otherwise returns NULL. */
+/* If quorate did not keep the whole output of a command, adds a line to the log and returns an unobserved value. A step that reads this output then fails,
+ * so no step uses truncated output. Otherwise returns NULL. */
 static const struct val *cut_output(struct act *act, struct arena *a, const char *program, const char *what, const struct buf *b) {
     if (!b->over)
         return NULL;

@@ -14,7 +14,7 @@ struct world {
     struct runner runner;
     struct arena *arena;
     struct model *model;
-    struct map *acts; /* path → struct act *. A pointer to the world instead means that the action is over */
+    struct map *acts; /* path → struct act *. After an action is over, its entry points to this struct */
     struct injections *injections; /* or NULL */
     const struct val *attested;    /* attested members that are not in the model yet, or NULL */
     bool fail_probe;               /* the probe step that begins now must fail */
@@ -30,8 +30,8 @@ static const char *first_error(const struct err *e) {
     return e->first ? e->first->message : "it failed";
 }
 
-/* Finds a text in the place of a number or a boolean, such as "false", which is true in a condition. Returns its path and the reason, or NULL. Other
- * differences from the schema are allowed, because a world file needs only the facts that its runbooks read. */
+/* Finds a string where the schema expects a number or a boolean. For example, the string "false" would count as true in a condition. Returns the path of
+ * the string and the reason, or NULL. Other differences from the schema are allowed, because a world file needs only the facts that its runbooks read. */
 static const char *find_quoted(struct arena *a, const struct val *schema, const struct val *v) {
     if (!schema || val_unobserved_why(v) || val_unknown_provider(v))
         return NULL;
@@ -215,7 +215,7 @@ static void world_waited(struct runner *r, const char *path, const struct step *
     if (in && !strcmp(in->outcome, "timeout"))
         return;
     struct arena *a = arena_new();
-    (void)effects(w, effect, err_new(a)); /* an error needs no report, because the wait times out after an error */
+    (void)effects(w, effect, err_new(a)); /* errors are ignored here, because they make the wait time out */
     arena_free(a);
 }
 

@@ -4,7 +4,7 @@
 
 static const int64_t settle_default_ms = 60 * 1000; /* maximum time until a change is visible, if the action declares no `settle` */
 static const int64_t look_every_ms = 1000;          /* interval between probes */
-static const int64_t rest_ms = 10 * 1000;           /* maximum time for the rest of a predicted change after a part of it is visible */
+static const int64_t rest_ms = 10 * 1000;           /* once a predicted change is partly visible: the maximum wait for the rest */
 static const int64_t silence_ms = 10 * 1000;        /* after this time, a note says how long quorate will still check */
 
 static const char *kept(struct live *l, const char *s) {
@@ -51,8 +51,8 @@ static bool may_look_again(struct live *l) {
 }
 
 /* Calls the action's function `done` to check whether the action has happened. Returns true if l->outcome is final. A single "no" is not final,
- * because the change can still appear. A "no" is final after `done` has said no for the time that the action declares as `shows`, or at the end of
- * the settling time. */
+ * because the change can still appear. A "no" becomes final when `done` has answered only "no" for the duration in the action's `shows`. It also becomes
+ * final when the settling time ends. */
 static bool settle_unknown(struct live *l) {
     struct exec *x = l->x;
     const struct def *def = l->item->fan->step->def;
@@ -133,7 +133,7 @@ static void settle(struct live *l) {
         if (r.ok)
             r = live_eval(l, eval_verify);
         if (r.status == CALL_OK && !r.ok && !x->spec->runner->real && !step_is_modelled(st)) {
-            live_note(l, "assumed that its 'verify' holds, because no 'effect' predicts what the step changes");
+            live_note(l, "quorate assumes that 'verify' holds, because no 'effect' predicts what the step changes");
         } else if (!r.ok) {
             if (may_look_again(l))
                 return;

@@ -2,10 +2,9 @@
 
 #include "value/redacted.h"
 
-/* The journal has *** instead of each secret, so a resumed run evaluates the values of its steps again. A new value is used only if the journal would
- * have the same text for the new value as for the old one. Without this check, one node could get the secret of another node. If a value consists
- * only of a secret, this check cannot detect that the secret has changed. If a secret cannot be restored, its value becomes unobserved, so no action
- * ever gets *** as a value. */
+/* The journal has *** instead of each secret, so a resumed run evaluates the values of its steps again. quorate uses a new value only if its masked text
+ * equals the recorded text. Without this check, one node could get the secret of another node. If a value consists only of a secret, this check cannot
+ * detect that the secret has changed. If a secret cannot be restored, its value becomes unobserved, so no action ever gets *** as a value. */
 
 static const char gone[] = "the value contained a secret, and the journal does not store secrets";
 

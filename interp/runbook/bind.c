@@ -148,7 +148,7 @@ static void bind_given(struct bind *b, struct err *err) {
             b->failed = true;
             continue;
         }
-        if (val_is_null(p->val)) /* null counts as not given, so a step can pass on an optional input of its runbook that has no value */
+        if (val_is_null(p->val)) /* null counts as not given. So a step can forward an optional input of its runbook, even if this input has no value */
             continue;
         const struct val *v;
         if (input_convert(b->arena, in->input, s->ld->site, p->val, p->val->mark, &v, err))

@@ -21,7 +21,7 @@ struct bind_spec {
     struct loader *ld;
     const struct runbook *rb;
     const struct val *given;  /* input name → value, or NULL. Text is converted to the type of the input (input_convert) */
-    struct model *state;      /* bind_observed adds parts to this state. Parts that this state has already are not probed again */
+    struct model *state;      /* bind_observed adds parts to this state. If the state already has a part, this part is not probed again */
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool inner;               /* a step uses the runbook, so the inputs come from `with` of this step */
     bool lenient;             /* an input that cannot be computed becomes an unknown value. err has the reason, but bind_step continues */
@@ -39,7 +39,7 @@ void bind_observed(struct bind *b, const struct part *part, const struct val *va
 const struct val *bind_inputs(const struct bind *b);
 /* Whether the value of the input was computed from the state. */
 bool bind_from_state(const struct bind *b, const char *input);
-/* The origin of the value of an input, for people: "given", "default" or "unknown". */
+/* The origin of an input's value, as screens show it: "given", "default" or "unknown". */
 const char *bind_origin(const struct bind *b, const char *input);
 
 #endif

@@ -59,7 +59,7 @@ const struct field step_fields[] = {
     {"first_of", F_LIST | F_LATER, false, "alternatives, tried in order until one succeeds", step_fields, NULL},
     {"wait_for", F_EXPR, false, "waits until this condition is true", NULL, NULL},
     {"every", F_DURATION, false, "how often the condition of wait_for is checked (default 5s)", NULL, NULL},
-    {"message", F_STRING | F_TEMPLATE, false, "what the operator can do while the step waits", NULL, NULL},
+    {"message", F_STRING | F_TEMPLATE, false, "advice for the operator while the step waits", NULL, NULL},
     {"on", F_STRING | F_TEMPLATE, false, "the node that the command runs on (default: this machine)", NULL, NULL},
     {"with", F_MAP, false, "the inputs of the action, probe or runbook", NULL, NULL},
     {"if", F_EXPR, false, "runs the step only if this condition is true", NULL, NULL},

@@ -1,4 +1,4 @@
-/* fields.h: the keys of runbooks with their help texts, and the keys that users of other tools often write instead. */
+/* fields.h: the keys of runbooks with their help texts, and likely wrong keys, such as the names that other tools use. */
 #ifndef RUNBOOK_FIELDS_H
 #define RUNBOOK_FIELDS_H
 

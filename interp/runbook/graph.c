@@ -71,7 +71,7 @@ static void find_users(struct loading *ld, const struct list *l) {
 
 /* ---- cycles ---- */
 
-/* Returns a step that st needs, and that find_cycle has not removed. left[i]: the number of remaining needs of the step with the index i. */
+/* Returns one of the needs of st that find_cycle has not removed. left[i]: the number of remaining needs of the step with the index i. */
 static struct step *needed_and_left(const struct step *st, const size_t *left) {
     for (size_t i = 0; i < st->nneeds; i++)
         if (left[st->needs[i]->index])
@@ -97,7 +97,7 @@ static void tell_cycle(struct loading *ld, struct step *start, const size_t *lef
     buf_done(&b);
 }
 
-/* Removes each step whose needs were all removed. If steps remain, some of them need each other. */
+/* Repeatedly removes the steps that have no remaining needs. If steps remain, some of them need each other. */
 static void find_cycle(struct loading *ld, const struct list *l, size_t *left) {
     struct step **free = arena_array(ld->arena, struct step *, l->n + 1);
     size_t n = 0;

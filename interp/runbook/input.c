@@ -21,7 +21,7 @@ struct conversion {
     struct mark at;
     struct err *err;
     bool as_is; /* do not convert text to other types, so the value must have the right type already (input_fits) */
-    bool computed; /* an action or a probe receives the value. It can be a result of ${{ … }}, which authors cannot put in quotes, so a number can become a string */
+    bool computed; /* the value is for an action or a probe. A number can then become a string, because authors cannot quote the result of ${{ … }} */
 };
 
 static bool wrong(const struct conversion *c, const struct val *v, const char *wanted) {
@@ -92,7 +92,7 @@ static bool as_string(const struct conversion *c, const struct val *v, const str
         *ret = v;
         return true;
     }
-    if (v->kind == VAL_INT || v->kind == VAL_DOUBLE) { /* the author of 1.10 means a text here, although YAML reads a number */
+    if (v->kind == VAL_INT || v->kind == VAL_DOUBLE) { /* YAML reads 1.10 as a number, but the author means the string "1.10" */
         *ret = c->computed && v->secret ? v : val_as_text(c->a, v);
         return true;
     }
@@ -371,7 +371,7 @@ static bool in_range(const struct conversion *c, const struct val *v) {
     return false;
 }
 
-/* Returns what the operator can do about a secret that redact_add refuses. redact_add ignores spaces and line ends around a secret. */
+/* Returns advice for the operator after redact_add has refused a secret. redact_add ignores spaces and line ends around a secret. */
 static const char *refused_secret_hint(const char *s, size_t len) {
     while (len && isspace((unsigned char)s[len - 1]))
         len--;

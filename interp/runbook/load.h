@@ -13,8 +13,8 @@ struct loading {
     struct err *err;
     const struct loading *outer;   /* the runbook that uses this runbook, or NULL */
     const char *name;              /* the name or path that was requested */
-    struct map *loaded;            /* name → runbook. Shared with `outer`. A runbook with errors has a pointer to this map as its value */
-    struct map *ids;               /* "PARENT:ID" → step. A step that could not be read has a pointer to this map as its value */
+    struct map *loaded;            /* name → runbook. Shared with `outer`. If the runbook has errors, its entry points to this map */
+    struct map *ids;               /* "PARENT:ID" → step. If the step could not be read, its entry points to this map */
     uint32_t *seen, stamp;         /* seen[i] == stamp: the current search has visited the step with the index i */
     const struct step **stack;     /* for the current search, with room for all steps */
     bool too_many;                 /* the error about too many steps was reported */

@@ -56,8 +56,8 @@ static const struct part *part_known(struct loading *ld, const char *name, struc
     return NULL;
 }
 
-/* Gives advice if a condition reads a key that a probe of the site can leave out, because `not nil` is true. Shipped probes cause no advice,
- * because the shipped runbooks handle missing values. */
+/* Gives advice if a condition reads an optional key of a site's probe. If the key is missing, the condition can be true by mistake, because `not nil` is
+ * true. Shipped probes cause no advice, because the shipped runbooks handle missing values. */
 static void advise_required(struct loading *ld, const struct def *probe, const struct val *schema, const char *name, struct mark at) {
     static const char *const scalars[] = {"boolean", "string", "integer", "number"};
     if (!probe->own || val_get(schema, "required") || !is_one(val_get_str(schema, "type", "any"), scalars, 4))
@@ -255,8 +255,8 @@ static void argv_see(void *ud, const struct expr *e) {
     }
 }
 
-/* Refuses secrets in the words of a command, and in inputs of an action that become the command line of a process or a container. By default, all
- * users of a Linux machine can read the command lines of all processes, also of those in containers: man 5 proc (hidepid), man 7 pid_namespaces. */
+/* Refuses secrets in the words of a command. Also refuses secrets in action inputs that become the command line of a process or a container. By default, all
+ * users of a Linux machine can read the command lines of all processes, including processes in containers: man 5 proc (hidepid), man 7 pid_namespaces. */
 static void check_argv(struct loading *ld, const struct step *st) {
     static const char *const words[] = {"argv", "command", "entrypoint"};
     struct secrets s = {.ld = ld,

@@ -97,7 +97,7 @@ static bool in_same_list(const struct step *parent, const struct step *a, const 
     return child == is_among(b, parent->children, parent->nchildren) && rescue == is_among(b, parent->rescue, parent->nrescue);
 }
 
-/* Returns the step whose `needs` must contain `other`, so that st can read the result of `other`: st, or a group around st. Returns NULL if no `needs`
+/* Finds the step that must list `other` in its `needs` before st can read the result of `other`. Returns st or a group around st. Returns NULL if no `needs`
  * can have this effect. */
 static const struct step *step_to_change(struct loading *ld, const struct step *st, const struct step *other) {
     const struct step *s = st;

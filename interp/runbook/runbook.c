@@ -15,8 +15,8 @@ static bool is_path(const char *name) {
     return !strcmp(name, "-") || path_stem_len(name);
 }
 
-/* If quorate reads the file as a test file or a world file because of its name, returns a hint that says how to use the file, otherwise NULL. Folders
- * with runbooks can also contain these files. */
+/* Folders with runbooks can also contain test files and world files, which quorate recognizes by their names. For these files, returns a hint that says how
+ * to use them. Returns NULL for other files. */
 static const char *beside(const char *name) {
     static const char *const tests[] = {".test.yaml", ".test.yml", ".test"};
     const size_t n = strlen(name);
@@ -174,7 +174,7 @@ static void check_name(struct loading *ld) {
     const struct val *name = val_get(ld->rb->doc, "runbook");
     if (is_path(ld->name) || !strcmp(val_cstr(name), ld->name))
         return;
-    struct diag *d = err_add(ld->err, name->mark, "wrong-name", "the runbook in runbooks/%s.yaml has another name than its file: '%s'",
+    struct diag *d = err_add(ld->err, name->mark, "wrong-name", "the runbook in runbooks/%s.yaml is named '%s', but must have the name of its file",
                              ld->name, val_cstr(name));
     diag_hint(ld->err, d, "use %s", ld->name);
 }
@@ -301,7 +301,7 @@ static bool types_fit(struct loading *ld, const struct val *doc) {
         const char *key;
         enum val_kind kind;
     } shapes[] = {{"inputs", VAL_MAP}, {"state", VAL_MAP}, {"steps", VAL_LIST}, {"preconditions", VAL_LIST}, {"postconditions", VAL_LIST}};
-    /* the runbook is checked even after errors such as unknown keys, but not if a key in `shapes` or `texts` has a value of the wrong type */
+    /* checking continues after errors such as unknown keys. It stops if a key in `shapes` or `texts` has a value of the wrong type */
     (void)schema_check(doc, runbook_fields, runbook_aliases, "the runbook", ld->err);
     if (!val_is(doc, VAL_MAP))
         return false;

@@ -49,7 +49,7 @@ struct step {
     size_t nchildren;
 
     struct tmpl *title;      /* or NULL */
-    struct tmpl *message;    /* only for wait_for: what the operator can do while the step waits; or NULL */
+    struct tmpl *message;    /* only for wait_for: advice for the operator while the step waits; or NULL */
     struct tmpl *approve;    /* or NULL */
     struct expr *cond;       /* the condition in `if`, or NULL */
     struct expr *unless, *verify;
@@ -113,7 +113,7 @@ struct runbook {
     bool routine;             /* for backups and similar work: `diagnose` does not suggest the runbook as a repair */
     struct input *inputs;
     size_t ninputs;
-    /* the entries of `state:`, then other parts that `requires` needs, or that actions need or change. The probe of these other parts is NAME.cluster */
+    /* first the entries of `state:`, then the other parts that `requires` or the actions use. The probe of these other parts is NAME.cluster */
     struct part *parts;
     size_t nparts;
     struct check *requires, *pre, *post;
@@ -147,8 +147,8 @@ struct loader {
  * folder of --library, in the site's library, and in the shipped runbooks. A runbook that uses itself is an error. */
 bool runbook_load(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* Loads only those sections of a runbook that decide whether the runbook applies: inputs, state, `requires` and preconditions. This is much faster
- * than runbook_load, and is enough to exclude most runbooks. The result has no steps, no postconditions, and no parts of the state that only steps
- * need, unless the whole runbook is in the cache. */
+ * than runbook_load, and is enough to exclude most runbooks. If the whole runbook is in the cache, returns the whole runbook. Otherwise the result lacks
+ * the steps, the postconditions, and the parts of the state that only steps need. */
 bool runbook_load_head(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* All runbook names, sorted. */
 size_t runbook_names(struct loader *ld, const char *const **ret);
@@ -170,7 +170,7 @@ bool input_convert(struct arena *a, const struct input *in, const struct site *s
                    const struct val **ret, struct err *err);
 /* Computes the inputs of an action or a probe: checks and converts the given values according to their declaration, and adds the declared
  * defaults. Values that are only known during the run, or could not be observed, are not changed. Errors about missing values are reported at `at`. Always sets *ret.
- * After an error, *ret has the wrong values without changes. */
+ * After an error, *ret contains the invalid values as they were given. */
 bool def_values(struct arena *a, const struct def *d, const struct site *site, const struct val *given, struct mark at, const struct val **ret, struct err *err);
 /* The forms of sources from which quorate can read a value: env:NAME, file:PATH, command:WORDS and prompt. Ended by NULL. */
 extern const char *const input_sources[];

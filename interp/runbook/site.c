@@ -14,7 +14,7 @@ static const struct field tls_fields[] = {
     {"ca", F_STRING, false, "file with the certificates that are trusted", NULL, NULL},
     {"cert", F_STRING, false, "file with the client certificate", NULL, NULL},
     {"key", F_STRING, false, "file with the key of the client certificate", NULL, NULL},
-    {"verify", F_BOOL, false, "false: does not check the certificate, so another machine can answer as this node", NULL, NULL},
+    {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be this node", NULL, NULL},
     {0},
 };
 
@@ -44,14 +44,14 @@ static const struct field ucp_fields[] = {
     {"username", F_STRING, false, "the account", NULL, NULL},
     {"password", F_MAP, false, "where to look for the password", password_fields, NULL},
     {"ca", F_STRING, false, "file with the certificates that are trusted", NULL, NULL},
-    {"verify", F_BOOL, false, "false: does not check the certificate, so another machine can answer", NULL, NULL},
+    {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be UCP", NULL, NULL},
     {0},
 };
 
 static const struct field dtr_fields[] = {
     {"url", F_STRING, true, "the address, as https://host[:port]; names of images in DTR begin with host[:port]", NULL, NULL},
     {"ca", F_STRING, false, "file with the certificates that are trusted; without this file, quorate sends passwords to a replica only if 'verify' is false", NULL, NULL},
-    {"verify", F_BOOL, false, "false: does not check the certificate, so another machine can answer and get the password", NULL, NULL},
+    {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be DTR and get the password", NULL, NULL},
     {0},
 };
 
@@ -87,7 +87,7 @@ const struct field site_fields[] = {
     {"library", F_LIST, false, "folders with the site's own runbooks and Lua files", NULL, NULL},
     {"inputs", F_MAP, false, "values for the inputs of runbooks, as RUNBOOK: {INPUT: VALUE}", NULL, NULL},
     {"hooks", F_MAP, false, "permissions of the site's Lua files, as FILE: [PERMISSION]", NULL, NULL},
-    {"require", F_MAP, false, "what git must confirm before a run", require_fields, NULL},
+    {"require", F_MAP, false, "the git checks that must pass before a run", require_fields, NULL},
     {"backups", F_MAP, false, "where diagnose looks for backups", backups_fields, NULL},
     {0},
 };
@@ -341,7 +341,7 @@ bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *
     for (size_t i = 0; i < val_len(nodes); i++)
         read_node(&r, &nodes->map.pairs[i], &s->nodes[s->nnodes++]);
     if (!s->nnodes)
-        err_add(err, val_pair(v, "nodes")->mark, "no-nodes", "the site has no nodes");
+        err_add(err, val_pair(v, "nodes")->mark, "no-nodes", "the site has no nodes: add at least one under 'nodes'");
     read_store(&r, val_get(v, "store"));
     read_library(&r, val_get(v, "library"));
     s->inputs = val_get(v, "inputs");

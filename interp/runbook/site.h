@@ -54,7 +54,7 @@ struct site {
     const struct val *inputs; /* runbook name → map of inputs, or NULL */
     const struct val *hooks;  /* hook file → list of permissions, or NULL */
     const struct val *backups; /* {folder, days}: the inputs of the probe docker.backup_folder; or NULL */
-    bool require_clean, require_signed; /* what git must confirm before a run */
+    bool require_clean, require_signed; /* the git checks that must pass before a run */
     struct mark require_mark;
     const struct site_ucp *ucp; /* or NULL */
     const struct site_dtr *dtr; /* or NULL */

@@ -104,7 +104,7 @@ static const struct form {
 } forms[] = {{"uses", STEP_ACTION}, {"command", STEP_COMMAND}, {"steps", STEP_GROUP}, {"first_of", STEP_FIRST_OF}, {"wait_for", STEP_WAIT}};
 enum { nforms = sizeof forms / sizeof *forms };
 
-/* Finds the key that says what the step does, such as `uses`. whole: no key of the step was left out because of an error. A missing key is only
+/* Finds the key that defines the kind of the step, such as `uses`. whole: no key of the step was left out because of an error. A missing key is only
  * reported in this case. */
 static const struct form *form_of(struct loading *ld, const struct val *v, struct mark at, bool whole) {
     const struct form *found = NULL;
@@ -265,7 +265,7 @@ struct step *step_find(const struct loading *ld, const struct step *parent, cons
     return found == ld->ids ? NULL : found;
 }
 
-/* Adds a step to `all`. This array is full when the number of steps is 0 or a power of two, and is then replaced by an array of twice the size. */
+/* Adds a step to `all`. This array is full when the number of steps is 0 or a power of two. Its size is then doubled. */
 static void step_add(struct loading *ld, struct step *st) {
     struct runbook *rb = ld->rb;
     const size_t n = rb->nall;

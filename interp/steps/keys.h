@@ -30,7 +30,7 @@ struct scope eval_scope(const struct evaluator *ev, struct origin o);
 /* key: the name of the key for `why`. NULL: `why` has only the reason. */
 struct evaluated eval_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e);
 struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t); /* t NULL: ok, without a value */
-/* Like eval_template, but the value is a string for people. */
+/* Like eval_template, but the value is a string for display. */
 struct evaluated eval_text(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t);
 /* The first error in errs with its position, as one line. */
 const char *eval_error_text(struct arena *a, const struct err *errs);
@@ -40,7 +40,8 @@ typedef struct evaluated eval_fn(const struct evaluator *ev, struct origin o);
 /* Call these with origin_of_fan. A step is skipped if a result is not ok. If the status is not CALL_OK, the step also blocks the steps that need it. */
 eval_fn eval_if;
 eval_fn eval_items;    /* for_each and try_each. value: the list */
-/* Call these with origin_of_item, before the first attempt. An item is skipped if a result is not ok, but it fails if the status is not CALL_OK. */
+/* Call these with origin_of_item, before the first attempt. If the status is not CALL_OK, the item fails.
+ * Otherwise the item is skipped if a result is not ok. */
 eval_fn eval_if_again; /* see step_checks_again */
 eval_fn eval_unless;
 /* Call these with origin_of_item. An attempt fails if a result is not ok. */

@@ -21,7 +21,7 @@ int64_t retry_delay(const struct step *st, int retries);
 /* Whether `if` is checked again just before each item begins, because actions of other items and steps can have changed the state. */
 bool step_checks_again(const struct step *st);
 
-/* Whether effects predict all that a step changes. If not, the predicted state cannot show that the step's `verify` is false. */
+/* Whether effects predict all changes of a step. If they do not, the predicted state cannot show that the step's `verify` is false. */
 bool step_is_modelled(const struct step *st);
 
 #endif

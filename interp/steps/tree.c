@@ -264,7 +264,7 @@ static enum outcome items_outcome(const struct fan *f) {
     if (f->ended[OUT_SKIPPED] == f->count)
         return OUT_SKIPPED;
     if (!fan_gave_up(f) && f->count > 1)
-        return OUT_OK; /* max_failures allows the failures, if any item has failed */
+        return OUT_OK; /* no item has failed, or max_failures allows the failures */
     return f->ended[OUT_UNKNOWN] ? OUT_UNKNOWN : f->ended[OUT_REFUSED] ? OUT_REFUSED : f->ended[OUT_FAILED] ? OUT_FAILED : OUT_OK;
 }
 

@@ -83,7 +83,7 @@ struct item {
     bool effected;           /* the `effect` of this wait has happened, but did not make its condition true */
 };
 
-/* The fans and items that can possibly continue, in the order of their changes. The caller handles the entries and then sets n to 0. */
+/* The fans and items that may be able to continue, in the order in which they changed. The caller handles the entries and then sets n to 0. */
 struct agenda {
     struct arena *arena; /* holds the entries, and new fans and items */
     struct touched {
@@ -135,12 +135,12 @@ size_t fan_failures(const struct fan *f);
 bool item_has_alternatives(const struct item *it);
 /* Whether another item of a try_each, or another alternative of a first_of, has replaced this item or an item around it. */
 bool item_is_replaced(const struct item *it);
-/* Returns the innermost item whose refusal is the reason why a step inside `it` was refused, or NULL. */
+/* If a step inside `it` was refused, returns the innermost item that caused the refusal. Otherwise returns NULL. */
 const struct item *item_find_refusal(const struct item *it);
-/* Returns the item whose refusal is the reason why the fan was refused, or NULL if the fan was not refused. */
+/* Returns the item that caused the refusal of the fan, or NULL if the fan was not refused. */
 const struct item *fan_find_refusal(const struct fan *f);
-/* Returns the alternative after which a first_of tries no other alternative, or NULL. Alternatives that succeeded, or whose `unless` was true, have
- * priority over alternatives with an unknown outcome or a final refusal. */
+/* Returns the alternative after which a first_of tries no other alternative, or NULL. Prefers an alternative that succeeded or whose `unless` was true.
+ * Otherwise returns an alternative with an unknown outcome or a final refusal. */
 const struct fan *item_chosen_alternative(const struct item *first_of);
 /* Whether the operator skipped this step, or the last item of its list. */
 bool fan_is_skipped_by_hand(const struct fan *f);
