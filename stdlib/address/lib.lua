@@ -2,8 +2,8 @@
 
 local lib = {}
 
--- The host of an address: "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". nil for a missing address, and for one that
--- other machines cannot use (0.0.0.0, :: or a loopback address).
+-- The host of an address: "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". nil if the address is missing, or if other machines cannot use it
+-- (0.0.0.0, :: or a loopback address).
 function lib.host(addr)
   if type(addr) ~= "string" then return nil end
   local host = string.match(addr, "^%[(.-)%]") or string.match(addr, "^([^:]+):%d+$") or addr
@@ -17,7 +17,8 @@ function lib.with_port(host, port)
   return (string.find(host, ":", 1, true) and "[" .. host .. "]" or host) .. ":" .. port
 end
 
--- The groups of an IPv6 address, or of the part on one side of its "::". An IPv4 address at the end becomes two groups. → nil if a group is not valid
+-- Splits an IPv6 address into its groups. The text can also be the part before or after "::". An IPv4 address at the end becomes two groups. → nil if a group
+-- is not valid
 local function groups(text)
   local r = list{}
   for part in string.gmatch(text, "[^:]+") do

@@ -1,7 +1,7 @@
--- Runs containers to their end for actions, and checks and keeps the backups that the containers write. The tools of UCP and DTR run in this way, without a
--- terminal or prompts. A container has succeeded if its exit status is 0, its output was read to the end, and no message in the output has the level fatal.
--- Standard output is not searched for messages if it goes to a file or is longer than 1 MiB. If quorate loses the connection while the container still runs,
--- the outcome is unknown.
+-- Helpers for actions that run a container until it exits. The helpers also check and save the backups that these containers write. The tools of UCP and DTR
+-- run in this way, without a terminal or prompts. A container has succeeded if its exit status is 0, its output was read to the end, and no message in the
+-- output has the level fatal. Standard output is not searched for messages if it goes to a file or is longer than 1 MiB. If quorate loses the connection while
+-- the container still runs, the outcome is unknown.
 
 local lib = {}
 
@@ -9,8 +9,8 @@ local default_timeout = 3600
 
 -- ---- output of tools ---------------------------------------------------------------------------------------------------
 
--- How logrus writes messages of level fatal: as text (time="…" level=fatal msg="…"), for a terminal (FATA[0001] …) and as JSON ({"level":"fatal","msg":"…"}).
--- Source: https://github.com/sirupsen/logrus
+-- The forms in which logrus writes messages of level fatal: as text (time="…" level=fatal msg="…"), for a terminal (FATA[0001] …) and as JSON
+-- ({"level":"fatal","msg":"…"}). Source: https://github.com/sirupsen/logrus
 local forms = { 'level=fatal.-msg="(.-)"%s*$', "level=fatal%s+msg=(%S+)", "^FATA%[%d+%]%s*(.-)%s*$", '"level":%s*"fatal".-"msg":%s*"(.-)"', '"msg":%s*"(.-)".-"level":%s*"fatal"' }
 
 -- The first message of level fatal in a text, or nil.
@@ -89,7 +89,7 @@ function lib.quoted(s)
   return (string.gsub(s, "[^%w%-._~]", function(c) return string.format("%%%02X", string.byte(c)) end))
 end
 
--- Runs a container to its end, and removes it. The container is not removed if it may still run, or if its exit status could not be read.
+-- Runs a container until it exits, and removes it. The container is not removed if it may still run, or if its exit status could not be read.
 -- Fields of `spec`; only `image` is required:
 -- - image, entrypoint, argv: name of the image, its entry point, and a list of arguments without secrets
 -- - env, labels: maps; the values of `env` can be secrets
@@ -177,8 +177,8 @@ local function to_its_end(ctx, node, container, timeout)
   end
 end
 
--- After an interrupted run, waits for the containers that this step has created, logs the further output of those that run, and removes them when they have
--- ended. Labels identify these containers on each engine that answers. Then the action's `done` decides whether the action has succeeded.
+-- After an interrupted run, waits for the containers that this step has created. The function logs their further output, and removes them when they have ended.
+-- Labels identify these containers on each engine that answers. Then the action's `done` decides whether the action has succeeded.
 function lib.follow(ctx, timeout)
   local filters = json.encode{ label = list{ "com.quorate.run=" .. tostring(ctx.run.id), "com.quorate.step=" .. tostring(ctx.run.step) } }
   for _, node in ipairs(keys(ctx.nodes)) do
@@ -195,9 +195,9 @@ end
 -- The temporary path of a new backup, until the backup has been checked.
 function lib.part(ctx, file) return file .. ".part-" .. ctx.run.id end
 
--- Checks that the backup `part` is not empty and can be read to its end, writes its manifest FILE.json, and renames `part` to `file`, which replaces the old
--- backup. Of an encrypted backup, only the beginning is checked. `manifest`: facts about the backup, such as its kind, version and node. `sha256`: the digest
--- of `part`, or nil if it is not known yet. → true, or nil and the reason. After a failure, `part` is not deleted.
+-- Checks that the backup `part` is not empty and can be read to its end. Then writes the manifest FILE.json, and renames `part` to `file`. This replaces the
+-- old backup. If the backup is encrypted, only its beginning is checked. `manifest`: facts about the backup, such as its kind, version and node. `sha256`: the
+-- digest of `part`, or nil if it is not known yet. → true, or nil and the reason. After a failure, `part` is not deleted.
 --
 -- The old manifest is removed before the backup is replaced. So after an interruption, a backup can lack its manifest, but it never has the manifest of another
 -- backup.
@@ -218,7 +218,8 @@ function lib.keep(ctx, part, file, manifest, sha256)
   return true
 end
 
--- The file that each swarm folder has, in an archive of this folder, of the engine's data folder or of the whole machine.
+-- Each swarm folder has the file docker-state.json. Its path depends on whether the archive contains the swarm folder, the engine's data folder or the whole
+-- machine.
 local state_files = list{ "docker-state.json", "swarm/docker-state.json", "docker/swarm/docker-state.json", "var/lib/docker/swarm/docker-state.json" }
 
 -- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has it

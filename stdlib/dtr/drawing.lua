@@ -29,7 +29,7 @@ local function running_groups(d, drawn)
     local r = d.replicas[v.ids[i]]
     if v.mates[i] ~= 0 and not drawn[v.ids[i]] then
       local needed = one and lib.needed(r) or quorum(#r.members)
-      -- The replicas of a minority are always unhealthy, so the drawing counts those that run.
+      -- quorate assumes that all replicas of a minority are unhealthy, so the drawing counts the running replicas.
       local available = (one or v.alive[i] < needed) and v.alive[i] or v.fit[i]
       local why = needed < quorum(#r.members) and "The majority of the old members is enough until every member knows the new list." or nil
       local group = { members = list{}, side = r.side, lists = r.members,

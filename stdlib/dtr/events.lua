@@ -60,10 +60,10 @@ events.replica_lost = event {
   end,
 }
 
--- Lost replicas can return with their old state and list of members, alone or together. Attested replicas cannot return. A returned replica that is
--- still a member takes over the list of the group with the quorum if it is connected to this group. Former members keep their own list.
+-- Lost replicas can return with their old state and list of members, alone or together. Attested replicas cannot return. A returned replica can still be a
+-- member of the group with the quorum. If it is connected to this group, it takes over the group's list. Former members keep their own list.
 
-local few = 4 -- if at most this number of replicas is absent, each combination can return. Otherwise, either one replica or all can return
+local few = 4 -- up to this number of absent replicas, any combination can return. With more, either one replica or all replicas return
 
 local function absent(state)
   local r, attested = list{}, state.attested or {}

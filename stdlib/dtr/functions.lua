@@ -40,7 +40,7 @@ functions.best_healthy_replica = func {
 
 -- Machines with an unhealthy replica come last, because the cause of the problem could still exist.
 functions.best_join_nodes = func {
-  summary = "best_join_nodes(dtr, nodes, n) → names of at most n nodes that answer: first nodes without a replica that have the label dtr in the site, then " ..
+  summary = "best_join_nodes(dtr, nodes, n) → names of at most n nodes that answer: first the nodes that have the label dtr in the site and no replica, then " ..
     "nodes of unhealthy replicas",
   call = function(d, nodes, n)
     local r, taken = list{}, {}
@@ -66,7 +66,7 @@ functions.best_repair_candidate = func {
   end,
 }
 
--- The node with the images of the replica comes first. Then a node that had a replica and answers is chosen, so that DTR keeps its address.
+-- The node with the images of the replica comes first. The second choice is a node that answers and had a replica, so that DTR keeps its address.
 functions.best_restore_node = func {
   summary = "best_restore_node(dtr, nodes, id) → name of the node for the restored replica with this ID; nil if no node is known to answer",
   call = function(d, nodes, id)
@@ -198,7 +198,7 @@ functions.no_replica_reason = func {
 }
 
 functions.nodes_without_replica = func {
-  summary = "nodes_without_replica(names, dtr) → the names of the nodes without a healthy replica, and without the replica that an emergency repair would " ..
+  summary = "nodes_without_replica(names, dtr) → the names of the nodes that have neither a healthy replica nor the replica that an emergency repair would " ..
     "start from",
   call = function(names, d)
     local first, r = d.quorum.held and {} or dtr.repair_candidates(d)[1] or {}, list{}
@@ -272,7 +272,7 @@ local function evidence(id, r)
 end
 
 functions.release = func {
-  summary = "release(version) → the version without the ending that a backup of MSR has, such as \"2.9.4\" for \"2.9.4-online\"",
+  summary = "release(version) → the version without the suffix of an MSR backup, such as \"2.9.4\" for \"2.9.4-online\"",
   call = function(version) return products.release(version) end,
 }
 

@@ -16,8 +16,8 @@ local internal = {}
 -- - swarm: whether the swarm has DTR's network (`network`), and its nodes that the site does not contain (`outside`); nil if no manager has answered
 -- - other, url_healthy: another product that was found instead of DTR (`name`, `where`), and whether DTR's URL in the site answers like DTR
 --
--- The list of members of a replica is taken from its own cluster_status, otherwise from the cluster_status of a replica that counts it as a member, otherwise
--- from the error text of its /_ping. If no cluster_status was read, all replicas that were found are taken as members.
+-- quorate takes a replica's list of members from the replica's own cluster_status. The second choice is the cluster_status of another replica that counts it as
+-- a member. The third choice is the error text of its /_ping. If no cluster_status was read, all replicas that were found are taken as members.
 
 local fresh = 60 -- in seconds. An older report does not show that a replica is healthy
 
@@ -42,7 +42,7 @@ local function voice_of(seen)
   return best
 end
 
--- Adds the IDs in the error text of a /_ping to `set`. quorate assumes that the replica that has answered counts these replicas as members.
+-- Adds the IDs in the error text of a /_ping to `set`. quorate assumes that the answering replica counts these replicas as members.
 local function hints(x, set)
   for word in string.gmatch(tostring(x and x.ping and x.ping.error or ""), "%w+") do
     if #word == 12 and not string.find(word, "[^0-9a-f]") then set[word] = true end
@@ -122,7 +122,7 @@ end
 
 -- ---- the state --------------------------------------------------------------------------------------------------------
 
--- Whether only the images of a replica are left. They belong to no replica, and must not be deleted.
+-- Whether only the images of a replica are left. This volume does not count as a replica, and must not be deleted.
 local function only_images(f) return not lives(f) and next(f.volumes) == "registry" and count(f.volumes) == 1 end
 
 -- Returns the IDs of the replicas, and { [id] = node } for the volumes of former replicas.
@@ -249,7 +249,7 @@ internal.build_state = func {
         r.members = copy(x.told.members)
       elseif #told_by > 0 then
         local by = find(told_by, function(t) return contains(t.members, id) end)
-        -- A replica that no other replica counts as a member could still use its old list.
+        -- If no other replica counts this replica as a member, it could still use its old list.
         local own = not by and hints(x, {}) or {}
         if next(own) then own[id] = true end
         r.members = by and copy(by.members) or keys(own)
@@ -287,9 +287,9 @@ internal.build_state = func {
   end,
 }
 
--- Runs DTR's tool, `docker/dtr COMMAND …`, as a container on an engine, and waits until DTR shows the result. The tool gets the URL and the credentials of UCP,
--- not the engine's socket. It has no terminal for questions, so actions must set all options that it needs. The tool has succeeded if its exit status is 0, it
--- has written no message of level fatal, and `holds` accepts the state of DTR.
+-- Runs DTR's tool, `docker/dtr COMMAND …`, as a container on an engine, and waits until the state of DTR has the expected change. The tool gets the URL and the
+-- credentials of UCP, not the engine's socket. The tool has no terminal for prompts, so actions must set all required options. The tool has succeeded if its
+-- exit status is 0, it has written no message of level fatal, and `holds` accepts the state of DTR.
 --
 -- Fields of `spec`:
 -- - command: the tool's command

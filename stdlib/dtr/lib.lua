@@ -15,7 +15,7 @@ local docker, products = library "docker", library "products"
 
 local lib = {}
 
--- Waits for the container of DTR's tool that an interrupted attempt of a step has started. Actions use this function as `follow`.
+-- If an interrupted attempt of a step has started DTR's tool, waits until the tool has ended. Actions use this function as `follow`.
 function lib.follow(ctx) docker.follow(ctx) end
 
 local most = 60 -- maximum number of running replicas, because an integer has 64 bits. Further replicas are ignored
@@ -67,7 +67,7 @@ function lib.needed(r) return r.needed or quorum(#r.members) end
 -- - fit[i]: number of healthy replicas in the group of replica i
 -- - sees[i]: set of the replicas on the same side of a network cut as replica i
 -- If `sick` is given, the function first sets the health of all replicas, as if the group of each running replica had a quorum. `sick`: the IDs of replicas
--- that are unhealthy for another reason than a lost quorum. `cured`: an ID in `sick` whose replica is healthy now.
+-- that are unhealthy for a reason other than a lost quorum. `cured`: an ID in `sick` whose replica is healthy now.
 local function view(d, sick, cured)
   local ids, at, n, well, all = {}, {}, 0, 0, 0
   local replicas, sides = d.replicas, d.cut and {}
@@ -164,7 +164,7 @@ end
 -- " on node4" for messages; "" if the node is not known.
 function lib.where(node) return node and " on " .. node or "" end
 
--- Whether DTR is certainly installed. `installed` is unobserved if the observations do not settle the question.
+-- Whether DTR is certainly installed. `installed` is unobserved if quorate could not determine it.
 function lib.installed(d) return seen(d, "installed") == true end
 
 -- Why DTR cannot be used: it is not installed, or it is not known whether it is installed. → nil if DTR is installed
@@ -246,8 +246,8 @@ local function remember(d)
   return { n = v.n, ids = v.ids, mates = v.mates, alive = v.alive, fit = v.fit, sees = v.sees, sick = sick }
 end
 
--- The result of lib.view for the state before a change, with the additional field `sick`: the IDs of replicas that are unhealthy for another reason than a lost
--- quorum. Callers must not change the result.
+-- The result of lib.view for the state before a change. Its additional field `sick` has the IDs of the replicas that are unhealthy for a reason other than a
+-- lost quorum. Callers must not change the result.
 function lib.before(d) return once(d, remember) end
 
 -- Calculates the quorum from the replicas and their health. `v`: the groups of the replicas (lib.view). `why`: the evidence, as a text.
@@ -318,8 +318,8 @@ function lib.among(v, mask, members)
   return r
 end
 
--- Updates the lists of members when a network cut ends. `first`: a replica of the group with the quorum, or nil. All members that are connected to this replica
--- take over its list. In each other group, the replicas get a common list with the members of all their lists.
+-- Updates the lists of members when a network cut ends. `first`: a replica of the group with the quorum, or nil. All members that are connected to `first` take
+-- over its list. In each other group, the replicas get a common list with the members of all their lists.
 function lib.meet(d, first)
   local v = view(d)
   local seen_already = {}
@@ -376,8 +376,8 @@ function lib.haunt(d, id)
   if counted(id) then d.replicas[id] = { answers = false, health = "unknown", members = list{}, volumes = "absent" } end
 end
 
--- Removes the replicas `victims` (a list of IDs) from the members of the group of replica `via` (index i). With `clear`, the containers and volumes of the
--- victims that answer are deleted. For a victim that does not answer, see lib.leave_behind.
+-- Removes the replicas `victims` (a list of IDs) from the member list of a group. This is the group of the replica `via`, whose index is i. With `clear`, the
+-- containers and volumes of the victims that answer are deleted. For a victim that does not answer, see lib.leave_behind.
 function lib.drop(state, v, via, i, victims, clear)
   local d = state.dtr
   local members, replicas = list{}, d.replicas

@@ -61,7 +61,8 @@ local function container(to, node, c)
   end
 end
 
--- Whether a container with this name runs DTR's tool. The tool starts dtr-phase2 for its second phase, and quorate starts quorate-dtr-tool (see dtr.run_tool).
+-- Whether a container with this name runs DTR's tool. quorate starts the tool as quorate-dtr-tool (see dtr.run_tool), and assumes that the tool calls the
+-- container of its second phase dtr-phase2.
 local function is_tool(name) -- source: https://github.com/PacktPublishing/Docker-Certified-Associate-DCA-Exam-Guide/blob/98d5733d3ffd/chapter13/Readme.md
   local last = string.match(tostring(name), "([^/]*)$")
   return last == "dtr-phase2" or string.find(last, "^quorate%-dtr%-") ~= nil
@@ -89,7 +90,7 @@ observation.list_replicas = func {
         if id then to(id, node).volumes[kind] = true end
       end
     end
-    -- If several nodes have volumes or containers of a replica, the node with most of its containers is taken.
+    -- If several nodes have volumes or containers of a replica, choose the node with the most containers of this replica.
     local r = {}
     for id, nodes in pairs(all) do
       for _, x in pairs(nodes) do
@@ -180,7 +181,7 @@ local function corrupt_ones(ctx, found)
   local asks = {}
   for id, f in pairs(found) do
     local c = f.containers.rethinkdb
-    -- A database that crashes again and again can be running when it is checked.
+    -- A database that crashes repeatedly can be running at the moment of the check.
     if c and c.id and (c.state ~= "running" or string.find(tostring(c.status), "second", 1, true)) then
       asks[id] = function()
         local log = ctx.docker(f.node):get("/containers/" .. c.id .. "/logs?stdout=1&stderr=1&tail=20", { timeout = engine_timeout })
@@ -194,7 +195,8 @@ end
 
 local function body(answer) return answer.ok and type(answer.body) == "table" and answer.body or nil end
 
--- Whether the swarm has DTR's network, and the nodes of the swarm that the site does not contain: { network, outside }; nil if no manager returns them.
+-- Returns { network, outside }, or nil if no manager returns this information. `network`: whether the swarm has DTR's network. `outside`: the nodes of the
+-- swarm that are not in the site.
 local function ask_swarm(ctx, engines)
   local asks, mine = {}, {}
   for name, e in pairs(engines) do
@@ -220,8 +222,8 @@ local function ask_swarm(ctx, engines)
   return nil
 end
 
--- Looks for another product instead of DTR, in the containers of the engines and at DTR's URL in the site. → { name, where } or nil, and whether the URL
--- answers like DTR
+-- Checks whether another product runs instead of DTR. The sources are the containers of the engines and DTR's URL in the site. → { name, where } or nil, and
+-- whether the URL answers like DTR
 local function ask_others(ctx, engines)
   for node, e in pairs(engines) do
     local name, container = products.other_product("dtr", e.containers or {})

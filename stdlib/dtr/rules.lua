@@ -2,7 +2,7 @@
 
 local rules = {}
 
--- The rule ignores events. Events can also cause the loss of the quorum, but no plan can prevent them.
+-- The rule ignores events. An event can also cause the loss of the quorum, but no plan can prevent an event.
 rules.held_quorum = rule {
   summary = "A step never makes DTR lose its quorum",
   needs = { "dtr" },

@@ -1,10 +1,10 @@
--- Helpers for actions that stop an engine for a while. The helpers run the site's commands, check that an engine has stopped, set a timer that starts the
--- engine again if quorate dies or loses the connection, and replace the swarm folder of a stopped engine.
+-- Helpers for actions that stop an engine for a while. The helpers run the site's commands, check that an engine has stopped, and replace the swarm folder of a
+-- stopped engine. They also set a timer that starts the engine again if quorate dies or loses the connection.
 --
--- The timer is a detached shell process on the machine where the start command runs, so it needs neither quorate nor a connection. A file in the timer's folder
--- shows the state by its name: `armed` (the timer runs), `renew.SECONDS` (a renewal that the timer has not seen yet), `fired` (the timer starts the engine) or
--- `removed`. After the file was created, only renames change the state. A rename is atomic, so either the timer starts the engine or quorate removes the timer,
--- but never both. A rename writes no data, so it usually works on a full disk, too.
+-- The timer is a detached shell process on the machine where the start command runs, so it needs neither quorate nor a connection. The name of a file in the
+-- timer's folder is the timer's state: `armed` (the timer runs), `renew.SECONDS` (a renewal that the timer has not seen yet), `fired` (the timer starts the
+-- engine) or `removed`. After the file was created, only renames change the state. A rename is atomic, so either the timer starts the engine or quorate removes
+-- the timer, but never both. A rename writes no data, so it usually works on a full disk, too.
 
 local address, docker, swarm = library "address", library "docker", library "swarm"
 local lib = {}
@@ -13,7 +13,7 @@ local lib = {}
 -- a dead connection after 15 s (see the options of ssh in interp/io/endpoint.c). So with less than 30 s, the timer could start the engine during a healthy run.
 lib.lease = 30
 -- Seconds until the timer starts the engine, counted from the end of the step that stops the engine. Until the next step, nothing renews the timer. In this
--- time quorate waits up to 60 s until the cluster shows the change (`settle` of swarm.stop_engine), and then observes the cluster again. After later steps,
+-- time quorate waits up to 60 s until the cluster reports the change (`settle` of swarm.stop_engine), and then observes the cluster again. After later steps,
 -- `lib.lease` is enough, because the engine does not have to stay stopped.
 lib.lease_after_stop = 90
 local renew_every = 5
@@ -109,8 +109,7 @@ esac
 ]]
 
 -- Arguments: ROOT PID...
--- Prints the PIDs of the engine whose data folder is ROOT. A PID is printed if its process is an engine that has files open in ROOT, or an engine in the list
--- PID...
+-- Prints the PIDs of the engine whose data folder is ROOT. The script prints each engine process that has files open in ROOT, or that is among the arguments.
 local engine_script = [[
 [ "$(id -u)" = 0 ] || { echo "quorate needs a shell of root to see the files that an engine has open" >&2; exit 1; }
 root=$(cd "$1" && pwd -P) || exit 1
@@ -224,8 +223,8 @@ local function record_of(records, node)
   return nil
 end
 
--- The effect of starting an engine. With `restored`, the engine has the state of a backup, whose other managers do not answer. Otherwise, it has its old state.
--- `with`: the inputs node, root, locked and restored of swarm.start_engine. → false if the site does not have this engine
+-- The effect of starting an engine. With `restored`, the engine has the state of a backup, whose other managers do not answer. Otherwise, the engine has its
+-- old state. `with`: the inputs node, root, locked and restored of swarm.start_engine. → false if the site does not have this engine
 function lib.started(state, with)
   local s = state.swarm
   local e = s.engines[with.node]
@@ -294,7 +293,7 @@ function lib.set_timer(ctx, node, root, start)
   return nil, state and "the timer does not run. KillUserProcesses in logind.conf can be the reason" or why
 end
 
--- Finds and renews the timer that an earlier step has set for the node. `start`: the start command, which shows where the timer runs. Without `start`, the
+-- Finds and renews the timer that an earlier step has set for the node. `start`: the start command, which determines where the timer runs. Without `start`, the
 -- function looks on the node and on this machine, so the node needs a shell. → the timer and its state: armed, fired (it has started the engine) or dead; nil
 -- and "none" if there is no timer; nil, nil and the reason if quorate cannot find out
 function lib.find_timer(ctx, node, start)
@@ -351,8 +350,8 @@ end
 
 -- ---- replacing a swarm folder ------------------------------------------------------------------------------------------------------------
 
--- Unpacks the swarm folder of a backup beside the folder in use, so that only renames are left to do when the engine has stopped. The new folder gets its final
--- name when it is complete. → nil, or why it failed
+-- Unpacks the swarm folder of a backup beside the current swarm folder. After the engine has stopped, quorate then only has to rename the folders. The new
+-- folder gets its final name when it is complete. → nil, or why it failed
 function lib.unpack(ctx, node, file, root)
   if root == "" then return node .. ": the data folder of its engine (DockerRootDir) is not known" end
   local a = docker.read_archive(ctx, file)

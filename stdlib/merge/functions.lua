@@ -5,7 +5,8 @@ local functions = {}
 
 local names_text = library "text".names
 
--- The name in the site by which people choose the swarm of this leader: the leader or, if the site does not have it, an engine that names it.
+-- The engine name that people use to choose the swarm of this leader. This is the leader's name in the site. If the leader is not in the site, it is the name
+-- of a manager that reports this leader.
 local function chosen_by(s, id)
   local _, name = swarm_lib.engine_of(s, id)
   return name or lib.named_by(s, id)[1]
@@ -18,7 +19,7 @@ local function opposite(s, id)
   return ids[1] == id and ids[2] or ids[1]
 end
 
--- The swarm to give up: the ID of its leader, and its parts. nil if it is not known.
+-- The swarm to discard: the ID of its leader, and its parts. nil if it is not known.
 local function given_up(s, keep)
   local id = keep and lib.home(s, keep)
   local other = id and opposite(s, id)
@@ -61,7 +62,7 @@ functions.describe = func {
 
 functions.other = func {
   public = true,
-  summary = "other(swarm, keep) → an engine of the swarm that is given up: its leader or, if the site does not have the leader, a manager; \"\" if this is not known",
+  summary = "other(swarm, keep) → the leader of the swarm to discard, or one of its managers if the leader is not in the site; \"\" if this is not known",
   call = function(s, keep)
     local id = given_up(s, keep)
     return id and chosen_by(s, id) or ""
@@ -103,8 +104,9 @@ functions.why_first = func {
   end,
 }
 
--- Whether an engine is locked or has an error, has a record in the swarm of the leader `home`, and is not a manager of the other swarm.
--- The merge does not change this engine. The runbooks that repair it need a single swarm, so the merge has to come first.
+-- Whether a broken engine belongs to the swarm of the leader `home`. An engine is broken if it is locked or has an error. It must have a record in this swarm,
+-- and must not be a manager of the other swarm.
+-- The merge does not change this engine. The runbooks that repair the engine need a single swarm, so the merge has to come first.
 local function stays_broken(s, name, home)
   local state, other = s.engines[name].local_state, opposite(s, home)
   local function is_its(record) return record.name == name end
@@ -139,7 +141,7 @@ functions.obstacle = func {
     for name, other in pairs(s.engines) do
       if other.answers and other.local_state ~= "inactive" and not lib.home(s, name) and not stays_broken(s, name, home) then
         local why = other.local_state ~= "active" and "its engine is " .. other.local_state or other.control and "it is a manager without a leader" or
-          "either both swarms report it as ready, or none"
+          "both swarms report it as ready, or neither does"
         return "quorate does not know which swarm " .. name .. " is in (" .. why .. "). Try again in a minute. If this does not change, and the state of " .. name ..
           " is not needed, run docker swarm leave --force on it"
       end
@@ -149,7 +151,7 @@ functions.obstacle = func {
       local m = one.managers[id]
       local here = m and swarm_lib.is_available(m) or not m and n.state == "ready"
       if here and lib.home(s, n.name or "") ~= other then
-        return swarm_lib.label(n, id) .. " is in the swarm that is given up, but quorate cannot reach its engine. Add its engine to the site file, or let it leave by hand"
+        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or let it leave by hand"
       end
     end
     return ""
@@ -157,7 +159,7 @@ functions.obstacle = func {
 }
 
 functions.suggestion = func {
-  summary = "suggestion(swarm) → for findings: the advice with the command that keeps the swarm with fewer managers, and the fix that keeps the other one; nil if swarm/merge cannot be used",
+  summary = "suggestion(swarm) → the advice and the fix for a finding. The advice keeps the swarm with fewer managers, and the fix keeps the other swarm. nil if swarm/merge cannot be used",
   call = function(s)
     local ids = lib.leaders(s)
     local keep = #ids == 2 and chosen_by(s, s.leader)
@@ -170,7 +172,7 @@ functions.suggestion = func {
 }
 
 functions.lost_managers = func {
-  summary = "lost_managers(swarm, keep) → the members of the swarm that is given up that its leader does not reach, as a list of {name, node_id}",
+  summary = "lost_managers(swarm, keep) → the unreachable members of the swarm to discard, as a list of {name, node_id}",
   call = function(s, keep)
     local _, one = given_up(s, keep)
     local lost = filter(one and one.managers or {}, function(m) return not swarm_lib.is_available(m) end)
@@ -178,7 +180,7 @@ functions.lost_managers = func {
   end,
 }
 
--- The machines of the swarm that is given up. Its leader is the last one, so that quorate can read the state of this swarm until the end.
+-- The machines of the swarm to discard. The leader comes last, so that quorate can read the state of this swarm until the end.
 local function machines(s, keep, last)
   local r, leader, one = list{}, given_up(s, keep)
   local homes = lib.homes(s)
@@ -196,17 +198,17 @@ local function machines(s, keep, last)
 end
 
 functions.machines = func {
-  summary = "machines(swarm, keep) → all machines of the swarm that is given up except the last one, workers first, as a list of {name, node_id, role, labels, availability, tasks}",
+  summary = "machines(swarm, keep) → all machines of the swarm to discard except the last one, workers first, as a list of {name, node_id, role, labels, availability, tasks}",
   call = function(s, keep) return machines(s, keep, false) end,
 }
 
 functions.last_machine = func {
-  summary = "last_machine(swarm, keep) → the machine that leaves the swarm that is given up last, as a list with one item like those of `machines`",
+  summary = "last_machine(swarm, keep) → the last machine of the swarm to discard, as a list with one item in the form of `machines`",
   call = function(s, keep) return machines(s, keep, true) end,
 }
 
 functions.old_records = func {
-  summary = "old_records(swarm, keep, name) → the records of a machine that is in no swarm, in the swarm to keep, as a list of {name, node_id}",
+  summary = "old_records(swarm, keep, name) → the records of this machine in the swarm to keep, as a list of {name, node_id}; empty if the machine is still in a swarm",
   call = function(s, keep, name)
     local id, e, r = lib.home(s, keep), s.engines[name], list{}
     for node, n in pairs(id and e and e.answers and not e.node_id and lib.part(s, id).nodes or {}) do
@@ -229,7 +231,7 @@ functions.apart = func {
 
 functions.losses = func {
   public = true,
-  summary = "losses(swarm, keep) → sentences about what is lost with the swarm that is given up, and how to keep these objects",
+  summary = "losses(swarm, keep) → a text that names the objects that are lost with the discarded swarm, and says how to keep them",
   call = function(s, keep)
     local id, one = given_up(s, keep)
     if not id then return "" end

@@ -14,7 +14,7 @@ function lib.named_by(s, leader)
   return keys(filter(s.engines, function(e) return e.answers and e.control and e.leader == leader end))
 end
 
--- The sorted IDs of the leaders that managers name. There is one for each swarm that has its quorum.
+-- The sorted IDs of the leaders that managers name. Each swarm with a quorum has one leader.
 function lib.leaders(s)
   local r = keys(s.others or {})
   if s.leader then r[#r + 1] = s.leader end
@@ -42,8 +42,8 @@ local function find_homes(s)
   return r
 end
 
--- The swarms of the engines: { [name] = ID of the leader }. Engines whose swarm is not known are left out. A worker does not name its leader, but only its own
--- swarm reports it as ready. Just after a worker has changed its swarm, both report it as ready, so its swarm is not known.
+-- The swarms of the engines: { [name] = ID of the leader }. Engines whose swarm is not known are left out. A worker does not name its leader, so it belongs to
+-- the swarm that reports it as ready. Just after a worker has changed its swarm, both swarms can report it as ready. Then its swarm is not known.
 function lib.homes(s) return once(s, find_homes) end
 
 -- The ID of the leader of the swarm that an engine is in, or nil.
@@ -59,7 +59,7 @@ function lib.view(s, leader)
   return r
 end
 
--- Updates what the records say about the engines, as the probe does.
+-- Updates the records of nodes and managers from the state of their engines, as the probe does.
 local function refresh(s, part)
   for id, n in pairs(part.nodes) do
     local e = n.name and s.engines[n.name]
@@ -113,7 +113,8 @@ function lib.effect_in_one(fn)
   end
 end
 
--- The state for functions of an action that only read: the swarm of the manager `with.via`, or the whole state without `via`. nil if this swarm is not known.
+-- The state for the read-only functions of an action. It contains only the swarm of the manager `with.via`. Without `via`, it is the whole state. nil if this
+-- swarm is not known.
 function lib.state_of_one(state, with)
   if not with.via then return state end
   local leader = lib.home(state.swarm, with.via)

@@ -3,7 +3,7 @@
 local swarm = library "swarm"
 local objects = {}
 
--- An engine removes settings from the Spec of a service without an error if they are newer than the API version of the request (adjustForAPIVersion in
+-- If settings in the Spec of a service are newer than the API version of the request, the engine removes them without an error (adjustForAPIVersion in
 -- https://github.com/moby/moby/blob/master/daemon/server/router/swarm/helpers.go). So a Spec is read and written in the engine's newest API version.
 local function newest(timeout) return { timeout = timeout, newest_api = true } end
 
@@ -19,8 +19,8 @@ local function is_older(a, b)
 end
 
 -- Finds a manager through which services can be read and written. The leader stores the services. Each manager converts them into its own API types
--- (https://github.com/moby/moby/blob/master/daemon/cluster/convert/service.go). So a manager that is older than the leader does not return settings that are
--- too new for it, and an update through this manager would remove them. → its name in the site, its engine, and the leader's release
+-- (https://github.com/moby/moby/blob/master/daemon/cluster/convert/service.go). So a manager with an older release than the leader does not return the newer
+-- settings. An update through this manager would remove them. → its name in the site, its engine, and the leader's release
 function objects.spokesman(ctx)
   local via, engine, nodes, leader, own = swarm.spokesman(ctx)
   local releases, leader_name = {}, leader
@@ -89,9 +89,9 @@ function objects.read_lost(ctx, engine, id, sent)
   return swarm.lost(sent, got.body.Spec)
 end
 
--- Reads a service's Spec, changes it, and writes it with the version that was read. The function starts again if another client has changed the service in the
--- meantime, or if the swarm has lost its leader, because the new leader may run another release. The task fails after 8 attempts. → name of the manager in the
--- site, its engine, the service's ID
+-- Reads a service's Spec, changes it, and writes it with the version that was read. The function retries if another client has changed the service in the
+-- meantime. It also retries from the beginning if the swarm has lost its leader, because the new leader may run another release. The task fails after 8
+-- attempts. → name of the manager in the site, its engine, the service's ID
 function objects.update_service(ctx, name, change)
   local path = "/services/" .. name
   for attempt = 1, 8 do

@@ -1,11 +1,11 @@
 -- What quorate assumes about UCP and DTR. Mirantis sells UCP as MKE from version 3.3 on, and DTR as MSR from version 2.8 on.
 --
--- Each assumption has a list of rows. A row holds for the versions from `since` up to, but not including, `before`. `source` is a public page, or names the
--- version on which the fact was seen. The first row that holds counts, except in lists of names.
+-- Each assumption has a list of rows. A row applies to the versions from `since` up to, but not including, `before`. `source` is a public page, or names the
+-- version on which the fact was seen. quorate uses the first row that applies. In a list of names, it uses all rows.
 
 local lib = {}
 
--- Makes a list of names that hold for all versions.
+-- Makes a list of names that apply to all versions.
 local function names(source, ...)
   local rows = {}
   for i, value in ipairs{ ... } do rows[i] = { value = value, source = source } end
@@ -148,8 +148,8 @@ function lib.other_product(kind, containers)
   return nil
 end
 
--- Whether a URL has an answer for this path alone. Load balancers can give the same answer to every path, and this answer shows nothing about the product.
--- `ask(path)`: sends a GET request for a path of the URL. → true or false, and the answer
+-- Whether a URL answers this path successfully, and differently from a path that does not exist. A load balancer can give the same answer to every path, and
+-- that answer does not identify the product. `ask(path)`: sends a GET request for a path of the URL. → true or false, and the answer
 function lib.answers(ask, path)
   local answer = ask(path)
   if not answer.ok then return false, answer end
@@ -226,7 +226,8 @@ end
 function lib.delete(ctx, node, containers, volumes)
   local function delete(what, path)
     local answer
-    -- The engine answers 409 while it removes the container for an earlier request, or while a container uses the volume.
+    -- The engine answers 409 while it removes the container for an earlier request, or while a container uses the volume
+    -- (https://docs.docker.com/reference/api/engine/).
     for _ = 1, 10 do
       answer = ctx.docker(node):delete(path, { timeout = 120 })
       if answer.ok or answer.status == 404 then return end

@@ -1,13 +1,13 @@
 -- Finds the managers whose address in the swarm has to change, for the runbook swarm/change-address.
 --
 -- A manager keeps its advertised address for ever. Neither a restart nor a forced new cluster with another AdvertiseAddr changes the address in its record
--- (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again, and until then its old address has to work.
+-- (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again. Until then, its old address has to work.
 
 local address = library "address"
 
 local function new_item(s, name, id, old, new) return lib.node_item(s, name, id, { old = old, address = address.host(new) }) end
 
--- The managers to change, the leader last. If no address is given, the site has the new addresses. Nothing is known about machines that do not answer.
+-- The managers to change, the leader last. If no address is given, the new addresses come from the site. Machines that do not answer are left out.
 local function find_managers(s, addresses)
   local r = list{}
   for name, e in pairs(s.engines) do
@@ -19,9 +19,10 @@ local function find_managers(s, addresses)
   return sorted(r, function(x) return (x.node_id == s.leader and "1 " or "0 ") .. x.name end)
 end
 
--- The worker that is a manager while the only manager leaves and joins again, or nil. It joins again, too: after a promotion, the manager would look for it at
--- the address at which it joined, and this address can be an old one.
--- After a restart, a worker that does not find the managers is `pending`.
+-- Finds a substitute: a worker that serves as a manager while the only manager leaves and joins again. → nil if no worker is suitable. The substitute also
+-- leaves and joins again, instead of being promoted. After a promotion, the manager would connect to the address at which the worker once joined, and that
+-- address can be out of date.
+-- A restarted worker is `pending` while it cannot reach the managers, so this state is accepted, too.
 local function find_substitute(s)
   for name, e in pairs(s.engines) do
     local n = (e.local_state == "active" or e.local_state == "pending") and e.answers and not e.control and e.node_id and s.nodes[e.node_id]
@@ -34,7 +35,8 @@ end
 -- `ip -o address show to ADDRESS` prints the interface that has this address.
 local function interface_of(x) return " dev $(ip -o address show to " .. x.address .. " | awk '{ print $2 }')" end
 
--- The commands for people. The substitute only needs a route to the manager, which has its old address in another network than the new one.
+-- The commands that people run to add or remove the old addresses. The substitute only needs a route to the manager's old address, which is not in the new
+-- network.
 local function commands(managers, substitute, verb, prefix)
   local r = list{}
   for _, x in ipairs(managers) do
@@ -45,7 +47,7 @@ local function commands(managers, substitute, verb, prefix)
   return table.concat(r, "; ")
 end
 
--- The names of the machines that do not reach the managers, although they have to.
+-- The names of the machines that must reach the managers, but cannot.
 local function find_cut_off(s, substitute)
   local r = list{}
   for id, m in pairs(s.managers) do
@@ -64,7 +66,7 @@ local function find_obstacle(s, managers, addresses, substitute)
     if not address.host(new) then return "Other machines cannot use the new address of " .. name .. ": " .. tostring(new) end
   end
   if #managers == 0 then
-    return "The swarm advertises each manager that answers at its new address already. The new addresses come from the site file. If they are wrong there, " ..
+    return "All managers that answer are already advertised at their new addresses. The new addresses come from the site file. If they are wrong there, " ..
       "correct the file, or run: quorate run swarm/change-address --input addresses='{ NODE: ADDRESS }'"
   end
   for id, m in pairs(s.managers) do
@@ -76,12 +78,12 @@ local function find_obstacle(s, managers, addresses, substitute)
   for _, x in ipairs(managers) do
     for name, e in pairs(s.engines) do
       if name ~= x.name and address.same_host(addresses[name] or e.site_address, x.old) then
-        return name .. " has the address " .. x.old .. " now, at which the swarm looks for " .. x.name .. ". Give both machines their old addresses, or other new ones"
+        return name .. " has the address " .. x.old .. " now, but the swarm uses this address for " .. x.name .. ". Give both machines their old addresses, or other new ones"
       end
     end
   end
   if count(s.managers) == 1 and not substitute then
-    return managers[1].name .. " is the only manager, and no worker answers that could be a manager while " .. managers[1].name .. " leaves and joins again. " ..
+    return managers[1].name .. " is the only manager, and no worker answers. The swarm needs a temporary manager while " .. managers[1].name .. " leaves and joins again. " ..
       "Start a worker, or keep the address " .. managers[1].old .. " on " .. managers[1].name
   end
   return ""

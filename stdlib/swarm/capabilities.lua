@@ -3,7 +3,7 @@
 local address = library "address"
 local capabilities = {}
 
--- Without a leader, only the errors that the engines themselves report are known.
+-- Without a leader, quorate knows only the errors that the engines report.
 local function without_leader(s)
   local r = list{}
   for name, e in pairs(s.engines) do
@@ -12,7 +12,7 @@ local function without_leader(s)
   return #r > 0 and table.concat(r, "; ") or "the state of the nodes is not known, because quorate found no leader"
 end
 
--- The problem of a node that is down. nil if swarm.problem_summary reports this node already. This is the case if its engine answers without a node ID, for
+-- The problem of a node that is down. nil if swarm.problem_summary reports this node already. It does so if the node's engine answers without a node ID, for
 -- example after an error, or if the leader cannot reach this manager.
 local function down(s, id, n)
   local e = n.name and s.engines[n.name] or {}
@@ -25,9 +25,9 @@ local function down(s, id, n)
   return text .. " according to the leader, but its engine answers quorate; repair the network between them"
 end
 
--- The problem of a manager that the swarm advertises at a wrong address, or nil. No machine can join through this manager. The address is wrong if a backup was
--- restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a manager, the address is right, even if the engine reports
--- another address, for example behind NAT. The address is also right if the site has it.
+-- Describes the problem if the swarm advertises a manager at a wrong address; otherwise nil. No machine can join through this manager. The address is wrong if
+-- a backup was restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a manager, the address is right, even if the
+-- engine reports another address, for example behind NAT. The address is also right if the site has it.
 local function moved(s, id, m)
   if id ~= s.leader and m.reachability == "reachable" then return nil end
   local e = lib.engine_of(s, id)

@@ -17,9 +17,9 @@ events.manager_lost = event {
 }
 
 -- Lost managers can return with their old state and membership, alone or together. Managers for which a person has given an attestation do not
--- return. After a new cluster was forced, the returned managers become workers if the new cluster still has the records of all of them. Otherwise, the returned
--- managers continue the old swarm if they have a majority of its members. Without a majority, the returned managers are pending. All this was seen on Docker
--- Engine 20.10.24.
+-- return. After a new cluster was forced, the returned managers become workers if the new cluster still has all their records. Otherwise, the returned managers
+-- continue the old swarm if they have a majority of its members. Without a majority, the returned managers are pending. All this was seen on Docker Engine
+-- 20.10.24.
 
 -- Up to this number of managers, the event offers all combinations. With more managers, it offers the return of each manager alone, and of all together.
 local few = 4

@@ -1,5 +1,5 @@
--- The faults and risks that `quorate diagnose` looks for in the quorum and the nodes of a swarm. Each cause is reported once, so most findings only apply if
--- the swarm has its quorum: without a leader, swarm.no_quorum describes all managers.
+-- The faults and risks that `quorate diagnose` looks for in the quorum and the nodes of a swarm. Each cause is reported once. Without a leader, swarm.no_quorum
+-- describes all managers, so most other findings only apply if the swarm has its quorum.
 
 local address = library "address"
 local findings = {}
@@ -26,7 +26,7 @@ findings.two_swarms = finding {
     end
     local advice, fix = merge.suggestion(s)
     return list{ { what = "There are two swarms with the same ID", evidence = sides, fix = fix,
-                   advice = advice or "Choose the swarm to give up. Run docker swarm leave --force on each of its managers, and let them join the other swarm" } }
+                   advice = advice or "Choose the swarm to discard. Run docker swarm leave --force on each of its managers, and let them join the other swarm" } }
   end,
 }
 
@@ -115,7 +115,7 @@ findings.even_managers = finding {
 
 -- ---- managers and workers --------------------------------------------------------------------------------------------
 
--- The advice for a node whose engine reports an error in its swarm part.
+-- The advice for a node whose engine reports a swarm error.
 local function advice_for_error(name, text, can_replace)
   local missing = swarm.missing_address(text)
   if missing then return "Give " .. name .. " the address " .. missing .. " again, and restart its engine" end
@@ -126,7 +126,7 @@ local function advice_for_error(name, text, can_replace)
   return "Repair the cause that the engine of " .. name .. " reports. If this is not possible, remove " .. name .. " from the swarm, and let it join again"
 end
 
--- If the swarm has UCP, its runbook is better, because it also protects the quorum of UCP's databases.
+-- If UCP is installed, prefer UCP's runbook, because that runbook also protects the quorum of UCP's databases.
 local replace_manager = list{ { runbook = "ucp/replace-manager" }, { runbook = "swarm/replace-manager" } }
 
 local in_doubt = "So it is not known whether the swarm has its quorum"
@@ -293,7 +293,7 @@ local function is_cut(s)
   return seen(s.quorum, "held") == false and #names > 1 and #names >= quorum(count(members))
 end
 
--- Whether other nodes reach this manager at its advertised address: true, false, or nil if no other node shows this.
+-- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
 local function is_reached(s, id, m)
   if not has_quorum(s) then return false end
   if id ~= s.leader then return m.reachability == "reachable" end
@@ -305,7 +305,8 @@ local function is_reached(s, id, m)
   return not missed and nil
 end
 
--- The address of a manager's machine, if it shows that the advertised address is wrong, otherwise nil. `site_counts`: whether the site's address is a proof.
+-- Returns the real address of a manager's machine if the advertised address is wrong, otherwise nil. `site_counts`: whether the address in the site can be used
+-- as the real address.
 local function real_address(s, id, m, site_counts)
   local e = lib.engine_of(s, id)
   if not e or not e.control or not address.host(m.addr) or address.same_host(m.addr, e.site_address) then return nil end
@@ -316,7 +317,8 @@ local function real_address(s, id, m, site_counts)
   return site_counts and reached == false and address.host(e.site_address) or nil
 end
 
--- Whether a manager is reached at another address than that in the site. Then the site has the addresses of another network, such as one for administration.
+-- Whether the swarm reaches a manager at an address that differs from the manager's address in the site. Then the site has the addresses of another network,
+-- such as an administration network.
 local function site_has_other_network(s)
   return any(s.managers, function(m, id)
     local e = lib.engine_of(s, id)

@@ -17,8 +17,8 @@ local function left_over(s)
 end
 
 -- Forcing a new cluster on an autolocked manager makes its engine inactive (https://github.com/moby/moby/issues/36852), and without a quorum the API does not
--- show whether autolock is on. So the function uses the first of these facts that is known: evidence that autolock is on, the input `told`, a key file that is
--- not encrypted.
+-- show whether autolock is on. So the function first looks for evidence that autolock is on. Then it uses the input `told`. Last, a key file that is not
+-- encrypted means that autolock is off.
 functions.autolock_state = func {
   summary = "autolock_state(swarm, survivor, told) → \"on\", \"off\" or \"unknown\"; told: the input, which an encrypted key overrides",
   call = function(s, survivor, told)
@@ -47,8 +47,8 @@ functions.best_backup_node = func {
   end,
 }
 
--- The API does not show which manager has the newest Raft log. So the best survivor is an assumption, and `swarm.describe_engine` shows the known facts about
--- it.
+-- The API does not show which manager has the newest Raft log. So quorate can only estimate which survivor is best. `swarm.describe_engine` lists the known
+-- facts.
 
 -- The criteria by which two engines are compared, the most important one first. Lower numbers are better.
 local function rank(s, e)
@@ -88,7 +88,7 @@ functions.best_survivor = func {
   end,
 }
 
--- A manager that answers can be locked or cut off. Then it must not be replaced, because its state is intact.
+-- A manager that answers but is locked or cut off must not be replaced, because its state is intact.
 functions.broken_managers = func {
   public = true,
   summary = "broken_managers(swarm) → sorted names of the managers that are lost, whose engine cannot take part in the swarm any more, or whose machine was replaced",
@@ -133,15 +133,15 @@ functions.has_engine = func {
   end,
 }
 
--- Use this function for actions that are only forbidden while the swarm has its quorum. If it is not known whether the swarm has its quorum, these actions are
--- allowed, because then the managers that do not answer need an attestation.
+-- Use this function for actions that are only forbidden while the swarm has its quorum. If the quorum is not known, these actions are allowed. This is safe,
+-- because each manager that does not answer then needs an attestation.
 functions.has_quorum = func {
   public = true,
   summary = "has_quorum(swarm) → whether the swarm is known to have its quorum",
   call = function(s) return seen(s.quorum, "held") == true end,
 }
 
--- An engine in the state `error` may not report its node ID.
+-- An engine in the state `error` does not always report its node ID (see actions/leave.lua).
 functions.has_old_state = func {
   summary = "has_old_state(swarm, name, node_id) → whether that engine answers and still has the state of this node",
   call = function(s, name, id)
@@ -224,7 +224,7 @@ functions.lost_managers = func {
 
 -- A machine of a former manager can become a manager if its engine still has the old state, or if it is in no swarm and has no swarm state.
 functions.machines_back = func {
-  summary = "machines_back(swarm, wanted) → whether the managers and the machines that can become managers are at least `wanted`; also true if there are two leaders, so that the wait ends",
+  summary = "machines_back(swarm, wanted) → whether there are at least `wanted` managers, counting machines that can become managers. Also true if there are two leaders, so that the wait ends",
   call = function(s, wanted)
     if s.split then return true end
     local names = {}
@@ -262,7 +262,7 @@ functions.managers_agree = func {
   end,
 }
 
--- Requests need the ID of a record, because two records can have the same host name.
+-- Requests need the ID of a record, because two records can have the same host name (https://github.com/moby/moby/issues/30059).
 functions.node_id = func {
   public = true,
   summary = "node_id(swarm, name) → node ID of that engine if the swarm has a record of it, otherwise \"\"",

@@ -4,7 +4,7 @@ local address = library "address"
 local internal = {}
 
 -- Since Docker Engine 23.0, the answer to /_ping also has the state of the swarm (https://github.com/moby/moby/pull/42064), so it can take long without a
--- leader. /version does not ask the swarm, so it shows quickly whether an engine answers.
+-- leader. /version does not ask the swarm, so it is a fast check of whether an engine answers.
 
 -- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version
 -- (https://docs.docker.com/reference/api/engine/).
@@ -53,8 +53,8 @@ internal.ask_engine = func {
 -- Sends GET /nodes to all managers that answer, at the same time. Each manager asks the leader for this list (localProxyControlAPI in
 -- https://github.com/moby/swarmkit/blob/master/manager/manager.go).
 --
--- The quorum is only reported as lost if a manager says that there is no leader, or that no leader has answered it in time. A refusal (403), an answer that is
--- too large, a TLS error or a missing answer does not show whether the quorum is lost.
+-- The quorum is only reported as lost if a manager says that there is no leader, or that no leader has answered it in time. These failures do not prove a loss
+-- of the quorum: a refusal (403), an answer that is too large, a TLS error, or no answer.
 
 -- In seconds. Just after the loss of the leader, an engine can take 20 s to answer (seen on Docker Engine 20.10.24), so quorate has to wait longer.
 local timeout = 22
@@ -83,7 +83,7 @@ internal.ask_managers = func {
   end,
 }
 
--- A manager that answers quorate, but is cut off from the leader, is not lost. Only the connection between the manager and the leader is broken.
+-- A manager is not lost if it answers quorate but is cut off from the leader. Only the connection between the manager and the leader is broken.
 internal.broken_links = func {
   summary = "broken_links(swarm) → one line for each manager that answers quorate, but is cut off from the leader",
   call = function(s)
@@ -149,7 +149,7 @@ internal.confirm_quorum_loss = func {
         not views[node] and node .. " does not answer as a manager" or nil
       lost_since = not doubt and (lost_since or ctx.now()) or nil
       if doubt and ctx.now() - start >= patience * 1000 then
-        return ctx.fail("whether the quorum is lost cannot be determined, so no new cluster is forced: " .. doubt)
+        return ctx.fail("the state of the quorum cannot be determined, so no new cluster is forced: " .. doubt)
       end
       ctx.sleep(every)
     end
@@ -158,8 +158,8 @@ internal.confirm_quorum_loss = func {
 
 -- Finds the groups of managers that can have a quorum. Two managers are in one group if each counts the other as a member. A group has a quorum if it has the
 -- majority of the members that its managers know. A group is stored as the bits of an integer, which is fast. Plans compute the groups for each explored state.
--- In the result, `ids` and `names` have the node IDs and names of the managers, `mates` has the group of each manager, and `deciding` has true if this group
--- has a quorum.
+-- In the result, `ids` and `names` list the node IDs and names of the managers. `mates` lists the group of each manager, and `deciding` lists whether this
+-- group has a quorum.
 
 local most = 60 -- further managers are ignored, because an integer has only 64 bits
 
@@ -303,7 +303,7 @@ internal.observe_leadership = func {
       local proved, doubted = count(leaders, "proved"), count(leaders, function(l) return not l.proved end)
       local open = find(views, function(v) return not v.leader and not v.lost end)
       r.why = (open or find(views, function(v) return not v.leader end) or {}).why
-      -- If a manager names another leader than the leader with the proved majority, this answer can be old, or there is a second swarm. Engines return old
+      -- One leader has a proved majority, but a manager names a different leader. Either this answer is old, or there is a second swarm. Engines return old
       -- answers for less than `election` seconds, so wait that long.
       if proved > 0 and (doubted == 0 or since(start) >= election) then
         r.held, r.why = true, nil

@@ -9,8 +9,8 @@ lib.host = library "address".host -- for hooks that use this older name
 
 -- ---- texts ----------------------------------------------------------------------------------------------------------
 
--- Whether the error text of an engine says that the swarm has no leader. The function compares only the words, because engines write the error code
--- differently: "code = 2" in https://github.com/moby/moby/issues/34384, "code = Unknown" on Docker Engine 20.10.24.
+-- Whether the error text of an engine says that the swarm has no leader. The function ignores the error code, because engines write it differently: "code = 2"
+-- in https://github.com/moby/moby/issues/34384, "code = Unknown" on Docker Engine 20.10.24.
 function lib.no_leader(text)
   text = string.lower(tostring(text or ""))
   return string.find(text, "does not have a leader", 1, true) ~= nil or string.find(text, "no elected cluster leader", 1, true) ~= nil
@@ -89,8 +89,8 @@ function lib.engine_of(s, id)
   return s.engines[name], name
 end
 
--- The members of a swarm without a leader, as one of its engines knows them: { [node ID] = address }. This engine is the manager that knows the most members
--- or, if no manager answers, the worker that knows the most.
+-- The members of a swarm without a leader, as one of its engines knows them: { [node ID] = address }. The function uses the manager that knows the most
+-- members. If no manager answers, it uses the worker that knows the most members.
 function lib.believed(engines)
   local best, of_manager = {}, false
   for _, e in pairs(engines) do
@@ -100,9 +100,9 @@ function lib.believed(engines)
 end
 
 -- Finds the members of a swarm without a leader. → list of the names of the members that answer; all members, as { [node ID] = address }. An engine with two
--- names in the site counts once. The managers can have different lists of members: a manager that was away can have an old list, and a manager that has just
--- started can have an incomplete list (https://github.com/moby/moby/issues/38124). So this function uses the list on which a majority of its members agrees,
--- otherwise the list of lib.believed.
+-- names in the site counts once. The managers can have different lists of members. A manager that was away can have an old list, and a manager that has just
+-- started can have an incomplete list (https://github.com/moby/moby/issues/38124). So this function uses a list if a majority of the members in that list
+-- reports it. Otherwise, it uses the list of lib.believed.
 function lib.alive(engines)
   local managers, ids = filter(engines, function(e) return e.answers and e.control and e.node_id end), {}
   local function of(members)
@@ -234,7 +234,8 @@ function lib.settle(s, why)
   for id, m in pairs(s.managers) do
     local e, available = m.name and s.engines[m.name], lib.is_available(m)
     m.leader = m.answers and available and s.leader or nil
-    if available or not m.answers then m.reachability = s.leader and (available and "reachable" or "unreachable") or "unknown" end -- else it stays unreachable
+    -- An unavailable manager that answers stays unreachable.
+    if available or not m.answers then m.reachability = s.leader and (available and "reachable" or "unreachable") or "unknown" end
     if available and e and e.answers and e.node_id == id then
       e.leader = s.leader
       if s.leader then
@@ -373,7 +374,7 @@ function lib.spokesman(ctx, besides, soft, since)
         local other = v.cluster ~= "" and cluster ~= "" and v.cluster ~= cluster
         return ctx.fail((other and "the site has engines of two swarms: " or "two swarms with one ID: ") .. leader_name .. " names " .. leader .. " as the leader, " ..
           name .. " names " .. v.leader .. (other and ". quorate changes neither of them. Remove the engines of one swarm from the site." or
-          ". quorate changes neither of them. Choose the swarm to give up, and run `docker swarm leave --force` on each of its managers."))
+          ". quorate changes neither of them. Choose the swarm to discard, and run `docker swarm leave --force` on each of its managers."))
       end
       leader, leader_name, cluster = v.leader, leader_name or name, v.cluster
       if not best or v.id == v.leader then best = name end
@@ -406,7 +407,7 @@ end
 -- Each value of a Spec by its path: { ["Labels.rack"] = "r1", ["Ports[1].TargetPort"] = 80 }.
 function lib.settings(spec) return add_settings({}, spec, "") end
 
--- The paths of the settings in `sent` that `kept` does not have, or has with another value.
+-- The paths of the settings in `sent` that are missing or different in `kept`.
 function lib.lost(sent, kept)
   local now = lib.settings(kept)
   return keys(filter(lib.settings(sent), function(v, path) return v ~= now[path] and not (lib.is_blank(v) and lib.is_blank(now[path])) end))
@@ -444,8 +445,8 @@ function lib.record(engine, id)
   return got.ok and got.body or nil, got
 end
 
--- Makes a manager a worker, and waits until it has left Raft. The engine refuses to demote a manager without which the swarm would lose its quorum (UpdateNode
--- in https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go).
+-- Makes a manager a worker, and waits until it has left Raft. The engine refuses the demotion if the swarm would lose its quorum (UpdateNode in
+-- https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go).
 function lib.demote(ctx, via, engine, id)
   lib.update_node(ctx, via, engine, id, function(spec)
     if spec.Role == "worker" then return false end

@@ -35,7 +35,7 @@ observation.describe_engine = func {
 -- A manager that answers is not lost, even if the swarm has no leader. For example, managers whose addresses have changed do not find each other
 -- (https://github.com/moby/moby/issues/33769).
 
--- Returns a text for each manager whose address differs from the address that the other managers use.
+-- Returns a text for each manager that the other managers know under a different address.
 local function moved(s, names)
   local r = list{}
   for _, name in ipairs(names) do
@@ -117,7 +117,7 @@ observation.missing_address = func {
   call = function(message) return address.host(string.match(message or "", "listen tcp (%S+): bind: cannot assign requested address")) end,
 }
 
--- The address in a backup is only certain when an engine has started with this backup. A locked engine reports no address.
+-- quorate knows the address in a backup for certain only after an engine has started with this backup. A locked engine reports no address.
 observation.restored_address_problem = func {
   summary = "restored_address_problem(swarm, name) → what to do if the restored manager has another address than its machine, or \"\"",
   call = function(s, name)
@@ -206,7 +206,7 @@ observation.quorum_problem = func {
   call = function(s)
     local held, why = seen(s.quorum, "held")
     if held then return "" end
-    if held == nil then return "Whether the swarm has its quorum cannot be determined: " .. tostring(why) end
+    if held == nil then return "The state of the quorum cannot be determined: " .. tostring(why) end
     if s.quorum.voters == 0 then
       return "quorate found no manager of a swarm (" .. tostring(s.quorum.why) .. "). Start the engine of a manager, use swarm/restore with a backup, or create a swarm (docker swarm init)"
     end

@@ -2,7 +2,7 @@
 
 local predictions = {}
 
--- A node that joins can be the node that a task waits for. Other causes, such as a missing image, do not end when the nodes are repaired.
+-- A task that waits for a suitable node may start after a node has joined. Repairing the nodes does not remove other causes, such as a missing image.
 local function start_tasks(s)
   for _, service in pairs(s.services) do
     local blocked = 0
@@ -63,8 +63,8 @@ predictions.after_node_states_known = func {
   end,
 }
 
--- The managers whose engines answer reach each other again. Whether the other workers reach them depends on the network, so their state stays unknown, except
--- that of the worker `name`. Without a quorum, the labels and the availability of the nodes were not known.
+-- The managers whose engines answer reach each other again. The worker `name` reaches them, too. The state of the other workers stays unknown, because it
+-- depends on the network. Without a quorum, the labels and the availability of the nodes were not known.
 predictions.after_old_addresses_added = func {
   summary = "after_old_addresses_added(swarm, name) → the predicted state after people have given the managers their old addresses again, and the worker `name` reaches them",
   call = function(s, ready)

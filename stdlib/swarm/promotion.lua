@@ -27,7 +27,8 @@ promotion.manager_address = func {
 -- engine cannot take part in the swarm (seen on Docker Engine 20.10.24). Then the worker has to leave and join again. This also applies if the address is not
 -- known.
 
--- In the order of preference. A machine whose swarm folder quorate cannot read needs an attestation before it joins.
+-- The ways to become a manager, in the order of preference. If quorate cannot read the swarm folder of a machine, the machine needs an attestation before it
+-- joins.
 local effort = { promote = 1, join = 2, rejoin = 3, join_unseen = 4 }
 
 local function joined_through_manager(s, e)
@@ -56,7 +57,7 @@ end
 
 promotion.new_managers = func {
   public = true,
-  summary = "new_managers(swarm, wanted, names, label) → the machines that become managers until the swarm has `wanted`, as a list of {name, node_id, labels, availability, way}; way: promote, join or rejoin. names: the machines to choose from, or an empty list. The managers should differ in this label",
+  summary = "new_managers(swarm, wanted, names, label) → the machines to add so that the swarm has `wanted` managers, as a list of {name, node_id, labels, availability, way}; way: promote, join or rejoin. names: the machines to choose from, or an empty list. label: a node label whose value should differ between the managers",
   call = function(s, wanted, names, label)
     local left, used, r = {}, {}, list{}
     for _, name in ipairs(#names > 0 and names or keys(s.engines)) do left[name] = s.engines[name] and candidate(s, name, #names > 0) end

@@ -19,7 +19,7 @@ local function tunnel_address(ctx, node)
 end
 
 return func {
-  summary = "read_addresses(ctx, node, info, files) → {listen_addr, data_path_addr} of an engine, from its GET /info and read_engine_files; without an address that is not known or is the default; for runs",
+  summary = "read_addresses(ctx, node, info, files) → {listen_addr, data_path_addr} of an engine, from its GET /info and read_engine_files; unknown and default addresses are left out; for runs",
   call = function(ctx, node, info, files)
     local its = info.Swarm or {}
     if files.addresses then return files.addresses end

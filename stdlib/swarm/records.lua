@@ -21,10 +21,10 @@ records.node_records = func {
   end,
 }
 
--- A worker looks for the managers at the addresses that it knows. If all managers have changed their addresses while the worker did not reach them, it does not
--- find them any more, and has to join again.
+-- quorate assumes that a worker looks for the managers only at the addresses that it knows. If all managers change their addresses while the worker is
+-- disconnected, the worker cannot find them and has to join again.
 records.stranded_workers = func {
-  summary = "stranded_workers(swarm[, names]) → the workers whose engines answer, but which the swarm does not reach, and the workers with these names, as a list of {name, node_id, labels, availability}",
+  summary = "stranded_workers(swarm[, names]) → the workers that answer quorate but are not connected to the swarm, as a list of {name, node_id, labels, availability}. The workers in `names` are included, too",
   call = function(s, names)
     local r = list{}
     for name, e in pairs(s.engines) do
@@ -37,16 +37,16 @@ records.stranded_workers = func {
   end,
 }
 
--- A record can only be deleted without an attestation if its node certainly does not exist any more. This is the case if the machine of the record answers, has
--- the same host name, and is now another node or has an empty swarm folder. Several machines can share one address behind NAT, so the address alone is not
--- enough.
+-- A record can only be deleted without an attestation if its node certainly does not exist any more. For this, the machine of the record must answer with the
+-- same host name. It must also have another node ID now, or an empty swarm folder. Several machines can share one address behind NAT, so the address alone is
+-- not enough.
 
 local function is_certain(s, id, n)
   local e = n.name and s.engines[n.name]
   return lib.is_replaced(s, id, n) and n.host ~= nil and e.host == n.host
 end
 
--- What is lost with the record, as " (labels: zone=b; tasks ran there: web)", or "".
+-- The information that is deleted with the record, as " (labels: zone=b; tasks ran there: web)", or "".
 local function contents(n)
   local parts, labels = list{}, list{}
   for k, v in pairs(n.labels or {}) do labels[#labels + 1] = v == "" and k or k .. "=" .. v end
@@ -58,12 +58,12 @@ end
 
 records.old_records = func {
   public = true,
-  summary = "old_records(swarm[, attested[, named]]) → the records of nodes that are down and certainly do not exist any more, or are in one of the two lists; without `attested`, all records that can be deleted with an attestation. Members of Raft are never included. A list of {name, node_id, contents, certain}",
+  summary = "old_records(swarm[, attested[, named]]) → the records of down nodes that can be deleted, as a list of {name, node_id, contents, certain}. A record is included if its node certainly does not exist any more, or is in one of the two lists. Without `attested`, the result has all records that can be deleted with an attestation. Members of Raft are never included",
   call = function(s, attested, named)
     local r, names = list{}, lib.engine_names(s)
     for id, n in pairs(s.nodes) do
       local e, name, certain = n.name and s.engines[n.name], lib.label(n, id), is_certain(s, id, n)
-      -- An engine that is locked or has an error does not report its node ID, so this record may be its own.
+      -- An engine that is locked or has an error does not report its node ID, so this record may still belong to that engine.
       local runs = names[id] ~= nil or e ~= nil and (e.refuses == true or not e.node_id and (e.local_state == "error" or e.local_state == "locked"))
       local chosen = certain or not attested or contains(attested, name) or contains(named or {}, name)
       if n.state == "down" and not n.in_raft and not s.managers[id] and not runs and chosen then

@@ -18,7 +18,7 @@ rules.held_quorum = rule {
 local function has(e) return e.answers and (e.control or e.local_state == "locked") end
 
 rules.last_copy = rule {
-  summary = "The last usable copy of the swarm's state is never thrown away",
+  summary = "The last usable copy of the swarm's state is never deleted",
   harm = "the loss of the swarm's state",
   needs = { "swarm" },
   why = "only the managers' Raft state has the services, secrets, configs and networks; without it, only a backup helps",
@@ -53,7 +53,7 @@ rules.last_manager = rule {
 
 -- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs there.
 
--- The record and the ID of a node that may run tasks that quorate cannot see; nil if there is no such node.
+-- Finds a node on which tasks may run unseen by quorate. → its record and its ID, or nil
 local function hidden(state)
   local s, attested = state.swarm, state.attested
   local names = lib.engine_names(s)
@@ -79,7 +79,7 @@ end
 rules.local_volume = rule {
   summary = "A task with a local volume never starts a second time while its old node may still run",
   needs = { "swarm" },
-  why = "two copies of a task write to two volumes, and afterwards nothing shows which volume is right",
+  why = "two copies of a task write to two volumes, and afterwards it is not known which volume has the right data",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or not may_have_volumes(state.swarm) then return nil end
     local node, lost = hidden(before)

@@ -45,7 +45,7 @@ services.rebalance_method = func {
 -- New tasks go to the nodes with the fewest tasks. So a service is scaled up a few times by small numbers, and then back to its original number
 -- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 services.scale_steps = func {
-  summary = "scale_steps(swarm, services) → list of {name, service, to, back}: for each replicated service, at most three steps that each add one replica for each node that lacks tasks (one replica if no node lacks tasks), and one step back to the original number",
+  summary = "scale_steps(swarm, services) → list of {name, service, to, back}: each replicated service is scaled up in at most three steps, and back to its original number in one step. A step up adds one replica for each node that lacks tasks, but at least one",
   call = function(s, services)
     local r = list{}
     local nodes = usable_nodes(s)
@@ -111,7 +111,7 @@ services.underreplicated_services = func {
 
 local function lacks_tasks(service) return service.mode ~= "job" and service.running < service.desired end
 
--- A restart would continue a paused update, although the cause of the pause may still exist.
+-- quorate assumes that a restart would continue a paused update, although the cause of the pause may still exist.
 local function has_problem(service, kinds)
   return lacks_tasks(service) and service.update ~= "paused" and service.update ~= "rollback_paused" and
          any(service.problems or list{}, function(p) return kinds[p.kind] end)
@@ -169,9 +169,10 @@ services.unknown_services = func {
   end,
 }
 
--- Compares the objects of a file with the objects of a swarm, and lists the changes in the order of their dependencies. Missing objects are created, except
--- secrets without a given content and the services that use these secrets. Services that differ are updated if `replace` is set. Other objects that differ are
--- only reported, because the API cannot change networks, and can only change the labels of configs and secrets (https://docs.docker.com/reference/api/engine/).
+-- Compares the objects of a file with the objects of a swarm, and lists the changes in the order of their dependencies. Missing objects are created. A secret
+-- is left out if its content is not given, and so are the services that use this secret. Services that differ are updated if `replace` is set. Other objects
+-- that differ are only reported. The API cannot change networks, and can only change the labels of configs and secrets
+-- (https://docs.docker.com/reference/api/engine/).
 
 -- The names of the networks, configs and secrets that the services use, by kind.
 local function needed(services)

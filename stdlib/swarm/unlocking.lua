@@ -8,9 +8,9 @@ unlocking.locked_engines = func {
   call = function(s) return sorted(keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))) end,
 }
 
--- Managers are unlocked first until they are a majority. Before that, the swarm has no leader, and no other step can succeed.
+-- The runbook first unlocks enough managers for a majority. Before that, the swarm has no leader, and no other step can succeed.
 unlocking.engines_to_unlock = func {
-  summary = "engines_to_unlock(swarm) → sorted names of the locked engines without which the swarm has no quorum; all locked engines if quorate does not know the number of managers",
+  summary = "engines_to_unlock(swarm) → sorted names of the locked engines that the swarm needs for its quorum; all locked engines if quorate does not know the number of managers",
   call = function(s)
     local names, needed = swarm.locked_engines(s), seen(s.quorum, "needed")
     if seen(s.quorum, "held") then return list{} end

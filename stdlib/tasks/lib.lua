@@ -8,7 +8,7 @@ local most = 5 -- longer lists of names are cut, because a swarm can have hundre
 local list_names = library "text".names
 local function names_text(names) return list_names(names, most) end
 
--- A word for a shell. Constraints can contain spaces and quotes.
+-- Quotes a text for a shell, because constraints can contain spaces and quotes.
 local function shell_word(text)
   return string.find(text, "^[%w._:/=,@%%+-]+$") and text or "'" .. string.gsub(text, "'", "'\\''") .. "'"
 end
@@ -27,7 +27,8 @@ local function host_ports(service)
   return r
 end
 
--- What the tasks use: CPUs, memory, host ports and tasks of each service by node, and the addresses of each network.
+-- Sums up the resources that the tasks use. For each node, these are CPUs, memory, host ports and the number of tasks of each service. For each network, these
+-- are addresses.
 local function add_use(view, t)
   local s, reserved = view.services[t.ServiceID], (t.Spec.Resources or {}).Reservations or {}
   local n = t.NodeID and view.use[t.NodeID]
@@ -71,10 +72,10 @@ end
 
 -- A condition for nodes has these keys:
 --   fits(node)   whether the node fulfils the condition; nil if this cannot be determined
---   text         what a node does that fulfils the condition, after "No node"
+--   text         the words after "No node" in the message, such as "has the platform of the image"
 --   next(nodes)  what a person can do. `nodes`: the nodes that fulfil the conditions before this one
 
--- The node for a docker command, which accepts a host name or an ID, but not the name in the site.
+-- The name of a node for a docker command. These commands accept a host name or an ID, but not the name in the site.
 local function node_name(nodes)
   if #nodes ~= 1 then return "NODE" end
   local host = nodes[1].Description and nodes[1].Description.Hostname
@@ -109,7 +110,7 @@ local function constraint(text, service)
   }
 end
 
--- Images and engines name the same architecture differently.
+-- Images and engines name the same architecture differently (see filter.go above).
 local architectures = { x86_64 = "amd64", aarch64 = "arm64" }
 local function architecture(name) return architectures[name] or name end
 
@@ -192,7 +193,7 @@ local function conditions(view, service)
   return r
 end
 
--- The first condition that no node fulfils, as a problem. Otherwise nil, and whether a node certainly fulfils all conditions.
+-- Returns a problem for the first condition that no node fulfils. If there is no problem, returns nil and whether a node certainly fulfils all conditions.
 local function unfulfilled(view, service)
   local left, narrowed, certain = view.nodes, list{}, true
   for _, c in ipairs(conditions(view, service)) do
@@ -244,7 +245,7 @@ end
 
 local function see_tasks(service) return "Look at its tasks: docker service ps --no-trunc " .. service end
 
--- Whether the swarm still wants a task in this slot. It does not if the restart policy of the service has ended the attempts.
+-- Whether the swarm still wants a task in this slot. The result is false if the restart policy of the service allows no more attempts.
 local function is_wanted(tasks)
   return any(tasks, function(t) return t.DesiredState == "running" or t.DesiredState == "ready" end)
 end
@@ -277,7 +278,8 @@ local function slot_problem(view, service, tasks)
     end
     local problem, fits = unfulfilled(view, service)
     if problem then return problem end
-    -- The scheduler can miss that a node has become suitable. But it also has conditions that are not checked here, such as plugins and volumes.
+    -- quorate assumes that the scheduler can overlook a node that has become suitable. But the scheduler also has conditions that are not checked here, such as
+    -- plugins and volumes.
     if fits and not string.find(status.Err, "plugin") and not string.find(status.Err, "volume") then return { kind = "stuck" } end
     return { kind = "node", what = status.Err, next = see_tasks(name) }
   elseif waits then

@@ -145,7 +145,7 @@ functions.has_any_swarm = func {
 }
 
 functions.has_data = func {
-  summary = "has_data(ucp, swarm, node) → whether the node is a manager of the swarm that answers and has UCP's data",
+  summary = "has_data(ucp, swarm, node) → whether the node answers, is a manager of the swarm, and has UCP's data",
   call = function(u, s, node)
     local m, e = u.managers[node], s.engines[node]
     return m ~= nil and e ~= nil and e.answers and e.control and (m.kv == "running" or m.kv == "stopped")
@@ -207,7 +207,7 @@ functions.node_states_settled = func {
 
 -- The number of managers becomes odd, because an even number tolerates no more losses than the odd number below it.
 functions.nodes_to_rejoin = func {
-  summary = "nodes_to_rejoin(swarm, nodes) → the given nodes that can become managers now, and that make the number of managers odd",
+  summary = "nodes_to_rejoin(swarm, nodes) → the given nodes that can become managers now, limited so that the number of managers becomes odd",
   call = function(s, nodes)
     local r = filter(list(copy(nodes)), function(node)
       local how = ucp.way_to_rejoin(s, node)
@@ -277,7 +277,7 @@ functions.silent_nodes = func {
   end,
 }
 
--- Uninstalling UCP does not reach machines outside the swarm. An example is a manager that had to leave the swarm.
+-- Uninstalling UCP does not reach machines outside the swarm (see actions/uninstall.lua). An example is a manager that had to leave the swarm.
 functions.unreachable_leftovers = func {
   summary = "unreachable_leftovers(ucp, swarm) → list of machines that are in no swarm and have containers or volumes of UCP",
   call = function(u, s)

@@ -24,9 +24,9 @@ internal.instance_id = func {
   end,
 }
 
--- Runs UCP's tool, `docker/ucp COMMAND …`, on an engine, and waits until UCP shows the result. The tool needs the engine's socket and the container name `ucp`
--- (https://github.com/docker/docs/blob/0cbcd1c70529/reference/ucp/3.2/cli/index.md), so only one tool can run on an engine at a time. The tool has succeeded if
--- its exit status is 0, it has written no message of level fatal, and `holds` accepts the state of UCP.
+-- Runs UCP's tool, `docker/ucp COMMAND …`, on an engine, and waits until the state of UCP has the expected change. The tool needs the engine's socket and the
+-- container name `ucp` (https://github.com/docker/docs/blob/0cbcd1c70529/reference/ucp/3.2/cli/index.md), so only one tool can run on an engine at a time. The
+-- tool has succeeded if its exit status is 0, it has written no message of level fatal, and `holds` accepts the state of UCP.
 --
 -- Fields of `spec`:
 -- - command: the tool's command

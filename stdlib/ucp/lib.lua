@@ -8,7 +8,7 @@ local address, docker, products, swarm = library "address", library "docker", li
 
 local lib = {}
 
--- Waits for the container of UCP's tool that an interrupted attempt of a step has started. Actions use this function as `follow`.
+-- If an interrupted attempt of a step has started UCP's tool, waits until the tool has ended. Actions use this function as `follow`.
 function lib.follow(ctx) docker.follow(ctx) end
 
 -- ---- versions and images ------------------------------------------------------------------------------------------------
@@ -56,8 +56,8 @@ local function host_of(addr)
   return type(addr) == "string" and (string.match(addr, "^%[(.-)%]") or string.match(addr, "^([^:]+):%d+$") or addr) or nil
 end
 
--- Finds the inventory name of a member of the swarm: first by the node IDs that the engines report, then by the addresses in the site, then by the host name,
--- if a node of the site has this name. → nil if nothing matches
+-- Finds the inventory name of a member of the swarm. The function first compares the node IDs that the engines report, and then the addresses in the site.
+-- Last, it looks for a node of the site with the member's host name. → nil if nothing matches
 local function name_of(seen, id, addr, host)
   for name, e in pairs(seen.engines) do
     if e.answers and e.swarm.NodeID == id then return name end
@@ -96,7 +96,7 @@ end
 
 -- ---- reading a state -----------------------------------------------------------------------------------------------------
 
--- Whether UCP is certainly installed. `installed` is unobserved if the observations do not settle the question.
+-- Whether UCP is certainly installed. `installed` is unobserved if quorate could not determine it.
 function lib.installed(u) return seen(u, "installed") == true end
 
 -- The machines that answer and have containers or volumes of UCP: { [node] = number of containers and volumes }.
@@ -104,7 +104,7 @@ function lib.left(u)
   return filter(u.leftovers or {}, function(n) return n > 0 end)
 end
 
--- Whether ucp.uninstall has something to remove: UCP, services that set it up, or containers and volumes on machines that answer.
+-- Whether ucp.uninstall has something to remove: UCP, services that set up UCP, or containers and volumes on machines that answer.
 function lib.has_parts(u) return lib.installed(u) or u.agents ~= nil or count(lib.left(u)) > 0 end
 
 -- Calculates the quorum of a database from the managers that have, or could have, the database. `key`: "kv" or "auth". The result has no field `why`.
@@ -113,7 +113,7 @@ function lib.majority(managers, key)
   for _, m in pairs(managers) do
     if m[key] ~= "absent" then
       voters = voters + 1
-      -- If the engine does not answer, the /_ping of the manager counts.
+      -- If the engine does not answer, a healthy /_ping of the manager counts as a running database.
       if m.answers and m[key] == "running" or m[key] == "unknown" and m.ping == "healthy" then answering = answering + 1 end
     end
   end

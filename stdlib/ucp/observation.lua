@@ -78,8 +78,8 @@ end
 -- - the swarm has a service that sets up UCP, and a machine has a part of a manager of UCP
 -- - a manager has the container ucp-controller, and its /_ping is healthy
 -- - no manager returns the services of the swarm, and a machine has the container ucp-proxy or ucp-controller
--- UCP is not installed only if no source shows a part of it. → true or false, and the evidence; nil, the reason and its kind (`doubt` in the state of UCP) if
--- the observations do not settle the question
+-- UCP counts as not installed only if no source reports a part of UCP. → true or false, and the evidence; nil, the reason and its kind (`doubt` in the state of
+-- UCP) if quorate cannot determine the answer
 local function is_installed(seen, managers, services)
   local part, at, proxy, silent = nil, nil, nil, list{}
   for name, e in pairs(seen.engines) do
@@ -217,7 +217,7 @@ local function controller_port(e)
   return nil
 end
 
--- All managers have the same port. So a manager that does not report its port is asked at the port of another manager.
+-- quorate assumes that all managers have the same port. So if a manager does not report its port, quorate uses the port of another manager.
 observation.controller_ports = func {
   summary = "controller_ports(seen) → the port of UCP's controller on each manager, by node",
   call = function(seen)
@@ -262,7 +262,8 @@ local function ask_tasks(d, services)
   return body(d:get("/tasks?filters=%7B%22service%22%3A%5B%22" .. table.concat(names, "%22%2C%22") .. "%22%5D%7D", { timeout = engine_timeout }))
 end
 
--- UCP's services, the tasks of those that set up UCP, and the nodes of the swarm, from the first manager that returns them: { services, nodes, tasks }, or nil.
+-- Reads UCP's services and the nodes of the swarm from the first manager that returns them. Also reads the tasks of the services that set up UCP. → { services,
+-- nodes, tasks }, or nil
 local function ask_swarm(ctx, engines)
   for name, e in pairs(engines) do
     if e.answers and e.swarm.ControlAvailable and (e.swarm.Error or "") == "" then
@@ -276,8 +277,8 @@ local function ask_swarm(ctx, engines)
   return nil
 end
 
--- Sends a GET request without secrets to a manager or to UCP's URL. If the certificate cannot be verified with the site's CA, the request is sent without
--- verification, because the certificate can lack the address of this manager.
+-- Sends a GET request without secrets to a manager or to UCP's URL. The certificate can lack the address of this manager. So if quorate cannot verify the
+-- certificate with the site's CA, it sends the request without verification.
 local function ask(ctx, url)
   local ucp, answer = ctx.site.ucp, nil
   if ucp and ucp.ca and not ucp.insecure then
@@ -287,7 +288,7 @@ local function ask(ctx, url)
   return ctx.http{ url = url, insecure = true, certificate = true, timeout = http_timeout }
 end
 
--- Web servers can answer each path with a web page and status 200. This answer does not come from UCP's /_ping.
+-- Web servers can answer each path with a web page and status 200. So a web page does not count as an answer of UCP's /_ping.
 local function is_page(answer) return answer.ok and type(answer.body) == "string" and string.find(answer.body, "^%s*<") ~= nil end
 
 -- Asks UCP's URL in the site which product answers there. → whether the answer is like UCP's, and the name of another product

@@ -5,7 +5,7 @@ local replacement = {}
 
 local function is_healthy(m) return m ~= nil and m.ping == "healthy" and (not m.answers or m.kv == "running" and m.auth == "running") end
 
--- A /_ping without an answer does not show a fault, because a firewall can block quorate's request.
+-- A /_ping without an answer does not prove a fault, because a firewall can block quorate's request.
 local function has_fault(m) return m ~= nil and m.answers and (m.ping == "unhealthy" or m.kv ~= "running" or m.auth ~= "running") end
 
 local function swarm_manager(s, name) return find(s.managers, function(m, id) return (m.name or m.host or id) == name end) end
@@ -23,7 +23,8 @@ replacement.faulty_managers = func {
   end,
 }
 
--- The engine refuses to demote an available manager if the swarm then loses its quorum. So the managers that the swarm cannot reach come first.
+-- The engine refuses to demote an available manager if the swarm would lose its quorum (see swarm.lib.demote). So the managers that the swarm cannot reach come
+-- first.
 replacement.unhealthy_records = func {
   summary = "unhealthy_records(ucp, swarm, names) → list of {name, node_id, labels, availability} of these managers, without the healthy ones",
   call = function(u, s, names)

@@ -28,7 +28,7 @@ end
 rules.layer = rule {
   summary = "UCP is never changed while the swarm below it has no quorum, except by a restore if there is no swarm",
   needs = { "swarm", "ucp" },
-  why = "uninstall and restore are carried out by services of the swarm; recover the swarm first",
+  why = "services of the swarm uninstall and restore UCP; recover the swarm first",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or not before.ucp or before.swarm.quorum.held then return nil end
     local is, had = lib.installed(state.ucp), lib.installed(before.ucp)
@@ -90,7 +90,7 @@ local function lives(m) return m and m.answers and m.kv ~= "absent" end
 rules.uninstall_with_dead_nodes = rule {
   summary = "UCP is never uninstalled while the swarm has nodes that are not ready",
   needs = { "swarm", "ucp" },
-  why = "uninstall-ucp waits for every node of the swarm, gives up, and leaves parts of UCP behind; remove the records of dead nodes first",
+  why = "uninstall-ucp waits for every node of the swarm, times out, and leaves parts of UCP behind; remove the records of dead nodes first",
   never = function(state, before, by)
     if by == "event" or not before or not before.ucp or not before.swarm or not before.swarm.quorum.held then return nil end
     local gone = lib.installed(before.ucp) and not lib.installed(state.ucp)

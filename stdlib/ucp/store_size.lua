@@ -1,4 +1,4 @@
--- The size of ucp-kv. This database is an etcd, which refuses changes when its file has reached the quota. The quota is 2 GiB, unless the option
+-- The size of ucp-kv. This database is an etcd. etcd refuses changes when its file has reached the quota. The quota is 2 GiB, unless the option
 -- --quota-backend-bytes sets another one (https://etcd.io/docs/v3.4/dev-guide/limit/).
 
 local store = {}

@@ -1,4 +1,4 @@
--- Checks that the findings of Swarm, UCP and DTR share. Both functions return the results of a finding's `when`.
+-- Shared checks for the findings of Swarm, UCP and DTR. Both functions return the results of a finding's `when`.
 
 local text = library "text"
 local lib = {}
@@ -26,7 +26,8 @@ function lib.find_missing_backup(state, now, kind, title, ending)
                  fix = { runbook = kind .. "/backup", inputs = { file = file } } } }
 end
 
--- Finds the members whose `cert_expires` is past or less than 14 days away. `members`: the members that answer requests, by the name of their node.
+-- Finds the members whose certificate has expired, or expires in less than 14 days (`cert_expires`). `members`: the members that answer requests, by the name
+-- of their node.
 function lib.find_expiring_certificates(members, now, title, advice)
   local today, groups, blind, r = swarm.parse_time(now), {}, list{}, list{}
   for name, m in pairs(members) do

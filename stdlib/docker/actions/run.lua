@@ -1,7 +1,7 @@
--- Run a container to its end on an engine that has the image. quorate does not pull images. Plans do not predict the changes that the container makes.
+-- Run a container until it exits. The engine must have the image. quorate does not pull images. Plans do not predict the changes that the container makes.
 
 return action {
-  summary  = "Run a container to its end",
+  summary  = "Run a container until it exits",
   describe = "run ${image} on ${node}",
   inputs   = { node = { type = "node", required = true, description = "node that runs the container" },
                image = { type = "image", required = true, description = "image of the container; the node must have it already" },

@@ -1,5 +1,6 @@
 -- Finds out whether a backup file can be read to its end, and reads its kind, age and origin from the manifest beside it. If the manifest cannot be read or
--- belongs to another file, the origin is not known, the age is the time since the file was changed, and the names in the archive show the kind of the backup:
+-- belongs to another file, the origin is not known. The age is then the time since the file was changed. In this case, the probe takes the kind of the backup
+-- from the names in the archive:
 -- - dtr: the first folder has the name dtr-backup-vVERSION
 -- - ucp: the archive has folders of UCP's volumes
 -- - swarm: the archive has a file docker-state.json
@@ -20,7 +21,7 @@ return probe {
   inputs = { file = { type = "path", required = true, description = "backup file on this machine" } },
   schema = { type = "map", keys = {
     file = text("path of the file"), found = flag("quorate found the file; otherwise, `why` has the reason"),
-    readable = flag("the file can be read to its end; of an encrypted file, only the beginning is checked"),
+    readable = flag("the file can be read to its end; if it is encrypted, only its beginning is checked"),
     why = { type = "string", description = "why the file cannot be used, or a description of the file", evidence = true },
     kind = { type = "string", enum = { "swarm", "ucp", "dtr", "unknown" }, description = "kind of backup" },
     format = text("tar, tar.gz, zip, openpgp or unknown"), encrypted = flag("the file is an OpenPGP message"),
@@ -32,7 +33,7 @@ return probe {
     unlock_key = flag("the swarm was autolocked, so a restore also needs the unlock key"),
     age = { type = "number", unit = "s", description = "time since the backup was made; without a manifest, since the file was changed", evidence = true },
     bytes = { type = "integer", description = "size of the file" }, entries = { type = "integer", description = "number of entries in the archive" },
-    manifest = flag("a manifest that belongs to the file is beside it") } },
+    manifest = flag("the file has a matching manifest beside it") } },
   run = function(ctx, with)
     local r = { file = with.file, found = false, readable = false, kind = "unknown", encrypted = false, manifest = false, unlock_key = false }
     local st, why = ctx.stat(with.file)

@@ -16,7 +16,7 @@ local function may_be_backup(name, names)
   return names[name .. ".json"] or any({ "%.tar$", "%.tar%.gz$", "%.tgz$", "%.zip$", "%.gpg$", "%.asc$" }, function(ending) return string.find(name, ending) ~= nil end)
 end
 
--- Adds the files of a folder to `files`, and the reasons why something could not be read to `doubts`.
+-- Adds the files of a folder to `files`. If something cannot be read, adds the reason to `doubts`.
 local function collect(ctx, folder, depth, files, doubts)
   local names, why = ctx.files(folder)
   local has = {}

@@ -1,4 +1,5 @@
--- Make a cluster of one replica, whose volumes are usable: `docker/dtr emergency-repair --existing-replica-id A --yes`.
+-- Rebuild DTR as a cluster of one replica. The volumes of this replica must be usable.
+-- The command is `docker/dtr emergency-repair --existing-replica-id A --yes`.
 -- The tool checks the volumes, redeploys the components and removes all other replicas from the cluster
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-cluster.html).
 -- Replicas that do not answer could return as the old cluster, so each of these replicas needs an attestation. Another replica is tried only after the tool has

@@ -28,7 +28,7 @@ local function on_side(d, v, side)
   return nil
 end
 
--- The index of a replica that is on another side than replica i, and whose group is not larger than the group of replica i; nil if no replica matches.
+-- Finds a replica that a network cut separates from replica i. Its group must not be larger than the group of replica i. → its index, or nil
 local function minority(d, v, i)
   for j = 1, v.n do
     if v.mates[j] ~= 0 and v.sees[j] & v.sees[i] == 0 and v.alive[j] <= v.alive[i] then return j end

@@ -6,7 +6,7 @@ local products = library "products"
 
 local as_it_was, remember, through, drop, recount = lib.was, lib.before, lib.through, lib.drop, lib.recount
 
--- The replicas to remove that are still in the state, whether they are members or not. → list of IDs
+-- Selects the replicas that the step has not removed from the state yet, whether they are members or not. → list of IDs
 local function victims(d, with)
   local r = list{}
   for _, id in ipairs(with.replicas or {}) do

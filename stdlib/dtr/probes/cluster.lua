@@ -18,7 +18,7 @@ local replica = { type = "map", keys = {
   containers = evidence(number("number of the replica's containers, running or not; 0 if the replica has only volumes")),
   health = words({ "healthy", "unhealthy", "unknown" }, "health according to GET /_ping and cluster_status"),
   members = { type = "list", of = text("replica ID"), description = "the replica's list of members; empty if the replica itself is not a member" },
-  needed = moving(number("number of replicas that is enough for a majority until all members know a new list; absent if the majority of `members` is needed")),
+  needed = moving(number("number of replicas that make a majority until all members know a new list; absent if the majority of `members` is needed")),
   side = text("the replica's side of a network cut, if it is known"),
   volumes = words({ "present", "absent", "corrupt", "unknown" }, "state of the replica's volumes"),
   cert_expires = evidence(text("time when the certificate of the replica's nginx expires")),

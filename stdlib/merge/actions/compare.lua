@@ -1,4 +1,4 @@
--- Make sure that the site still has the two swarms that the plan shows: GET /nodes on both leaders. After this check, the runbook gives up one of them.
+-- Make sure that the site still has the two swarms that the plan shows: GET /nodes on both leaders. After this check, the runbook discards one of the swarms.
 
 local swarm_lib = library "swarm"
 
@@ -6,7 +6,7 @@ return action {
   summary  = "Make sure that two managers are in different swarms that both have their quorum",
   describe = "make sure that ${keep} and ${other} are in different swarms",
   inputs   = { keep = { type = "node", required = true, description = "a manager of the swarm to keep" },
-               other = { type = "node", required = true, description = "a manager of the swarm to give up" } },
+               other = { type = "node", required = true, description = "a manager of the swarm to discard" } },
   changes  = list{},
   on_unknown = "again",
 

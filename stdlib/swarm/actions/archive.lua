@@ -1,6 +1,7 @@
--- Pack the swarm folder of a node, whose engine is stopped, into a tar.gz on this machine.
--- swarm/restore needs a machine with the address and the engine version of the node, so FILE.json has both. The backup does not contain the unlock key of an
--- autolocked swarm. Store this key separately (docker swarm unlock-key -q). The old backup is replaced after the new archive was read to its end.
+-- Pack the swarm folder of a node into a tar.gz on this machine. The node's engine must be stopped.
+-- swarm/restore needs a machine with the address and the engine version of the node, so the manifest FILE.json records both. The backup does not contain the
+-- unlock key of an autolocked swarm. Store this key separately (docker swarm unlock-key -q). The old backup is replaced after the new archive was read to its
+-- end.
 
 local docker, control = library "docker", library "engine_control"
 

@@ -1,8 +1,8 @@
 -- Compare the size of a node's swarm folder (`du`) with the free disk space of this machine (`df`). Runbooks use this action before they stop the engine.
 
 return action {
-  summary  = "Make sure that this machine has room for the swarm folder of a node",
-  describe = "see whether there is room for the swarm folder of ${node}",
+  summary  = "Make sure that this machine has enough disk space for the swarm folder of a node",
+  describe = "check the free disk space for the swarm folder of ${node}",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" },
                file = { type = "path", required = true, description = "path of the archive" } },

@@ -1,6 +1,7 @@
 -- Make a manager a worker: POST /nodes/{id}/update with Role "worker".
--- The engine refuses to demote the last manager, and a manager without which the quorum would be lost. The engine also cannot demote a former manager that is
--- not a member of Raft. See UpdateNode in https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go.
+-- The engine refuses the demotion if the node is the last manager, or if the swarm would lose its quorum (UpdateNode in
+-- https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go). The engine also cannot demote a former manager that is not a member of Raft (seen
+-- on Docker Engine 20.10.24).
 
 local function demoted(s, id)
   local n, m = s.nodes[id], s.managers[id]

@@ -1,4 +1,4 @@
--- Replace the swarm folder of a node, whose engine is stopped, by the folder in a backup of the same node. The old folder is renamed, never deleted.
+-- Replace the swarm folder of a node by the folder in a backup of the same node. The node's engine must be stopped. The old folder is renamed, never deleted.
 -- swarm.unpack and swarm.put_in_place do the same in two steps, and need a stopped engine only for the second step.
 
 local control = library "engine_control"

@@ -31,7 +31,7 @@ local function forced(state, with)
       nodes[engine.node_id] = lib.new_record(name, engine, "worker", false, "unknown")
     end
   end
-  -- A probe cannot read the records without a quorum, but a world file can have them. The records of nodes that report no node ID stay, too.
+  -- Keep the other records, too, such as those of nodes that report no node ID. A probe cannot read records without a quorum, but a world file can have them.
   for other, n in pairs(s.nodes) do nodes[other] = nodes[other] or copy(n) end
   -- If the other managers have a majority without the survivor, they continue as a second swarm.
   local others, second, names = 0, nil, list{}

@@ -9,14 +9,14 @@ local function voters(s)
   return filter(s.managers, function(m) return m.in_raft end)
 end
 
--- Whether the engine can join. Otherwise, quorate, the engine or the swarm refuses the join.
+-- Whether the engine can join. If it cannot, the refusal can come from quorate, the engine or the swarm.
 local function possible(s, e)
   return e and e.answers and e.local_state == "inactive" and e.swarm_dir ~= "present" and s.quorum.held
 end
 
--- Whether the leader's record has another address than the leader's engine. These addresses differ after a restore on another machine
--- (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. If the site has the address of the record, this address is right: an
--- engine can also report a second address of its machine.
+-- Whether the address in the leader's record differs from the address that the leader's engine reports. These addresses differ after a restore on another
+-- machine (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. The address in the record is right if the site has the same
+-- address, because an engine can also report a second address of its machine.
 local function elsewhere(s)
   local m = s.leader and s.managers[s.leader]
   local e = m and m.name and s.engines[m.name]
@@ -43,7 +43,7 @@ local function lacks(with, labels, availability)
   return (with.availability or "active") ~= "active" and with.availability ~= availability
 end
 
--- The record and the ID of the node, if it has joined with the role of the step. nil if it has not joined, or if this is not known.
+-- The record and the ID of the node, if it has joined with the role that the step asks for. nil if it has not joined, or if this is not known.
 local function at_home(s, with)
   local e = s.engines[with.node]
   local n = e and e.answers and e.local_state ~= "inactive" and e.node_id and s.nodes[e.node_id]
@@ -62,8 +62,8 @@ local function set_labels(ctx, via, engine, id, with)
   end)
 end
 
--- Sets the labels and the availability of a node that has joined with the role of the step, but lacks them. `swarm`: the field Swarm in the node's GET /info.
--- → true if they were set, false if the node has them already, and nil if the node is not known to be ready with this role
+-- Sets the missing labels and availability of a node. The node must have joined already, with the role that the step asks for. `swarm`: the field Swarm in the
+-- node's GET /info. → true if they were set, false if the node has them already, and nil if the node is not known to be ready with this role
 local function complete_join(ctx, with, swarm)
   if swarm.LocalNodeState ~= "active" or (swarm.NodeID or "") == "" then return nil end
   local via, engine = lib.spokesman(ctx, with.node, true)

@@ -54,8 +54,9 @@ local leave = merge.effect_in_one(function(state, with)
   return { node_id = id or "", addresses = {} }
 end)
 
--- An engine gives its part of the swarm 15 s to stop, and then answers "context deadline exceeded". It has not left, but cannot take part in the swarm either
--- (seen on a busy machine with Docker Engine 20.10.24; Stop in https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go). So quorate retries.
+-- An engine waits 15 s for its swarm component to stop, and then answers "context deadline exceeded". The engine has then not left, but cannot take part in the
+-- swarm either (seen on a busy machine with Docker Engine 20.10.24; Stop in https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go). So
+-- quorate retries.
 local attempts = 4
 
 return action {
@@ -117,7 +118,8 @@ return action {
     if its.LocalNodeState == "locked" then
       return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then let it leave")
     end
-    -- An engine with an error may report neither its node ID nor its role. It can be a manager, so it leaves only if another manager has the state of the swarm.
+    -- An engine with an error may report neither its node ID nor its role (Info in https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). This
+    -- engine could be a manager, so it leaves only if another manager has the state of the swarm.
     local hides_id = with.node_id and id == "" and its.LocalNodeState == "error"
     if with.node_id and id ~= with.node_id and not hides_id then
       return ctx.fail(node .. ": its node ID is " .. (id == "" and "not known" or id) .. ", and the step expects " .. with.node_id .. ", so it does not leave")
@@ -147,7 +149,7 @@ return action {
         end)
       end
     end
-    -- The engine forgets its addresses when it leaves, and a later join needs them.
+    -- A later join needs the engine's addresses, but leaving deletes the file that has them (see read_addresses.lua).
     local addresses = swarm.read_addresses(ctx, node, answer.body, swarm.read_engine_files(ctx, node, answer.body))
     ctx.progress("leaving")
     local left

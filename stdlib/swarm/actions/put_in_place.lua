@@ -1,4 +1,4 @@
--- Replace the swarm folder of a node, whose engine is stopped, by the folder that swarm.unpack has unpacked. The old folder is renamed, never deleted.
+-- Replace the swarm folder of a node by the folder that swarm.unpack has unpacked. The node's engine must be stopped. The old folder is renamed, never deleted.
 
 local control = library "engine_control"
 

@@ -45,8 +45,8 @@ local function refuse_unsupported(ctx, via, release, services)
   end
 end
 
--- Lists the objects of the swarm when the engine has no copy of a removed network that is wanted. Until then, the engine refuses to create a network with this
--- name (seen on Docker Engine 20.10.24 and 28.5.2).
+-- Waits until the engine has deleted its copies of removed networks with the names in `wanted`, and then lists the objects of the swarm. While a copy exists,
+-- the engine refuses to create a network with the same name (seen on Docker Engine 20.10.24 and 28.5.2).
 local function list_without_copies(ctx, via, engine, wanted)
   local copies
   local raw = lib.poll(ctx, 120, 2, function()

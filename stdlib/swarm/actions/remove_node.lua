@@ -1,5 +1,5 @@
 -- Delete the record of a node that is gone: DELETE /nodes/{id}. The ID is needed, because two records can have the same host name.
--- An engine refuses to delete the record of a node that is Ready, or of a member of Raft, which must be demoted first (RemoveNode in
+-- An engine refuses to delete the record if the node is Ready or is a member of Raft. A member must be demoted first (RemoveNode in
 -- https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go). As long as lost managers could return together, their records must stay. Without
 -- these records, the returned managers would elect their own leader (seen on Docker Engine 20.10.24).
 
@@ -31,7 +31,7 @@ return action {
   inputs   = { node_id = { type = "string", required = true, description = "ID of the record" },
                name = { type = "string", description = "name of the node, for messages" },
                left = { type = "boolean", default = false, description = "the node has just left the swarm, so it cannot return with its old state" },
-               may_return = { type = "boolean", description = "the node needs an attestation, even if the engine of its machine is in no swarm or is another node" },
+               may_return = { type = "boolean", description = "the node needs an attestation, even if the engine of its machine is in no swarm or has another node ID" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   changes  = { "swarm" },
   destroys = "the node's record with its labels",

@@ -2,7 +2,8 @@
 
 local objects = library "objects"
 
--- Predicts where the tasks run. New tasks go to the ready, active nodes with the fewest tasks. The nodes with the most tasks lose tasks first.
+-- Predicts where the tasks run. The prediction assumes that new tasks go to the ready, active nodes with the fewest tasks. It also assumes that the nodes with
+-- the most tasks lose tasks first.
 local function respread(s, service, replicas)
   if not service.spread then return end
   local nodes = sorted(keys(filter(s.nodes, function(n) return n.state == "ready" and n.availability == "active" end)))

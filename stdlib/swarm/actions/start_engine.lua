@@ -1,15 +1,16 @@
--- Start the engine of a node by the command of the site, wait until it answers, remove the timer of swarm.stop_engine, and unlock the engine if possible.
+-- Start the engine of a node with the site's command, and wait until the engine answers. Then remove the timer of swarm.stop_engine, and unlock the engine if
+-- possible.
 -- A manager of an autolocked swarm is locked after every start (https://docs.docker.com/engine/swarm/swarm_manager_locking/). While the swarm has its quorum,
 -- another manager returns the unlock key. The key is sent to the engine only.
 
 local control = library "engine_control"
 
 return action {
-  summary  = "Start the engine of a node by a command of the site, and unlock it if another manager returns the key",
+  summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",
   describe = "start the engine of ${node}",
   inputs   = { node = { type = "node", required = true, description = "node that has the engine" },
                command = { type = "list", items = "string", default = { "systemctl", "start", "docker" },
-                           description = "command that starts the engine; runs on the node, or on this machine if a word contains {node}, which stands for the node's name" },
+                           description = "command that starts the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },
                root = { type = "string", description = "DockerRootDir of the engine, if known" },
                locked = { type = "boolean", default = false, description = "the swarm is autolocked" },
                restored = { type = "boolean", default = false, description = "the swarm folder comes from a backup, so the swarm has no leader yet" } },

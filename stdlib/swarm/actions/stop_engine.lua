@@ -1,4 +1,4 @@
--- Stop the engine of a node by the command of the site, and wait until its process has ended and its socket refuses connections.
+-- Stop the engine of a node with the site's command. Wait until the engine's process has ended and its socket refuses connections.
 -- The containers of the node stop, too. The default command also stops docker.socket, because otherwise the next request would start the engine again. The
 -- outputs are for the manifest of a backup, and are read before the engine stops. A timer starts the engine again if quorate dies (engine_control).
 
@@ -18,7 +18,8 @@ local function risk(ctx, own, only_manager)
   if own.ControlAvailable == nil or not own.LocalNodeState then return "its engine does not report whether it is a manager" end
   -- A worker takes no part in Raft. A manager that is "pending" can take part, even if its ControlAvailable is false.
   if not own.ControlAvailable and own.LocalNodeState ~= "pending" then return nil end
-  -- Managers forward GET /nodes to the leader, so the answer is the leader's view. A manager that reports the loss of the quorum does not reach the leader.
+  -- Managers forward GET /nodes to the leader (see swarm.ask_managers), so the answer is the leader's view. A manager that reports the loss of the quorum does
+  -- not reach the leader.
   local engines = ctx.all(map(ctx.nodes, function(_, name)
     return function() return (swarm.ask_engine(ctx, name)) end
   end))
@@ -52,7 +53,7 @@ local function bears(s, with)
   return s.quorum.held and (swarm.keeps_quorum_without(s, with.node) or (s.quorum.voters == 1 and with.only_manager ~= false))
 end
 
--- Starts the engine again after it could not be stopped, and removes the timer if the engine answers. → whether it answers
+-- Starts the engine again after a failed stop, and removes the timer if the engine answers. → whether the engine answers
 local function start_again(ctx, node, start, timer)
   control.run(ctx, node, start)
   local up = lib.poll(ctx, 60, 1, function() return ctx.docker(node):get("/_ping", { timeout = 30 }).ok end)
@@ -61,14 +62,14 @@ local function start_again(ctx, node, start, timer)
 end
 
 return action {
-  summary  = "Stop the engine of a node by a command of the site, if the swarm keeps its quorum without it",
+  summary  = "Stop the engine of a node with a command of the site, if the swarm keeps its quorum without this engine",
   describe = "stop the engine of ${node}",
   inputs   = { node = { type = "node", required = true, description = "node that has the engine" },
                command = { type = "list", items = "string", default = { "systemctl", "stop", "docker.socket", "docker" },
-                           description = "command that stops the engine; runs on the node, or on this machine if a word contains {node}, which stands for the node's name" },
+                           description = "command that stops the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },
                start_command = { type = "list", items = "string",
-                                 description = "command by which a timer starts the engine again if quorate does not renew the timer within 90 s; without this input, the timer waits for an hour, and then runs the stop command with 'start' instead of 'stop'" },
-               only_manager = { type = "boolean", default = true, description = "whether the only manager of a swarm may be stopped, which is an outage" } },
+                                 description = "command that starts the engine again. A timer runs it if quorate does not renew the timer within 90 s. Without this input, the timer waits for an hour, and then runs the stop command with 'start' instead of 'stop'" },
+               only_manager = { type = "boolean", default = true, description = "allow stopping the only manager of a swarm, although this causes an outage" } },
   outputs  = { root = { type = "string", description = "DockerRootDir of the engine" }, engine = { type = "string", description = "version of the engine" },
                address = { type = "string", description = "address of the node in the swarm" }, cluster_id = { type = "string", description = "ID of the swarm" },
                autolock = { type = "boolean", description = "whether the swarm is autolocked" } },
@@ -113,13 +114,13 @@ return action {
     -- The next steps need the engine's folder, so check that a shell can reach it before the engine is stopped.
     local pids, why = control.processes(ctx, node, known.root)
     if not pids then return refuse("quorate could not find its folder " .. known.root .. " and its process through a shell (" .. why .. ")") end
-    if #pids == 0 then return refuse("no engine has files open in " .. known.root .. ", so quorate could not see when its process has ended") end
+    if #pids == 0 then return refuse("no engine has files open in " .. known.root .. ", so quorate would not be able to detect the end of its process") end
     local danger = risk(ctx, swarm, with.only_manager)
     if danger then return refuse("the swarm could lose its quorum: " .. danger) end
     local start, timer = with.start_command or control.start_command(with.command), nil
     if start then
       timer, why = control.set_timer(ctx, node, known.root, start)
-      if not timer then return refuse("the timer that starts it if quorate dies cannot be set: " .. tostring(why)) end
+      if not timer then return refuse("quorate could not set the timer that starts the engine if quorate dies: " .. tostring(why)) end
     else
       ctx.log(node .. ": nothing will start its engine if quorate dies, because no start_command is given")
     end

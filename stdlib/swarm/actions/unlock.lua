@@ -11,7 +11,8 @@ local function find_record(records, name)
   end
 end
 
--- If no engine knows the managers, each locked engine counts as one, because only managers are locked.
+-- If no engine knows the managers, each locked engine counts as a manager, because only managers can be locked
+-- (https://docs.docker.com/engine/swarm/swarm_manager_locking/).
 local function assume_managers(s)
   for name, e in pairs(s.engines) do
     if e.answers and e.local_state == "locked" then

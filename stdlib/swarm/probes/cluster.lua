@@ -67,8 +67,8 @@ local function read_names(ctx, engines)
   return r
 end
 
--- The name of a record in the site, or nil. If an engine reports the ID of the record, the name of this engine is used. Otherwise, the name is found by the
--- record's address, unless the engine with this name belongs to a record with another address. Host names are not used, because machines can share them.
+-- The name of a record in the site, or nil. If an engine reports the ID of the record, the name of this engine is used. Otherwise, the function looks up the
+-- record's address. It ignores the result if that engine belongs to a record with another address. Host names are not used, because machines can share them.
 -- `addresses`: the addresses of all records, by ID.
 local function name_of(names, engines, id, addresses)
   if names.ids[id] then return names.ids[id] end
@@ -79,7 +79,7 @@ local function name_of(names, engines, id, addresses)
   return (not theirs or address.same_host(theirs, addresses[id])) and name or nil
 end
 
--- Sets `shared_host` in all records whose host name another record has, too.
+-- Sets `shared_host` in all records that share their host name with another record.
 local function mark_shared(records)
   local first = {}
   for id, r in pairs(records) do
@@ -148,7 +148,8 @@ local function reasons(tasks)
   return #r == 0 and newest and list{ "the last failed task: " .. newest.Status.Err } or take(sorted(r), 3)
 end
 
--- Sets `last_services` in the records of nodes that are down. The last reported state of a task on a lost node stays "running".
+-- Sets `last_services` in the records of nodes that are down. The last reported state of a task on a lost node stays "running" (seen on Docker Engine
+-- 20.10.24).
 local function add_last_services(nodes, services, tasks)
   for name, s in pairs(services) do
     for _, t in ipairs(tasks[s.id] or list{}) do
@@ -270,8 +271,8 @@ local function read_autolock(s)
   return s.cluster.autolock
 end
 
--- Reads what the leader `id` knows: the members of Raft, the nodes, the services and the settings of its swarm. `l`: this leader, from
--- swarm.observe_leadership. → the parts of the state that describe one swarm
+-- Reads the members of Raft, the nodes, the services and the settings of the swarm of the leader `id`. `l`: this leader, from swarm.observe_leadership. → the
+-- parts of the state that describe one swarm
 local function read_swarm(ctx, names, engines, id, l)
   local voice = find(l.named_by, function(name) return engines[name].node_id == id end) or l.named_by[1]
   local r = { cluster = { autolock = "unknown", id = engines[voice].cluster_id }, managers = read_managers(names, engines, l) }
@@ -323,7 +324,7 @@ local function run(ctx)
     if name then engines[name].snapshot_bytes = read_snapshot_size(ctx, name, engines[name]) end
   else
     s.managers = read_managers(names, engines)
-    s.cluster.autolock = read_autolock(s) -- without a quorum, GET /swarm fails, so only the engines show whether autolock is on
+    s.cluster.autolock = read_autolock(s) -- GET /swarm needs a quorum, so take the autolock setting from the state of the engines
   end
   lib.recount(s, found.why or main and votes(main))
   s.leader, s.quorum.held = leader, found.held

@@ -1,7 +1,7 @@
--- Install UCP from a backup: `docker/ucp restore < FILE`, on a manager of a swarm without UCP, or on an engine in no swarm. On that engine, the tool also
--- creates a swarm. All parts of an old UCP must be removed from the nodes first, and the image must have the major and minor version of the backup
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/admin/disaster-recovery/restore-ucp.html). Machines that do not answer and were possibly
--- managers could return with the old UCP, so each of these machines needs an attestation.
+-- Install UCP from a backup: `docker/ucp restore < FILE`, on a manager of a swarm without UCP, or on an engine in no swarm. If the engine is in no swarm, the
+-- tool also creates a swarm. All parts of an old UCP must be removed from the nodes first, and the image must have the major and minor version of the backup
+-- (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/admin/disaster-recovery/restore-ucp.html). A former manager could return with the old UCP.
+-- So each machine that does not answer needs an attestation if it may have been a manager.
 
 local products = library "products"
 
@@ -85,7 +85,7 @@ return action {
   done = function(state, with)
     local u, e = state.ucp, state.swarm.engines[with.node]
     if lib.busy(u) then return "pending" end
-    -- Only an engine that answers can show that nothing was installed.
+    -- quorate can only confirm that nothing was installed if the engine answers.
     if not lib.installed(u) then return (u.doubt == "parts" or (u.leftovers or {})[with.node] == nil) and "pending" end
     local m = u.managers[with.node]
     if not m or m.ping ~= "healthy" then return "pending" end

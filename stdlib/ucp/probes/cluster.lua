@@ -22,7 +22,7 @@ return probe {
       "`installed`")),
     doubt = evidence(words({ "silence", "parts", "url", "product" }, "why it is not known whether UCP is installed: machines do not answer, only some parts " ..
       "of UCP exist, `url` belongs to another cluster, or `url` belongs to another product; absent if it is known")),
-    other = evidence(text("the product whose answers `url` gives instead of UCP's, such as MKE 4")),
+    other = evidence(text("the product that answers at `url` instead of UCP, such as MKE 4")),
     quorum = majority("quorum of ucp-kv"), auth = majority("quorum of ucp-auth-store"),
     managers = { type = "map", description = "managers of the swarm, and machines with the data of a manager of UCP, by inventory name",
       of = { type = "map", keys = {
