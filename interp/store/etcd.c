@@ -80,13 +80,13 @@ static int64_t short_patience(const struct etcd_spec *spec) {
     return spec->patience_ms < asker_patience_ms ? spec->patience_ms : asker_patience_ms;
 }
 
-/* Writes one batch. After a failure, quorate sends no later batches. */
+/* Writes one batch. After a failure, quorate does not send any more batches. */
 static void commit(void *ud, const struct batch *b) {
     struct etcd *s = ud;
     pthread_mutex_lock(&s->lock);
     struct arena *a = arena_new();
     const char *why = "";
-    etcd_net_patience(s->net, s->spec.patience_ms); /* retry an append for longer than other requests, because users wait for the other answers */
+    etcd_net_patience(s->net, s->spec.patience_ms); /* appends run in the background, so quorate retries them for longer than requests that a user waits for */
     if (!etcd_commit(s, a, b, &why))
         queue_break(&s->queue, why);
     etcd_net_patience(s->net, short_patience(&s->spec));

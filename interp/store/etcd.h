@@ -1,4 +1,4 @@
-/* etcd.h: a journal in etcd, which several machines can share. All keys begin with "quorate/", or with the prefix in the URL and "/".
+/* etcd.h: a journal in etcd, which several machines can share. All keys begin with "PREFIX/". The URL sets PREFIX (default: quorate).
  *
  *   runs/RUN           "TIME TOKEN": creation of the run  plans/PLAN         the run that used the plan
  *   head/RUN           "SEQ TOKEN": the last record       owner/RUN          the process that holds the run (with a lease)

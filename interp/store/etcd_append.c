@@ -57,8 +57,8 @@ static bool moved(struct etcd *s, struct arena *a, const char *run_id, const str
     return false;
 }
 
-/* Reports that the run has lost the lock of its site. This happens, for example, if the lease expired while the machine slept or had no network, and another
- * run then took the lock. Returns false. */
+/* Reports that the run has lost the lock of its site. For example, the lease can expire while the machine sleeps or has no network. Another run can then take
+ * the lock. Returns false. */
 static bool lost_site(struct etcd *s, struct arena *a, const char *run_id, const struct etcd_kv *taken, const char **ret_why) {
     struct store_owner by;
     const char *now = "the lock was removed";
@@ -68,7 +68,7 @@ static bool lost_site(struct etcd *s, struct arena *a, const char *run_id, const
     return false;
 }
 
-/* records: the number of records that were sent, perhaps without success. Returns false. */
+/* records: how many records this process has sent. They may not have arrived. Returns false. */
 static bool cannot(struct etcd *s, struct arena *a, enum etcd_end end, const char *why, size_t records, const char **ret_why) {
     static const char *const hints[] = {
         [ETCD_REFUSED] = "",
@@ -123,8 +123,8 @@ static bool put_some(struct etcd *s, struct arena *a, const struct batch *b, str
             return lost_site(s, a, b->run_id, &taken, ret_why);
         if (now.mod != r->mod || !r->hold || holder.key || tries)
             return moved(s, a, b->run_id, &holder, now.mod == r->mod, ret_why);
-        /* The lease has expired, for example because the machine slept or had no network. No other process holds the run or has changed its head, so hold the
-         * run again. */
+        /* The lease has expired, for example because the machine slept or had no network. No other process holds the run or has changed its head, so this
+         * process takes the run again. */
         const struct store_owner *other = NULL;
         const enum etcd_end held = etcd_hold(s, a, b->run_id, &other, ret_why);
         if (held != ETCD_OK)

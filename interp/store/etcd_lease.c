@@ -78,7 +78,7 @@ enum etcd_end etcd_lease_new(struct etcd_net *n, struct arena *a, const struct e
         return end;
     }
     struct etcd_spec mine = *spec;
-    mine.patience_ms = 0; /* usually only one round of short requests, because etcd_lease_free waits for the running request */
+    mine.patience_ms = 0; /* do not retry, because etcd_lease_free must wait until the current request has ended */
     l->net = etcd_net_new(&mine);
     pthread_mutex_init(&l->lock, NULL);
     pthread_condattr_t attr;

@@ -28,7 +28,7 @@ struct etcd_net {
     struct etcd_spec spec;
     struct member members[max_members];
     size_t n, current;
-    char *token; /* token of the login. NULL: not logged in */
+    char *token; /* the authentication token from etcd. NULL: not logged in */
     struct buf notes;
     int64_t ms; /* timeout of the next request */
     atomic_bool stop;
@@ -231,8 +231,8 @@ static enum verdict ask_member(struct etcd_net *n, struct arena *a, struct membe
     return NEXT;
 }
 
-/* Call this after a member has answered. Reports the members that did not answer. If quorate cannot connect to a member, quorate does not report slow members,
- * because the slow members were probably waiting for the election of a new leader. */
+/* Call this after a member has answered. Reports the members that did not answer. If one member is unreachable, the slow members were probably waiting for a
+ * leader election. In this case, quorate does not report the slow members. */
 static void note_silent(struct etcd_net *n) {
     bool gone = false;
     for (size_t i = 0; i < n->n; i++)
@@ -246,7 +246,7 @@ static void note_silent(struct etcd_net *n) {
     }
 }
 
-/* Whether TLS failed with all members, so that another round does not help. */
+/* Whether TLS failed with all members. In this case, a retry does not help. */
 static bool all_distrusted(const struct etcd_net *n) {
     for (size_t i = 0; i < n->n; i++)
         if (!n->members[i].distrusted)

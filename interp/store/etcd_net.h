@@ -1,8 +1,8 @@
 /* etcd_net.h: sends requests to an etcd cluster through its JSON gateway. If a member does not answer, the request goes to the next member. Requests
  * block. Each struct etcd_net has its own event loop, so any thread may use it, but only one thread at a time.
  *
- * An answer can get lost. So quorate sometimes sends a request several times, also to different members. Each request that writes keys is a transaction that
- * can only succeed once. If its conditions do not hold, its `failure` branch shows whether an earlier attempt has succeeded. */
+ * An answer can get lost. So quorate may send the same request several times, and to different members. Each request that writes keys is a transaction that
+ * can only succeed once. If the conditions of the transaction are false, its `failure` branch shows whether an earlier attempt has succeeded. */
 #ifndef STORE_ETCD_NET_H
 #define STORE_ETCD_NET_H
 
@@ -24,7 +24,7 @@ enum etcd_end {
     ETCD_OK,
     ETCD_REFUSED, /* a member refused the request, or libcurl cannot be loaded. Asking other members would not help */
     ETCD_LARGE,   /* the request or the answer is too large */
-    ETCD_NOBODY,  /* no member with a connection to a majority answered in time. etcd may have carried out the request, or may still do so */
+    ETCD_NOBODY,  /* all members timed out, were unreachable or had no quorum. etcd may have carried out the request, or may still do so */
 };
 
 struct etcd_net;

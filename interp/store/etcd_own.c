@@ -44,7 +44,8 @@ enum etcd_end etcd_hold(struct etcd *s, struct arena *a, const char *run_id, con
         enum etcd_end end = have_lease(s, a, ret_why);
         if (end == ETCD_OK)
             end = try_hold(s, a, run_id, if_mod, &found, &ours, ret_why);
-        if (end == ETCD_REFUSED && strstr(*ret_why, "lease not found")) { /* the lease has expired, but its thread has not noticed this yet */
+        /* the lease has expired, but the thread that renews it has not detected the expiry yet */
+        if (end == ETCD_REFUSED && strstr(*ret_why, "lease not found")) {
             etcd_lease_free(s->lease, NULL);
             s->lease = NULL;
             continue;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { page = 512, heads_page = 40 }; /* page: records per request. heads_page: runs per request, with two reads for each run */
+enum { page = 512, heads_page = 40 }; /* page: records per request. heads_page: runs per request (each run needs two reads) */
 
 /* Reads keys. If the answer is too large, requests fewer keys. */
 static enum etcd_end get_page(struct etcd *s, struct arena *a, struct etcd_range range, struct etcd_kv **ret, size_t *ret_n, bool *ret_more, const char **ret_why) {
@@ -107,7 +107,7 @@ bool etcd_read(struct store *store, const char *run_id, struct arena *a, struct 
 
 /* ---- the list of runs ---- */
 
-/* Reads the first and the last record of several runs in one request. Only records in pieces need more requests. */
+/* Reads the first and the last record of several runs in one request. More requests are needed only if a record is stored in pieces. */
 static enum etcd_end ends_of(struct etcd *s, struct arena *a, struct store_run *runs, size_t n, const char **ret_why) {
     struct etcd_txn t;
     struct etcd_result res = {0};

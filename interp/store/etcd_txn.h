@@ -1,4 +1,4 @@
-/* etcd_txn.h: builds and sends etcd transactions, and reads their results. A transaction has conditions. If all conditions hold, etcd carries out the
+/* etcd_txn.h: builds and sends etcd transactions, and reads their results. A transaction has conditions. If all conditions are true, etcd carries out the
  * operations in `success`. Otherwise, etcd carries out the reads in `failure`. */
 #ifndef STORE_ETCD_TXN_H
 #define STORE_ETCD_TXN_H
@@ -38,8 +38,8 @@ enum etcd_end txn_run(struct etcd_net *n, struct arena *a, const struct etcd_txn
 /* Returns the key that operation i of the executed branch has read. */
 struct etcd_kv txn_found(struct arena *a, const struct etcd_result *r, size_t i);
 
-/* Selects all keys from `from` up to `to`, without `to` itself. If `to` is NULL, selects only the key `from`. The result has at most `limit` keys (0: no
- * limit), sorted by key. With by_created, the newest key comes first. With keys_only, the values are empty. */
+/* Selects all keys in the range from `from` (inclusive) to `to` (exclusive). If `to` is NULL, selects only the key `from`. The result has at most `limit` keys
+ * (0: no limit), sorted by key. With by_created, the newest key comes first. With keys_only, the values are empty. */
 struct etcd_range {
     const char *from, *to;
     int64_t limit;

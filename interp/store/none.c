@@ -32,7 +32,7 @@ static void answer_due(void *ud) {
     an->done(an->ud, true, NULL);
 }
 
-/* Calls `done` later from the loop, because callers expect that this function returns before `done` is called. */
+/* Callers expect this function to return before `done` runs, so the loop calls `done` later. */
 static void none_append(struct store *s, const char *run_id, const char *const *json, size_t n, store_done *done, void *ud) {
     (void)run_id, (void)json, (void)n;
     struct none *x = (struct none *)s;

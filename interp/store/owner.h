@@ -14,10 +14,10 @@ struct store_owner {
     int64_t pid;
     int64_t since;     /* milliseconds since 1970 */
     const char *machine; /* hash of the machine's ID, or "" if the machine has no ID */
-    const char *boot;  /* ID of the machine's boot in which the process started */
+    const char *boot;  /* the machine's boot ID when the process started */
     const char *space; /* PID namespace of the process. In another PID namespace, pid can belong to another process */
-    int64_t started;   /* start time of the process, in clock ticks since the boot. A different start time shows that pid belongs to a new process now */
-    const char *token; /* a new text for each time that the process takes a run or the lock of a site. May be "" */
+    int64_t started;   /* start time of the process, in clock ticks since the boot. If the start time differs, a new process has reused pid */
+    const char *token; /* changes each time the process takes a run or the lock of a site. May be "" */
 };
 
 /* Describes this process. */

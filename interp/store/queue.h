@@ -20,9 +20,9 @@ struct queue {
     void (*write)(void *ud, const struct batch *b);
     void (*written)(void *ud); /* called on the loop, before the callbacks of the batches. May be NULL */
     void *ud;
-    bool together; /* call `write` with all waiting batches. false: with one batch at a time */
+    bool together; /* true: `write` gets all waiting batches. false: `write` gets one batch at a time */
     /* the next fields are private */
-    bool broken;   /* a write has failed. quorate writes no later batches, because the journal would have a gap */
+    bool broken;   /* a write has failed. quorate does not write later batches, because the journal would have a gap */
     char message[1024];
     struct batch *waiting, **waiting_end, *under_way;
 };

@@ -69,7 +69,7 @@ static bool write_owner(int fd, const char *run_id) {
 
 static void cannot(const char *what, const char *path, struct err *err) {
     struct diag *d = err_add(err, mark_none(), "journal", "cannot %s %s: %s", what, path, strerror(errno));
-    diag_hint(err, d, "quorate stores there which process uses the run or the site");
+    diag_hint(err, d, "quorate needs this path to record which process uses the run or the site");
 }
 
 static bool is_held(const struct run_locks *h, const char *id) {

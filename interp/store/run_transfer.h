@@ -1,4 +1,4 @@
-/* run_transfer.h: exports a run as a file of JSON Lines, and reads this file, to copy the run from one journal to another. The file has these lines:
+/* run_transfer.h: copies a run from one journal to another through a file of JSON Lines. The file has these lines:
  *
  *   {"type":"export","format":"1.0","run":"ID","records":N}
  *   … N records as they are in the journal …
@@ -22,7 +22,7 @@ struct moved {
 };
 
 void transfer_print(const char *run_id, const char *const *records, size_t n, struct buf *out);
-/* Reads an exported run. Checks the checksum, and that each record is a JSON map, but not the fields of the records. */
+/* Reads an exported run. Verifies the checksum, and checks that each record is a JSON map. Does not check the fields of the records. */
 bool transfer_parse(struct arena *a, const struct source *src, struct moved *ret, struct err *err);
 void transfer_digest(const char *const *records, size_t n, char ret_hex[65]);
 

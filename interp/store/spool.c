@@ -22,7 +22,7 @@ struct spooled {
     int64_t after;
     const char **records;
     size_t n;
-    size_t whole; /* bytes of the complete lines */
+    size_t whole; /* total length of the complete lines, in bytes */
 };
 
 /* Reads {"seq":N,"record":…}. Returns the text of the record without any change. */
@@ -158,7 +158,7 @@ size_t spool_write(const char *run_id, int64_t after_seq, const char *const *jso
     const char *path = spool_path(a, run_id);
     bool ok = load(a, path, &s, err);
     if (ok && s.n && after_seq != s.after + (int64_t)s.n)
-        ok = bad(path, err, "has records of the same run that do not come directly before the new ones");
+        ok = bad(path, err, "has records of this run, but the new records do not directly follow them");
     struct buf lines = BUF_INIT;
     for (size_t i = 0; ok && i < n; i++)
         buf_printf(&lines, "{\"seq\":%" PRId64 ",\"record\":%s}\n", after_seq + 1 + (int64_t)i, json[i]);

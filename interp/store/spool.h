@@ -7,17 +7,17 @@
 
 #include "store/store.h"
 
-/* Keeps n records that follow record after_seq of the run. The next call must continue with the next record. Returns the number of records that were
- * kept. If quorate could not keep all n records, the last records are missing, and err has the reason. */
+/* Writes n records to the spool file. They follow record number after_seq of the run. The next call must continue with the next record. Returns the number of
+ * written records. If this number is less than n, the last records are missing, and err has the reason. */
 size_t spool_write(const char *run_id, int64_t after_seq, const char *const *json, size_t n, struct err *err);
-/* Compares the kept records with the n `records` of the journal. *ret has the *ret_n kept records that the journal does not have. Adds an error (code
- * spool-conflict) if the journal has lost records, has other records in place of the kept records, or has newer records after the kept records. */
+/* Compares the spool file with the n `records` of the journal. *ret gets the spooled records that are missing in the journal, and *ret_n gets their number.
+ * Adds an error (code spool-conflict) if the journal has lost records, differs from the spool file, or continues after the last spooled record. */
 bool spool_missing(const struct store *s, const char *run_id, struct arena *a, const struct store_record *records, size_t n, const char *const **ret,
                    size_t *ret_n, struct err *err);
-/* Appends the kept records that the journal does not have, and removes the file. *ret_n is the number of appended records. After an error, the file
+/* Appends the missing records from the spool file to the journal, and removes the file. *ret_n is the number of appended records. After an error, the file
  * stays. The caller should hold the run. */
 bool spool_reconcile(struct store *s, const char *run_id, size_t *ret_n, struct err *err);
-/* Returns the path of the run's file, for messages. The file does not always exist. */
+/* Returns the path of the run's file, for messages. The file may not exist. */
 const char *spool_path(struct arena *a, const char *run_id);
 
 #endif

@@ -297,7 +297,7 @@ bool sqlite_open(struct arena *a, struct loop *loop, const char *path, const cha
             return false;
         }
     }
-    char *real = memory ? NULL : realpath(path, NULL); /* all symbolic links to a journal must lead to the same folder for run_locks_new */
+    char *real = memory ? NULL : realpath(path, NULL); /* a journal must have only one folder for lock files, even if it is opened through a symbolic link */
     if (real)
         path = arena_strdup(a, real);
     free(real);

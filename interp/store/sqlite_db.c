@@ -17,7 +17,7 @@ struct db {
     struct db_spec spec;
     sqlite3 *sqlite;
     bool is_unlocked;   /* the database was opened without locks */
-    struct stat opened; /* the file before it was opened without locks */
+    struct stat opened; /* status of the file before quorate opened it without locks */
 };
 
 /* ---- errors ---- */
@@ -203,8 +203,8 @@ static bool is_unwritable(struct arena *a, const char *path) {
 }
 
 /* Opens a journal in a read-only folder, where SQLite cannot create the index of the WAL. If there is a WAL, the locking mode EXCLUSIVE makes SQLite use an
- * index in memory (https://sqlite.org/wal.html). Without a WAL, the database file has all data. Neither way takes locks, but another user may be allowed to
- * write. db_check_read detects a change of the database file. */
+ * index in memory (https://sqlite.org/wal.html). Without a WAL, the database file has all data. In both cases, SQLite takes no locks, although another user may
+ * have write access. db_check_read detects a change of the database file. */
 static bool open_unwritable(struct db *db) {
     const char *path = db->spec.path;
     struct buf name = BUF_INIT;

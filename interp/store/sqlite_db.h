@@ -23,8 +23,8 @@ bool db_open(struct arena *a, const struct db_spec *spec, struct db **ret, struc
 void db_close(struct db *db);
 /* Adds the last error of SQLite to err, with a hint. Returns false. */
 bool db_fail(struct db *db, struct err *err, const char *what);
-/* Call this function after reading. ok: the statements have succeeded. Returns false with an error if a statement has failed, or if another process has
- * changed a database that quorate could not lock. */
+/* Call this function after reading. ok: the statements have succeeded. Returns false with an error if a statement has failed. Also fails if quorate could not
+ * lock the database and another process has changed it. */
 bool db_check_read(struct db *db, bool ok, struct err *err);
 /* Writes the last error of SQLite and the hint into `text`, as one line. */
 void db_failure(struct db *db, const char *what, char *text, size_t size);

@@ -1,10 +1,10 @@
 /* store.h: the interface of journals. A journal has an append-only log of records for each run.
  *
- * A record is a JSON text. The store numbers the records of each run (1, 2, …). append works in the background. When it calls `done` with ok, the records
+ * A record is a JSON text. The store numbers the records of each run (1, 2, …). append works in the background. When append calls `done` with ok, the records
  * are safe on disk. Only then may quorate start the actions that these records announce.
  *
  * The store appends the batches of a run in the order of the calls. Readers see each batch completely or not at all, even if the store must send the batch
- * in several parts. If the connection to the store fails during an append, the store may have the records nevertheless. In this case, the error message
+ * in several parts. If the connection to the store fails during an append, the store may still have saved the records. In this case, the error message
  * says that the outcome is unknown. Read the run to find out whether the store has the records. After a failed append, all later appends through the same
  * struct store fail, too.
  *
@@ -50,19 +50,19 @@ struct store_ops {
     /* Holds the run until disown, close or the end of the process. The run need not exist yet. If another process holds the run, adds an error that names
      * the process, its machine and the time (code run-held). To resume a run, first call own, then read.
      *
-     * If the holder crashes, a file lock ends at once. A lease in etcd expires some time after the last contact with the holder. But a process on the
-     * same machine sees that the holder has ended, and does not wait for the lease. */
+     * If the holder crashes, the kernel releases a file lock immediately. A lease in etcd expires some time after the last contact with the holder. But a
+     * process on the same machine sees that the holder has ended, and does not wait for the lease. */
     bool (*own)(struct store *s, const char *run_id, struct err *err);
     void (*disown)(struct store *s, const char *run_id); /* does nothing if this process does not hold the run */
     /* Finds the process that holds a run. *ret is NULL if the run is free. */
     bool (*owner)(struct store *s, const char *run_id, struct arena *a, const struct store_owner **ret, struct err *err);
     /* The next three functions exist only if `excludes` is set.
      *
-     * Takes the lock of a site for a run that this process holds. Two runs cannot have the lock of the same site at the same time. If another run has
-     * the lock, and a process works on that run, returns false, and *ret_by is that run. After an error, returns false with an empty *ret_by. If the last
-     * run that had the lock broke off, returns true, and *ret_by is the last run. */
+     * Takes the lock of a site for a run that this process holds. Two runs cannot have the lock of the same site at the same time. Returns false if another run
+     * has the lock and a process works on that run. *ret_by is then the other run. After an error, returns false with an empty *ret_by. If the previous holder
+     * of the lock did not finish, returns true and sets *ret_by to that run. */
     bool (*take_site)(struct store *s, const char *site_id, const char *run_id, struct site_taker *ret_by, struct err *err);
-    /* Releases the lock of the site. With broke_off, the journal still names this run, as if the process had died. So the next run learns that this run did
+    /* Releases the lock of the site. With broke_off, the journal still names this run, as if the process had died. So the next run can detect that this run did
      * not finish. */
     bool (*give_site)(struct store *s, const char *site_id, bool broke_off, struct err *err);
     /* Finds the run that has the lock of the site. */
@@ -74,7 +74,7 @@ struct store {
     const struct store_ops *ops;
     const char *url;
     struct loop *loop; /* NULL: no records can be appended */
-    bool excludes;     /* other processes can use the store, and `own` keeps them from using the same run */
+    bool excludes;     /* other processes can use the store, and `own` ensures that only one process uses each run */
     /* Several machines can use the store, and `own` also detects their processes. If false, another machine may have a copy of the journal, and continue
      * the run there. */
     bool shared;
@@ -88,10 +88,10 @@ struct store_spec {
     /* The next fields are only for stores on the network. */
     const char *ca, *cert, *key;     /* files, or NULL */
     const char *username, *password; /* may be NULL */
-    int64_t patience_ms;             /* quorate repeats a failed append until this time is over. Default: 20 s. For other requests: at most 6 s */
+    int64_t patience_ms;             /* how long quorate retries a failed append. Default: 20 s. For other requests: at most 6 s */
     int64_t lease_ms;                /* how long a run stays held after the last contact with its holder. Default: 30 s */
-    /* Called with messages for the user, for example about an etcd member that does not answer. Called from the loop or during a call of the store. May be
-     * NULL. */
+    /* Called with messages for the user, for example about an etcd member that does not answer. The call comes from the loop or from a function of the store.
+     * May be NULL. */
     void (*note)(void *ud, const char *text);
     void *note_ud;
 };
@@ -109,8 +109,8 @@ bool store_append_wait(struct store *s, const char *run_id, const char *const *j
 const char *store_default_url(struct arena *a);
 /* Returns $XDG_STATE_HOME/quorate, or ~/.local/state/quorate. */
 const char *store_state_dir(struct arena *a);
-/* Creates the missing folders above a file. Only this user can read the new folders. Returns 0, or the first error. If the file then cannot be created
- * with ENOENT, this error is the reason. */
+/* Creates the missing folders above a file. Only this user can read the new folders. Returns 0, or the first error. If creating the file later fails with
+ * ENOENT, the returned error is the real cause. */
 int store_make_folders(struct arena *a, const char *path);
 /* Whether s is a valid run ID: at most 100 letters, digits, '.', '_' and '-', but no '.' or '-' at the beginning. So an ID can be the name of a file. */
 bool store_is_run_id(const char *s);

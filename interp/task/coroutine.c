@@ -38,7 +38,7 @@ void *op_new(lua_State *L, const struct op_kind *kind, size_t size) {
     return op;
 }
 
-/* Ends the coroutine with an error, because the lock is lost and the operation would change something. If an earlier change may have happened, the
+/* Ends the coroutine with an error. Called if an operation would change something after the lock was lost. If an earlier change may have happened, the
  * outcome is unknown. */
 static int op_refuse(lua_State *L, const struct op *op, const char *lost) {
     const struct task *t = op->co->task;
@@ -61,7 +61,7 @@ int op_wait(lua_State *L, struct op *op) {
     if (op->changing && lock && cluster_lock_lost(lock))
         return op_refuse(L, op, cluster_lock_lost(lock));
     if (!lua_isyieldable(L))
-        return luaL_error(L, "a function of ctx cannot wait here: do not call it in a function that a library function such as table.sort calls");
+        return luaL_error(L, "a function of ctx cannot wait here: do not call it in a callback of a library function such as table.sort");
     return lua_yieldk(L, 0, (lua_KContext)op, op_continue);
 }
 
@@ -229,7 +229,7 @@ static void co_fault(struct co *co, int rc) {
     }
     const char *text = d.text;
     size_t place = place_length(text);
-    if (place && !strncmp(text, "quorate:", 8)) { /* a position in quorate's own helpers does not help the user */
+    if (place && !strncmp(text, "quorate:", 8)) { /* a line number in quorate's own Lua helpers is not useful to the user */
         text += place;
         place = 0;
     }

@@ -14,8 +14,8 @@ static const struct host {
       "1 hour with a file. `newest_api` uses the engine's own newest API version, so that a Spec can be written back without losing fields",
       TASK_READ}, host_engine_get},
     {{"engine:post", "(path[, body[, {timeout = seconds, newest_api = true, file = FILE}]])",
-      "sends a request that changes something. A table as body is sent as JSON. `file` sends a tar archive instead of a body. `timeout` and `newest_api` "
-      "are the same as in engine:get", TASK_CHANGE}, host_engine_post},
+      "sends a request that changes something. If the body is a table, it is sent as JSON. `file` sends a tar archive instead of a body. "
+      "`timeout` and `newest_api` are the same as in engine:get", TASK_CHANGE}, host_engine_post},
     {{"engine:delete", "(path[, {timeout = seconds, newest_api = true}])",
       "sends a request that removes something. `timeout` and `newest_api` are the same as in engine:get", TASK_CHANGE}, host_engine_delete},
     {{"engine:attach", "(container[, {start, stdin = FILE, stdin_text, stdout = FILE, timeout}])",
@@ -25,9 +25,10 @@ static const struct host {
       "`stdout` is unobserved if it is longer than 1 MiB. `stderr` has at most the last 256 KiB",
       TASK_CHANGE}, host_engine_attach},
     {{"ctx.http", "{url, method, headers, body, timeout, ca, insecure, user, password, certificate, connect = \"HOST:PORT\"}",
-      "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. A table as body is sent as JSON. Probes can "
-      "only use GET and HEAD. `ca` is a file with CA certificates. `insecure` accepts any certificate. `user` and `password` are for basic authentication. "
-      "`connect` replaces the host and port in the URL for the connection. With `certificate = true`, the answer has the server's certificate",
+      "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. If the body is a table, it is sent as JSON. "
+      "Probes can only use GET and HEAD. `ca` is a file with CA certificates. `insecure` accepts any certificate. `user` and `password` are for basic "
+      "authentication. `connect` replaces the host and port in the URL for the connection. "
+      "With `certificate = true`, the answer has the server's certificate",
       TASK_READ}, host_http},
     {{"ctx.login", "{url, username, password, timeout, ca, insecure}",
       "logs in to UCP and returns {ok, token, status, message, failure}. The token is a secret. `timeout`, `ca` and `insecure` are the same as in ctx.http",
@@ -52,7 +53,8 @@ static const struct host {
       "texts of the files that the option `members` names",
       TASK_READ}, host_archive},
     {{"ctx.write", "(path, text)",
-      "writes a file on the operator's machine, so that other programs never read an incomplete file. Returns true, or nil and the reason", TASK_CHANGE}, host_write},
+      "writes a file on the operator's machine atomically: other programs never see a partial file. Returns true, or nil and the reason",
+      TASK_CHANGE}, host_write},
     {{"ctx.rename", "(from, to)", "renames a file on the operator's machine and syncs its folder", TASK_CHANGE}, host_rename},
     {{"ctx.remove", "(path)", "removes a file on the operator's machine, if it exists", TASK_CHANGE}, host_remove},
     {{"ctx.mkdir", "(path)", "creates a folder on the operator's machine, if it does not exist", TASK_CHANGE}, host_mkdir},
@@ -68,7 +70,7 @@ static const struct host {
       "ends the task with the outcome failed. With `unknown`, the outcome is unknown, because a change may have happened", TASK_READ}, host_fail},
     {{"ctx.nodes", "", "{name = {name, address, labels, shell}}: the nodes of the site", TASK_READ}, NULL},
     {{"ctx.site", "", "the site, with the same fields as in expressions. `ucp` has {url, username, password, ca, ca_text, insecure}", TASK_READ}, NULL},
-    {{"ctx.run", "", "the run, with the same fields as in expressions. In actions, also with step and attempt", TASK_READ}, NULL},
+    {{"ctx.run", "", "the run, with the same fields as in expressions. In actions, it also has step and attempt", TASK_READ}, NULL},
 };
 enum { nhosts = sizeof hosts / sizeof *hosts };
 
@@ -119,7 +121,7 @@ static int call_host(lua_State *L) {
     return h->fn(L);
 }
 
-/* Functions of ctx use the permissions of the running task, so a ctx that belongs to another task is refused. */
+/* Functions of ctx use the permissions of the running task, so quorate refuses the ctx of another task. */
 void app_is_own(lua_State *L, const char *name, int ctx) {
     lua_rawgeti(L, LUA_REGISTRYINDEX, co_of(L)->task->ctx);
     if (!lua_rawequal(L, -1, ctx))

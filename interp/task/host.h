@@ -1,7 +1,7 @@
 /* host.h: shared declarations of task/, for coroutines, their operations, and the functions of ctx.
  *
- * An error in Lua leaves C functions by longjmp (Lua 5.4 Reference Manual, 4.4), so these functions cannot free their memory at their end. Instead, C
- * functions use the arena of their operation, which is freed after the operation, or at the latest with the coroutine. */
+ * Lua raises errors with longjmp (Lua 5.4 Reference Manual, 4.4), so a C function may never reach its cleanup code. For this reason, C functions allocate
+ * memory in the arena of their operation. quorate frees this arena after the operation, or at the latest when it frees the coroutine. */
 #ifndef TASK_HOST_H
 #define TASK_HOST_H
 
@@ -34,9 +34,9 @@ struct op {
     bool changing;      /* the operation changes something */
     bool touched;       /* the change may have happened. Set this before op_finished */
     bool waiting;
-    bool held;          /* the operation waits until the lock was checked */
-    const char *lost;   /* if the operation did not start because the lock was lost: the reason; otherwise NULL */
-    int fds[max_op_fds]; /* descriptor numbers plus 1, closed with the operation; rights_file.c opens them */
+    bool held;          /* the operation must wait until quorate has checked the lock */
+    const char *lost;   /* the reason why the lock was lost. NULL unless the operation was refused for this reason */
+    int fds[max_op_fds]; /* file descriptors plus 1. rights_file.c opens them, and they stay open until the operation is freed */
     const char *real[max_op_fds], *asked[max_op_fds]; /* for each descriptor: the result of right_path, and the path from the script */
 };
 
@@ -54,9 +54,10 @@ struct co {
     const char *message;
 };
 
-/* Returns the coroutine of L. Raises an error if L has no coroutine, for example because a script has stored ctx and uses it after its function has ended. */
+/* Returns the coroutine of L. Raises an error if L has no coroutine. This can happen if a script stores ctx and uses it after the function that received ctx
+ * has ended. */
 struct co *co_of(lua_State *L);
-/* Creates a coroutine from the function that is on the stack of L below its nargs arguments. Pops the function and the arguments. Can raise an error. */
+/* Creates a coroutine. The stack of L must end with a function and its nargs arguments. Pops the function and the arguments. Can raise an error. */
 struct co *co_new(lua_State *L, struct task *t, struct op *group, int nargs);
 void co_free(struct co *co);
 void co_resume(struct co *co);
@@ -101,7 +102,7 @@ struct text {
 
 /* Returns a string or a secret, copied to the arena `a`. */
 struct text arg_text(lua_State *L, int idx, struct arena *a, const char *what);
-/* Returns a Lua value as data, copied to the arena `a`. Unknown and unobserved values are an error. */
+/* Returns a Lua value as data, copied to the arena `a`. Raises an error for unknown and unobserved values. */
 const struct val *arg_val(lua_State *L, int idx, struct arena *a, const char *what);
 /* Whether a value is flagged as secret, or contains the text of a known secret. Use this for values that other users of a machine can see. v may
  * be NULL. */
@@ -130,7 +131,7 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op);
 
 /* ---- the functions of ctx ---- */
 
-/* Returns the node of the engine that is the first argument of the method `name`. Can raise an error. */
+/* The first argument of the method `name` must be an engine. Returns the node of this engine. Can raise an error. */
 const char *engine_node(lua_State *L, const char *name);
 
 int host_docker(lua_State *L);

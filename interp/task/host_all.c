@@ -57,7 +57,7 @@ static int group_push(lua_State *L, struct op *op) {
     }
     if (failed && (failed->told || unknown))
         return co_fail(L, failed->message, unknown);
-    if (failed) { /* a Lua error, whose message already has its position */
+    if (failed) { /* the message of a Lua error already contains its position */
         op->co->message = failed->message;
         return co_pass_on(L);
     }

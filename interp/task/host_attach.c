@@ -42,7 +42,7 @@ static void on_done(void *ud, const struct attach_result *r) {
     const struct http_result as_answer = {.failure = r->failure, .message = r->message, .status = r->status, .body = r->body, .len = r->body_len, .sent = r->started};
     answer_take(&at->answer, &at->op, &as_answer);
     at->streamed = r->failure == HTTP_OK && (r->status == 101 || r->status == 200);
-    /* the input for a container may have had an effect, too */
+    /* sending input to a container can also change something */
     at->op.touched = r->started || (at->spec.start && at->streamed) || r->status == 101 || r->status == 200;
     at->out = *r->out;
     at->out.data = arena_strndup(a, r->out->data, r->out->len);
@@ -68,7 +68,7 @@ static void attaching_cancel(struct op *op) {
 
 static int attaching_push(lua_State *L, struct op *op) {
     const struct attaching *at = (struct attaching *)op;
-    if (at->streamed) { /* not answer_push, because the status 101 is a success here */
+    if (at->streamed) { /* do not use answer_push, because status 101 means success here */
         lua_createtable(L, 0, 6);
         lua_pushboolean(L, true);
         lua_setfield(L, -2, "ok");

@@ -46,7 +46,7 @@ const char *engine_node(lua_State *L, const char *name) {
     return node;
 }
 
-/* Returns the path in an option that names a file on the operator's machine, or NULL. */
+/* Reads an option that names a file on the operator's machine. Returns the path, or NULL. */
 static const char *file_option(lua_State *L, struct op *op, int options, const char *key, const char *name, enum right_use use) {
     if (!key || !lua_istable(L, options))
         return NULL;

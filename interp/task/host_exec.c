@@ -25,7 +25,7 @@ struct command {
     int64_t bytes;
 };
 
-/* ---- stdout in a file, which is synced and gets a checksum before the script continues ---- */
+/* ---- stdout in a file: quorate syncs the file and computes its checksum before the script continues ---- */
 
 static void work_file(void *ud) {
     struct command *c = ud;
@@ -176,7 +176,7 @@ static const char *const *environment(lua_State *L, struct arena *a, bool remote
     return env;
 }
 
-/* Returns the value of an option that is the path of a file on the operator's machine, or NULL. */
+/* Reads an option that names a file on the operator's machine. Returns the path, or NULL. */
 static const char *path_of(lua_State *L, struct arena *a, const char *option) {
     lua_settop(L, 1);
     lua_getfield(L, 1, option);

@@ -22,9 +22,9 @@ struct local {
     struct op op;
     const struct local_fn *fn;
     const char *path, *to;     /* to: for ctx.rename, the new path; for ctx.write, the text */
-    const char *real, *to_real; /* the checked paths, which must be opened instead of `path` and `to`, see task/rights.h */
-    size_t len;                /* length of the text. For ctx.text, the maximum length until the file was read */
-    const char *why;           /* the reason of an error, or NULL */
+    const char *real, *to_real; /* the checked paths. Open these instead of `path` and `to` (see task/rights.h) */
+    size_t len;                /* length of the text. Before ctx.text has read the file, this is the maximum length */
+    const char *why;           /* the reason for an error, or NULL */
     struct stat st;
     char *text;
     struct val *names;

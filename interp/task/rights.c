@@ -91,7 +91,7 @@ static bool is_inside(const struct sockaddr *sa, char *text) {
 
 struct guard {
     const struct val *site;
-    const char *host; /* the host from `connect`, or else from the URL, in its standard form */
+    const char *host; /* the normalized host from `connect` or, without `connect`, from the URL */
 };
 
 static bool address_granted(const struct val *site, const struct sockaddr *sa, const char *text) {
@@ -102,8 +102,8 @@ static bool address_granted(const struct val *site, const struct sockaddr *sa, c
     return right_in(site, word);
 }
 
-/* Called for each address before quorate connects to it. An internal address is accepted only if the hook has named this address or localhost
- * itself, or if the site allows the address. */
+/* Called for each address before quorate connects to it. quorate accepts an internal address only if the hook names it directly (as an address or as
+ * localhost), or if the site allows it. */
 static bool may_connect(void *ud, const struct sockaddr *sa) {
     const struct guard *g = ud;
     char text[right_host_size] = "";
@@ -113,7 +113,7 @@ static bool may_connect(void *ud, const struct sockaddr *sa) {
            (*text && address_granted(g->site, sa, text));
 }
 
-/* Reads "host[:port]" from a URL or from `connect`. Pushes and returns the permission for this host, and writes the host in its standard form to `host`. */
+/* Reads "host[:port]" from a URL or from `connect`. Pushes and returns the permission for this host, and writes the normalized host to `host`. */
 static const char *word_of(lua_State *L, const char *name, const char *s, size_t len, const char *default_port, char *host) {
     const char *close = len && *s == '[' ? memchr(s, ']', len) : NULL, *from = close ? close : s;
     const char *colon = memchr(from, ':', len - (size_t)(from - s));

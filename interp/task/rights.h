@@ -17,20 +17,20 @@ void right_need_http(lua_State *L, const char *name, struct http_spec *spec);
 void right_need_exec(lua_State *L, const char *name, const char *program, const char *const *env);
 
 /* Checks that a file on this machine is in an allowed folder. Returns the path that must be opened instead of `path`. The returned path is valid as
- * long as op exists. It always leads to the same file, or for RIGHT_WRITE to the same folder, even if links or names change. For shipped Lua files, the
+ * long as op exists. This path always leads to the same file (for RIGHT_WRITE: the same folder), even if links or names change. For shipped Lua files, the
  * returned path is `path` itself. Returns NULL and sets *why if the file cannot be opened, or if RIGHT_READ does not allow this kind of file. Raises an error
  * if `path` leads out of the allowed folder. */
 enum right_use {
-    RIGHT_READ,   /* a regular file without a second name (hard link). A folder is not refused here */
+    RIGHT_READ,   /* a regular file without a second name (hard link). right_path also accepts a folder */
     RIGHT_LOOK,   /* a file or folder of any kind, for ctx.stat, ctx.list and ctx.disk */
     RIGHT_WRITE,  /* a name in an existing folder, for creating, replacing or removing a file */
 };
 const char *right_path(lua_State *L, const char *name, struct op *op, const char *path, enum right_use use, const char **why);
-/* Returns a message with the paths from the script in place of the results of right_path. */
+/* Returns the message `why` with the script's own paths. They replace the paths that right_path has returned. */
 const char *right_shown(const struct op *op, const char *why);
 /* Like right_path, but raises an error instead of returning NULL. */
 const char *right_file(lua_State *L, const char *name, struct op *op, const char *path, enum right_use use);
-/* Checks a path on a machine that is reached over ssh. Returns a command for that machine. The command runs argv with the path as the
+/* Checks a path on a remote machine (over ssh). Returns a command for that machine. The command runs argv with the path as the
  * last argument. For a hook, the command first checks whether the path is in an allowed folder. */
 const char *const *right_remote(lua_State *L, const char *name, struct op *op, const char *path, const char *const *argv);
 

@@ -48,7 +48,7 @@ static const char *folder_of(const struct task *t, struct arena *a, const char *
     return copy;
 }
 
-/* Opens the path below the first folder of the list that contains the path. Returns a descriptor, or an error like open_beneath. */
+/* Tries to open the path below each folder in the list, and stops at the first success. Returns a descriptor, or an error like open_beneath. */
 static int open_granted(const struct task *t, struct arena *a, const struct val *list, const char *kind, const char *path, int flags, bool *ret_any) {
     int result = out_of_it;
     for (size_t i = 0; i < val_len(list) && result < 0; i++) {
@@ -100,7 +100,7 @@ static void refuse(lua_State *L, const char *name, const struct task *t, const c
                   "and no link may lead out of that folder [right-not-granted]", name, t->spec.def->file, path, kind);
 }
 
-/* Opens the path twice, below a folder that the runbook asks for and below a folder that the site allows. Both descriptors must lead to the same
+/* Opens the path twice: once with the runbook's permissions, and once with the site's permissions. Both descriptors must lead to the same
  * file. Returns a descriptor, or -1 with the reason in errno. Raises an error if the permission is missing. */
 static int open_for_both(lua_State *L, const char *name, struct op *op, const char *path, const char *shown, const char *kind, int flags) {
     const struct task *t = op->co->task;

@@ -48,9 +48,8 @@ static void end_message(struct task *t, struct task_result *r) {
     buf_done(&b);
 }
 
-/* Determines the outcome of the task. If the script has called ctx.fail, this call decides. If the script was stopped or raised an error, and one
- * of its changes may have happened, the outcome is unknown. quorate can retry a failed action, but must not retry an action that may have
- * happened. */
+/* Determines the outcome of the task. If the script has called ctx.fail, that call sets the outcome. If the script was stopped or raised an error after a
+ * possible change, the outcome is unknown. quorate can retry a failed action, but must not retry an action that may have happened. */
 static void judge(struct task *t, struct task_result *r) {
     const struct co *root = t->root;
     r->outcome = TASK_FAILED;
@@ -72,7 +71,7 @@ static void judge(struct task *t, struct task_result *r) {
 
 static void task_free(struct task *t) {
     if (t->root)
-        co_free(t->root); /* also frees the operation of the root, and the coroutines that this operation has created */
+        co_free(t->root); /* also frees the main coroutine's operation and the coroutines that this operation has created */
     while (t->all)
         co_free(t->all);
     luaL_unref(sandbox_lua(t->spec.world->sandbox), LUA_REGISTRYINDEX, t->ctx);

@@ -24,7 +24,7 @@ struct task_world {
     const struct val *run;
     const struct val *hooks; /* hook file → the permissions that the site grants to the hook; NULL: none */
     const char *site_dir;    /* folder for relative paths in permissions; NULL: the working directory */
-    struct cluster_lock *lock; /* after this lock is lost, no new change begins. NULL: the tasks need no lock */
+    struct cluster_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
 };
 
 enum task_rights { TASK_READ, TASK_CHANGE };
@@ -33,7 +33,7 @@ enum task_outcome { TASK_OK, TASK_FAILED, TASK_UNKNOWN };
 struct task_result {
     enum task_outcome outcome;
     const struct val *value;   /* the result of the Lua function, in the task's arena. Valid only while `done` runs */
-    const char *message;       /* the reason of a failure, on one or more lines */
+    const char *message;       /* the reason for a failure, on one or more lines */
     bool timed_out, cancelled;
 };
 

@@ -3,8 +3,8 @@ runbook: docker-enterprise/backup
 version: 1.0.0
 title: "Back up Docker Enterprise: Swarm, UCP and DTR"
 description: |
-  Write a backup of each layer to a folder on this machine. Each new backup is read to its end before it replaces an older backup. The swarm's backup is made
-  on one manager, and can only be restored on a machine with the same address. The backup of DTR does not contain the images, so back up their storage
+  Write a backup of each layer to a folder on this machine. quorate reads each new backup completely before it replaces the older one. The swarm's backup is
+  made on one manager, and can only be restored on a machine with the same address. The backup of DTR does not contain the images, so back up their storage
   separately. The files contain keys and are not encrypted, so encrypt them where you store them.
 source: { document: disaster-recovery, section: Create a backup }
 routine: true

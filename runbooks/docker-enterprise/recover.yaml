@@ -3,9 +3,9 @@ runbook: docker-enterprise/recover
 version: 1.0.0
 title: "Recover Docker Enterprise: Swarm, then UCP, then DTR"
 description: |
-  Check each layer, first Swarm, then UCP, then DTR, and run the runbook that applies to it.
-  A layer is changed only when the layer below it works, and only after it had time to recover without help.
-  If the state of a layer cannot be read yet, its runbook is planned, explored and approved when the run reaches it.
+  Check the layers in the order Swarm, UCP, DTR. For each layer, run the runbook that applies.
+  Each layer first gets time to recover without help. quorate changes a layer only when the layer below works.
+  If quorate cannot read the state of a layer yet, it waits until the run reaches that layer. Then it plans and explores the runbook, and asks for approval.
   If UCP has lost its quorum and you have no backup, run ucp/recover-without-backup first. That runbook saves UCP's data before old managers join again.
 source: { document: disaster-recovery, section: Disaster recovery }
 
@@ -28,7 +28,7 @@ inputs:
     description: How long to wait for UCP, and then for DTR, to recover without help
   ucp_backup:
     type: path
-    description: A backup of UCP that is not encrypted; without it, UCP is recovered from a remaining manager
+    description: An unencrypted backup of UCP. Without this input, quorate recovers UCP from a remaining manager
   ucp_file:
     type: path
     default: ucp-recovery.tar
@@ -39,14 +39,14 @@ inputs:
   ucp_uninstall_options:
     type: map
     default: {}
-    description: "More options of the tool that uninstalls UCP, such as { unmanaged-cni: true }"
+    description: "Additional options for the tool that uninstalls UCP, such as { unmanaged-cni: true }"
   ucp_restore_options:
     type: map
     default: {}
-    description: "More options of the tool that restores UCP, such as { san: ucp.example }"
+    description: "Additional options for the tool that restores UCP, such as { san: ucp.example }"
   dtr_backup:
     type: path
-    description: A backup of DTR that is not encrypted; it is restored only if no replica can be repaired
+    description: An unencrypted backup of DTR. quorate restores it only if no replica can be repaired
   dtr_image:
     type: image
     description: The image of DTR's tool; by default, the image of the installed version
@@ -58,15 +58,15 @@ inputs:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: Why volumes of DTR with images can be deleted, as in dtr/restore-from-backup and dtr/repair-replicas
+    description: The reason why quorate may delete DTR volumes that contain images, as in dtr/restore-from-backup and dtr/repair-replicas
   dtr_restore_options:
     type: map
     default: {}
-    description: "Only for a restore of DTR: more options of the tool, such as { dtr-external-url: dtr.example }"
+    description: "Only for a restore of DTR: additional options for the tool, such as { dtr-external-url: dtr.example }"
   dtr_join_options:
     type: map
     default: {}
-    description: "More options of the tool that joins replicas of DTR, such as { replica-https-port: 4443 }"
+    description: "Additional options for the tool that joins replicas of DTR, such as { replica-https-port: 4443 }"
   join_on:
     type: list
     items: node
@@ -78,12 +78,12 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
   outside:
     type: list
     items: node
     default: ${{ ucp.unreachable_leftovers(state.ucp, state.swarm) }}
-    description: The machines that were in no swarm before the recovery, but have containers or volumes of UCP; their disks can have old swarm state, which a join deletes
+    description: The machines that have containers or volumes of UCP, but were not in a swarm before the recovery. A join deletes any old swarm state on their disks
 
 state:
   swarm: { probe: swarm.cluster }
@@ -105,12 +105,12 @@ steps:
     uses: runbook:swarm/recover-quorum
     with:
       managers: ${{ inputs.managers }}
-      # UCP may delete its databases on a machine that joins as a worker. Without a backup, an old manager can have the last good copy.
+      # Assumption: UCP may delete its databases on a machine that joins as a worker. Without a backup, an old manager can have the last good copy.
       rejoin_as_workers: ${{ inputs.ucp_backup ~= nil }}
       grace: ${{ inputs.grace }}
       replacements: ${{ inputs.replacements }}
       data_path_addr: ${{ inputs.data_path_addr }}
-    on_failure: continue    # one manager is enough for UCP and DTR; without a quorum the next step stops the run
+    on_failure: continue    # One manager is enough for UCP and DTR. If the swarm has no quorum, the next step stops the run.
 
   - id: swarm_well
     title: Make sure that the swarm has its quorum
@@ -152,7 +152,7 @@ steps:
           replacements: ${{ inputs.replacements }}
           data_path_addr: ${{ inputs.data_path_addr }}
           outside: ${{ inputs.outside }}
-    on_failure: continue    # UCP on one manager is enough for DTR; the next step stops the run if UCP does not work
+    on_failure: continue    # UCP on one manager is enough for DTR. If UCP does not work, the next step stops the run.
 
   - id: ucp_well
     title: Wait until UCP has its quorum

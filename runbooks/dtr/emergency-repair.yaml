@@ -5,9 +5,9 @@ title: Repair a DTR cluster that has lost its quorum
 description: |
   Use this runbook if a majority of the replicas is unhealthy, but at least one replica still has its data. The runbook makes a new cluster from this replica
   and drops all other replicas. If the repair fails, the runbook tries the next replica. Then new replicas join, one at a time. quorate cannot find out which
-  replica has the newest data, so it prefers healthy replicas, and then the newest report of a replica's health.
-  Each replica that does not answer needs an attestation (--attest NODE): its machine can never start again with its old state. Otherwise, the old majority
-  could continue beside the new cluster. A backup is restored only if no replica can be repaired, and only after an approval.
+  replica has the newest data. It prefers healthy replicas, and then the replica that was healthy most recently.
+  Each replica that does not answer needs an attestation (--attest NODE). You confirm that its machine can never start again with its old state. Otherwise, the
+  old majority could continue beside the new cluster. The runbook restores a backup only if no replica can be repaired, and only after an approval.
 source: { document: disaster-recovery, section: Repair a cluster }
 requires: [swarm.quorum]
 
@@ -42,11 +42,11 @@ inputs:
   restore_options:
     type: map
     default: {}
-    description: "Only for a restore: more options of the tool that restores DTR, such as { dtr-external-url: dtr.example }"
+    description: "Only for a restore: additional options for the tool that restores DTR, such as { dtr-external-url: dtr.example }"
   join_options:
     type: map
     default: {}
-    description: "More options of the tool that joins replicas, such as { replica-https-port: 4443 }"
+    description: "Additional options for the tool that joins replicas, such as { replica-https-port: 4443 }"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -57,7 +57,7 @@ preconditions:
   - check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: not state.dtr.quorum.held
-    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy). An emergency repair would drop all replicas but one. If some replicas are unhealthy, replace only these: quorate run dtr/repair-replicas"
+    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy). An emergency repair would keep only one replica. If some replicas are unhealthy, replace only these: quorate run dtr/repair-replicas"
   - check: count(dtr.repair_candidates(state.dtr)) > 0
     message: "No replica that answers has usable volumes (${{ dtr.picture(state.dtr) }}), so DTR cannot be repaired. Start the node of a replica again, or restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
   - check: inputs.replicas % 2 == 1
@@ -67,7 +67,7 @@ preconditions:
   - check: dtr.same_release(inputs.image, state.dtr.version)
     message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/emergency-repair --input image=${{ dtr.default_image(state.dtr) }}"
   - check: docker.has_image(state.docker, dtr.best_repair_candidate(state.dtr).node, inputs.image)
-    message: "${{ dtr.best_repair_candidate(state.dtr).node or 'An unknown node' }} has the replica to repair from, but not the image ${{ inputs.image }}, and quorate does not pull images. Without the image, DTR cannot be repaired from this replica, and other replicas may have older data. Load the image on that node (docker load), or name an image that is there: quorate run dtr/emergency-repair --input image=IMAGE"
+    message: "${{ dtr.best_repair_candidate(state.dtr).node or 'An unknown node' }} has the best replica for the repair, but not the image ${{ inputs.image }}. quorate does not pull images. Without the image, DTR cannot be repaired from this replica, and other replicas may have older data. Load the image on that node (docker load), or name an image that is there: quorate run dtr/emergency-repair --input image=IMAGE"
   - check: 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/emergency-repair --input join_on=NODE,NODE"
   - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
@@ -86,7 +86,7 @@ steps:
             title: Rebuild DTR from the replica on ${{ item.node or "an unknown node" }} alone
             approve: "Rebuild DTR from this replica alone: ${{ item.evidence }}"
             if: swarm.quorum()
-            unless: state.dtr.quorum.held    # a repair can report an error although it has succeeded, and a second repair would then split DTR
+            unless: state.dtr.quorum.held    # Assumption: a successful repair can still report an error. A second repair would then split DTR.
             uses: dtr.emergency_repair
             with: { replica: "${{ item.id }}", image: "${{ inputs.image }}" }
             timeout: 30m

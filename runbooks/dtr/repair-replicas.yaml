@@ -4,7 +4,7 @@ version: 1.0.0
 title: Repair a DTR cluster that still has its quorum
 description: |
   Use this runbook if some replicas are unhealthy, but a majority is healthy. The runbook first removes the unhealthy replicas from the cluster. Then new
-  replicas join, one at a time. If a new replica joined before the removal, it could join the smaller side of a network cut, and then both sides could have a
+  replicas join, one at a time. If a new replica joined before the removal, it could join the smaller side of a network cut. Both sides could then have a
   majority.
 source: { document: disaster-recovery, section: Repair a single replica }
 requires: [swarm.quorum]
@@ -29,11 +29,11 @@ inputs:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: "Why the volumes dtr-registry-ID of the unhealthy replicas can be deleted: their images are stored elsewhere, or were copied"
+    description: "The reason why quorate may delete the volumes dtr-registry-ID of the unhealthy replicas: their images are stored elsewhere, or were copied"
   join_options:
     type: map
     default: {}
-    description: "More options of the tool that joins replicas, such as { replica-https-port: 4443 }"
+    description: "Additional options for the tool that joins replicas, such as { replica-https-port: 4443 }"
 
 state:
   swarm: { probe: swarm.cluster }

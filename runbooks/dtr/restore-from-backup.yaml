@@ -3,11 +3,11 @@ runbook: dtr/restore-from-backup
 version: 1.0.0
 title: Restore DTR from a backup
 description: |
-  Use this runbook if all replicas or their volumes are lost. The runbook destroys the remains of the old replicas, installs DTR from a backup of the same
-  version, with the same storage, and lets new replicas join. The ports and the external URL of DTR stay the same.
-  The backup contains no images. If the replica that was backed up has images in its volume dtr-registry-ID, this volume is kept and used again. If other
-  replicas have images in their volumes, the restore is refused until you have copied them. The users come from UCP, and the vulnerability database must be
-  downloaded again. All changes that were made after the backup are lost, so try dtr/emergency-repair first.
+  Use this runbook if all replicas or their volumes are lost. The runbook destroys the remains of the old replicas. It installs DTR from the backup, with the
+  same version and storage. Then new replicas join. The ports and the external URL of DTR stay the same.
+  The backup contains no images. If the backed-up replica has images in its volume dtr-registry-ID, the runbook reuses this volume. If other replicas have
+  images in their volumes, quorate refuses the restore until you have copied these images. The users come from UCP, and you must download the vulnerability
+  database again. All changes that were made after the backup are lost, so try dtr/emergency-repair first.
 source: { document: disaster-recovery, section: All replicas are unhealthy }
 requires: [swarm.quorum]
 
@@ -56,7 +56,7 @@ inputs:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: "Why the volumes dtr-registry-ID of the old replicas can be deleted: their images are stored elsewhere, or were copied. With 'copied', the run waits until the images are in the volume of the new replica"
+    description: "The reason why quorate may delete the volumes dtr-registry-ID of the old replicas: their images are stored elsewhere, or were copied. With 'copied', the run waits until the images are in the volume of the new replica"
   external_url:
     type: string
     default: ${{ dtr.external_url(site, inputs.node) }}
@@ -76,11 +76,11 @@ inputs:
   restore_options:
     type: map
     default: {}
-    description: "More options of the tool that restores DTR, such as { nfs-options: nfsvers=4 }"
+    description: "Additional options for the tool that restores DTR, such as { nfs-options: nfsvers=4 }"
   join_options:
     type: map
     default: {}
-    description: "More options of the tool that joins replicas, such as { replica-https-port: 4443 }"
+    description: "Additional options for the tool that joins replicas, such as { replica-https-port: 4443 }"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -130,7 +130,7 @@ preconditions:
 
 steps:
   - id: destroy
-    title: The remains of the replica ${{ item.id }} on ${{ item.node or "an unknown node" }}
+    title: Clean up the old replica ${{ item.id }} on ${{ item.node or "an unknown node" }}
     for_each: ${{ dtr.leftovers(state.dtr) }}
     steps:
       - id: replica

@@ -1,4 +1,4 @@
-# A swarm with one manager. The workers node2 and node3 have joined through node1, and node4 through a manager that does not exist any more. node5 is in no swarm.
+# A swarm with one manager. The workers node2 and node3 joined through node1. node4 joined through a manager that no longer exists. node5 is in no swarm.
 runbook: swarm/add-managers
 world:
   nodes:

@@ -3,10 +3,10 @@ runbook: swarm/add-managers
 version: 1.0.0
 title: Add managers, so that the swarm tolerates more failures
 description: |
-  The runbook adds managers one at a time, until their number is odd and the swarm tolerates one more failure. It promotes workers, and lets machines join that
-  are in no swarm. After each new manager, it waits until all managers name the same leader.
-  A worker can only be promoted if the manager through which it joined still exists. Otherwise, or if quorate cannot read this address on the worker, the worker
-  leaves the swarm and joins again as a manager, with its labels and availability. Its tasks then start on other nodes.
+  The runbook adds managers one at a time, until their number is odd and the swarm tolerates one more failure. It promotes workers, or joins machines that are
+  not in a swarm. After each new manager, it waits until all managers name the same leader.
+  A promotion fails if the worker joined through a manager that is gone (seen on Docker Engine 20.10.24). If that manager is gone or unknown, the worker leaves
+  and joins again as a manager. It keeps its labels and availability, and its tasks start on other nodes.
 
 inputs:
   managers:
@@ -18,15 +18,15 @@ inputs:
     type: list
     items: node
     default: []
-    description: The machines to choose from. By default, quorate skips each worker that has tasks with local volumes and would have to leave the swarm
+    description: The machines to choose from. By default, quorate skips a worker if it would have to leave the swarm and its tasks use local volumes
   spread_by:
     type: string
     default: zone
-    description: The node label in which the managers should differ
+    description: The name of a node label. quorate prefers new managers with different values of this label
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -54,7 +54,7 @@ steps:
     steps:
       - id: leave
         if: item.way == "rejoin"
-        title: Let the worker ${{ item.name }} leave the swarm, because the manager through which it joined is gone or not known; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Let the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown; ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m

@@ -3,13 +3,13 @@ runbook: swarm/backup
 version: 1.0.0
 title: Back up the state of a swarm
 description: |
-  Stop the engine of a manager that is not the leader, pack its swarm folder into a file on this machine, start the engine, and wait until the manager is
-  reachable again. The other managers keep the quorum. Stopping the only manager of a swarm causes an outage, and needs --input outage=true --accept-risk
-  swarm.held_quorum. If quorate dies or loses the connection, a timer starts the engine within two minutes. The timer runs on the node, or on this machine
-  if start_engine runs here.
-  A backup can only be restored on a machine with the same address and the same engine version, so make a backup of each manager. The file contains keys
-  and is not encrypted, so encrypt the file before you store it. The file does not contain the unlock key of an autolocked swarm. Without this key, the
-  backup cannot be used.
+  Stop the engine of a manager that is not the leader, and pack its swarm folder into a file on this machine. Then start the engine, and wait until the manager
+  is reachable again. The other managers keep the quorum. Stopping the only manager of a swarm causes an outage, and needs --input outage=true --accept-risk
+  swarm.held_quorum. If quorate dies or loses the connection, a timer starts the engine within two minutes. The timer runs on the node, or on this machine if
+  start_engine runs here.
+  A backup can only be restored on a machine with the same address and the same engine version, so make a backup of each manager. The file contains keys and is
+  not encrypted, so encrypt the file before you store it. The file does not contain the unlock key of an autolocked swarm. Without this key, the backup cannot
+  be used.
 source: { document: disaster-recovery, section: Swarm disaster recovery }
 routine: true
 
@@ -113,7 +113,7 @@ steps:
     wait_for: state.swarm.engines[inputs.node].answers and steps.archive.ok and not steps.archive.skipped
     every: 1s
     timeout: 1s
-    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the step archive has not succeeded' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ inputs.file }}"
+    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ inputs.file }}"
 
 postconditions:
   - check: swarm.problem_summary(state.swarm) == ""

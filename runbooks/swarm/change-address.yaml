@@ -4,11 +4,11 @@ version: 1.0.0
 title: Change the addresses of managers whose machines have new addresses
 description: |
   Use this runbook if managers have new IP addresses, for example after a move to another network. The swarm still looks for them at their old addresses, so
-  managers and workers do not find each other. An engine cannot change the address that it advertises. So a person first gives the managers their old addresses
-  again, beside the new ones: the run waits, and shows the commands. Then one manager at a time leaves the swarm, and joins again at its new address, with the
-  same labels and availability. The services, secrets and configs stay. If the swarm has only one manager, a worker is a second manager in the meantime.
-  At the end, workers that do not find the managers join again. Name all other workers with new addresses, too (--input workers='[node4]'). Otherwise, their
-  containers do not reach containers on other machines.
+  managers and workers do not find each other. An engine cannot change the address that it advertises. So you must first add the old addresses to the managers,
+  in addition to the new ones. The run shows the commands and waits. Then one manager at a time leaves the swarm, and joins again at its new address, with the
+  same labels and availability. The services, secrets and configs stay. If the swarm has only one manager, the runbook temporarily promotes a worker.
+  At the end, workers that do not find the managers join again. If other workers have new addresses, name them too (--input workers='[node4]'). Otherwise, their
+  containers cannot reach containers on other machines.
   First write the new addresses into the site file, and make sure that no other machine has one of the old addresses. If the site file has the addresses of
   another network, such as one for administration, name the new addresses: --input addresses='{ node1: 10.0.0.1 }'.
 
@@ -35,7 +35,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. Name the addresses that have changed"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. Name the addresses that have changed"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -70,7 +70,7 @@ steps:
         every: 2s
         timeout: 1m
         message: Waiting until the leader reaches every manager. Start ${{ table.concat(swarm.lost_managers(state.swarm), ', ') }}.
-      # A manager that leaves without being demoted can stay a member, and a swarm of two managers then has no quorum.
+      # A manager that leaves without a demotion stays a member (seen on Docker Engine 20.10.24). A swarm of two managers would then lose its quorum.
       - id: demote
         if: swarm.is_member(state.swarm, item.name) and state.swarm.quorum.voters > 1 and all(state.swarm.managers, function(m) return m.reachability == "reachable" end)
         title: Make ${{ item.name }} a worker

@@ -1,4 +1,4 @@
-# node4 has left the swarm and joined again, so its old record is left. node5 is a worker that does not answer.
+# node4 has left the swarm and joined again, so the swarm still has its old record. node5 is a worker that does not answer.
 runbook: swarm/clean-nodes
 world: worlds/healthy.yaml
 set: &records

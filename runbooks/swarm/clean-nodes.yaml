@@ -3,8 +3,8 @@ runbook: swarm/clean-nodes
 version: 1.0.0
 title: Delete the records of nodes that do not exist any more
 description: |
-  If a machine leaves the swarm and joins again, it gets a new node ID, and its old record stays. The runbook deletes these old records. A node that is down could
-  return, so its record is only deleted if you attest that the machine can never start again with its old data (--attest NODE).
+  If a machine leaves the swarm and joins again, it gets a new node ID, and its old record stays. The runbook deletes these old records. A node that is down
+  could return. The runbook deletes its record only if you attest that the machine can never start again with its old data (--attest NODE).
   The labels of a node are lost with its record, so the plan shows them. The runbook never deletes the record of a manager that counts for the quorum.
   swarm/replace-manager replaces lost managers.
 
@@ -13,7 +13,7 @@ inputs:
     type: list
     items: string
     default: []
-    description: Nodes that are down, and whose records are deleted, too. The plan asks for an attestation for each node that could return
+    description: Also delete the records of these nodes, which must be down. The plan asks for an attestation for each node that could return
 
 state:
   swarm: { probe: swarm.cluster }

@@ -4,9 +4,9 @@ version: 1.0.0
 title: Export the objects of a swarm to a file
 description: |
   Write the networks, configs and services of a swarm, and the names and labels of its secrets, to a JSON file with sorted keys. Keep this file in git.
-  swarm/recreate-objects creates the objects again, on this swarm or another one. The contents of secrets cannot be read from a swarm, so store them
-  elsewhere. The file contains the environment and the arguments of the services, which may include passwords. Objects that UCP and DTR create are left
-  out, because restoring UCP and DTR creates them again.
+  swarm/recreate-objects creates the objects again, on this swarm or another one. The contents of secrets cannot be read from a swarm, so store them elsewhere.
+  The file contains the environment and the arguments of the services, which may include passwords. The file omits the objects of UCP and DTR, because a restore
+  of UCP and DTR creates them again.
 source: { document: disaster-recovery, section: Recreate objects within Orchestrators that Docker Enterprise supports }
 routine: true
 

@@ -1,4 +1,4 @@
-# node1 leads a forced cluster. node2 and node3 continue the old swarm, which also has the worker node4. Both swarms run the service web.
+# A new cluster was forced on node1. node2 and node3 still run the old swarm, which also has the worker node4. Both swarms run the service web.
 runbook: swarm/merge
 world: worlds/two-leaders.yaml
 inputs: { keep: node1 }

@@ -4,23 +4,23 @@ version: 1.0.0
 title: Merge two swarms into one
 description: |
   The machines of the site are in two swarms. This happens if a new cluster was forced while old managers were still alive, or if they returned later. You
-  choose the swarm to keep. The machines of the other swarm leave it one by one, and join the swarm to keep with the same role, labels and availability.
-  Their tasks end, but their volumes stay. The leader of the other swarm is the last machine to leave, so you can read the state of this swarm until then. This
-  machine joins as a worker if the number of managers would be even otherwise.
+  choose the swarm to keep. The machines of the other swarm leave it one by one and join the chosen swarm. They keep their role, labels and availability.
+  Their tasks end, but their volumes stay. The leader of the other swarm leaves last, so you can read the state of that swarm until then. This leader joins as a
+  worker if the chosen swarm already has an odd number of managers.
   Services, secrets, configs and networks that exist only in the other swarm are lost. To keep these objects, use swarm/export-objects before, and
-  swarm/recreate-objects afterwards. A machine that does not answer is not moved. If it is a manager of the other swarm, it needs an attestation
-  (--attest NODE). With it, you confirm that the machine can never start again with its old state.
+  swarm/recreate-objects afterwards. The runbook skips machines that do not answer. If a skipped machine is a manager of the other swarm, it needs an
+  attestation (--attest NODE). You confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
   keep:
     type: node
     default: ${{ merge.default_keep(state.swarm) }}
-    description: A manager of the swarm to keep. There is a default only if at most one of the swarms has services
+    description: A manager of the swarm to keep. You must set this input if both swarms may have services
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -31,18 +31,18 @@ preconditions:
   - check: count(state.swarm.others or {}) < 2
     message: "quorate found ${{ 1 + count(state.swarm.others) }} swarms, and merges only two at a time. Use a site file that has only the machines of two swarms."
   - check: inputs.keep ~= nil
-    message: "You have to choose the swarm to keep, because each of them may have services that you need. ${{ merge.choices(state.swarm) }}"
+    message: "You have to choose the swarm to keep, because both swarms may have services that you need. ${{ merge.choices(state.swarm) }}"
   - check: merge.obstacle(state.swarm, inputs.keep) == ""
     message: ${{ merge.obstacle(state.swarm, inputs.keep) }}.
 
 steps:
   - id: compare
-    title: "Compare both swarms. Keep the swarm of ${{ inputs.keep }}: ${{ merge.describe(state.swarm, inputs.keep) }}. Give up the swarm of ${{ merge.other(state.swarm, inputs.keep) }}: ${{ merge.describe(state.swarm, merge.other(state.swarm, inputs.keep)) }}. ${{ merge.losses(state.swarm, inputs.keep) }}"
+    title: "Compare both swarms. Keep the swarm of ${{ inputs.keep }}: ${{ merge.describe(state.swarm, inputs.keep) }}. Discard the swarm of ${{ merge.other(state.swarm, inputs.keep) }}: ${{ merge.describe(state.swarm, merge.other(state.swarm, inputs.keep)) }}. ${{ merge.losses(state.swarm, inputs.keep) }}"
     uses: merge.compare
     with: { keep: "${{ inputs.keep }}", other: "${{ merge.other(state.swarm, inputs.keep) }}" }
 
   - id: forget
-    title: "Remove the record of ${{ item.name }} from the swarm of ${{ merge.other(state.swarm, inputs.keep) }}, which does not reach it"
+    title: "Remove the record of ${{ item.name }} from the swarm of ${{ merge.other(state.swarm, inputs.keep) }}, because that swarm cannot reach it"
     for_each: ${{ merge.lost_managers(state.swarm, inputs.keep) }}
     uses: swarm.remove_node
     with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", via: "${{ merge.other(state.swarm, inputs.keep) }}" }
@@ -82,8 +82,8 @@ steps:
     for_each: ${{ merge.last_machine(state.swarm, inputs.keep) }}
     steps:
       - id: leave
-        title: "Give up the other swarm: its last machine ${{ item.name }} leaves it; ${{ item.tasks }}"
-        approve: "${{ item.name }} has the last state of the other swarm. Give this swarm up? ${{ merge.losses(state.swarm, inputs.keep) }}."
+        title: "Discard the other swarm: its last machine ${{ item.name }} leaves it; ${{ item.tasks }}"
+        approve: "${{ item.name }} has the last copy of the other swarm's state. Discard that swarm? ${{ merge.losses(state.swarm, inputs.keep) }}."
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}", replaced_by: "${{ inputs.keep }}", via: "${{ item.name }}" }
         timeout: 5m

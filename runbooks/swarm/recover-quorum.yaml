@@ -5,9 +5,9 @@ title: Recover a swarm that has lost its quorum
 description: |
   The swarm cannot elect a leader, because too few managers are available. It is best if the missing managers come back, so the runbook first waits for
   them. If the missing managers do not come back, the runbook forces a new cluster from one survivor. The other old managers that answer leave the swarm and
-  join again, one at a time. The records of lost machines are removed, and empty machines join in their place until there are enough managers.
+  join again, one at a time. The runbook removes the records of lost machines. Empty machines join in their place until there are enough managers.
   Old managers that are not needed as managers join as workers. Workers whose swarm data was cleared also join again.
-  Each manager that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with its old state.
+  Each manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
   Otherwise, these managers could continue the old swarm beside the new one.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
@@ -51,7 +51,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
   rejoin_as_workers:
     type: boolean
     default: true
@@ -218,7 +218,7 @@ steps:
         timeout: 4m
 
   - id: add
-    title: Join ${{ item }} as a further manager
+    title: Join ${{ item }} as an additional manager
     for_each: ${{ inputs.join }}
     unless: swarm.is_member(state.swarm, item)
     uses: swarm.join

@@ -3,9 +3,9 @@ runbook: swarm/recreate-objects
 version: 1.0.0
 title: Create the objects that swarm/export-objects has exported
 description: |
-  Create the networks, configs, secrets and services that are in the file, but not in the swarm. Objects that are equal in the file and in the swarm are not
-  changed. Objects that differ are reported and not changed, but --input replace=true updates services that differ. The file does not have the contents of
-  secrets. The runbook reads these contents from a folder that has a file for each secret, with the name of the secret. This runbook can be run again.
+  Create the networks, configs, secrets and services that are in the file, but not in the swarm. The runbook does not change existing objects, but reports those
+  that differ from the file. With --input replace=true, it updates the services that differ. The file does not have the contents of secrets. The runbook reads
+  these contents from a folder with one file for each secret. Each file has the name of its secret. You can safely run this runbook again.
 source: { document: disaster-recovery, section: Recreate objects within Orchestrators that Docker Enterprise supports }
 routine: true
 
@@ -26,7 +26,7 @@ inputs:
   secrets:
     type: path
     default: secrets
-    description: The folder that has a file for each secret, with the name of the secret
+    description: The folder with one file for each secret. Each file has the name of its secret
 state:
   swarm: { probe: swarm.cluster }
 

@@ -3,10 +3,10 @@ runbook: swarm/renew-certificates
 version: 1.0.0
 title: Renew the certificates of the nodes
 description: |
-  Each node of a swarm has a certificate, by default for three months, and renews it by itself. If this has failed, the runbook renews the certificates of all
-  nodes by a rotation of the swarm's CA. The services continue to run. The join tokens change, so scripts need the new ones (docker swarm join-token).
-  A node whose certificate has expired cannot renew it. These nodes leave the swarm and join again, one at a time. This has a cost: each node gets a new node
-  ID, and its tasks stop and start again, there or on other nodes.
+  Each node of a swarm renews its own certificate, which is valid for three months by default. If this renewal has failed, the runbook rotates the swarm's CA,
+  so that all nodes get new certificates. The services continue to run. The join tokens change, so scripts need the new ones (docker swarm join-token).
+  A node whose certificate has expired cannot renew it. These nodes leave the swarm and join again, one at a time. Each of them gets a new node ID. Its tasks
+  restart on the same node or on other nodes.
 routine: true
 
 inputs:
@@ -22,7 +22,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
 state:
   swarm: { probe: swarm.cluster }

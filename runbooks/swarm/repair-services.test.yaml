@@ -1,4 +1,4 @@
-# The service web has two of four tasks. The others wait, although nothing is missing.
+# The service web has two of four tasks. The other two tasks are pending without a known cause.
 runbook: swarm/repair-services
 world: worlds/healthy.yaml
 set:

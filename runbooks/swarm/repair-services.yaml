@@ -3,20 +3,20 @@ runbook: swarm/repair-services
 version: 1.0.0
 title: Start the missing tasks of services
 description: |
-  Services have fewer tasks than they should. Some tasks wait although nothing is missing, for example after a recovery. The runbook restarts the tasks of these
-  services, which may disrupt their clients. For all other causes, such as a missing image or a constraint that no node fulfils, it names the cause and
-  the next command, and ends with status 11. It never sets labels, loads images or changes the settings of a service.
+  Use this runbook if services have too few running tasks. If tasks are stuck without a known cause, for example after a recovery, the runbook restarts the
+  tasks of the service. This may disrupt clients. If there is a cause, such as a missing image or a constraint that no node fulfils, the runbook names it and
+  the next command. The run then ends with status 11. The runbook never sets labels, loads images or changes the settings of a service.
 
 inputs:
   services:
     type: list
     items: string
     default: ${{ swarm.stuck_services(state.swarm) }}
-    description: The services whose tasks may be restarted. The default is every service whose tasks wait although nothing is missing. Also name services here whose restart policy does not start their tasks again
+    description: The services whose tasks may be restarted. The default is every service whose tasks are stuck without a known cause. If the restart policy of a service does not restart its tasks, name the service here
   patience:
     type: duration
     default: 30s
-    description: How long tasks may take to start by themselves before they are restarted
+    description: How long to wait for the tasks to start before quorate restarts them
   restart:
     type: duration
     default: 3m

@@ -3,10 +3,10 @@ runbook: swarm/replace-manager
 version: 1.0.0
 title: Replace managers that are lost or broken
 description: |
-  The swarm has its quorum, but a manager is lost, or its engine cannot take part in the swarm any more. The runbook removes the manager from the swarm. Then its
-  machine, or a new machine with the same name, joins as a manager with the same labels and availability. Managers are replaced one at a time.
+  The swarm has its quorum, but a manager is lost, or its engine cannot take part in the swarm any more. The runbook removes the manager from the swarm. Then
+  its machine, or a new machine with the same name, joins as a manager with the same labels and availability. Managers are replaced one at a time.
   If the machine has joined again already, the runbook only deletes its old record.
-  A manager that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with its old state.
+  A manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
@@ -22,11 +22,11 @@ inputs:
   make_odd:
     type: boolean
     default: ${{ swarm.lacks_replacement(state.swarm, inputs.managers) }}
-    description: If the number of managers is even at the end, add a manager or, if this is not possible, demote one. The default is yes if a manager is not in the site, or if its machine has joined again already
+    description: If the number of managers is even at the end, add a manager. If this is not possible, demote a manager. The default is yes if a manager is not in the site, or if its machine has joined again already
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
 
 state:
   swarm: { probe: swarm.cluster }

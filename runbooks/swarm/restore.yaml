@@ -3,13 +3,13 @@ runbook: swarm/restore
 version: 1.0.0
 title: Restore a swarm from the backup of a manager
 description: |
-  Use this runbook if no manager has its state any more. The runbook puts the swarm folder of a backup on the machine that the backup was made on, starts
-  the engine, and forces a new cluster there. Then machines that replace the other managers join. The existing swarm folder is kept under another name. All
-  changes that were made after the backup are lost.
-  The machine must have the same address and the same engine version as in the backup. With another address, the swarm seems to work, but it loses its
-  quorum as soon as another manager joins.
-  Each of the other old managers that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with
-  its old state.
+  Use this runbook if no manager has its state any more. The runbook copies the swarm folder from the backup to its original
+  machine. It starts the engine and forces a new cluster there. Then new machines join in place of the other managers. The
+  runbook keeps the existing swarm folder under another name. All changes that were made after the backup are lost. The
+  machine must have the same address and the same engine version as in the backup. With another address, the swarm seems to
+  work, but it loses its quorum as soon as another manager joins (seen on Docker Engine 20.10.24). If another old manager
+  does not answer, it needs an attestation (--attest NODE). You confirm that the machine can never start again with its old
+  state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
@@ -37,7 +37,7 @@ inputs:
   only_manager:
     type: boolean
     default: false
-    description: The swarm had only this manager when the backup was made; only needed if the swarm was autolocked
+    description: Whether this was the only manager when the backup was made. Only needed if the swarm was autolocked
   replacements:
     type: duration
     default: 1m
@@ -50,7 +50,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
   stop_engine:
     type: list
     items: string

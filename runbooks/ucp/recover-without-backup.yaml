@@ -3,20 +3,20 @@ runbook: ucp/recover-without-backup
 version: 1.0.0
 title: Recover UCP without a backup, from a remaining manager
 description: |
-  Use this runbook only if you have no backup of UCP, because data that only the lost managers had is lost. If you have a backup, use ucp/restore-from-backup.
-  If the swarm has no quorum, a new cluster is forced from the remaining manager. On this manager, UCP is backed up, uninstalled, and restored from the new
-  backup. Then other machines become managers again, and a second backup is made. Existing tasks may be stopped or suspended.
-  After a new cluster is forced, the other old managers stay outside the swarm until the backup is saved, so that they keep their copies of UCP's data.
-  From UCP 3.2 on, the backup of a manager that has lost its quorum can fail. Then UCP is not changed, and only an older backup can help.
-  Uninstalling UCP waits for every node. So the records of dead nodes are removed before the uninstall. Docker's instructions remove them after the restore.
-  Each manager that does not answer needs an attestation (--attest NODE): this machine can never start again with its old state.
+  Use this runbook only if you have no backup of UCP. You lose all data that existed only on the lost managers. If you have a backup, use
+  ucp/restore-from-backup. If the swarm has no quorum, the runbook forces a new cluster from the remaining manager. On this manager, it backs up UCP, uninstalls
+  UCP and restores the new backup. Then other machines become managers again, and the runbook makes a second backup. Existing tasks may be stopped or suspended.
+  After a new cluster is forced, the other old managers stay outside the swarm until the backup is saved, so that they keep their copies of UCP's data. From UCP
+  3.2 on, the backup of a manager that has lost its quorum can fail. Then UCP is not changed, and only an older backup can help. Uninstalling UCP waits for
+  every node. So the runbook removes the records of dead nodes before the uninstall. Docker's instructions remove them after the restore. Each manager that does
+  not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover a UCP cluster without an existing backup (not recommended) }
 
 inputs:
   file:
     type: path
     required: true
-    description: The file for the backup of the remaining manager, from which UCP is restored
+    description: The file for the backup of the remaining manager. quorate restores UCP from this file
   file_after:
     type: path
     default: ${{ inputs.file .. ".after" }}
@@ -32,16 +32,16 @@ inputs:
   uninstall_options:
     type: map
     default: {}
-    description: "More options of the tool that uninstalls UCP, such as { unmanaged-cni: true }"
+    description: "Additional options for the tool that uninstalls UCP, such as { unmanaged-cni: true }"
   restore_options:
     type: map
     default: {}
-    description: "More options of the tool that restores UCP, such as { san: ucp.example }"
+    description: "Additional options for the tool that restores UCP, such as { san: ucp.example }"
   managers:
     type: list
     items: node
     default: ${{ ucp.other_managers(state.ucp, inputs.survivor) }}
-    description: The machines that become managers again, in addition to the survivor, if they are available
+    description: The machines that become managers again if they are available. Do not include the survivor
   grace:
     type: duration
     default: 2m
@@ -54,7 +54,7 @@ inputs:
     type: string
     enum: ["on", "off", unknown]
     default: unknown
-    description: Whether the swarm is autolocked; only needed if quorate cannot find it out on the survivor
+    description: Whether the swarm is autolocked; only needed if quorate cannot determine this on the survivor
   copy_aside:
     type: boolean
     default: true
@@ -62,12 +62,12 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
   outside:
     type: list
     items: node
     default: ${{ ucp.unreachable_leftovers(state.ucp, state.swarm) }}
-    description: The machines that were in no swarm before the recovery, but have containers or volumes of UCP; their disks can have old swarm state, which a join deletes
+    description: The machines that have containers or volumes of UCP, but were not in a swarm before the recovery. A join deletes any old swarm state on their disks
 
 state:
   swarm: { probe: swarm.cluster }
@@ -87,7 +87,7 @@ preconditions:
   - check: ucp.has_data(state.ucp, state.swarm, inputs.survivor)
     message: "${{ inputs.survivor }} is not a manager that answers and has UCP's data (${{ ucp.picture(state.ucp) }}), so UCP cannot be recovered from it. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: state.swarm.quorum.held or swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
-    message: "The swarm has no quorum. quorate also found that the swarm is autolocked, or could not check this. If the swarm is autolocked, forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive, so unlock a majority of the old managers instead (run docker swarm unlock on each). If you know that the swarm is not autolocked: quorate run ucp/recover-without-backup --input file=FILE --input autolock=off"
+    message: "The swarm has no quorum. It is also autolocked, or quorate could not check this. If the swarm is autolocked, forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker swarm unlock on each). If you know that the swarm is not autolocked: quorate run ucp/recover-without-backup --input file=FILE --input autolock=off"
   - check: ucp.version_of(inputs.image) ~= ""
     message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/recover-without-backup --input file=FILE --input image=docker/ucp:VERSION"
   - check: ucp.same_release(inputs.image, state.ucp.version)
@@ -109,7 +109,7 @@ steps:
     with:
       survivor: ${{ inputs.survivor }}
       managers: 1
-      # UCP may delete its databases on a machine that joins as a worker. If the backup fails, an old manager can have the last good copy.
+      # Assumption: UCP may delete its databases on a machine that joins as a worker. If the backup fails, an old manager can have the last good copy.
       rejoin_as_workers: false
       grace: ${{ inputs.grace }}
       autolock: ${{ inputs.autolock }}
@@ -192,7 +192,7 @@ steps:
         on_failure: continue
 
       - id: again
-        title: Make ${{ item }} a manager again, if its machine is there
+        title: Make ${{ item }} a manager again, if its machine is available
         for_each: ${{ ucp.nodes_to_rejoin(state.swarm, inputs.managers) }}
         steps:
           - id: join

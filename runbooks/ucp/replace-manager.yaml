@@ -7,7 +7,7 @@ description: |
   A manager is lost, or UCP does not work on it, but the other managers keep the quorum of the swarm and of UCP's databases. The runbook first waits, because
   UCP can repair some faults by itself. Then the runbook demotes and removes the manager. The same machine, or a new machine with the same name, joins with
   the same labels, and gets UCP's data from the other managers. The tasks on this manager restart. The runbook never uninstalls or restores UCP.
-  A manager that does not answer needs an attestation (--attest NODE). With it, you confirm that the machine can never start again with its old state.
+  A manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
 
 inputs:
   managers:
@@ -18,7 +18,7 @@ inputs:
   grace:
     type: duration
     default: 2m
-    description: How long to wait for UCP to repair a manager, and then to remove its databases from the demoted manager
+    description: How long to wait for UCP to repair a manager. The run also waits this long for UCP to remove its databases from a demoted manager
   replacements:
     type: duration
     default: 1m
@@ -26,7 +26,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The addresses or network interfaces for the traffic of containers, by node, such as {node2: eth1}. By default, a node keeps its setting if quorate can read it. A machine that replaces a lost node gets this setting only from this input"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, a node keeps its setting if quorate can read this setting. A machine that replaces a lost node gets this setting only from this input"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -59,7 +59,7 @@ steps:
     message: Waiting, because ${{ ucp.other_managers_problem(state.ucp, state.swarm, inputs.managers) }}.
     outputs: { faulty: "${{ ucp.unhealthy_records(state.ucp, state.swarm, inputs.managers) }}" }
 
-  # All faulty managers are demoted before the first one joins, because each new member of a database can raise the number that its quorum needs.
+  # Demote all faulty managers before any machine joins, because each new member can increase the quorum size of a database.
   - id: retire
     title: Take ${{ item.name }} out of the quorum
     for_each: ${{ steps.others.outputs.faulty }}

@@ -4,7 +4,7 @@ version: 1.0.0
 title: Recover UCP from a backup
 description: |
   Uninstall the existing UCP, and restore a backup on a manager of the swarm. If there is no swarm, the backup can be restored on any new machine, and the
-  restore creates a swarm. Uninstalling UCP waits for every node of the swarm, so the records of dead nodes are removed first. After the restore, the other
+  restore creates a swarm. The uninstall waits for every node of the swarm, so the runbook first removes the records of dead nodes. After the restore, the other
   managers reconfigure themselves. Users, grants and settings come from the backup. After a restore in a new swarm, download all
   client bundles again.
 source: { document: disaster-recovery, section: Recover a UCP cluster from an existing backup }
@@ -29,7 +29,7 @@ inputs:
   uninstall_image:
     type: image
     default: ${{ ucp.image_of_version(inputs.image, state.ucp.version) }}
-    description: UCP's bootstrap image in the installed version, which uninstalls UCP
+    description: The bootstrap image that uninstalls UCP. It must have the installed version
   unrecognised:
     type: boolean
     default: false
@@ -41,11 +41,11 @@ inputs:
   uninstall_options:
     type: map
     default: {}
-    description: "More options of the tool that uninstalls UCP, such as { unmanaged-cni: true }"
+    description: "Additional options for the tool that uninstalls UCP, such as { unmanaged-cni: true }"
   restore_options:
     type: map
     default: {}
-    description: "More options of the tool that restores UCP, such as { san: ucp.example }"
+    description: "Additional options for the tool that restores UCP, such as { san: ucp.example }"
 
 state:
   swarm: { probe: swarm.cluster }
@@ -72,11 +72,11 @@ preconditions:
     message: "Do not restore a backup yet: ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again. Only if these machines can never start again with their old state: quorate run ucp/restore-from-backup --input file=BACKUP --attest ${{ table.concat(ucp.silent_nodes(state.ucp, site.nodes), ',') }}"
   - check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
     message: "Do not restore a backup yet: ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works. To remove all parts of UCP that were found, and restore the backup: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
-  # ucp.trouble is an alias of ucp.problem_summary. The check keeps its text of version 0.1.0, because a script can search a plan for this text.
+  # ucp.trouble is an alias of ucp.problem_summary. The check has the same text as in version 0.1.0, because scripts may search plans for this text.
   - check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
     message: "UCP is healthy (${{ ucp.picture(state.ucp) }}), so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
-    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If it cannot work again, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If you cannot repair the manager, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: ucp.can_restore(state.swarm, inputs.node)
     message: "UCP cannot be restored on ${{ inputs.node }}. Choose a manager of the swarm that answers. If there is no swarm, choose a machine that has no state of an old swarm: quorate run ucp/restore-from-backup --input file=BACKUP --input node=NODE"
   - check: ucp.version_of(inputs.image) ~= ""
@@ -88,7 +88,7 @@ preconditions:
   - check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which is needed to uninstall the existing UCP, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input uninstall_image=IMAGE"
   - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
-    message: "Some machines that are in no swarm have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead: run docker swarm join-token worker on a manager, and then the printed command on each machine."
+    message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead: run docker swarm join-token worker on a manager, and then the printed command on each machine."
   - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}."
 

@@ -1,4 +1,4 @@
-# Five replicas. The nodes of three do not answer, so the other two have no quorum. node6 and node7 have no replica.
+# Five replicas. The nodes of three replicas do not answer, so the other two replicas have no quorum. node6 and node7 have no replica.
 world: majority-down
 nodes:
   node1: { address: 10.0.0.1 }

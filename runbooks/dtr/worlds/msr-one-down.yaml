@@ -1,4 +1,4 @@
-# Like registry-well, but the machine of the third replica does not answer. DTR has version 2.9.29, which is called MSR.
+# Like registry-well, but the machine of the third replica does not answer. The registry is MSR 2.9.29 (the later name of DTR).
 world: msr-one-down
 nodes:
   node1: { address: 10.0.0.1 }

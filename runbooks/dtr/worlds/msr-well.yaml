@@ -1,4 +1,4 @@
-# A swarm of three managers. Three workers have a replica, and two more machines can get one. All are healthy. DTR has version 2.9.29, which is called MSR.
+# A swarm of three managers. Three workers have a replica, and two more machines can get one. All are healthy. The registry is MSR 2.9.29 (the later name of DTR).
 world: msr-well
 nodes:
   node1: { address: 10.0.0.1 }

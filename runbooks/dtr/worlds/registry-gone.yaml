@@ -1,4 +1,4 @@
-# Like registry-well, but the volumes of all replicas are lost. There is a backup of yesterday.
+# Like registry-well, but the volumes of all replicas are lost. There is a backup from yesterday.
 world: registry-gone
 nodes:
   node1: { address: 10.0.0.1 }

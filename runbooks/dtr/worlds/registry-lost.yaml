@@ -1,4 +1,4 @@
-# Like registry-well, but the machine of the third replica does not answer, and the database of the second is stopped, so DTR has no quorum.
+# Like registry-well, but the machine of the third replica does not answer. The database of the second replica is stopped, so DTR has no quorum.
 world: registry-lost
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# Seven replicas. Their overlay network is cut into four and three replicas. It is not known on which side node8, node9 and node10 are.
+# Seven replicas. A cut in the overlay network separates four replicas from the other three. quorate does not know which side node8, node9 and node10 are on.
 world: seven-cut-4-3
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# Seven replicas. The node of the last one does not answer. node8 has no replica.
+# Seven replicas. The node of the last replica does not answer. node8 has no replica.
 world: seven-one-down
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# The swarm has lost its quorum, because node2 and node3 do not answer. The node of one of three DTR replicas is down. The swarm must be recovered first.
+# The swarm has lost its quorum, because node2 and node3 do not answer. One of the three DTR replicas is on a node that is down. The swarm must be recovered first.
 world: swarm-lost
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# All three managers are lost: node1 is a new machine with the old address, node2 and node3 do not answer.
+# All three managers are lost. node1 is a new machine with the old address. node2 and node3 do not answer.
 # node4 is a worker. There is a backup of node1.
 world: all-lost
 nodes:

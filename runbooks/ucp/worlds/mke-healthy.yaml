@@ -1,4 +1,4 @@
-# Three managers and a worker. UCP 3.8.10, which is called MKE, is healthy on all managers.
+# Three managers and a worker. MKE 3.8.10 (the later name of UCP) is healthy on all managers.
 world: mke-healthy
 nodes:
   node1: { address: 10.0.0.1 }
