@@ -104,7 +104,7 @@ $(OUT)/embedded.o: build/embedded.c $(EMBED) $(OUT)/flags
 build/embedded.c: build/embedded.list interp/cmd/embed.awk
 	$(Q)LC_ALL=C awk -f interp/cmd/embed.awk $< >$@
 
-# Writes flags or a list of files to the target. An unchanged target is not written again, so make does not rebuild the files that depend on it.
+# Writes flags or a list of files to the target. If the text is unchanged, the target is not written again, so make does not rebuild its dependents.
 define remember
 	@mkdir -p $(@D)
 	@printf '%s\n' $(1) | cmp -s - $@ || printf '%s\n' $(1) >$@
@@ -135,7 +135,7 @@ install: $(BIN)
 uninstall:
 	$(Q)interp/packaging/files uninstall "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
-# The second make starts after the packages are installed. One process builds both files, so that two processes never write the same object.
+# A second call of make starts after the packages are installed. One process builds both files, so that two processes never write the same object.
 .PHONY: packages
 portable deb: packages
 	@:
@@ -175,7 +175,7 @@ clean:
 
 # --- what the machine needs ----------------------------------------------------------------------------------------
 
-# Each word is a package, or a|b: one of the two is enough. If both are missing, a is installed.
+# Each word is a package, or a|b: one of the two is enough. If both are missing, package a is installed.
 DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libsqlite3-dev libuv1-dev libjansson-dev \
 	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev
 # The tests start their own etcd, so they do not need the services of these packages.
@@ -306,7 +306,7 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 
 UNIT_OBJ := $(UNIT_ALL:%.c=$(OUT)/%.o)
-# `private` keeps this flag from $(OUT)/flags, which is a prerequisite of these objects.
+# `private` prevents $(OUT)/flags, a prerequisite of these objects, from inheriting this flag.
 $(UNIT_OBJ) $(UNIT_HELP): private BASEFLAGS += -Itests/unit
 .SECONDARY: $(UNIT_OBJ) $(UNIT_HELP) $(TEST_OBJ)
 

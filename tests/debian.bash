@@ -1,7 +1,7 @@
 # debian.bash: downloads packages of newer Debian releases without installing them. The caller sets $new to an empty folder, and defines `give_up REASON`.
 # shellcheck shell=bash disable=SC2154
 
-# Runs apt with a separate index, cache and list of installed packages. The machine's own stay unchanged.
+# Runs apt with a separate index, cache and list of installed packages. The machine's own index, cache and list stay unchanged.
 own_apt() {
 	local command=$1
 	shift

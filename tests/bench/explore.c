@@ -1,5 +1,5 @@
-/* Measures what planning and exploration cost, with the code behind `quorate plan`, and how the cost grows with replicas, steps and events.
- * Each result is the shortest processor time of several rounds, by default at most 5 (QUORATE_ROUNDS=N). The argument selects rows by a part of
+/* Measures the time that `quorate plan` needs for planning and exploration, and how it grows with replicas, steps and events.
+ * Each result is the shortest processor time of at most QUORATE_ROUNDS rounds (default 5). The argument selects rows by a part of
  * their name. */
 #include "cmd/cmd.h"
 #include "cmd/embedded.h"

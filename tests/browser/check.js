@@ -11,7 +11,7 @@ const { chromium } = require('playwright-core');
 const views = [{ width: 390, colorScheme: 'dark' }, { width: 1280, colorScheme: 'light' }];
 const validator = new HtmlValidate({ root: true, extends: ['html-validate:standard'] });
 
-// Runs in the page, with all details unfolded.
+// Runs in the page, with all details expanded.
 async function inspect(withAxe) {
   const problems = [];
   for (const details of document.querySelectorAll('details')) details.open = true;

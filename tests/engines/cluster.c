@@ -176,7 +176,7 @@ static const char *swarm_of(const struct val *node) {
     return val_get_str(node, "swarm", "clusterclusterclustercluster");
 }
 
-/* The kind of record that the leader has of the node. The first manager of a swarm is its leader. */
+/* Returns the kind of the leader's record for this node. The first manager of a swarm is its leader. */
 static const char *seen_as(const struct cluster *c, const struct val *node) {
     const char *is = val_get_str(node, "is", "manager"), *role = role_of(node), *seen = val_get_str(node, "seen", NULL);
     if (seen || !strcmp(role, "none"))
@@ -293,7 +293,7 @@ static bool waits_for(struct arena *a, const struct val *step, const char *reque
     return !strcmp(request, word ? arena_printf(a, "%.*s%s", (int)(word - after), after, val_get_str(words, word, "")) : after);
 }
 
-/* Uses the entry of `then` that waits for this request, and returns its answer. Returns NULL if no entry waits for it. */
+/* Finds the entry of `then` that waits for this request, marks the entry as used, and returns its answer. Returns NULL if no entry waits for it. */
 static const struct val *step_answer(struct arena *a, struct cluster *c, const char *request, const struct val *words, int64_t now_ms) {
     const struct val *then = val_get(c->now, "then");
     for (size_t i = 0; i < val_len(then); i++) {
@@ -440,7 +440,7 @@ static bool write_file(struct arena *a, const char *dir, const char *name, const
     return file_write(arena_printf(a, "%s/%s", dir, name), 0600, text, strlen(text), err);
 }
 
-/* Creates the data folder of an engine. The file engine-id shows quorate that the folder belongs to this engine. Unless `folder` is empty, the
+/* Creates the data folder of an engine. The file engine-id lets quorate verify that the folder belongs to this engine. Unless `folder` is empty, the
  * folder also has the key and the certificate of a member of a swarm. */
 static bool make_root(const struct cluster *c, const char *name, const struct val *node, const struct source *model, struct err *err) {
     struct arena *a = c->arena;

@@ -164,7 +164,7 @@ outlive_tokens() {
 	start_cluster simple 600
 	cat "$BATS_FILE_TMPDIR/$cluster"/*.pid | xargs kill -STOP
 	q runs &
-	sleep 9 # longer than the first round, which has 2 s for each member
+	sleep 9 # longer than the first round of login attempts, which allows 2 s for each member
 	cat "$BATS_FILE_TMPDIR/$cluster"/*.pid | xargs kill -CONT
 	wait $!
 }

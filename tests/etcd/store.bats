@@ -48,7 +48,7 @@ setup() {
 	q runs --store "$store" | grep ' ok '
 }
 
-# two_of_three STATE: kills two of three members during a run. When they are back, resumes the run with the state folder STATE.
+# two_of_three STATE: kills two of three members during a run. After their restart, resumes the run with the state folder STATE.
 two_of_three() {
 	run_book --store "$store"
 	etcd_kill plain 0 1

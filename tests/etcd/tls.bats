@@ -79,7 +79,7 @@ refused() {
 
 @test "a run can be read after all members have restarted and forgotten their tokens" {
 	q run book.yaml --yes
-	for i in 0 1 2; do etcd_kill tls $i; etcd_start tls $i; done # they keep tokens only in memory (server/auth/simple_token.go in etcd)
+	for i in 0 1 2; do etcd_kill tls $i; etcd_start tls $i; done # the members keep tokens only in memory (server/auth/simple_token.go in etcd)
 	ctl=(--cacert "$BATS_FILE_TMPDIR/ca.pem" --cert "$BATS_FILE_TMPDIR/client.pem" --key "$BATS_FILE_TMPDIR/client.key" --user root:rootpass)
 	etcd_ready tls "${ctl[@]}"
 	q show last | grep 'the run is complete'

@@ -1,5 +1,5 @@
 /* Damages the shipped runbooks at random and reads them like `check`. The result must be a runbook or errors, within 20 seconds and without an error
- * from the sanitizers. Arguments name more runbooks, and QUORATE_LIBRARY a folder with files that they use. QUORATE_SEED=N repeats a run,
+ * from the sanitizers. Arguments name more runbooks, and QUORATE_LIBRARY names a folder with the files that these runbooks use. QUORATE_SEED=N repeats a run,
  * QUORATE_COUNT=N sets the number of damaged runbooks (10000). */
 #include "cmd/embedded.h"
 #include "runbook/runbook.h"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Other compilers and flags, in a folder whose name contains spaces.
+# Builds quorate with other compilers and flags, in a folder whose name contains spaces.
 
 load install
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The files of the Debian package, and the hooks for pre-commit, with the programs that read them.
+# Tests the files of the Debian package and the pre-commit hooks with the programs that read these files.
 
 load install
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016
-# The portable file on machines without libraries, and the errors of the normal program there.
+# Tests the portable file on machines without libraries, and the errors of the normal program on these machines.
 
 load install
 

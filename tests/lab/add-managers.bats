@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A swarm has one manager, node2. The manager node1, through which the workers joined, has left the swarm. Without preparation, the promotion of these workers
-# fails (seen on Docker Engine 20.10.24).
+# A swarm has one manager, node2. The workers joined through the manager node1, which has since left the swarm. Without preparation, the promotion of these
+# workers fails (seen on Docker Engine 20.10.24).
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154
 # A swarm has its own listen port, data path port and data path addresses. Two of its four managers lose power, and an empty machine replaces one of
 # them. The recovered swarm must use the same ports and addresses. Otherwise, its nodes and containers cannot reach each other.
-# The managers that remain are the nodes whose files quorate can read.
+# quorate can read the files of the two surviving managers.
 
 bats_require_minimum_version 1.5.0
 load scenario

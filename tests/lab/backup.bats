@@ -14,7 +14,7 @@ setup_file() {
 	docker_on node1 network create -d overlay back
 	docker_on node1 config create conf "$lab"
 	docker_on node1 secret create pw - <<<very-secret
-	# The tasks ignore the signal. So each engine keeps its copy of the network for 20 s after the last test has removed the service.
+	# The tasks ignore their stop signal. So each engine keeps its copy of the network for 20 s after the last test has removed the service.
 	docker_on node1 service create -d --quiet --no-resolve-image --name api --mode global --stop-signal SIGWINCH --stop-grace-period 20s \
 		--network back --secret pw --config conf lab/sleep
 	until_ 60 tasks_run api 3

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The machines of a swarm get addresses in another network. The managers advertise their old addresses, so they do not find each other, and a single manager
-# loses its workers. The test does what a person would do: it runs the commands that quorate shows.
+# The machines of a swarm get addresses in another network. The managers still advertise their old addresses. So they cannot find each other, and a single
+# manager loses its workers. The test does what a person would do: it runs the commands that quorate shows.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -21,8 +21,8 @@ teardown() { lab_evidence; }
 in_net() { nsenter --net="/run/netns/qlab$QUORATE_LAB_NET-$1" "${@:2}"; }
 new_address() { echo "10.99.$QUORATE_LAB_NET.$((128 + ${1#node}))"; }
 
-# move NODE...: gives the machines addresses in the upper half of the lab's network, and restarts their engines. An engine of the lab listens on an address of
-# its own, and can only start without this address if the kernel allows it (ip_nonlocal_bind).
+# move NODE...: gives the machines addresses in the upper half of the lab's network, and restarts their engines. An engine of the lab listens on the node's old
+# address, so it can start only with ip_nonlocal_bind (ip(7)).
 move() {
 	local node
 	"$lab" stop "$@"
@@ -37,7 +37,7 @@ move() {
 	"$lab" start "$@"
 }
 
-# obey RUN VERB: runs the commands with this verb that the run has shown for the machines.
+# obey RUN VERB: runs the commands that the run has printed for the machines, if they have this verb.
 obey() {
 	local node command
 	said "$1" | tr -s ' \n' ' ' | grep -oE "on node[0-9], run: ip (address|route) $2 [^)]*\)" | sort -u >"$BATS_TEST_TMPDIR/commands"

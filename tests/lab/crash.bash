@@ -164,7 +164,7 @@ run_killed() {
 	rm "$BATS_FILE_TMPDIR"/part?.out
 }
 
-# meanwhile COMMAND...: runs a command in the background, for the work that a person does during a run. lab_close ends the command.
+# meanwhile COMMAND...: runs a command in the background, to simulate a person's work during a run. lab_close ends the command.
 meanwhile() {
 	(
 		echo "$BASHPID" >"$BATS_FILE_TMPDIR/meanwhile.pid"

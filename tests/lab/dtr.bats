@@ -63,7 +63,7 @@ peak_of() {
 	echo "$peak"
 }
 
-# BACKUP_MIB sets the size. The default is four times the limit of the memory, because 2 GB can take more than ten minutes beside other labs.
+# BACKUP_MIB sets the size. The default is four times the memory limit. A backup of 2 GB can take more than ten minutes while other labs run.
 @test "a large backup needs less than 64 MiB of memory, and an incomplete backup does not replace it" {
 	local file=$BATS_FILE_TMPDIR/home/big.tar folder=$QUORATE_LAB/node2/data/volumes/dtr-rethink-000000000002/_data size=${BACKUP_MIB:-256} before
 	echo "${size}M" >"$folder/filler"

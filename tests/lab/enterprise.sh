@@ -78,7 +78,7 @@ enterprise_images() {
 	while read -r product version; do standin_load "$product" "$version"; done <"$home/loaded"
 }
 
-# enterprise_registry NODE...: replicas of DTR that are created on these nodes from now on serve their images with Debian's docker-registry.
+# enterprise_registry NODE...: makes new replicas of DTR on these nodes serve their images with Debian's docker-registry.
 enterprise_registry() {
 	local node
 	standin_load dtr "${dtr_versions[0]}"
@@ -211,7 +211,7 @@ cmd_corrupt() {
 	done
 }
 
-# lab settle NODE...: waits until all containers run that the engine starts by itself. An engine that was off for a long time sometimes
+# lab settle NODE...: waits until the engine has restarted its containers. An engine that was off for a long time sometimes
 # fails to attach a container to its overlay network ("context deadline exceeded") and does not retry (seen on Docker Engine 20.10.24). This function
 # starts the container, as an operator would.
 cmd_settle() {
@@ -219,7 +219,7 @@ cmd_settle() {
 	for node; do within 90 settled "$node" || die "settle: $node: $(unsettled "$node" | xargs)"; done
 }
 
-# Prints the containers that ended with their machine (exit status 255) or could not be started, but not those that were stopped on purpose.
+# Prints the containers that ended with their machine (exit status 255) or could not be started. Leaves out containers that were stopped on purpose.
 unsettled() {
 	engine "$1" ps -aq --filter status=exited --filter status=created --filter name=dtr- --filter name=ucp- |
 		xargs -r docker -H "unix://$(socket "$1")" inspect --format \
@@ -237,7 +237,7 @@ settled() {
 
 # ---- faults
 
-# lab fault NODE COMMAND [FAULT]: gives this command of UCP's and DTR's tools a fault on the node, from now on. Without FAULT, the command works again.
+# lab fault NODE COMMAND [FAULT]: injects a lasting fault into this command of UCP's and DTR's tools on the node. Without FAULT, the command works again.
 cmd_fault() {
 	local node=$1 command=${2:-} fault=${3:-} folder
 	[[ $command =~ ^[a-z-]+$ ]] || die "fault: name a command"

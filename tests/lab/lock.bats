@@ -109,7 +109,7 @@ volumes_made() { "$lab" changes | grep -c 'POST .*/volumes/create' || true; }
 	same "" "$lab" changes
 }
 
-# Prints the volumes of runs that changed an engine again after the other run had changed it. The lock must prevent these changes.
+# Prints a run's volume if that run changed an engine again after the other run had changed the engine. The lock must prevent these changes.
 turns() {
 	for node in node1 node2 node3; do
 		"$lab" changes "$node" | grep -oE 'DELETE .*/volumes/[ab]$' | uniq | sort | uniq -d
@@ -258,7 +258,7 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	start_as alice one run lab/touch --input name=a --input rounds=200
 	until_ 20 holder_everywhere
 	as bob two unlock "$(holders | cut -d' ' -f1)" --yes
-	exits two 8 # the run still works, and its process can be seen on this machine
+	exits two 8 # the run is still active, and its process can be seen on this machine
 	for node in node1 node2; do docker_on "$node" volume rm quorate-lock >/dev/null; done
 	quorate_end one
 	[[ $(status_of one) = [78] ]]

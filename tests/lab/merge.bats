@@ -93,7 +93,7 @@ own_swarm() {
 	cli_shows "node1 node2 node3" "node4 node5"
 	merged
 	same worker role_of node4
-	same worker role_of node5 # four managers tolerate no more failures than three
+	same worker role_of node5 # four managers tolerate only one failure, the same as three managers
 	until_ 30 tasks_run web 4
 }
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Services that lack tasks for different reasons. quorate must name each cause and a command that removes the cause. quorate may restart a task only if a restart can help.
+# Tests services that lack tasks for different reasons. quorate must name each cause and a command that removes the cause.
+# quorate may restart a task only if a restart can help.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -11,8 +11,8 @@ quick=(--input grace=5s)
 
 # ---- a lab for each test file, which is always removed at the end
 
-# lab_claim [PROGRAM]: call this in setup_file(). This function reserves a free network and a folder for the file's lab, so that any files can run at the same
-# time, also in different clones. The next network is free for a second lab. The networks 0 to 9 are for labs that people start.
+# lab_claim [PROGRAM]: call this in setup_file(). This function reserves a free network and a folder for the file's lab. So test files can run at the same time,
+# even in different clones. The next network is free for a second lab. The networks 0 to 9 are for labs that people start.
 lab_claim() {
 	local net lock
 	WHY_NOT=$("$root/tests/lab/missing" "${1-}")
@@ -64,7 +64,7 @@ lab_need() {
 # Call this first in a test that later tests depend on. If this test fails, the later ones are skipped.
 rest_depends() { essential=yes; }
 
-# Call this in teardown(). If the test has failed, it prints the state of the engines and the outputs of quorate.
+# Call this in teardown(). If the test has failed, this function prints the state of the engines and the outputs of quorate.
 lab_evidence() {
 	[[ -z ${BATS_TEST_COMPLETED-} && -z ${BATS_TEST_SKIPPED-} ]] || return 0
 	[[ -z ${essential-} ]] || echo "$BATS_TEST_DESCRIPTION" >"$BATS_FILE_TMPDIR/broken"
@@ -209,7 +209,7 @@ ghosts() {
 	comm -23 <(nodes_of "$(voice)" .ID | sort) <(for node in $(engines_up); do swarm_of "$node" .NodeID; done | grep . | sort)
 }
 
-# Prints the node records whose role and Raft membership do not match, and those of unreachable managers.
+# Prints the node records whose role and Raft membership do not match, and the records of unreachable managers.
 half_managers() {
 	nodes_of "$(voice)" '"\(.Description.Hostname) \(.Spec.Role) \(.ManagerStatus.Reachability // "-")"' | grep -vE ' (manager reachable|worker -)$' || true
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A swarm gets three random faults, one after the other. Then tests/repair/follow repairs the swarm only with the commands that diagnose suggests.
+# A swarm gets three random faults, one after the other. Then tests/repair/follow repairs the swarm, using only the commands that diagnose suggests.
 # The sequences have the seeds SEED to SEED + 4.
 
 bats_require_minimum_version 1.5.0
@@ -30,8 +30,8 @@ take() {
 	nodes=("${nodes[@]:0:i}" "${nodes[@]:i+1}")
 }
 
-# is_possible FAULT: succeeds if the fault can happen now, and runbooks alone can repair the result. A new cluster cannot be forced in an autolocked swarm, and
-# swarm/merge needs two swarms with a quorum.
+# is_possible FAULT: succeeds if the fault can happen now, and runbooks alone can repair the result. quorate never forces a new cluster in an autolocked swarm,
+# and swarm/merge needs two swarms with a quorum.
 is_possible() {
 	case $1 in
 	manager_lost | manager_wiped) can_lose_manager || [[ ${#managers[@]} -gt 1 && ! ${story[*]} =~ manager_locked|own_swarm ]] ;;

@@ -83,7 +83,7 @@ changed() {
 		  - { id: active, uses: swarm.set_availability, with: { node_id: $node, availability: active } }
 		  - { id: back, uses: swarm.scale, with: { service: idle, replicas: 0 } }
 	YAML
-	# web has a local volume. If its task runs on the worker, the loss of this worker can break the rule.
+	# web has a local volume. If its task runs on the worker, the loss of this worker can break the rule swarm.local_volume.
 	quorate_as scale run "$BATS_TEST_TMPDIR/scale.yaml" --yes --accept-risk swarm.local_volume
 	exits scale 0
 	changed . idle

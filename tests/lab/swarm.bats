@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The main use of quorate in one test: two of three managers lose power permanently. Two operators start a recovery at the same time, and only one of them may
+# Tests the main use of quorate. Two of three managers lose power permanently. Two operators start a recovery at the same time, and only one of them may
 # continue. The program that continues is killed with -9 after it has forced the new cluster. The run is resumed, while empty machines replace the
 # lost managers.
 

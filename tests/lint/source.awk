@@ -62,7 +62,7 @@ FNR == 1 {
                 tell("banned", FNR, name "() " banned[name])
             if (name in speaks && module != "ui/out.c")
                 tell("banned", FNR, name "() outside ui/out.c: " (folder == "ui" || folder == "cmd" ? "use out_printf or another function of ui/out.h" : "return an error instead"))
-            # Two calls are allowed: exit(127) in a child process whose program cannot be started, and the exit of base/arena.c without memory.
+            # Two calls are allowed: exit(127) in a child process whose program cannot be started, and the exit in base/arena.c when memory runs out.
             if (folder != "ui" && folder != "cmd" && module != "base/arena.c" && name ~ /^_?exit$/ && rest !~ /^127\)/)
                 tell("banned", FNR, name "() outside ui/ and cmd/")
         }

@@ -111,7 +111,7 @@ struct end judge_list(struct judge *j, const char *owner, int step, enum role ro
     const int *list = made_list(j->m, step, role, &n);
     const bool alternatives = step >= 0 && role == STEPS && j->m->steps[step].kind == FIRST_OF;
     struct end all = {.over = true, .bad = alternatives};
-    /* An alternative was refused or has an unknown outcome, so no later alternative starts. But a later alternative can have succeeded before a resume. */
+    /* An alternative was refused or has an unknown outcome, so no later alternative starts. But a later alternative may have succeeded before a resume. */
     bool decided = false;
     for (int i = 0; i < n; i++) {
         if (j->m->steps[list[i]].dropped)

@@ -24,7 +24,7 @@ struct seen {
     bool by_if, interrupted, asked_after, moved;
     bool claimed;            /* the last resume had --done or --skip for this step */
     bool by_hand;            /* the step was skipped because of --skip */
-    bool mendable;           /* a retry can end differently */
+    bool mendable;           /* a retry may change the outcome */
     bool retried;            /* a resume with --retry has opened this step again */
     bool once_more;          /* the current action was started because of --retry */
     bool reopened;           /* the step had ended, but the resumed run can change its outcome */

@@ -23,7 +23,7 @@ static bool last_but_this(struct judge *j, const struct seen *s, const struct ac
 static bool may_repeat(const struct judge *j, const struct seen *s, const struct act *was) {
     if (s->st->kind == PUT || s->once_more || (!was->landed && was->lands < 0))
         return true;
-    /* If a command declares that its cell has the value 1, this is wrong after the command has run twice. */
+    /* A command can declare that its cell has the value 1. This declaration is wrong after the command has run twice. */
     const bool shows = !made_says_one(j->m, s->step) || j->sh->cells[was->cell].n == 1;
     return (s->retries || s->retried || made_in_undo(j->m, s->step)) && (was->told == TOLD_FAILED || !shows || s->st->verify == T_OFF || (s->st->verify != T_NONE && j->sh->probe_faults));
 }
@@ -127,7 +127,7 @@ void judge_end(struct judge *j, int status) {
     judge_read(j, true);
     if (*sh->fault)
         return;
-    if (!sh->store_failed) /* records that the store has refused are checked later, when the store has them. A rehearsal loses them */
+    if (!sh->store_failed) /* records that the store has refused are checked later, after they are stored. A rehearsal loses these records */
         judge_told(j, sh->life, sh->life_began);
     if (status == 9 ? !sh->store_failed : status != j->status)
         fault_found(sh, "the process ends with %d, but the journal has the exit status %d", status, j->status);

@@ -153,7 +153,7 @@ static void trial(struct trials *t, struct made *m, uint64_t seed, const struct 
             break;
         t->ended[status & 255]++;
         if (status == EXIT_DIED) {
-            sh->back |= sh->undo; /* the killed process can have started to undo the run */
+            sh->back |= sh->undo; /* the killed process may have started to undo the run */
             sh->undo = rolls_back(t, m, status, &tries);
             world_died(sh, m);
             continue;

@@ -115,9 +115,9 @@ struct shared {
     char text[JOURNAL_BYTES];
     long appends, fail_at;   /* fail_at: from this append on, the store fails in this life; 0: never */
     bool fail_stored, store_failed;
-    int owes;                /* the life whose last records only a later life writes to the journal, because the store has failed; 0: none */
+    int owes;                /* the life in which the store failed, so that a later life must write its last records; 0: none */
     size_t owes_from;        /* number of records when the life `owes` began */
-    size_t told_records;     /* number of records that the screen has got in this life */
+    size_t told_records;     /* number of records that the screen has received in this life */
     /* world */
     struct act acts[MAX_ACTS];
     int nacts;

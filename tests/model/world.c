@@ -69,7 +69,7 @@ static void times_of(struct world *w, struct act *act, int64_t timeout_ms) {
         const enum kind kind = w->m->steps[act->step].kind;
         const bool can_tell = kind <= SURE || kind == BLIND;
         act->tells = act->begun + timeout_ms;
-        if (act->lands >= 0 && !can_tell) /* quorate asks a person now, so the effect must not come later */
+        if (act->lands >= 0 && !can_tell) /* quorate asks the operator about this action, so the effect must not come later */
             act->lands = below(&w->r, 2) ? act->tells : -1;
     }
 }

@@ -1,11 +1,11 @@
--- library.lua ROOT: prints what runbooks and hooks can name in the library below ROOT, one fact a line. Old names have the facts of the new ones.
+-- library.lua ROOT: prints the public names of the library below ROOT, with one fact on each line. An old name has the same facts as its new name.
 local root = arg[1] or "."
 local env = setmetatable({}, { __index = function(_, name) return _G[name] or {} end })
 for _, kind in ipairs{ "action", "probe", "func", "capability", "finding", "rule", "event" } do
   env[kind] = function(decl) return { kind = kind, decl = type(decl) == "table" and decl or {} } end
 end
 function env.list(t) return t or {} end
-function env.library() -- its functions can wrap the functions of a definition
+function env.library() -- a definition can wrap its functions in library functions
   return setmetatable({}, { __index = function() return function(f) return f end end })
 end
 

@@ -1,4 +1,5 @@
--- A model of machines and their swarms, and its conversion to a world file. The model uses no function of the library, so that it does not share their mistakes.
+-- A model of machines and their swarms, and its conversion to a world file. The model uses no function of the library, so that it does not share the library's
+-- mistakes.
 --
 -- A cluster has the lists `machines` and `swarms`. The first swarm is the original one.
 -- machine: name, address, state (the engine's LocalNodeState, or "off"), error, expires, through, and the `swarm` and the node `id` on its disk
@@ -27,7 +28,7 @@ end
 
 function M.runs(swarm, id) return M.has_state(swarm, id) and swarm.records[id].machine.state == "active" end
 
--- The node ID of the leader, or nil. Managers with new addresses do not find each other.
+-- The node ID of the leader, or nil. In this model, managers with new addresses do not find each other.
 function M.leader(swarm)
   local members = M.members(swarm)
   local voters = keys(filter(members, function(r, id) return M.runs(swarm, id) and (r.address == r.machine.address or count(members) == 1) end))

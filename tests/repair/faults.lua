@@ -71,7 +71,7 @@ end }
 
 faults.tasks_crowded = { leader = true, apply = function(_, s, m) s.services.web.spread = { [m.id] = s.services.web.running } end }
 
--- Whether runbooks alone can repair the cluster. In the other cases, quorate refuses on purpose, and names the work that a person has to do first.
+-- Whether runbooks alone can repair the cluster. In the other cases, quorate refuses on purpose, and names the manual work that must come first.
 local function has_runbook(c)
   local s = c.swarms[1]
   local members = M.members(s)
@@ -79,7 +79,7 @@ local function has_runbook(c)
   local intact = running + count(members, function(r, id) return M.has_state(s, id) and r.machine.state == "locked" end)
   local has_new_address = E.any(members, function(r) return r.address ~= r.machine.address end)
   if intact == 0 then return false end -- only a backup helps
-  if c.autolock and intact <= count(members) // 2 then return false end -- a new cluster cannot be forced in an autolocked swarm
+  if c.autolock and intact <= count(members) // 2 then return false end -- quorate never forces a new cluster in an autolocked swarm
   if has_new_address then -- swarm/change-address needs each manager, and a second node
     return #c.swarms == 1 and running == count(members) and count(s.records, function(_, id) return M.runs(s, id) end) > 1
   end

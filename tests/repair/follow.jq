@@ -3,7 +3,7 @@
 def findings: map(select(.type == "finding"));
 def plan: first(.[] | select(.type == "plan")) // {};
 
-# The tasks that a rehearsal has ended, as {node, service}: their engine has left its swarm, or their service was restarted or is gone.
+# The tasks that a rehearsal has ended, as {node, service}. A task ends if its engine leaves the swarm, or its service is restarted or removed.
 def ended_tasks:
   plan.before.swarm as $old | map(select(.type == "state.observed" and .part == "swarm") | .value) as $states |
   $old | (., .others[]?) | .services | to_entries[] as {key: $service, value: $was} |

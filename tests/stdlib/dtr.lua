@@ -1,4 +1,4 @@
--- Tests the pure parts of stdlib/dtr: effects, outcomes, rules and events, and how they lead to a split brain or prevent it.
+-- Tests the pure parts of stdlib/dtr: effects, outcomes, rules and events, including their effect on a split brain.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -1,4 +1,4 @@
--- Tests what quorate assumes about the versions of UCP and DTR, and the options for their tools.
+-- Tests quorate's assumptions about the versions of UCP and DTR, and the options for their tools.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -1,4 +1,4 @@
--- The ports and addresses that an engine keeps when a new cluster is forced, or when it joins again.
+-- Tests which ports and addresses an engine keeps when a new cluster is forced, or when it joins again.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -7,7 +7,7 @@ local swarm, ok, no, world, nodes, manager, m3, three = engines.swarm, engines.o
 local test, same = H.test, H.same
 local list = H.env.list
 
--- The engine of node3 is locked until it gets the key `right`. The swarm's present key is NEW. `sent` lists the keys that node3 has got.
+-- The engine of node3 is locked until it gets the key `right`. The swarm's current key is NEW. `sent` lists the keys that node3 has received.
 local function locked(right, file)
   local sent, open = {}, false
   local answers = { node1 = manager(1, m3, nodes(m3, 1)), node2 = manager(2, m3, nodes(m3, 1)), node3 = manager(3, m3, nodes(m3, 1)) }

@@ -160,7 +160,7 @@ static void serve_container(int fd, const char *method, const char *path) {
 
 /* ---- the volume, and requests ---- */
 
-/* Like a real engine, answers a request to create an existing volume with this volume (create in moby's volume/service/store.go). */
+/* Like a real engine, returns the existing volume if a request tries to create it again (create in moby's volume/service/store.go). */
 static void serve_volume(int fd, const char *method, const char *body) {
     pthread_mutex_lock(&engine.lock);
     if (!strcmp(method, "POST") && !*engine.volume)

@@ -1,10 +1,11 @@
-/* A shared object for LD_PRELOAD: makes the N-th call of a class fail, or this call and all later ones, in the program `quorate`, but not in its child processes.
+/* A shared object for LD_PRELOAD. It makes the N-th call of a class fail, and optionally all later calls. It affects the program `quorate`, but not its child
+ * processes.
  *
  * The environment variable FAULT_STATE names a file with a struct fault_state (fault.h). torture.c writes which call must fail, and this object writes the
  * calls and faults. Both programs map the file, so the results survive a crash.
  *
- * Calls are counted from 1 in each class. Of the calls on descriptors, FAULT_JOURNAL counts only those on regular files, and FAULT_SOCKET only those on sockets and
- * pipes. Calls on the standard streams are not counted. So the order of the counted calls is nearly the same in each run. */
+ * Calls are counted from 1 in each class. FAULT_JOURNAL counts a call on a descriptor only for regular files, and FAULT_SOCKET only for sockets and pipes.
+ * Calls on the standard streams are not counted. So the order of the counted calls is nearly the same in each run. */
 #define _GNU_SOURCE
 #include "fault.h"
 
@@ -259,7 +260,7 @@ OPEN(open64)
 PEER(recv, (fd, p, n, flags), (int fd, void *p, size_t n, int flags))
 PEER(send, (fd, p, n, flags), (int fd, const void *p, size_t n, int flags))
 PEER(read, (fd, p, n), (int fd, void *p, size_t n))
-/* Programs built with _FORTIFY_SOURCE call these functions instead. Only with this option, glibc's bits/socket2.h and bits/unistd.h declare them. */
+/* Programs built with _FORTIFY_SOURCE call these functions instead. glibc's bits/socket2.h and bits/unistd.h declare them only with this option. */
 ssize_t __recv_chk(int fd, void *p, size_t n, size_t size, int flags);
 ssize_t __read_chk(int fd, void *p, size_t n, size_t size);
 PEER(__recv_chk, (fd, p, n, size, flags), (int fd, void *p, size_t n, size_t size, int flags))

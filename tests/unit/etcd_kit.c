@@ -134,7 +134,7 @@ void etcd_kit_freeze(struct etcd_kit *k, size_t i, bool frozen) {
 void etcd_kit_all(struct etcd_kit *k) {
     for (size_t i = 0; i < k->n; i++)
         if (k->pids[i])
-            kill(k->pids[i], SIGCONT); /* a failed test can have left the member frozen */
+            kill(k->pids[i], SIGCONT); /* a failed test may have left the member frozen */
         else
             launch(k, i);
     for (size_t i = 0; i < k->n; i++)

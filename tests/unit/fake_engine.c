@@ -27,7 +27,7 @@ static void reply(int fd, int status, const char *body) {
         return; /* the client has closed the connection */
 }
 
-/* Like a real engine, answers a request to create an existing volume with this volume (create in moby's volume/service/store.go). */
+/* Like a real engine, returns the existing volume if a request tries to create it again (create in moby's volume/service/store.go). */
 static void serve_volume(struct fake_engine *f, int fd, const char *method, const char *body) {
     if (!strcmp(method, "POST")) {
         if (!*f->volume)

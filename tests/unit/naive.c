@@ -109,7 +109,7 @@ static bool wait_ends(struct instances *p, const struct now *s, int item) {
     const struct fan_of *f = &p->fans[p->items[item].fan];
     if (naive_holds(p, s, f->list, f->step->wait))
         return ends_so(p, s, s, item, s->w, END_OK, true);
-    if (!f->step->effect || s->item[item].effected) /* nothing is known that could make its condition true */
+    if (!f->step->effect || s->item[item].effected) /* no known effect can make the wait's condition true */
         return ends_so(p, s, s, item, s->w, END_FAILED, true);
     struct now t = *s;
     effect(p, s, item, &t.w);
@@ -149,7 +149,7 @@ static bool settled(struct instances *p, const struct now *s, int item) {
     const enum end end = (enum end)s->item[item].end;
     t.item[item].end = undone.item[item].end = END_NONE;
     naive_item_done(p, &t, item, end);
-    if (end == END_OK) { /* a parallel action can have undone the change, so that the run believes that the action has failed */
+    if (end == END_OK) { /* a parallel action may have undone the change, so the run treats the action as failed */
         naive_item_done(p, &undone, item, END_FAILED);
         if (!happened(p, s, undone, false))
             return false;

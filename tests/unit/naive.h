@@ -1,4 +1,4 @@
-/* naive.h: finds all ways in which a small plan can run, by simple recursion. The tests compare the result with that of plan/explore.c. This code has its own
+/* naive.h: finds all possible runs of a small plan, by simple recursion. The tests compare the result with that of plan/explore.c. This code has its own
  * version of the rules for steps, and never skips a state. The plans use the state and the library of explore_kit.h.
  * Additional definitions: the action demo.join is like demo.add, but changes the membership. The event demo.drift can add 1 to x or y when z is over 1. */
 #ifndef TESTS_NAIVE_H
@@ -72,20 +72,20 @@ struct naive_result {
     size_t leaves;
 };
 
-/* Returns false if there are more than `most` ways, or too many instances of steps. */
+/* Returns false if there are more than `most` possible runs, or too many instances of steps. */
 bool naive_enumerate(const struct naive_plan *p, size_t most, struct naive_result *ret);
 
 enum end { END_NONE, END_OK, END_FAILED, END_UNKNOWN, END_SKIPPED };
-struct naive_path { /* one way in which a plan has run */
+struct naive_path { /* one run of a plan */
     struct naive_change {
-        int step;                  /* the ID of the step that changed the world. -1: an event changed it */
-        struct naive_world w;      /* the world after the change */
+        int step;                  /* the ID of the step that changed the state. -1: an event changed it */
+        struct naive_world w;      /* the state after the change */
     } changes[NAIVE_ITEMS];
     int nchanges;
     enum end ends[NAIVE_LIST];     /* how the top-level steps ended */
 };
 
-/* Whether one of all ways makes exactly these changes, and ends the steps so. Returns false if too many ways must be tried. */
+/* Sets *ret to whether a possible run has exactly the changes and step outcomes of `path`. Returns false if more than `most` runs must be tried. */
 bool naive_contains(const struct naive_plan *p, const struct naive_path *path, size_t most, bool *ret);
 
 #endif

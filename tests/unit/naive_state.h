@@ -27,9 +27,9 @@ struct instances {
     struct naive_result *ret;
     size_t most;
     bool calm; /* only the undisturbed run: no event happens, and each action ends as planned */
-    const struct naive_path *path; /* try only ways that begin with these changes; or NULL */
-    int by;       /* the ID of the step that is changing the world. -1: an event */
-    bool found;   /* a way has made all changes of `path` */
+    const struct naive_path *path; /* try only runs that begin with these changes; or NULL */
+    int by;       /* the ID of the step that is changing the state. -1: an event */
+    bool found;   /* a run has made all changes of `path` */
     size_t tried;
 };
 

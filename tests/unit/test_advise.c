@@ -1,4 +1,4 @@
-/* Advice: which runbooks apply to a state, why the others do not, and what is unknown. */
+/* Tests the advice: which runbooks apply to a state, why the others do not, and which facts are unknown. */
 #include "plan_kit.h"
 
 #include "plan/advise.h"

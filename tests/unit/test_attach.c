@@ -1,4 +1,4 @@
-/* The output streams of a container: both at the same time, in pieces of any size, cut off, refused, and far larger than memory. */
+/* Tests the output streams of a container: both at the same time, in pieces of any size, cut off, refused, and far larger than memory. */
 #include "base/sha256.h"
 #include "io/attach.h"
 #include "skip_time.h"

@@ -1,4 +1,4 @@
-/* The text about a machine that the operator reads before an attestation. The text must be complete, and must not repeat a fact. */
+/* Tests the description of a machine that the operator reads before an attestation. The text must be complete, and must not repeat a fact. */
 #include "plan_kit.h"
 
 #include "plan/attest.h"

@@ -34,7 +34,7 @@ struct proxy {
     atomic_int paused;   /* number of long answers so far, if `slow` is set */
 };
 
-/* Sends an answer to the client. If `slow` is set, the first long answer stops in the middle until the client gives up, and the others take 3 s more. The
+/* Sends an answer to the client. If `slow` is set, the first long answer stops in the middle until the client times out. Later long answers take 3 s more. The
  * socket buffers are smaller than the first half, so the client has already read a part of the answer. Returns false if the client has closed the
  * connection. */
 static bool pass_on(struct proxy *p, int client, const char *data, size_t len, size_t *sent) {

@@ -1,4 +1,4 @@
-/* How a run executes its steps. The tests read its events, in virtual time. */
+/* Tests how a run executes its steps. The tests read the run's events, in virtual time. */
 #include "bench.h"
 
 #include <setjmp.h>

@@ -111,7 +111,7 @@ static void alternatives_are_explored_in_order_and_only_after_a_failure(void **s
 
 static void no_alternative_follows_an_unknown_outcome(void **state) {
     struct kit *k = *state;
-    /* Nothing can find out whether demo.risk has happened. So `two` begins only if `one` has certainly failed, and x is still 0. */
+    /* quorate cannot find out whether demo.risk has happened. So `two` begins only if `one` has certainly failed, and x is still 0. */
     assert_string_equal(verdict(k, "  - id: f\n    first_of:\n"
                                    "      - { id: one, uses: demo.risk, with: { to: x } }\n"
                                    "      - { id: two, uses: demo.add, with: { to: x, by: 3 } }\n"), "safe");

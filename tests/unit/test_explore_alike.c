@@ -1,5 +1,5 @@
-/* If several choices of an event are equivalent, exploration tries only the first and the last, and those that the plan names. For shipped runbooks, the
- * verdict must be the same as if it tried all choices. */
+/* If several choices of an event are equivalent, exploration tries only the first choice, the last choice, and the choices that the plan names. For shipped
+ * runbooks, the verdict must be the same as if it tried all choices. */
 #include "explore_kit.h"
 
 #include "cmd/cmd.h"
@@ -53,7 +53,7 @@ static void choices_that_the_plan_names_are_explored(void **state) {
 
 struct trial {
     const char *runbook;
-    bool lost;          /* two of three managers */
+    bool lost;          /* two of three managers are lost */
     const char *inputs; /* JSON */
     int events;
 };

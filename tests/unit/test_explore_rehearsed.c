@@ -1,4 +1,4 @@
-/* Rehearses random plans with random failures and events. naive.c, which tries all ways, must find the way that each rehearsal has taken.
+/* Rehearses random plans with random failures and events. Each rehearsal must be one of the possible runs that naive.c finds.
  * QUORATE_SEED chooses the first plan, QUORATE_PLANS sets the number of plans. */
 #include "explore_kit.h"
 #include "naive_kit.h"

@@ -1,4 +1,4 @@
-/* HTTP with peers that behave badly: the reported error, the time, and whether the request can have reached the peer. */
+/* Tests HTTP with faulty peers: the reported error, the time, and whether the request may have reached the peer. */
 #include "base/arena.h"
 #include "io/http.h"
 #include "io/process.h"

@@ -132,7 +132,7 @@ static void assert_facts(struct kit *k, const char *path, const struct val *then
 struct reading {
     struct kit *k;
     struct loader *ld;
-    const struct val *facts; /* expected, by run ID; or NULL */
+    const struct val *facts; /* expected facts, by run ID; or NULL */
     struct buf found;        /* one line for each run */
     int seen[statuses], n;
 };

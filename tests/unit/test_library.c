@@ -160,7 +160,7 @@ static void a_capability_is_called_even_without_parentheses(void **state) {
     struct kit *k = *state;
     kit_file(k, "stdlib/swarm/quorum.lua", "return capability { needs = { \"swarm\" }, holds = function(state) return state.swarm.held end }");
     kit_library(k);
-    static const char *const cases[][3] = { /* expression, its value with a quorum, and without */
+    static const char *const cases[][3] = { /* expression, value with a quorum, value without a quorum */
         {"swarm.quorum", "true", "false"},
         {"not swarm.quorum", "false", "true"},
         {"(swarm.quorum)", "true", "false"},
@@ -346,7 +346,7 @@ static void shipped_files_use_shipped_definitions(void **state) {
                                           "stdlib/swarm/ready.lua", "return func(function() return \"site\" end)",
                                           "stdlib/swarm/split.lua", "return action { run = function() end }",
                                           "stdlib/swarm/mine.lua", "return func(function() return swarm.ready() .. \" \" .. swarm.found() .. \" \" .. swarm.ask() end)", NULL});
-    /* Which action is meant depends on the runbook that names it. */
+    /* The runbook that names an action decides which definition the name means. */
     const struct source *shipped = files_read(k->files, "runbooks/r.yaml", k->err), *other = source_new(k->a, "runbooks/r.yaml", "uses: swarm.leave", 17);
     const struct def *d = library_get(k->lib, "swarm.leave", DEF_ACTION, mark_at(shipped, 6, 11), k->err);
     assert_true(d && !d->own);
@@ -356,11 +356,11 @@ static void shipped_files_use_shipped_definitions(void **state) {
     assert_ptr_equal(d, library_get(k->lib, "swarm.leave", DEF_ACTION, mark_none(), k->err));
     assert_int_equal(k->err->nwarnings, 1);
     assert_has(kit_errors(k), "runbooks/r.yaml:1:7: warning: swarm/leave.lua replaces the swarm.leave that quorate contains");
-    /* Which function is meant depends on the file that calls it. An old name always means the shipped definition. */
+    /* The calling file decides which function a name means. An old name always means the shipped definition. */
     assert_string_equal(kit_eval(k, NULL, "swarm.mine()"), "\"site ours ours\"");
     assert_string_equal(kit_eval(k, NULL, "swarm.call_mine()"), "error");
     assert_has(kit_errors(k), "'swarm.mine' is defined in the site's library, which shipped files do not use");
-    /* Which function an expression means depends on the runbook. */
+    /* In an expression, the runbook decides which function a name means. */
     const struct mark places[] = {mark_none(), mark_at(shipped, 6, 11), mark_at(other, 6, 11)};
     for (size_t i = 0; i < 3; i++) {
         struct expr *e;

@@ -210,7 +210,7 @@ static void after_a_long_sleep_the_engines_are_asked_before_a_change(void **stat
 
 /* ---- an engine with two names in the inventory ---- */
 
-/* Creates two engines. The first has the names n1 and n3. Random delays decide which of its names is asked first. */
+/* Creates two engines. The first engine has the names n1 and n3. Random delays decide which of its names is asked first. */
 static void twice(struct sim *s, unsigned long long seed) {
     sim_begin(s, seed);
     s->quick = true;

@@ -1,4 +1,4 @@
-/* Whether the process that holds a lock is alive. quorate may report this only if it is certain, because operators then remove the lock. */
+/* Tests whether a lock's process is alive. quorate may report it as dead only if this is certain, because operators then remove the lock. */
 #include "cmd/lock.h"
 
 #include <setjmp.h>
@@ -46,7 +46,7 @@ static void a_process_is_alive_even_if_it_runs_another_copy_of_the_program(void 
     unlink(path); /* as if a newer version was installed */
     rmdir(dir);
     assert_int_equal(lock_process(&h), OWNER_ALIVE);
-    h.pid = getpid(); /* as if another process had got its ID */
+    h.pid = getpid(); /* as if another process had received its ID */
     assert_int_equal(lock_process(&h), strcmp(process, lock_own_process(a)) ? OWNER_GONE : OWNER_ALIVE);
     h.pid = pid;
     kill(pid, SIGKILL);
@@ -74,8 +74,8 @@ static void the_processes_of_another_machine_with_the_same_name_are_unknown(void
     arena_free(a);
 }
 
-/* Containers on a machine have the same boot ID, but their own process IDs (pid_namespaces(7)). So a process ID from another container says nothing about the processes
- * here. */
+/* Containers on a machine have the same boot ID, but their own process IDs (pid_namespaces(7)). So a process ID from another container does not identify a
+ * process here. */
 static void process_ids_of_another_namespace_are_unknown(void **state) {
     (void)state;
     struct arena *a = arena_new();

@@ -1,4 +1,4 @@
-/* Resumed runs. The tests read their events, in virtual time. */
+/* Resumed runs. The tests read the runs' events, in virtual time. */
 #include "bench.h"
 
 #include <setjmp.h>
@@ -278,7 +278,7 @@ static void a_repeated_wait_reports_only_its_own_waiting_time(void **state) {
     assert_status(&b, 1);
     assert_true(before(b.text, "step.ended w failed", "step.ended a ok")); /* step a takes longer than step w */
     assert_count(&b, "step.started w", 2);
-    assert_int_equal(count_lines(b.said, "waited 1s, but this did not become true"), 2 * 2); /* two processes, and each reports this for the wait and for the step */
+    assert_int_equal(count_lines(b.said, "waited 1s, but this did not become true"), 2 * 2); /* both processes report this for the wait and the step */
     bench_free(&b);
 }
 

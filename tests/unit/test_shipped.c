@@ -72,7 +72,7 @@ static int handed_on(const struct runbook *rb, const char *name) {
     return n;
 }
 
-/* If a runbook uses an input only to pass it on, it must pass the input to every used runbook that has an input with this name. */
+/* If a runbook only forwards an input, it must forward that input to every used runbook that declares the same name. */
 static void inputs_are_passed_to_all_used_runbooks_that_have_them(void **state) {
     struct shipped s = shipped_open(*state);
     int handed = 0;

@@ -17,7 +17,7 @@ static void a_reader_without_locks_notices_a_writer(void **state) {
     enum { unprivileged_user = 65534 };
     char dir[] = "/tmp/quorate-db-XXXXXX";
     const uid_t user = getuid();
-    if (!user) /* root can write to every folder */
+    if (!user) /* drop root's rights, because root can write to every folder */
         assert_int_equal(setresuid(unprivileged_user, unprivileged_user, -1), 0);
     assert_non_null(mkdtemp(dir));
     struct arena *a = arena_new();

@@ -46,7 +46,7 @@ static void only_steps_of_the_runbook_are_accepted(void **state) {
     assert_int_equal(resolve(k, rb, ""), 0);
 }
 
-/* A name with a broken bracket matches no step instance. If it were accepted, a test that expects "this step never begins" would always pass. */
+/* A name with a malformed bracket matches no step instance. If it were accepted, a test that expects "this step never begins" would always pass. */
 static void a_name_with_an_invalid_bracket_is_refused(void **state) {
     struct kit *k = *state;
     const struct runbook *rb = kit_load(k, STEPS);

@@ -1,4 +1,4 @@
-/* The functions that `run` of probes and actions can call, for engines, commands and files. */
+/* Tests the functions for engines, commands and files that `run` of a probe or an action can call. */
 #include "task_kit.h"
 
 #include "value/file.h"

@@ -16,7 +16,7 @@ struct wire;
 
 struct wire_spec {
     const char *path;        /* unix socket; NULL: loopback, any port */
-    const char *api_version; /* NULL: neither a header nor /version names one */
+    const char *api_version; /* NULL: neither a header nor /version reports a version */
     const char *min_api_version;
     int version_status, ping_status; /* 0: 200 */
     bool version_hangs, version_closes, ping_hangs;

@@ -1,4 +1,4 @@
-# kit.sh: functions for the sessions in this folder. They run a site with one hook, and print only the output that is always the same.
+# kit.sh: functions for the sessions in this folder. The functions run a site with one hook, and print only the stable parts of the output.
 # shellcheck shell=bash
 
 site() { # GRANTED: the site grants these words to h.lua

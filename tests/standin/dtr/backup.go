@@ -63,7 +63,6 @@ func topFolder(version string) string {
 	return "dtr-backup-v" + version + "/"
 }
 
-// export writes a replica's backup.
 func export(out io.Writer, dir string) error {
 	s, err := loadState(dir)
 	if err != nil {

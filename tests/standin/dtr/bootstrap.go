@@ -1,6 +1,6 @@
 // Package dtr stands in for Docker Trusted Registry. It contains the bootstrap image docker/dtr, which installs, joins, removes,
-// repairs, backs up and restores replicas through UCP, and the containers of a replica. It follows the rules of the real product
-// that a caller can notice, but has no registry.
+// repairs, backs up and restores replicas through UCP, and the containers of a replica. The package imitates the visible behaviour of the real product, but has
+// no registry of its own.
 package dtr
 
 import (
@@ -15,7 +15,7 @@ import (
 
 type command struct {
 	about   string
-	began   string // the first line of its log
+	began   string // the first line of the command's log
 	options []option
 	stdin   bool // standard input is an archive, so the command cannot prompt
 	run     func(*session) error
@@ -95,7 +95,6 @@ func newer(version string, minor int) bool {
 	return major > 2 || major == 2 && found >= minor
 }
 
-// image returns the name of a component's image.
 func image(component, version string) string {
 	for _, item := range listings.Read("dtr", "container") {
 		if item.Name == "dtr-"+component+"-ID" {

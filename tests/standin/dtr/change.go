@@ -106,7 +106,7 @@ func (s *session) destroy() error {
 	s.before()
 	s.say.info("Force removing replica")
 	if s.corrupt() {
-		victim.Volumes = nil // so the volumes stay on the node
+		victim.Volumes = nil // with this fault, the volumes stay on the node
 	}
 	if err := s.withdraw(victim, true); err != nil {
 		return err
@@ -176,7 +176,7 @@ func (s *session) repair() error {
 	return nil
 }
 
-// portsOf returns the ports that a replica's nginx was configured to publish, even if it does not run.
+// portsOf returns the ports that a replica's nginx was configured to publish, even if nginx does not run.
 func (s *session) portsOf(r *replica) map[string]string {
 	chosen := s.chosenPorts()
 	for _, c := range r.Containers {

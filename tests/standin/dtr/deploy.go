@@ -54,7 +54,7 @@ func (s *session) chosenPorts() map[string]string {
 	return chosen
 }
 
-// land chooses the node of a new replica. land returns an error if no node, or not the given node, can have the replica.
+// land chooses the node of a new replica. land returns an error if the given node cannot take the replica, or if no node can.
 func (s *session) land(all map[string]*replica) (*site, error) {
 	to := &site{id: s.given["replica-id"], ports: s.chosenPorts()}
 	if to.id == "" {
@@ -109,7 +109,7 @@ func (s *session) land(all map[string]*replica) (*site, error) {
 	return to, nil
 }
 
-// network creates the overlay network if it does not exist, and tests it on the node. Like the real product, the bootstrap needs a
+// network creates the overlay network if it does not exist, and tests it on the node. So the bootstrap needs a
 // working swarm before it deploys anything.
 func (s *session) network(to *site) error {
 	if err := s.makeNetwork(); err != nil {
@@ -129,7 +129,7 @@ func (s *session) makeNetwork() error {
 		return err
 	}
 	for _, n := range list {
-		// UCP puts the node's name before the name of a local network, so this is the overlay network.
+		// The stand-in for UCP puts the node's name before the name of a local network, so this is the overlay network.
 		if n.Name == overlay {
 			return nil
 		}
@@ -227,7 +227,7 @@ func (to *site) on(network string) place {
 // await waits until a new cluster with a single replica is healthy.
 func (s *session) await(to *site) error {
 	if s.corrupt() {
-		return nil // with this fault, it never becomes healthy
+		return nil // with this fault, the replica never becomes healthy
 	}
 	s.say.info("Trying to get the kv store connection back after reconfigure")
 	_, err := s.run(to.on("host"), job{Do: "await", Replica: to.id, Address: rethinkAt(to.Address)}, nil)

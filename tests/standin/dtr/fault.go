@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// findFault reads which fault this command has: STANDIN_FAULT="command:fault", or the file named after the command in the
-// volume standin-faults of the engine that runs the bootstrap.
+// findFault reads the command's fault from STANDIN_FAULT="command:fault", or from a file with the command's name. That file is in the volume standin-faults of
+// the engine that runs the bootstrap.
 func (s *session) findFault() {
 	if command, fault, ok := strings.Cut(os.Getenv("STANDIN_FAULT"), ":"); ok && command == s.command {
 		s.fault = fault

@@ -10,7 +10,7 @@ import (
 type option struct {
 	name, env string
 	yes       bool   // takes no value
-	about     string // the words of the prompt
+	about     string // text of the prompt
 }
 
 var common = []option{

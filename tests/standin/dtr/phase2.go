@@ -15,14 +15,14 @@ import (
 	"time"
 )
 
-// job is the task of phase 2, which is the container dtr-phase2 on the node of a replica, with its volumes. The job comes in
+// job is the task of phase 2. Phase 2 is the container dtr-phase2, which runs on the node of a replica and mounts the replica's volumes. The job comes in
 // the environment. The result goes to stdout as one line of JSON, and the log to stderr.
 type job struct {
 	Do       string
 	Version  string
-	Replica  string   // whose volumes are mounted
+	Replica  string   // the replica whose volumes are mounted
 	Existing string   // the replica that gives the data and the status
-	Address  string   // of this replica's database
+	Address  string   // address of this replica's database
 	Peer     string   // address of the database of the replica `Existing`
 	Remove   []string // members to remove
 	Hosts    []string // names for the certificate
@@ -53,7 +53,7 @@ func (j *job) tell(r result) {
 	fmt.Println(string(text))
 }
 
-// phase2 is the command `phase2` of the bootstrap image.
+// phase2 is the entry point of the command `phase2` of the bootstrap image.
 func phase2(say *log) int {
 	var j job
 	if err := json.Unmarshal([]byte(os.Getenv("STANDIN_JOB")), &j); err != nil {
@@ -186,7 +186,7 @@ func (j *job) join(say *log) (result, error) {
 	return result{Members: s.Members}, s.save(dataDir)
 }
 
-// added makes the new replica a member. The containers of the replica run already.
+// added makes the new replica a member. The containers of the replica are already running.
 func (j *job) added(say *log) (result, error) {
 	say.info("Updating replication settings...")
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
@@ -260,7 +260,6 @@ func (j *job) repair(say *log) (result, error) {
 	return result{Members: s.Members}, s.save(dataDir)
 }
 
-// await waits until the replica is healthy.
 func (j *job) await(say *log) (result, error) {
 	say.info("Waiting for database dtr2 to exist")
 	view, err := healthy(j.Replica, j.Address, 30*time.Second)

@@ -18,7 +18,8 @@ import (
 )
 
 // The databases use the network of the hosts, not the overlay network. An engine that returns after a while sometimes cannot
-// attach its containers to an overlay network ("context deadline exceeded") and gives up. Such failures would disturb the tests.
+// attach its containers to an overlay network ("context deadline exceeded") and does not retry (seen on Docker Engine 20.10.24). Such failures would disturb
+// the tests.
 const (
 	clusterPort = "29015"
 	tick        = time.Second
@@ -43,7 +44,7 @@ type statusView struct {
 	Healthy  bool
 	Why      string
 	Members  []string
-	OK       []string // this replica, and all members that answer and have it in their lists
+	OK       []string // this replica, and all members that answer and list it as a member
 	Reports  reports
 	Settings settings
 }
@@ -187,7 +188,7 @@ func (r *rethink) look(ctx context.Context) {
 	r.mu.Unlock()
 
 	for id, view := range found {
-		// Accept a state only from a replica that has this one in its list of members.
+		// Accept a state only from a replica that lists this replica as a member.
 		if !contains(view.Members, s.Replica) || !(&state{Cluster: view.Cluster, Epoch: view.Epoch, Seq: view.Seq}).newer(s) {
 			continue
 		}
@@ -268,7 +269,6 @@ func (r *rethink) agree(ctx context.Context, next *state, force bool) error {
 	return nil
 }
 
-// reconfigure changes the members.
 func (r *rethink) reconfigure(ctx context.Context, add map[string]string, remove []string, force bool) error {
 	r.change.Lock()
 	defer r.change.Unlock()
@@ -299,7 +299,6 @@ func (r *rethink) reconfigure(ctx context.Context, add map[string]string, remove
 	return r.agree(ctx, &next, force)
 }
 
-// write appends a row to a table.
 func (r *rethink) write(ctx context.Context, table string, row json.RawMessage) error {
 	r.change.Lock()
 	defer r.change.Unlock()

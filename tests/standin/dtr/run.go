@@ -19,7 +19,7 @@ type place struct {
 	network string            // "none", "host", "bridge" or the overlay network
 	name    string            // "" is dtr-phase2
 	binds   []string          // VOLUME:/PATH
-	ports   map[string]string // of the host, by port of the container
+	ports   map[string]string // ports of the host, by port of the container
 }
 
 func portBindings(ports map[string]string) (exposed, bound map[string]any) {

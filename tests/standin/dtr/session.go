@@ -28,7 +28,7 @@ type session struct {
 	prompts bool // prompt for missing values
 
 	ucp      *docker.Client
-	settings settings // with the address and CA of UCP
+	settings settings // includes the address and CA of UCP
 	fault    string
 }
 

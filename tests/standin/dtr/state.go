@@ -38,7 +38,7 @@ type state struct {
 	Epoch    int
 	Seq      int
 	Members  []string
-	Address  map[string]string // of each member's database: host:port
+	Address  map[string]string // address of each member's database: host:port
 	Settings settings
 	Tables   map[string][]json.RawMessage
 }
@@ -69,7 +69,7 @@ func without(list []string, words ...string) []string {
 	return left
 }
 
-// parseState returns an error if no replica can have written this text.
+// parseState returns an error if the text is not a valid state.
 func parseState(text []byte) (*state, error) {
 	s := &state{}
 	if err := json.Unmarshal(text, s); err != nil {

@@ -1,4 +1,4 @@
-// Package front is a UCP controller with only the functions that DTR's bootstrap needs. It shows the engines of the lab as one,
+// Package front is a UCP controller with only the functions that DTR's bootstrap needs. It presents the engines of the lab as a single engine,
 // accepts one administrator, and never loses a quorum. So DTR can be tested without the rest of UCP. The front reaches each engine
 // over the unix socket /lab/NODE/docker.sock.
 package front
@@ -68,7 +68,7 @@ func refuse(w http.ResponseWriter, status int, message string) {
 	json.NewEncoder(w).Encode(map[string]string{"message": message})
 }
 
-// all sends a request to every engine. Like UCP, it leaves out engines that do not answer.
+// all sends a request to every engine. It leaves out engines that do not answer. Assumption: UCP does the same.
 func (f *front) all(path string, each func(name string, body io.Reader)) {
 	var wait sync.WaitGroup
 	bodies := make([][]byte, len(f.names))

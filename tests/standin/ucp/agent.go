@@ -39,7 +39,8 @@ func Agent([]string) int {
 	}
 	var me self
 	for ; ; time.Sleep(2 * time.Second) {
-		// The engine starts several programs for each GET /info. So the agent asks for it only if the role has changed, or a container is missing.
+		// Assumption: GET /info is expensive, because the engine starts several programs for it. So the agent sends this request only if the role has
+		// changed, or a container is missing.
 		nodes, refusal := h.nodes()
 		isManager := docker.Status(refusal) != http.StatusServiceUnavailable
 		if _, wanted, _ := h.missing(s, me); me.ID == "" || isManager != me.Manager || len(wanted) > 0 {
@@ -195,7 +196,7 @@ func (h host) create(c component, s *state, me self, labels map[string]string) e
 }
 
 // enroll makes all managers of the swarm members of both stores. Only the swarm's leader does this, and only a store with a majority
-// accepts it.
+// accepts the change.
 func enroll(client *http.Client, s *state, me self, nodes []node, say *logs.Logger) error {
 	leads, managers := false, map[string]member{}
 	for _, n := range nodes {
@@ -203,7 +204,7 @@ func enroll(client *http.Client, s *state, me self, nodes []node, say *logs.Logg
 		case n.Spec.Role == "manager" && n.Manager != nil:
 			managers[n.ID] = member{n.addr(), n.Description.Hostname}
 			leads = leads || n.Manager.Leader && n.ID == me.ID
-		case n.Spec.Role == "manager": // is being promoted or demoted
+		case n.Spec.Role == "manager": // the node is being promoted or demoted
 			managers[n.ID] = member{}
 		}
 	}

@@ -262,8 +262,7 @@ func (s *session) restore() error {
 	return nil
 }
 
-// fill writes the files of a backup to this node's volumes, except the certificates of nodes and the members of the stores, which are
-// different now.
+// fill writes the files of a backup to this node's volumes. It leaves out the certificates of nodes and the members of the stores, because these have changed.
 func (s *session) fill(st *state, files map[string][]byte) error {
 	labels := map[string]string{labelID: st.ID, labelVersion: st.Version}
 	named := []string{}

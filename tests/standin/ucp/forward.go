@@ -53,7 +53,7 @@ func (f *front) ask(p place, path string) ([]byte, error) {
 	return text, err
 }
 
-// each sends a request to all nodes at the same time. Like the real UCP, it leaves out nodes that do not answer.
+// each sends a request to all nodes at the same time. It leaves out nodes that do not answer. Assumption: UCP does the same.
 func (f *front) each(places map[string]place, path string, take func(p place, text []byte)) {
 	names := make([]string, 0, len(places))
 	for name := range places {
@@ -154,7 +154,7 @@ func (f *front) to(w http.ResponseWriter, r *http.Request, p place, path string)
 
 const constraint = "constraint:node=="
 
-// create creates a container or a volume on the node that the request names. The name is removed, because an engine does not know it.
+// create creates a container or a volume on the node that the request names. The node's name is removed from the request, because an engine does not expect it.
 func (f *front) create(w http.ResponseWriter, r *http.Request, places map[string]place) {
 	var spec map[string]any
 	if err := json.NewDecoder(r.Body).Decode(&spec); err != nil && err != io.EOF {
@@ -256,7 +256,7 @@ func (f *front) forward(w http.ResponseWriter, r *http.Request) {
 		f.engine.ServeHTTP(w, r)
 		return
 	}
-	// The path has NODE/NAME. The checks of its length are needed because a container can have the name of a node, as in
+	// The path has NODE/NAME. The number of path parts is checked, because a container can have the name of a node, as in
 	// /containers/NAME/json.
 	if p, ok := places[parts[1]]; ok && (len(parts) > 3 || len(parts) == 3 && (parts[0] == "volumes" || r.Method == "DELETE")) {
 		f.to(w, r, p, "/"+parts[0]+"/"+strings.Join(parts[2:], "/"))

@@ -275,7 +275,7 @@ func (h host) clearOnce() error {
 
 // ---- files in volumes, through a container that is never started
 
-// carrying is the label of carriers. `clear` uses it to find those that a killed process has left behind, which keep volumes in use.
+// carrying is the label of carriers. `clear` uses the label to find carriers that a killed process has left behind. These carriers keep volumes in use.
 const carrying = "com.docker.ucp.standin.carrier"
 
 // carrier is a container that mounts volumes at /v/NAME.
@@ -297,7 +297,7 @@ func (h host) carrier(named []string) (*carrier, error) {
 
 func (c *carrier) close() { c.Do("DELETE", "/containers/"+c.id+"?force=1", nil, nil) }
 
-// all returns the files of all volumes, by "VOLUME/PATH". A single request returns all files, because the engine starts a process for each request.
+// all returns the files of all volumes, by "VOLUME/PATH". A single request returns all files, to save requests to the engine.
 func (c *carrier) all() (map[string][]byte, error) {
 	stream, err := c.Stream("GET", "/containers/"+c.id+"/archive?path=/v", nil, "")
 	if err != nil {

@@ -163,7 +163,7 @@ func (s *session) deploy(st *state) error {
 	return s.await(st, 5*time.Minute)
 }
 
-// services creates UCP's services. Only those that set up UCP on the nodes get the secret.
+// services creates UCP's services. Only the services that set up UCP on the nodes get the secret.
 func (h host) services(labels map[string]string, secret any) error {
 	for _, item := range listings.Read(listing(), "service") {
 		role, secrets := item.Name, []any(nil)
@@ -216,7 +216,7 @@ func (s *session) withdraw() error {
 	}
 	for _, one := range secrets {
 		if strings.HasPrefix(one.Spec.Name, secretPrefix) {
-			// The swarm refuses to delete a secret until the last task that uses it is gone.
+			// Assumption: the swarm refuses to delete a secret until the last task that uses it is gone.
 			for i := 0; ; i++ {
 				err := gone(s.Do("DELETE", "/secrets/"+one.ID, nil, nil))
 				if err == nil {

@@ -1,6 +1,6 @@
-// Package ucp stands in for Universal Control Plane. It contains the bootstrap image docker/ucp, which installs, backs up, restores and
-// uninstalls UCP, the agent that a swarm service runs on every node, and the containers that the agent creates there. It follows the
-// rules of the real product that a caller can notice. UCP is healthy only while its two stores on the managers each have a majority.
+// Package ucp stands in for Universal Control Plane. It contains the bootstrap image docker/ucp, the agent that runs on every node, and the containers that the
+// agent creates. The bootstrap installs, backs up, restores and uninstalls UCP. The package imitates the visible behaviour of the real product. UCP is
+// healthy only while its two stores on the managers each have a majority.
 package ucp
 
 import (
@@ -81,7 +81,7 @@ func Version() string {
 	return "3.1.4"
 }
 
-// organization returns the owner of a version's images. It changed with these patch releases, by minor release of UCP 3
+// organization returns the owner of a version's images. The map has the first patch release with the owner "mirantis", by minor release of UCP 3
 // (https://github.com/Mirantis/launchpad/blob/5eab43277075/pkg/product/mke/config/mke_config.go).
 func organization(version string) string {
 	var major, minor, patch int

@@ -12,7 +12,7 @@ import (
 	"standin/internal/certs"
 )
 
-// state is the common data of all nodes of UCP. Agents get it as a swarm secret. Managers store its parts in volumes, like the real UCP.
+// state is the common data of all nodes of UCP. Agents get it as a swarm secret. Managers store parts of the state in volumes.
 type state struct {
 	config
 	Account account
@@ -24,11 +24,11 @@ type state struct {
 type config struct {
 	ID      string
 	Version string
-	Token   string   // new with each installation and restore; stores ignore stores with another token
-	First   string   // ID of the node whose stores have themselves as the first member
+	Token   string   // new with each installation and restore; a store ignores peers with another token
+	First   string   // ID of the node that is the first member of both stores
 	Session string   // key that signs session tokens
 	Port    string   // of the controllers
-	SANs    []string // of the controllers' certificates
+	SANs    []string // host names in the controllers' certificates
 }
 
 // account is the content of /accounts.json in the volume ucp-auth-store-data.
@@ -74,10 +74,9 @@ var volumes = map[string]bool{
 // seedFile is the last file that is written to a volume. A volume without it is incomplete.
 const seedFile = "ucp-volume.json"
 
-// member is a member of a store.
 type member struct{ Addr, Host string }
 
-// membership has the members of a store. The highest revision is valid.
+// membership has the members of a store. The membership with the highest revision is the current one.
 type membership struct {
 	Token   string
 	Rev     int

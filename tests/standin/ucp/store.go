@@ -94,7 +94,7 @@ func (s *store) get() membership {
 	return s.own
 }
 
-// take stores a membership if it is newer than its own. The result is false if the membership belongs to another UCP or cannot be stored.
+// take stores a membership if it is newer than the store's own. The result is false if the membership belongs to another UCP or cannot be stored.
 func (s *store) take(m membership) bool {
 	s.lock.Lock()
 	defer s.lock.Unlock()
@@ -109,7 +109,7 @@ func (s *store) take(m membership) bool {
 	return true
 }
 
-// answering asks every member and counts those that answer. A newer membership of these members is accepted, too.
+// answering asks every member and counts those that answer. If a member has a newer membership, the store accepts it.
 func (s *store) answering(own membership) (count int, silent []string) {
 	var wait sync.WaitGroup
 	var lock sync.Mutex
@@ -266,7 +266,7 @@ func enrollStore(client *http.Client, token, port string, managers map[string]me
 		return nil
 	}
 	for id, rev := range alive {
-		if rev < best.Rev { // it has missed a change, perhaps its own admission
+		if rev < best.Rev { // the member has missed a change, perhaps its own admission
 			call(client, "PUT", at(managers[id].Addr, port, "/members"), best, nil)
 		}
 	}

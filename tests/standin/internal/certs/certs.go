@@ -22,7 +22,6 @@ const tenYears = 10 * 365 * 24 * time.Hour
 // Pair is a certificate and its key, in PEM.
 type Pair struct{ Cert, Key string }
 
-// NewCA creates a certificate authority.
 func NewCA(name string) (Pair, error) { return issue(name, nil, nil, nil) }
 
 // Issue creates a certificate for these host names, signed by ca. Servers and clients can use it.

@@ -84,7 +84,7 @@ func (o Options) TLS() (*tls.Config, error) {
 	return conf, nil
 }
 
-// New creates a client. New does not connect.
+// New creates a client without connecting.
 func New(o Options) (*Client, error) {
 	if o.Timeout == 0 {
 		o.Timeout = 2 * time.Minute
@@ -297,8 +297,8 @@ func (c *Client) Hijack(method, path string, in any) (*Conn, error) {
 	return &Conn{conn, reader}, nil
 }
 
-// Split copies the frames of a multiplexed stream to stdout and stderr. Containers without a TTY send such streams for `attach` and
-// `logs`.
+// Split copies the frames of a multiplexed stream to stdout and stderr. Containers without a TTY send this format for `attach` and `logs` (ContainerAttach in
+// https://docs.docker.com/reference/api/engine/version/v1.51/).
 func Split(stdout, stderr io.Writer, in io.Reader) error {
 	var head [8]byte
 	for {
