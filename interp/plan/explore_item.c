@@ -19,9 +19,16 @@ static void item_verify(struct machine *m, struct item *it) {
         fail_attempt(m, it, r.status == CALL_UNOBSERVED ? "ends, but its 'verify' reads a fact that could not be observed" : "ends, but its 'verify' does not hold");
         return;
     }
-    if (st->noutputs && machine_reads(m, st)) {
-        const struct evaluator ev = machine_evaluator(m, m->at);
-        it->outputs = cluster_val(m->set, eval_outputs(&ev, origin_of_item(it), it->outputs).value);
+    if (st->noutputs) {
+        const bool is_read = machine_reads(m, st);
+        struct evaluator ev = machine_evaluator(m, m->at);
+        ev.err = is_read ? ev.err : NULL; /* an error in outputs that no step reads does not stop the search */
+        r = eval_outputs(&ev, origin_of_item(it), it->outputs);
+        if (r.status == CALL_UNOBSERVED && !m->calm && machine_choose(m, 2) == 1) { /* the run probes again, and can then observe the fact */
+            fail_attempt(m, it, "ends, but an output reads a fact that could not be observed");
+            return;
+        }
+        it->outputs = is_read ? cluster_val(m->set, r.value) : it->outputs;
     }
     machine_end_attempt(m, it, OUT_OK);
 }

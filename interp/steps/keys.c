@@ -195,7 +195,7 @@ struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const
     for (size_t i = 0; i < st->noutputs && all.status != CALL_ERROR; i++) {
         const struct evaluated r = eval_template(ev, o, NULL, st->outputs[i].value);
         val_map_set(ev->arena, out, st->outputs[i].name, r.ok ? r.value : unknown_output(ev->arena, o.item, st->outputs[i].name));
-        if (!r.ok && all.ok) {
+        if (!r.ok && (all.ok || (all.status == CALL_UNKNOWN && r.status == CALL_UNOBSERVED))) {
             all = r;
             all.why = arena_printf(ev->arena, "its output '%s' cannot be evaluated: %s", st->outputs[i].name, r.why);
         }
