@@ -6,7 +6,7 @@
 #include <string.h>
 
 struct bearer { /* lists the event-choice pairs that share a name. Several machines can have the same host name */
-    struct connection *way;
+    struct event_choice *way;
     struct bearer *next;
 };
 
@@ -25,7 +25,7 @@ struct alike *alike_new(struct arena *a) {
     return k;
 }
 
-static void set_named(struct alike *k, struct connection *w) {
+static void set_named(struct alike *k, struct event_choice *w) {
     k->named += !w->named;
     w->named = true;
 }
@@ -57,7 +57,7 @@ size_t alike_named(const struct alike *k) {
     return k->named;
 }
 
-static void bear(struct alike *k, struct connection *w, const char *name) {
+static void bear(struct alike *k, struct event_choice *w, const char *name) {
     struct bearer *b = arena_new_of(k->arena, struct bearer);
     *b = (struct bearer){.way = w, .next = map_get(k->bearers, name)};
     map_put(k->bearers, name, b);
@@ -68,16 +68,16 @@ static void bear(struct alike *k, struct connection *w, const char *name) {
         set_named(k, w);
 }
 
-const struct connection *alike_way(struct alike *k, const struct def *event, const struct val *choice, const struct val *like) {
+const struct event_choice *alike_choice(struct alike *k, const struct def *event, const struct val *choice, const struct val *like) {
     struct buf key = BUF_INIT;
     buf_printf(&key, "%s\n", event->name);
     val_show(choice, &key, 0);
     for (size_t i = 1; i < val_len(like); i++)
         buf_printf(&key, "\n%s", val_cstr(val_at(like, i)) ? val_cstr(val_at(like, i)) : "");
-    struct connection *w = map_get(k->ways, key.data);
+    struct event_choice *w = map_get(k->ways, key.data);
     if (!w) {
-        w = arena_new_of(k->arena, struct connection);
-        *w = (struct connection){.event = event, .choice = val_copy(k->arena, choice)};
+        w = arena_new_of(k->arena, struct event_choice);
+        *w = (struct event_choice){.event = event, .choice = val_copy(k->arena, choice)};
         map_put(k->ways, key.data, w);
         if (val_cstr(choice))
             bear(k, w, val_cstr(choice));

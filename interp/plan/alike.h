@@ -12,7 +12,7 @@
 struct alike;
 
 /* A pair of an event and one of its choices. Each pair is stored once for all states. */
-struct connection {
+struct event_choice {
     const struct def *event;
     const struct val *choice; /* an item of the list that `when` returned */
     bool named;               /* the exploration must try this choice, because its name is used or it has no name */
@@ -21,12 +21,12 @@ struct connection {
 struct alike *alike_new(struct arena *a);
 /* Marks all strings and keys in the value as used names. */
 void alike_use(struct alike *k, const struct val *v);
-/* Adds the text of a runbook. Each name that occurs in the text counts as used. Must be called before the first alike_way. */
+/* Adds the text of a runbook. Each name that occurs in the text counts as used. Must be called before the first alike_choice. */
 void alike_use_text(struct alike *k, const char *text);
 /* The number of pairs that are `named`. This number never decreases. */
 size_t alike_named(const struct alike *k);
 /* Returns the pair for an event and a choice. like: the item for this choice in the second result of `when`: {kind, another name of the choice, …}. */
-const struct connection *alike_way(struct alike *k, const struct def *event, const struct val *choice, const struct val *like);
+const struct event_choice *alike_choice(struct alike *k, const struct def *event, const struct val *choice, const struct val *like);
 /* Returns n booleans: true for the first and the last choice of each kind, and for choices without a kind. likes: the second result of `when`. NULL:
  * returns true for all choices. */
 const bool *alike_stand(struct arena *a, const struct val *likes, size_t n);

@@ -229,10 +229,10 @@ static void occur_each(struct cluster_set *s, struct cluster *c, const struct de
                        struct arena *a) {
     const size_t n = val_len(choices);
     const bool *stand = alike_stand(a, s->alike ? likes : NULL, n);
-    const struct connection **spare = arena_array(a, const struct connection *, n + 1);
+    const struct event_choice **spare = arena_array(a, const struct event_choice *, n + 1);
     size_t nspare = 0;
     for (size_t i = 0; i < n; i++) {
-        const struct connection *w = stand[i] ? NULL : alike_way(s->alike, e, val_at(choices, i), val_at(likes, i));
+        const struct event_choice *w = stand[i] ? NULL : alike_choice(s->alike, e, val_at(choices, i), val_at(likes, i));
         if (w && !w->named)
             spare[nspare++] = w;
         else
@@ -240,7 +240,7 @@ static void occur_each(struct cluster_set *s, struct cluster *c, const struct de
     }
     if (!nspare)
         return;
-    const struct connection **all = arena_array(s->arena, const struct connection *, c->nspare + nspare);
+    const struct event_choice **all = arena_array(s->arena, const struct event_choice *, c->nspare + nspare);
     if (c->nspare)
         memcpy(all, c->spare, c->nspare * sizeof *all);
     memcpy(all + c->nspare, spare, nspare * sizeof *all);

@@ -19,7 +19,7 @@ struct cluster {
         struct occurrence *list;
         size_t n, cap;
     } events;
-    const struct connection **spare; /* events that are not explored, because an equivalent event is explored (alike.h) */
+    const struct event_choice **spare; /* events that are not explored, because an equivalent event is explored (alike.h) */
     size_t nspare, named;     /* named: the result of alike_named when `spare` was last checked */
     bool looked;
     const char *picture; /* the state as one line of text. NULL: cluster_picture was not called yet */

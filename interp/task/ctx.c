@@ -115,14 +115,14 @@ void ctx_push_methods(lua_State *L) {
 /* Calls a function of ctx. Upvalues: the `struct host`, and the ctx that contains the function. */
 static int call_host(lua_State *L) {
     const struct host *h = lua_touserdata(L, lua_upvalueindex(1));
-    app_is_own(L, h->help.name, lua_upvalueindex(2));
+    require_own_ctx(L, h->help.name, lua_upvalueindex(2));
     if (h->help.rights == TASK_CHANGE)
         co_may_change(L, h->help.name);
     return h->fn(L);
 }
 
 /* Functions of ctx use the permissions of the running task, so quorate refuses the ctx of another task. */
-void app_is_own(lua_State *L, const char *name, int ctx) {
+void require_own_ctx(lua_State *L, const char *name, int ctx) {
     lua_rawgeti(L, LUA_REGISTRYINDEX, co_of(L)->task->ctx);
     if (!lua_rawequal(L, -1, ctx))
         luaL_error(L, "%s: this ctx belongs to another task and works only there [right-not-granted]", name);

@@ -171,7 +171,7 @@ void all_one_ended(struct op *group);
 /* Pushes the ctx of a task. Can raise an error. */
 void ctx_push(lua_State *L, struct task *t);
 /* Raises an error if the value at the stack index `ctx` is not the ctx of the running task. */
-void app_is_own(lua_State *L, const char *name, int ctx);
+void require_own_ctx(lua_State *L, const char *name, int ctx);
 /* Pushes a table with the methods of an engine. */
 void ctx_push_methods(lua_State *L);
 

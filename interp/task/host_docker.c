@@ -40,7 +40,7 @@ const char *engine_node(lua_State *L, const char *name) {
         luaL_error(L, "call %s with a colon on the result of ctx.docker(node)", name);
     lua_getiuservalue(L, 1, 1);
     lua_getiuservalue(L, 1, 2);
-    app_is_own(L, name, lua_gettop(L));
+    require_own_ctx(L, name, lua_gettop(L));
     const char *node = lua_tostring(L, -2); /* the userdata of the engine keeps the string alive */
     lua_pop(L, 2);
     return node;
