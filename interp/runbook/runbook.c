@@ -61,7 +61,7 @@ static const struct source *find_text(struct loading *ld, struct mark at) {
     const size_t n = runbook_names(ld->ld, &names);
     struct diag *d = err_add(ld->err, at, "unknown-runbook", "there is no runbook '%s'", ld->name);
     diag_accepted(ld->err, d, ld->name, names, n);
-    diag_note(ld->err, d, "to use a file, give a path that ends in .yaml");
+    diag_note(ld->err, d, "the name of a runbook is its path below runbooks/; to use another file, give a path that ends in .yaml");
     return NULL;
 }
 
@@ -176,7 +176,7 @@ static void check_name(struct loading *ld) {
         return;
     struct diag *d = err_add(ld->err, name->mark, "wrong-name", "the runbook in runbooks/%s.yaml is named '%s', but must have the name of its file",
                              ld->name, val_cstr(name));
-    diag_hint(ld->err, d, "use %s", ld->name);
+    diag_hint(ld->err, d, "use %s, or move the file to runbooks/%s.yaml", ld->name, val_cstr(name));
 }
 
 /* ---- inputs and parts of the state that depend on themselves ---- */

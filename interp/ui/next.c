@@ -4,13 +4,23 @@
 
 /* Prints the commands that the user can run after a failed or interrupted run. */
 
+/* Whether only the operator can decide the outcome of a step, and has not answered this question. */
+static bool needs_answer(const struct run *r) {
+    for (struct map_iter it = map_iter(r->items); map_next(&it);) {
+        const struct item *item = it.value;
+        if (item->asked_after && item->outcome == OUT_UNKNOWN)
+            return true;
+    }
+    return false;
+}
+
 void next_print(const struct run *r, struct buf *out) {
     const bool real = val_get_bool(r->started, "real", true);
     const char *id = real ? r->id : "last", *where = real ? "" : "in a real run, ";
     if (!r->ended || r->outcome == OUT_OK || r->outcome == OUT_UNDONE)
         return;
     if (run_can_go_on(r->exit_status))
-        buf_printf(out, "%sto continue the %s: quorate resume %s\n", where, r->undoing ? "rollback" : "run", id);
+        buf_printf(out, "%sto continue the %s%s: quorate resume %s\n", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : "", id);
     else if (r->undo_bad)
         buf_printf(out, "%sto continue the rollback, after you have removed the cause: quorate undo %s\n", where, id);
     else if (r->exit_status == EXIT_MOVED)

@@ -274,10 +274,10 @@ static void print_notes(struct arena *a, const struct plan *p, const struct plan
         return;
     struct para t;
     para_begin(&t, out, s, 2, 2);
-    para_add(&t, LOOK_PLAIN, "If a step fails, you can repeat it: ");
+    para_add(&t, LOOK_PLAIN, "To repeat a failed step: ");
     para_keep(&t, LOOK_PLAIN, "quorate resume last --retry");
     para_add(&t, LOOK_PLAIN, " ");
-    para_keep(&t, LOOK_PLAIN, "(details: -v)");
+    para_keep(&t, LOOK_PLAIN, "(more details: plan -v)");
     para_end(&t);
 }
 

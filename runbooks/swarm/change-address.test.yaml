@@ -178,7 +178,7 @@ cases:
 
   - name: without a new address, the run is refused
     world: worlds/healthy.yaml
-    expect: { verdict: refused, message: The swarm advertises each manager that answers at its new address already }
+    expect: { verdict: refused, message: All managers that answer are already advertised at their new addresses }
 
   - name: a manager that does not answer has to be started first
     set:

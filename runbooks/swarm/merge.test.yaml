@@ -64,7 +64,7 @@ cases:
 
   - name: a machine of the other swarm that quorate cannot reach is not left behind
     set: { swarm.engines.node3: { answers: false, control: false, why: timeout, members: {} } }
-    expect: { verdict: refused, message: "node3 is in the swarm that is given up, but quorate cannot reach its engine" }
+    expect: { verdict: refused, message: "node3 is in the swarm to discard, but quorate cannot reach its engine" }
 
   - name: if the swarms have changed since the plan, no machine leaves
     fail: { compare: failed }

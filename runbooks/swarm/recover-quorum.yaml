@@ -4,8 +4,9 @@ version: 1.0.0
 title: Recover a swarm that has lost its quorum
 description: |
   The swarm cannot elect a leader, because too few managers are available. It is best if the missing managers come back, so the runbook first waits for
-  them. If the missing managers do not come back, the runbook forces a new cluster from one survivor. The other old managers that answer leave the swarm and
-  join again, one at a time. The runbook removes the records of lost machines. Empty machines join in their place until there are enough managers.
+  them. If the missing managers do not come back, the runbook forces a new cluster from one survivor. The survivor's services, secrets and configs stay.
+  Changes that only the missing managers have stored are lost. The other old managers that answer leave the swarm and join again, one at a time.
+  The runbook removes the records of lost machines. Empty machines join in their place until there are enough managers.
   Old managers that are not needed as managers join as workers. Workers whose swarm data was cleared also join again.
   Each manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
   Otherwise, these managers could continue the old swarm beside the new one.
@@ -101,7 +102,7 @@ steps:
     message: ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}
 
   - id: force
-    title: "Rebuild the swarm from ${{ inputs.survivor }} alone, with its services, secrets and configs; its tasks restart${{ swarm.can_copy_directory(state.swarm, inputs.survivor) and '' or ' (its swarm folder is NOT copied: quorate cannot read it)' }}"
+    title: "Rebuild the swarm from ${{ inputs.survivor }} alone; changes that ${{ inputs.survivor }} has missed are lost; its tasks restart${{ swarm.can_copy_directory(state.swarm, inputs.survivor) and '' or ' (its swarm folder is NOT copied: quorate cannot read it)' }}"
     if: not state.swarm.quorum.held
     uses: swarm.force_new_cluster
     with: { node: "${{ inputs.survivor }}", autolock: "${{ swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) }}", data_path_addr: "${{ inputs.data_path_addr[inputs.survivor] }}" }

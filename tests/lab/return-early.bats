@@ -47,7 +47,7 @@ answer() {
 	"$lab" mark
 	answer "$screen" | script -qfec "'$QUORATE' run swarm/recover-quorum --site '$SITE' --store sqlite::memory: --attest node2,node3,node4" "$screen" || status=$?
 	((status == 5))
-	grep -q '^Go on without a majority' "$screen"
+	grep -q '^Continue without a majority' "$screen"
 	sed -n '/These risks are new/,/Carry out the new plan/p' "$screen" | grep 'Remove node2 from the old swarm'
 	same "" eval '"$lab" changes | sed "/volumes/d"' # the lock is a volume
 }

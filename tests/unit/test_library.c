@@ -60,7 +60,7 @@ static void an_unknown_name_is_reported_with_the_nearest_name(void **state) {
     assert_has(text, "unknown-action");
     assert_has(text, "did you mean 'swarm.leave'");
     assert_null(library_get(k->lib, "swarm.leave", DEF_PROBE, mark_none(), k->err));
-    assert_has(kit_errors(k), "'swarm.leave' is an action, and a probe is wanted here");
+    assert_has(kit_errors(k), "'swarm.leave' is an action, but quorate expects a probe here");
 }
 
 static void an_invalid_declaration_is_reported_with_its_line(void **state) {
@@ -305,7 +305,7 @@ static void an_error_in_a_table_of_definitions_is_reported_with_its_line(void **
     kit_file(k, "stdlib/f/probes/x.lua", leave);
     kit_library(k);
     assert_null(library_get(k->lib, "f.x", DEF_ACTION, mark_none(), k->err));
-    assert_has(kit_errors(k), "a file in this folder defines a probe, but this is an action");
+    assert_has(kit_errors(k), "a file in this folder must define a probe, but this file returns an action");
 }
 
 static void an_old_name_means_the_same_definition(void **state) {

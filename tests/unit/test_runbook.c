@@ -298,7 +298,7 @@ static void a_runbook_must_have_the_name_of_its_file(void **state) {
     kit_file(k, "runbooks/x/other.yaml", kit_runbook(k, "steps: [ { command: [a] } ]\n"));
     const struct runbook *rb;
     assert_false(runbook_load(kit_loader(k), "x/other", mark_none(), &rb, k->err));
-    assert_has(kit_errors(k), "has another name than its file: 'x/t' [wrong-name]");
+    assert_has(kit_errors(k), "is named 'x/t', but must have the name of its file [wrong-name]");
     assert_false(runbook_load(kit_loader(k), "x/othr", mark_none(), &rb, k->err));
     assert_has(kit_errors(k), "did you mean 'x/other'?");
 }

@@ -194,7 +194,7 @@ static void records_that_do_not_follow_and_invalid_records_are_refused(void **st
     size_t n;
     ok(lab, spool_write("r", 2, three_four, 2, lab->err));
     assert_false(spool_write("r", 9, five, 1, lab->err));
-    assert_non_null(strstr(errors(lab), "has records of the same run that do not come directly before the new ones [spool]"));
+    assert_non_null(strstr(errors(lab), "has records of this run, but the new records do not directly follow them [spool]"));
     FILE *f = fopen(spool_path(lab->a, "r"), "a");
     fputs("garbage\n", f);
     fclose(f);
