@@ -228,6 +228,7 @@ struct prepare_spec {
     const struct val *given, *site, *run;
     struct explore_limits limits;
     const char *const *accepted; /* names of the rules that the plan is allowed to break, ended by NULL; or NULL */
+    bool resumed; /* see struct bind_spec */
     bool fails; /* list the possible failures, and the runbooks that apply after them. This can take as long as the exploration itself */
 };
 /* Computes the inputs and observes the state. ret->plan gets the inputs and the observed state, but no plan lines. On failure, returns false with an

@@ -22,12 +22,24 @@ static bool bind_all(struct arena *a, struct runner *r, struct bind *b, struct e
     }
 }
 
+/* Computes the inputs and observes the state. On failure, returns false with an error in err, and p->state is freed. */
+static bool observe(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
+    *p = (struct prepared){.rb = spec->rb, .state = model_new(spec->ld->sandbox), .given = spec->given};
+    const struct bind_spec bind = {.ld = spec->ld, .rb = p->rb, .given = spec->given, .state = p->state, .site = spec->site, .run = spec->run,
+                                   .resumed = spec->resumed};
+    p->bind = bind_new(a, &bind);
+    if (bind_all(a, spec->runner, p->bind, err))
+        return true;
+    model_free(p->state);
+    return false;
+}
+
 bool prepare_bind(struct arena *a, const struct prepare_spec *spec, struct prepared *ret, struct err *err) {
-    struct prepared p = {.rb = spec->rb, .state = model_new(spec->ld->sandbox)};
-    const struct bind_spec bind = {.ld = spec->ld, .rb = p.rb, .given = spec->given, .state = p.state, .site = spec->site, .run = spec->run};
-    p.bind = bind_new(a, &bind);
+    struct prepared p;
+    if (!observe(a, spec, &p, err))
+        return false;
     struct val *before = val_map_new(a);
-    bool ok = bind_all(a, spec->runner, p.bind, err);
+    bool ok = true;
     for (size_t i = 0; ok && i < p.rb->nparts; i++) {
         const struct val *v = NULL;
         ok = model_get(p.state, p.rb->parts[i].name, a, &v, err);
@@ -43,17 +55,6 @@ bool prepare_bind(struct arena *a, const struct prepare_spec *spec, struct prepa
     p.plan = plan;
     *ret = p;
     return true;
-}
-
-/* Computes the inputs and observes the state. On failure, returns false with an error in err, and p->state is freed. */
-static bool observe(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
-    *p = (struct prepared){.rb = spec->rb, .state = model_new(spec->ld->sandbox), .given = spec->given};
-    const struct bind_spec bind = {.ld = spec->ld, .rb = p->rb, .given = spec->given, .state = p->state, .site = spec->site, .run = spec->run};
-    p->bind = bind_new(a, &bind);
-    if (bind_all(a, spec->runner, p->bind, err))
-        return true;
-    model_free(p->state);
-    return false;
 }
 
 /* Makes the plan for the observed state. On failure, returns false with an error in err, and p->state is freed. */

@@ -193,7 +193,7 @@ static bool inputs_again(struct app *c, const struct taken *t, const struct val 
         const struct val *was = val_get(then, name);
         const bool known = was && !input_is_secret(&t->rb->inputs[i]) && !(t->events[0]->masked && is_masked(was));
         const struct val *v = val_get(known ? then : now, name);
-        if (v && !val_is_null(v))
+        if (known || (v && !val_is_null(v)))
             val_map_set(c->arena, given, name, v);
     }
     *ret = given;
@@ -283,7 +283,7 @@ static bool attested_known(struct app *c, struct taken *t) {
 }
 
 static bool look_again(struct app *c, struct taken *t) {
-    struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .rb = t->rb, .site = c->site_val, .run = c->run_val};
+    struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .rb = t->rb, .site = c->site_val, .run = c->run_val, .resumed = true};
     return credentials_for(c, t->rb) && inputs_again(c, t, &spec.given) && prepare_bind(c->arena, &spec, &t->p, c->err) && attested_known(c, t);
 }
 

@@ -148,8 +148,11 @@ static void bind_given(struct bind *b, struct err *err) {
             b->failed = true;
             continue;
         }
-        if (val_is_null(p->val)) /* null counts as not given. So a step can forward an optional input of its runbook, even if this input has no value */
+        if (val_is_null(p->val)) { /* null usually counts as not given. So a step can forward an optional input of its runbook, even if it has no value */
+            if (s->resumed && in->input->def)
+                bound(b, in, val_null(), "default");
             continue;
+        }
         const struct val *v;
         if (input_convert(b->arena, in->input, s->ld->site, p->val, p->val->mark, &v, err))
             bound(b, in, v, "given");

@@ -24,6 +24,7 @@ struct bind_spec {
     struct model *state;      /* bind_observed adds parts to this state. If the state already has a part, this part is not probed again */
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool inner;               /* a step uses the runbook, so the inputs come from `with` of this step */
+    bool resumed;             /* `given` has the inputs of a run that has begun. An input that is null there stays null, even if it has a default */
     bool lenient;             /* an input that cannot be computed becomes an unknown value. err has the reason, but bind_step continues */
 };
 

@@ -263,12 +263,8 @@ static int take_up(struct trial *x, const struct exec_spec *was, struct mortal *
         model_free(state);
         return status;
     }
-    struct val *given = val_map_new(a);
-    const struct val *inputs = val_get(events[0]->data, "inputs");
-    for (size_t i = 0; i < val_len(inputs); i++)
-        if (!val_is_null(inputs->map.pairs[i].val))
-            val_map_set(a, given, inputs->map.pairs[i].key, inputs->map.pairs[i].val);
-    const struct prepare_spec prepare = {.ld = &x->ld, .runner = &knower->w->runner, .rb = x->f->rb, .given = given, .site = x->site, .run = x->run};
+    const struct prepare_spec prepare = {.ld = &x->ld, .runner = &knower->w->runner, .rb = x->f->rb, .given = val_get(events[0]->data, "inputs"),
+                                         .site = x->site, .run = x->run, .resumed = true};
     struct prepared p;
     if (!prepare_bind(a, &prepare, &p, err))
         return 9;
