@@ -23,6 +23,7 @@ struct stream {
     int fd; /* -1: closed */
     struct loop_fd *watch;
     struct buf text, line;
+    int read_errno;
     bool is_err;
 };
 
@@ -96,7 +97,8 @@ static void finish(struct process *p) {
     reap(p);
     const struct process_result r = {.exit_status = WIFEXITED(p->status) ? WEXITSTATUS(p->status) : -1,
                                      .signal = WIFSIGNALED(p->status) ? WTERMSIG(p->status) : 0, .timed_out = p->timed_out,
-                                     .cancelled = p->cancelled, .out = p->out.text, .err = p->err.text};
+                                     .cancelled = p->cancelled, .out = p->out.text, .err = p->err.text, .out_errno = p->out.read_errno,
+                                     .err_errno = p->err.read_errno};
     if (p->spec.done)
         p->spec.done(p->spec.ud, &r);
     process_free(p);
@@ -194,6 +196,7 @@ static bool read_some(struct stream *s, bool *ret_ended) {
     *ret_ended = n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR);
     if (n < 0 && *ret_ended) { /* mark the output as incomplete */
         s->text.over = true;
+        s->read_errno = errno;
         say_lost(s, errno);
     }
     if (n <= 0)

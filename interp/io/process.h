@@ -16,6 +16,7 @@ struct process_result {
     /* The output. Valid only during the callback. `over` means that a part of the output is missing, because the output was longer than the limit or
      * quorate could not read all of it. */
     struct buf out, err;
+    int out_errno, err_errno; /* why quorate could not read all of this stream, or 0 */
 };
 
 struct process_spec {

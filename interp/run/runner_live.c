@@ -107,10 +107,12 @@ static const char *last_words(struct arena *a, const struct buf *said) {
 
 /* If quorate did not keep the whole output of a command, adds a line to the log and returns an unobserved value. A step that reads this output then fails,
  * so no step uses truncated output. Otherwise returns NULL. */
-static const struct val *cut_output(struct act *act, struct arena *a, const char *program, const char *what, const struct buf *b) {
+static const struct val *cut_output(struct act *act, struct arena *a, const char *program, const char *what, const struct buf *b, int read_errno) {
     if (!b->over)
         return NULL;
-    const char *why = arena_printf(a, "the %s of %s is incomplete: quorate keeps at most 1 MiB of it. Write it to a file, or let the command print less", what, program);
+    const char *cause = read_errno ? arena_printf(a, "quorate could not read all of it (%s)", strerror(read_errno))
+                                   : "quorate keeps at most 1 MiB of it. Write it to a file, or let the command print less";
+    const char *why = arena_printf(a, "the %s of %s is incomplete: %s", what, program, cause);
     act->call.log(act->call.ud, why);
     return val_unobserved(a, why);
 }
@@ -122,11 +124,11 @@ static void command_done(void *ud, const struct process_result *r) {
     const char *program = val_cstr(val_at(command_words(act->call.with), 0));
     program = node ? arena_printf(a, "%s on %s", program, node) : program;
     struct val *out = val_map_new(a);
-    const struct val *cut = cut_output(act, a, program, "output", &r->out);
+    const struct val *cut = cut_output(act, a, program, "output", &r->out, r->out_errno);
     val_map_set(a, out, "stdout", cut ? cut : val_strn(a, r->out.data, r->out.len));
     if (cut)
         val_map_set(a, out, "value", cut);
-    cut = cut_output(act, a, program, "error output", &r->err);
+    cut = cut_output(act, a, program, "error output", &r->err, r->err_errno);
     val_map_set(a, out, "stderr", cut ? cut : val_strn(a, r->err.data, r->err.len));
     val_map_set(a, out, "status", val_int(a, r->exit_status));
     const struct val *value = NULL;

@@ -78,7 +78,7 @@ static int attaching_push(lua_State *L, struct op *op) {
         answer_push(L, &at->answer, op);
     }
     if (!at->spec.output_file)
-        output_set_field(L, op, "stdout", "the container", &at->out);
+        output_set_field(L, op, "stdout", "the container", &at->out, 0);
     lua_pushlstring(L, at->err, at->err_len);
     lua_setfield(L, -2, "stderr");
     lua_pushinteger(L, (lua_Integer)at->bytes);

@@ -121,13 +121,13 @@ static int command_push(lua_State *L, struct op *op) {
         lua_setfield(L, -2, "status");
     }
     if (!c->file) {
-        output_set_field(L, op, "stdout", c->program, &r->out);
+        output_set_field(L, op, "stdout", c->program, &r->out, r->out_errno);
     } else if (!r->error && !c->file_why) {
         lua_pushinteger(L, (lua_Integer)c->bytes);
         lua_setfield(L, -2, "bytes");
         set_string(L, "sha256", c->sha256, strlen(c->sha256));
     }
-    output_set_field(L, op, "stderr", c->program, &r->err);
+    output_set_field(L, op, "stderr", c->program, &r->err, r->err_errno);
     if (message)
         set_string(L, "message", message, strlen(message));
     if (failure)

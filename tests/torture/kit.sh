@@ -111,7 +111,7 @@ judge_language() {
     esac
     if [[ $status == 0 ]]; then
         # Without enough memory, an exploration ends early, and the plan says so.
-        grep -qE 'the output after this point is lost|memory of this machine' out || diff <(told undisturbed/out) <(told out) | sed -n '1s/^/the exit status is 0, but the output has changed: /p; 2,4p'
+        grep -qE 'the output after this point is lost|could not read all of it|memory of this machine' out || diff <(told undisturbed/out) <(told out) | sed -n '1s/^/the exit status is 0, but the output has changed: /p; 2,4p'
     elif ! grep -q '[a-z]' err && ! grep -qE '\(exit [0-9]+\)$' out; then
         echo "exit status $status without an error message"
     fi
