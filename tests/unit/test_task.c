@@ -133,6 +133,15 @@ static void one_unknown_outcome_makes_the_outcome_of_ctx_all_unknown(void **stat
     assert_int_equal(lab->outcome, TASK_UNKNOWN);
 }
 
+/* The change of that function may have happened, so quorate must not retry or rescue the action as if it had failed. */
+static void an_unknown_outcome_is_kept_if_later_functions_of_ctx_all_succeed_or_fail(void **state) {
+    struct lab *lab = *state;
+    act(lab, "ctx.all{ a = function() ctx.fail('a', { unknown = true }) end, b = function() end }");
+    assert_int_equal(lab->outcome, TASK_UNKNOWN);
+    act(lab, "ctx.all{ a = function() ctx.fail('a', { unknown = true }) end, b = function() ctx.fail('b') end }");
+    assert_int_equal(lab->outcome, TASK_UNKNOWN);
+}
+
 static void an_error_in_a_function_of_ctx_all_keeps_its_place(void **state) {
     struct lab *lab = *state;
     act(lab, "ctx.all{\n a = function() local t = nil return t.x end }");
@@ -321,6 +330,7 @@ int main(void) {
         REHEARSED(ctx_all_can_be_nested_and_repeated),
         REHEARSED(one_failure_makes_ctx_all_fail_after_all_functions_have_ended),
         REHEARSED(one_unknown_outcome_makes_the_outcome_of_ctx_all_unknown),
+        REHEARSED(an_unknown_outcome_is_kept_if_later_functions_of_ctx_all_succeed_or_fail),
         REHEARSED(an_error_in_a_function_of_ctx_all_keeps_its_place),
         REHEARSED(a_timeout_ends_a_sleep),
         REHEARSED(a_timeout_ends_all_active_functions),
