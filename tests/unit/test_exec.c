@@ -455,6 +455,24 @@ static void a_destructive_action_is_refused_if_the_cluster_has_changed_since_pla
     bench_free(&b);
 }
 
+static void a_destructive_action_is_refused_if_the_plan_said_that_it_would_not_run(void **state) {
+    (void)state;
+    /* The plan predicts that `b` is not necessary after `a`. But `a` fails. */
+#define FIRST HEAD "steps:\n  - { id: a, uses: demo.set, with: { key: z, value: 1 }, on_failure: continue }\n"
+    static const char *const runbooks[] = {
+        FIRST "  - { id: b, if: state.demo.z ~= 1, uses: demo.wreck }\n",
+        FIRST "  - { id: b, unless: state.demo.z == 1, uses: demo.wreck }\n",
+    };
+#undef FIRST
+    for (size_t i = 0; i < sizeof runbooks / sizeof *runbooks; i++) {
+        RUN(.runbook = runbooks[i], .script = "a 0 failed\n");
+        assert_status(&b, 6);
+        LINE("step.ended b refused");
+        assert_int_equal(count_lines(b.text, "step.started b"), 0);
+        bench_free(&b);
+    }
+}
+
 static void after_an_interrupt_active_steps_end_and_no_new_steps_start(void **state) {
     (void)state;
     RUN(.runbook = HEAD "steps:\n"
@@ -546,6 +564,7 @@ int main(void) {
         cmocka_unit_test(a_runbook_step_has_its_own_inputs),
         cmocka_unit_test(a_runbook_step_with_a_false_precondition_is_refused),
         cmocka_unit_test(a_destructive_action_is_refused_if_the_cluster_has_changed_since_planning),
+        cmocka_unit_test(a_destructive_action_is_refused_if_the_plan_said_that_it_would_not_run),
         cmocka_unit_test(after_an_interrupt_active_steps_end_and_no_new_steps_start),
         cmocka_unit_test(an_invalid_expression_blocks_its_step_with_an_error),
         cmocka_unit_test(every_record_can_be_read_back_without_a_change),

@@ -282,6 +282,16 @@ static void a_repeated_wait_reports_only_its_own_waiting_time(void **state) {
     bench_free(&b);
 }
 
+static void a_failed_step_gets_all_its_attempts_again_after_a_resume_with_retry(void **state) {
+    (void)state;
+    RUN(.runbook = HEAD "steps:\n  - { id: a, uses: demo.touch, retry: { attempts: 2, delay: 10s } }\n",
+        .script = "a 1 failed\na 2 failed\na 3 failed\n", .resumes = 1, .retry = true);
+    assert_status(&b, 0);
+    assert_count(&b, "run.ended", 2);
+    assert_count(&b, "step.started a", 4);
+    bench_free(&b);
+}
+
 static void a_step_whose_rescue_succeeds_after_a_retry_is_reported_as_rescued(void **state) {
     (void)state;
     RUN(.runbook = HEAD "steps:\n  - { id: a, uses: demo.touch, rescue: [ { id: r, uses: demo.touch } ] }\n", .script = "a 1 failed\na.r 1 failed\n", .resumes = 1, .retry = true);
@@ -349,6 +359,7 @@ int main(void) {
         cmocka_unit_test(a_failed_step_with_done_stays_failed_without_evidence_of_its_effect),
         cmocka_unit_test(a_failed_wait_with_done_succeeds_only_if_its_condition_is_true),
         cmocka_unit_test(a_repeated_wait_reports_only_its_own_waiting_time),
+        cmocka_unit_test(a_failed_step_gets_all_its_attempts_again_after_a_resume_with_retry),
         cmocka_unit_test(a_step_whose_rescue_succeeds_after_a_retry_is_reported_as_rescued),
         cmocka_unit_test(interrupted_and_refused_steps_can_be_skipped),
         cmocka_unit_test(items_of_a_list_that_is_over_cannot_be_skipped),
