@@ -203,7 +203,7 @@ static bool zip_ends_well(struct reading *r) {
     return false;
 }
 
-/* The uncompressed tar, as far as it was read. */
+/* Describes the part of the uncompressed tar that quorate has read so far. */
 struct tail {
     uint64_t size, used; /* used: number of bytes up to the last byte that is not zero */
     z_stream z;
@@ -220,8 +220,8 @@ static void tail_add(struct tail *t, const char *data, size_t n) {
 }
 
 /* Uncompresses the next n bytes of a gzip file. Returns false if they are damaged. A gzip file can have several members (RFC 1952, section 2.2). zlib compares
- * the checksum and the size of each member with its data. libarchive does not, and ignores other data after the last member (consume_trailer and
- * gzip_filter_read in archive_read_support_filter_gzip.c, 3.6 to 3.8). */
+ * the checksum and the size of each member with its data. libarchive does not compare them, and it ignores extra data after the last member (consume_trailer
+ * and gzip_filter_read in archive_read_support_filter_gzip.c, 3.6 to 3.8). */
 static bool gzip_add(const struct library *l, struct tail *t, const char *data, size_t n) {
     t->z.next_in = (Bytef *)(uintptr_t)data;
     t->z.avail_in = (unsigned)n;

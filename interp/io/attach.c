@@ -32,7 +32,7 @@ struct attach {
     size_t in_len, in_at;
     char *text;                   /* text for standard input, or NULL */
     size_t text_len, text_at;
-    struct buf head;              /* first the request to attach, then the head of the answer. After a refusal, the body of the answer */
+    struct buf head;              /* buffer that has the attach request, later the head of the answer, and after a refusal the body of the answer */
     size_t head_sent;
     long status;
     size_t refusal_len;           /* Content-Length of a refusal. 0: the engine has not sent this header */
@@ -41,7 +41,7 @@ struct attach {
     struct engine_request *call;  /* the running request: to connect, to start the container, or to wait for its end */
     struct http_request *connection;
     struct loop_fd *watch;
-    uint64_t deadline, soon, quiet; /* timers: for timeout_ms, for the next step, and for quiet_ms */
+    uint64_t deadline, soon, quiet; /* timers. deadline: timeout_ms. soon: the next step. quiet: quiet_ms */
     enum http_failure failure;
     char message[512];
     void (*done)(void *ud, const struct attach_result *r);

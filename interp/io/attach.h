@@ -17,7 +17,7 @@ struct attach_result {
     enum http_failure failure; /* HTTP_OK: the output of the container has ended, or the engine refused the request (see status) */
     const char *message;       /* text of the error, or "" without an error */
     long status;               /* 101 or 200: the engine accepted the connection. 0: no answer. Other: the engine refused to attach or to start */
-    const char *body;          /* the engine's answer if it refused the request. In all other cases, do not use `body` */
+    const char *body;          /* the engine's answer if it refused the request. Otherwise `body` is not valid */
     size_t body_len;
     bool started;              /* quorate sent the request to start the container, and the engine did not answer 4xx. So the container may have run */
     const struct buf *out, *err; /* the output that quorate kept in memory. out is empty if standard output went to a file */

@@ -5,7 +5,7 @@
 
 static const int64_t watch_ms = 3000;    /* time between two checks */
 /* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. If the second `resume` has read the
- * labels of the earlier volume, it can still delete the new volume. Unless an engine is slow, this happens within fresh_ms + remove_ms (see
+ * labels of the earlier volume, it can still delete the new volume. Unless an engine is slow, that deletion happens within fresh_ms + remove_ms (see
  * cluster_lock_ask.c). */
 static const int64_t settle_ms = 4500;
 static const int64_t jitter_ms = 300;    /* minimum time before quorate creates missing volumes again after LOCK_WAIT. A random time is added */
@@ -249,7 +249,7 @@ static void judge_watched(struct site_engine *e) {
         return;
     }
     size_t ours = 0, others = 0;
-    for (size_t i = 0; i < k->n; i++) { /* if e is another name of a known engine, the answer of that engine may have changed. So check all answers */
+    for (size_t i = 0; i < k->n; i++) { /* check all answers: if e is another name of a known engine, the answer of that engine may have changed */
         k->had[i] |= k->answers[i].seen == LOCK_OURS;
         ours += k->answers[i].seen == LOCK_OURS;
         others += k->answers[i].seen == LOCK_OTHERS;

@@ -1,6 +1,6 @@
 /* cluster_lock.h: takes, watches and releases the lock of a site. The lock is a volume on each engine (see lock.h).
  *
- * To take the lock, quorate first asks all engines who has the volume. If another run has a volume, quorate stops before it changes anything. Otherwise,
+ * To take the lock, quorate first asks each engine which run has the volume. If another run has a volume, quorate stops before it changes anything. Otherwise,
  * quorate creates the volume on each engine that answered, and lock_judge decides. If several runs start together, at most one run gets the lock.
  *
  * quorate never takes a volume from another run. A volume is removed only by the run that created it, or by `quorate unlock` with the ID of that run. Before
@@ -22,8 +22,8 @@ struct cluster_lock_spec {
     struct lock_wire *wire;
     const char *const *nodes;  /* all nodes of the site that have an engine, ended by NULL. Not copied */
     struct lock_holder who;    /* describes this run. cluster_lock_take sets since, fence and token, and the node of each volume */
-    /* For a resumed run: the nodes that are known to have had the earlier lock of this run, ended by NULL. cluster_lock_take then replaces this earlier
-     * lock. For a new run: NULL. Not copied. */
+    /* For a resumed run: the known nodes of the run's earlier lock, ended by NULL. cluster_lock_take then replaces the earlier lock. For a new run: NULL. Not
+     * copied. */
     const char *const *held;
 };
 
@@ -46,31 +46,32 @@ void cluster_lock_stop(struct cluster_lock *k);
 const struct lock_answer *cluster_lock_answers(const struct cluster_lock *k, size_t *ret_n);
 /* Call this after a removal of volumes. Returns true if the removal on engine i may have failed. */
 bool cluster_lock_left(const struct cluster_lock *k, size_t i);
-/* Returns the labels of this run's volumes, except `node`, which differs between the volumes. They are complete before quorate creates the first volume. */
+/* Returns the labels of this run's volumes, without `node`, because each volume has its own `node`. The labels are complete before quorate creates the first
+ * volume. */
 const struct lock_holder *cluster_lock_holder(const struct cluster_lock *k);
 
 /* Starts to check every 3 s whether the engines still have the volume of this run. If only a minority of the engines has the volume, quorate also creates it on
  * other engines as soon as they answer. */
 void cluster_lock_watch(struct cluster_lock *k);
-/* Sets a function that is called once, from the loop, when the lock is certainly lost. If the lock is lost already, the function is called in the next
- * turn of the loop. NULL: no function. */
+/* Sets a callback. The loop calls it once, when the run has certainly lost the lock. If the lock is lost already, the loop calls it in the next turn. NULL: no
+ * callback. */
 void cluster_lock_tell(struct cluster_lock *k, void (*told)(void *ud, const char *why), void *ud);
-/* Whether a resumed run has begun to replace its earlier lock, but cluster_lock_tell has never set a function. Then the run has changed nothing since it
- * was resumed, and its lock should stay in place. */
+/* Returns true if a resumed run has begun to replace its earlier lock and has not set a callback with cluster_lock_tell yet. In this case, the run has changed
+ * nothing since it was resumed, and its lock should stay in place. */
 bool cluster_lock_untouched(const struct cluster_lock *k);
 /* Returns NULL while the run is allowed to change the cluster. After the run has lost the lock, returns a text that explains why. */
 const char *cluster_lock_lost(const struct cluster_lock *k);
 /* Call this before each change. Returns true if the last check began at most 10 s ago, or if quorate does not watch the lock. Otherwise this process or its
- * machine may have slept, and an operator may have removed the lock in the meantime. Then returns false, checks the engines again, and calls `go` once, from
- * the loop. In `go`, call cluster_lock_lost. */
+ * machine may have slept, and an operator may have removed the lock in the meantime. In this case, the function returns false and checks the engines again.
+ * After the check, the loop calls `go` once. In `go`, call cluster_lock_lost. */
 bool cluster_lock_sure(struct cluster_lock *k, cluster_lock_fn *go, void *ud);
 /* Stops watching and leaves the lock in place. */
 void cluster_lock_keep(struct cluster_lock *k);
 bool cluster_lock_kept(const struct cluster_lock *k);
-/* Stops watching and removes the volumes of this run. Afterwards, cluster_lock_left returns true for each engine on which this may have failed. */
+/* Stops watching and removes the volumes of this run. Afterwards, cluster_lock_left returns true for each engine on which the removal may have failed. */
 void cluster_lock_release(struct cluster_lock *k, cluster_lock_fn *done, void *ud);
 
-/* Asks all engines who has the lock, and changes nothing. */
+/* Asks each engine which run has the lock. Changes nothing. */
 void cluster_lock_look(struct cluster_lock *k, cluster_lock_fn *done, void *ud);
 /* Call this after cluster_lock_look. Removes the volumes that cluster_lock_look has found for `run`. If the run has taken the lock again since then, its new
  * volumes stay. Afterwards, LOCK_FREE in cluster_lock_answers means that the volume is gone. */

@@ -6,21 +6,22 @@
 #include <string.h>
 
 static const int64_t request_ms = 5000;  /* timeout of a request that reads or creates the volume */
-static const int64_t fresh_ms = 1000;    /* quorate removes a volume only if it asked for the labels at most this long ago. For slow engines, see max_looks */
+static const int64_t fresh_ms = 1000;    /* maximum time from the request for the labels to the removal of the volume. For slow engines, see max_looks */
 static const int64_t remove_ms = 3000;   /* timeout of the request that removes the volume */
-enum { max_looks = 3 };                  /* after this many slow answers, quorate removes the volume. Otherwise, the lock would stay on an engine that is always slow */
+/* after this many slow answers, quorate ignores fresh_ms. Otherwise, it could never remove the volume from an engine that is always slow */
+enum { max_looks = 3 };
 
 /* ---- one request ----
  *
  * If the volume does not exist, GET /volumes/NAME can be slow or misleading:
  * - The engine asks every volume plugin whether it has a volume with this name. A plugin that hangs delays the answer. During this time, the volume
  *   cannot be created (Get and getVolume in moby's volume/service/store.go; daemon/volume/service/store.go from 29.0).
- * - From API 1.42 on, a manager then asks the swarm. If the swarm has no leader, the manager does not answer 404, but 500 "… The swarm does not have
- *   a leader. …", or "… DeadlineExceeded …" after up to 20 s (getVolumeByName in moby's api/server/router/volume/volume_routes.go, 23.0 to 28;
- *   daemon/server/… from 29.0).
+ * - From API 1.42 on, a manager then asks the swarm. If the swarm has no leader, the manager answers 500 instead of 404. The text is "… The swarm does not have
+ *   a leader. …", or after up to 20 s "… DeadlineExceeded …" (getVolumeByName in moby's api/server/router/volume/volume_routes.go, 23.0 to 28; daemon/server/…
+ *   from 29.0).
  *
- * To list the local volumes, the engine asks no plugin. If the swarm reports an error, the list has a warning (getVolumesList in volume_routes.go). So quorate uses
- * the list to check whether the name is free, and who holds the lock. quorate sends GET /volumes/NAME in these cases:
+ * The engine does not ask the plugins when it lists the local volumes. If the swarm reports an error, the list has a warning (getVolumesList in
+ * volume_routes.go). So quorate uses the list to check whether the name is free, and which run holds the lock. quorate sends GET /volumes/NAME in these cases:
  * - quorate expects the volume to exist.
  * - The list shows the volume without labels. Another run may be creating the volume (list in moby's volume/service/store.go).
  * - The request for the list takes too long. From API 1.42 on, a manager waits for the swarm before it sends the list. GET /volumes/NAME does not wait for the
@@ -85,7 +86,7 @@ static bool second_request(const struct site_engine *e, const struct http_result
     return true;
 }
 
-/* Selects the next node name of the engine. Returns false after quorate has tried all names. */
+/* An engine can have several node names. Selects the next name. Returns false after quorate has tried all names. */
 static bool next_name(struct site_engine *e) {
     const struct cluster_lock *k = e->k;
     do
@@ -205,7 +206,7 @@ static void silent(struct site_engine *e, const struct http_result *r) {
     if (e->op == OP_WATCH || e->op == OP_EXTEND)
         return;
     ans->seen = LOCK_SILENT;
-    if (r->failure != HTTP_OK || r->status != 200 || !e->second) /* otherwise, keep the reason from the answer to the first request */
+    if (r->failure != HTTP_OK || r->status != 200 || !e->second) /* if the second request succeeded, keep the error of the first request */
         ans->why = engine_words(e->k->arena, r);
 }
 
@@ -213,7 +214,7 @@ static void silent(struct site_engine *e, const struct http_result *r) {
 
 void cluster_lock_round_begin(struct cluster_lock *k, void (*next)(struct cluster_lock *k)) {
     k->next = next;
-    k->pending = 1; /* the round cannot end before all engines are asked. cluster_lock_round_one_over subtracts this 1 */
+    k->pending = 1; /* keeps the round open until quorate has asked all engines. cluster_lock_round_one_over subtracts this 1 */
 }
 
 void cluster_lock_round_one_over(struct cluster_lock *k) {

@@ -4,8 +4,8 @@
 
 #include "io/cluster_lock.h"
 
-/* The operations on the volume of one engine. OP_LOOK: find out who has the volume. OP_WATCH: the same, but the last answer stays valid if the engine does not
- * answer. OP_CREATE: create it. OP_EXTEND: create it while quorate watches the lock. OP_REMOVE: remove it. */
+/* The operations on the volume of one engine. OP_LOOK: find out which run has the volume. OP_WATCH: like OP_LOOK, but the last answer stays valid if the engine
+ * does not answer. OP_CREATE: create the volume. OP_EXTEND: create the volume while quorate watches the lock. OP_REMOVE: remove the volume. */
 enum op { OP_LOOK, OP_CREATE, OP_CLEAR /* check the volume, then remove it if may_remove allows this */, OP_REMOVE, OP_WATCH, OP_EXTEND };
 
 enum request { REQUEST_LIST, REQUEST_INSPECT, REQUEST_CREATE, REQUEST_REMOVE };
@@ -56,7 +56,7 @@ struct cluster_lock {
      * reached a majority yet. kept: cluster_lock_keep was called. resumed: the run has begun to replace its earlier lock. used: see cluster_lock_untouched */
     bool stopped, took_over, watching, minority, kept, resumed, used;
     bool replaces;                  /* a resumed run is replacing its earlier lock. On each engine, the run removes the old volume and immediately creates a new volume */
-    bool gives_back;                /* the lock is being released. Also remove earlier volumes of this run from engines that did not answer until now */
+    bool gives_back; /* the lock is being released. quorate also removes earlier volumes of this run from engines that were unreachable until now */
     int64_t looked_mono, looked_wall; /* when quorate last began to check the lock on the engines: time on the monotonic clock, and on the wall clock */
     struct waiting_act *waiting;    /* changes that wait until quorate has checked the engines again */
     uint64_t timer;
@@ -67,10 +67,10 @@ struct cluster_lock {
 
 /* ---- cluster_lock_ask.c ---- */
 
-/* Starts an operation on an engine that is not busy. After an answer, an error or a timeout, the operation continues by itself. */
+/* Starts an operation on an engine that is not busy. The operation sends any further requests automatically. */
 void cluster_lock_ask(struct site_engine *e, enum op op);
-/* A round is an operation on several engines. It calls `next` when the operation has ended on each of them, with or without an answer. First call
- * cluster_lock_round_begin, then cluster_lock_round_ask or cluster_lock_round_clear for each engine, and then cluster_lock_round_one_over once. */
+/* A round is an operation on several engines. The round calls `next` when the operation has ended on each engine, with or without an answer. First call
+ * cluster_lock_round_begin. Then call cluster_lock_round_ask or cluster_lock_round_clear for each engine. Finally, call cluster_lock_round_one_over once. */
 void cluster_lock_round_begin(struct cluster_lock *k, void (*next)(struct cluster_lock *k));
 void cluster_lock_round_ask(struct site_engine *e, enum op op);
 void cluster_lock_round_clear(struct site_engine *e); /* can also be called while the engine is busy */
@@ -78,7 +78,7 @@ void cluster_lock_round_one_over(struct cluster_lock *k);
 
 /* ---- cluster_lock.c ---- */
 
-/* Called when an operation that belongs to no round has ended, with or without an answer. */
+/* Called at the end of an operation outside of a round, with or without an answer. */
 void cluster_lock_watched(struct site_engine *e);
 
 #endif

@@ -126,7 +126,7 @@ static bool take(struct container_output *s, int which, const char *data, size_t
     return true;
 }
 
-/* The engine sends frames. Each frame begins with one byte for the stream, three zero bytes, and four bytes for the length of its data, highest byte first
+/* The engine sends frames. Each frame begins with a header: one byte for the stream, three zero bytes, and the length of the data as four big-endian bytes
  * (ContainerAttach in https://docs.docker.com/reference/api/engine/version/v1.51/). */
 bool output_add(struct container_output *s, const char *data, size_t len) {
     while (len) {

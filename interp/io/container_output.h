@@ -38,7 +38,7 @@ bool output_to_file(struct container_output *s, const char *path);
 bool output_add(struct container_output *s, const char *data, size_t len);
 /* Whether the data so far ends in the middle of a frame. */
 bool output_is_cut(const struct container_output *s);
-/* Call this when the connection has ended. Reports the last line of each stream if it has no newline. */
+/* Call this when the connection has ended. If a stream does not end with a newline, reports its last line. */
 void output_end(struct container_output *s);
 /* Syncs and closes the output file. Returns false if the file is incomplete, with the reason in `why`. Without a file, does nothing and returns true. */
 bool output_sync(struct container_output *s);

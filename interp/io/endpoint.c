@@ -169,8 +169,9 @@ static void ssh_ended(void *ud, const struct process_result *r) {
         snprintf(e->why, sizeof e->why, "ssh ended with status %d", r->exit_status);
 }
 
-/* Returns the path of the control socket, or NULL if ssh cannot use this path. ssh first creates the socket under a name that is 17 bytes longer, and
- * ends if that name is too long for a socket (muxserver_listen in OpenSSH's mux.c). ssh also replaces sequences that begin with '%' (ssh_config(5)). */
+/* Returns the path of the control socket, or NULL if ssh cannot use this path. ssh first creates the socket under a temporary name that is 17 bytes longer. If
+ * the temporary name is too long for a socket, ssh exits (muxserver_listen in OpenSSH's mux.c). ssh also replaces sequences that begin with '%'
+ * (ssh_config(5)). */
 static const char *control_socket(struct arena *a, const char *local) {
     const size_t most = sizeof((struct sockaddr_un *)0)->sun_path - 18;
     const char *path = arena_printf(a, "%s.ssh", local);

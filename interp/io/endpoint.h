@@ -28,7 +28,7 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
 void endpoint_forward(struct endpoint *e, struct loop *l, struct arena *a, const char *local, const char *ssh_config);
 /* Kills ssh, if it is running, and removes its sockets on this machine. */
 void endpoint_close(struct endpoint *e);
-/* Creates an ssh command without the destination: *ret has "ssh" and its options, and room for `room` more words and a NULL. Returns the number of
+/* Creates an ssh command without the destination. *ret has "ssh" and its options. The array has space for `room` more words and a NULL. Returns the number of
  * words. */
 size_t endpoint_ssh_words(const struct endpoint *e, struct arena *a, const char *ssh_config, size_t room, const char ***ret);
 

@@ -28,7 +28,7 @@ static const char *config_folder(struct arena *a) {
 
 /* ---- URLs ---- */
 
-/* Adds the parts that the docker client adds to HOST, HOST:PORT and :PORT. The port is 2375 even with TLS (ParseTCPAddr in
+/* Completes HOST, HOST:PORT or :PORT to a URL, as the docker client does. The default port is 2375 even with TLS (ParseTCPAddr in
  * https://github.com/docker/cli/blob/master/opts/hosts.go; seen with docker 28.2.2). */
 static const char *tcp_url(struct arena *a, const char *rest) {
     const size_t n = strcspn(rest, "/");
@@ -36,7 +36,7 @@ static const char *tcp_url(struct arena *a, const char *rest) {
     return arena_printf(a, "tcp://%s%s%s%s", !*host || host == colon ? "localhost" : "", host, !colon ? ":2375" : colon[1] ? "" : "2375", rest + n);
 }
 
-/* Returns the complete URL for a text that the docker client accepts as a host. Returns NULL with the reason in *why if quorate cannot use it. */
+/* Converts a host setting of the docker client to a complete URL. If quorate cannot use the setting, returns NULL with the reason in *why. */
 static const char *complete_url(struct arena *a, const char *text, const char **why) {
     size_t n = strlen(text);
     for (; n && isspace((unsigned char)text[n - 1]); n--) {
@@ -103,7 +103,7 @@ bool engine_tls_from_env(struct arena *a, struct engine_spec *ret) {
 
 /* ---- contexts ---- */
 
-/* The docker client only creates contexts with these characters in their names (restrictedNamePattern in
+/* The docker client accepts only these characters in the name of a new context (restrictedNamePattern in
  * https://github.com/docker/cli/blob/master/cli/context/store/store.go). */
 static bool is_context_name(const char *s) {
     return !s[strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.+-")];

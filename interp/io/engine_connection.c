@@ -10,11 +10,12 @@
 #include <unistd.h>
 
 /* quorate supports the API versions 1.24 to 1.51. 1.24 is the version of Docker Engine 1.12, the first engine with swarm mode. 1.51 is the version of Docker
- * Engine 28.5, the newest engine in quorate's tests. Requests to newer engines also use 1.51 (except with `newest_api`, see engines.h), because later
- * versions, such as 1.52, omit parts of answers (https://docs.docker.com/reference/api/engine/version-history/). */
+ * Engine 28.5, the newest engine in quorate's tests. Later API versions, such as 1.52, omit parts of answers
+ * (https://docs.docker.com/reference/api/engine/version-history/). So requests to newer engines also use 1.51, except with `newest_api` (see engines.h). */
 enum { our_oldest = 24, our_newest = 51 };
 /* The last API version in which a manager does not ask the swarm about volumes (clusterVolumesVersion in
- * https://github.com/moby/moby/blob/master/daemon/server/router/volume/volume_routes.go). If the swarm has no leader, it answers with an error. */
+ * https://github.com/moby/moby/blob/master/daemon/server/router/volume/volume_routes.go). In later versions, a manager can answer with an error if the swarm
+ * has no leader. */
 enum { volumes_newest = 41 };
 static const int64_t answer_ms = 5 * 1000, ping_after_ms = 2 * 1000, ssh_ready_ms = 15 * 1000, ssh_look_ms = 50;
 
@@ -161,7 +162,7 @@ static void found(struct connection *w, int oldest, int newest) {
         try_next(w, HTTP_BROKEN, why);
 }
 
-/* Called when the requests to the endpoint have failed. If ssh may still connect, sends them again later. Otherwise tries the next endpoint. */
+/* Called when the requests to the endpoint have failed. If ssh is still connecting, repeats the requests later. Otherwise tries the next endpoint. */
 static void not_found(struct connection *w, const char *path, const struct http_result *r) {
     struct endpoint *e = &w->endpoints[w->trying];
     char why[600];

@@ -36,7 +36,8 @@ struct connection {
     size_t current;   /* index of the endpoint in use. n: no endpoint is in use */
     char version[16]; /* the newest API version that both quorate and the engine support, such as "/v1.41". "": the engine reported no version */
     char newest[16];  /* the engine's newest API version, even if quorate does not support it */
-    char volumes[16]; /* the version for requests about volumes: at most 1.41 if the engine reports support for 1.41 (see volumes_newest in engine_connection.c) */
+    /* the API version for requests about volumes. It is at most 1.41 if the engine reports that it supports 1.41 (see volumes_newest in engine_connection.c) */
+    char volumes[16];
     bool finding;     /* a search is running */
     size_t trying;    /* index of the endpoint that the search is trying */
     int64_t try_until;                    /* deadline for ssh to connect to the endpoint that is being tried */

@@ -177,8 +177,8 @@ static void request_wait(struct engine_request *r) {
     connection_find(&n->way);
 }
 
-/* Called when the search for an endpoint has ended. Sends all waiting requests, or reports an error for each of them. A callback can start and cancel
- * other requests to the same node, so the list is read again from its beginning after each callback. */
+/* Called when the search for an endpoint has ended. Sends all waiting requests, or reports an error for each of them. A callback can start and cancel other
+ * requests to the same node. So this function reads the list again from its beginning after each callback. */
 static void on_settled(void *ud) {
     struct node *n = ud;
     if (connection_ready(&n->way)) {

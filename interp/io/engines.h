@@ -2,7 +2,8 @@
  *
  * A node has one or more endpoints: unix://PATH, tcp://HOST:PORT (with TLS if `ca`, `cert` or `insecure` is set) or ssh://[USER@]HOST[:PORT][/PATH]. quorate
  * tries the endpoints in order. It uses the first endpoint that answers, until a connection to this endpoint fails (see engine_connection.h). Requests use
- * the newest API version that both quorate and the engine support. Exceptions: `newest_api`, and requests for volumes, which use an older version if possible.
+ * the newest API version that both quorate and the engine support. There are two exceptions. With `newest_api`, a request uses the engine's newest version.
+ * Requests for volumes use an older version if possible.
  *
  * For an ssh endpoint, quorate runs `ssh -N -L` to the remote socket, with BatchMode, ExitOnForwardFailure and strict host keys. The endpoint is
  * ready when the engine answers through the forwarded socket. ssh ends together with quorate. */
@@ -16,7 +17,7 @@
 struct engine_spec {
     const char *name;               /* name of the node in the site */
     const char *const *endpoints;   /* URLs, ended by NULL */
-    const char *source;             /* which setting selects the URLs, such as "from DOCKER_HOST", for messages; NULL: the site file */
+    const char *source;             /* the origin of the URLs, for messages, such as "from DOCKER_HOST". NULL: the site file */
     const char *ca, *cert, *key;    /* files for TLS, or NULL */
     bool insecure;                  /* do not verify the engine's certificate. Set only by `verify: false` in the site, or by docker's settings */
     const char *ssh_config;         /* file for ssh -F, or NULL */
@@ -29,8 +30,8 @@ struct engines;
 struct engines *engines_new(struct loop *l, struct http *h, const char *runtime_dir);
 void engines_free(struct engines *e); /* ends the ssh processes */
 void engines_add(struct engines *e, const struct engine_spec *spec); /* copies everything in spec */
-/* If quorate has no working endpoint for the node, returns "URL: reason" for each endpoint that failed in the last search. Otherwise, or if no endpoint has
- * failed, returns NULL. The text is valid until the next request to this node. */
+/* If quorate has no working endpoint for the node, returns "URL: reason" for each endpoint that failed in the last search. Returns NULL if an endpoint works,
+ * or if no endpoint has failed. The text is valid until the next request to this node. */
 const char *engines_unreached(const struct engines *e, const char *node);
 bool engines_has(const struct engines *e, const char *name);
 
@@ -43,7 +44,7 @@ struct engine_call {
     bool newest_api;             /* use the engine's newest API version, even if quorate does not support it */
     int64_t timeout_ms;          /* includes the time to find an endpoint. Default: 30 s */
     void (*done)(void *ud, const struct http_result *r);
-    /* If set, quorate only connects: it ignores method, path and body, and calls `done` only if connecting fails. The caller owns the connection (see
+    /* If set, quorate only connects, and ignores method, path and body. quorate calls `done` only if it cannot connect. The caller owns the connection (see
      * http_fd) and must call http_drop before engines_free. prefix is the API version for paths, such as "/v1.41", or "". */
     void (*connected)(void *ud, struct http_request *connection, const char *prefix);
     void *ud;

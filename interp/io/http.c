@@ -293,7 +293,7 @@ void http_free(struct http *h) {
     if (h->multi)
         h->curl.curl_multi_cleanup(h->multi);
     loop_timer_stop(h->loop, h->timer); /* curl_multi_cleanup may have started the timer again */
-    /* the library stays loaded, because OpenSSL may have registered a function that runs at the end of the process (OPENSSL_init_crypto(3)) */
+    /* the library stays loaded, because OpenSSL may have registered an exit handler (OPENSSL_init_crypto(3)) */
     free(h);
 }
 

@@ -8,7 +8,7 @@
 
 struct http_file {
     int fd;         /* -1: no file is open */
-    uint64_t size;  /* size of the file to send, at the time when it was opened. The request announces this size, so quorate sends no more bytes */
+    uint64_t size;  /* size of the file to send, when quorate opened it. The request announces this size, so quorate sends no more bytes */
     uint64_t bytes; /* bytes read or written so far */
     char error[512]; /* "PATH: reason", or "" */
     char path[256]; /* the last part of the path, for messages */

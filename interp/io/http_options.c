@@ -30,8 +30,7 @@ static curl_socket_t on_open(void *ud, curlsocktype purpose, struct curl_sockadd
     return socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
 }
 
-/* Sets an option of a request. Ends the process if memory runs out, so that quorate never sends the request without this option, perhaps to another
- * server. */
+/* Sets an option of a request. Ends the process if memory runs out, because without the option the request could go to the wrong server. */
 #define SET(option, value)                                                                                                             \
     do {                                                                                                                               \
         if (c->curl_easy_setopt(e, option, value) == CURLE_OUT_OF_MEMORY)                                                              \
@@ -106,7 +105,7 @@ void http_set_options(struct http_request *r, const struct http_spec *spec) {
     SET(CURLOPT_PROXY, "");
     SET(CURLOPT_NOSIGNAL, 1L);
     SET(CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs */
-    /* If a reused connection turns out to be closed, libcurl sends the request again (Curl_retry_request in lib/transfer.c). The server may have carried
+    /* If the server has closed a reused connection, libcurl sends the request again (Curl_retry_request in lib/transfer.c). The server may have carried
      * out the first request already. So only GET and HEAD requests may reuse a connection. */
     const bool repeatable = !strcmp(spec->method, "GET") || !strcmp(spec->method, "HEAD");
     SET(CURLOPT_FRESH_CONNECT, repeatable ? 0L : 1L);

@@ -15,7 +15,7 @@
     X(curl_slist_append) X(curl_slist_free_all) X(curl_multi_init) X(curl_multi_setopt) X(curl_multi_add_handle) X(curl_version_info)  \
     X(curl_easy_send) X(curl_easy_recv) X(curl_multi_remove_handle) X(curl_multi_socket_action) X(curl_multi_assign) X(curl_multi_info_read) X(curl_multi_cleanup)
 
-/* curl.h also defines macros with these names, which check types. dlsym needs the functions. */
+/* curl.h also defines type-checking macros with these names. Remove the macros, because dlsym needs the functions. */
 #undef curl_easy_setopt
 #undef curl_easy_getinfo
 #undef curl_multi_setopt

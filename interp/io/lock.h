@@ -1,10 +1,10 @@
-/* lock.h: the rules of the cluster lock. These functions decide from the answers of the engines which run holds the lock, and send no requests.
+/* lock.h: the rules of the cluster lock. These functions read the answers of the engines and decide which run holds the lock. They send no requests.
  *
  * The lock is a volume named quorate-lock on the engines, because the engines may be the only part of the cluster that still works. The labels of the
  * volume name the holder. If the volume exists already, a request to create it returns the existing volume with its labels, as one atomic operation
  * (Create in moby's volume/service/store.go). So a run that reads its own labels in the answer has the lock on this engine.
  *
- * A run holds the lock if it has the volume on more than half of all engines in the site, including the engines that do not answer. Two majorities always
+ * A run holds the lock if it has the volume on more than half of all engines in the site. Engines that do not answer count in the total. Two majorities always
  * share an engine, so two runs never hold the lock at the same time. With the approval of an operator, a run may also begin with the volume on fewer
  * engines (LOCK_MINORITY). The lock does not expire: an engine that cannot be reached keeps its volume. */
 #ifndef IO_LOCK_H
@@ -18,17 +18,17 @@
 /* The labels of the volume. Other programs can write these labels, so print them only with buf_add_visible. */
 struct lock_holder {
     const char *run, *user, *host; /* run "": the volume has none of quorate's labels */
-    const char *token;             /* random for each attempt to take the lock, so that two attempts of the same run differ */
+    const char *token;             /* a random text that is new for each attempt to take the lock. It distinguishes two attempts of the same run */
     const char *node;              /* the node name under which quorate created this volume. NULL or "": unknown */
     const char *process;           /* machine and start time of the process. On this machine, quorate can check whether the process still runs. NULL or "": unknown */
     int64_t pid, since, fence;     /* pid: process ID. since: start of the lock, in milliseconds since 1970 on the holder's clock. fence: see lock_fence */
 };
 
 enum lock_seen {
-    LOCK_SILENT, /* quorate does not know who has the volume. Also used while quorate watches the lock, if the engine still has an earlier volume of this run */
+    LOCK_SILENT, /* quorate does not know which run has the volume. During a watch, an earlier volume of this run also counts as LOCK_SILENT */
     LOCK_FREE,   /* the volume does not exist */
     LOCK_OURS,   /* the volume belongs to this run */
-    LOCK_OTHERS, /* the volume belongs to another run or to an earlier attempt of this run, or has none of quorate's labels */
+    LOCK_OTHERS, /* the volume belongs to another run, or to an earlier attempt of this run. Also used for a volume without quorate's labels */
     LOCK_SAME, /* this node name leads to an engine that is already counted under another name */
 };
 
@@ -41,8 +41,8 @@ struct lock_answer {
 };
 
 enum lock_verdict {
-    LOCK_HELD,     /* this run has the volume on a majority of the engines, and no other holder was seen */
-    LOCK_MINORITY, /* no other holder was seen, but too few engines answer to rule out another holder */
+    LOCK_HELD,     /* this run has the volume on a majority of the engines, and no engine has reported another holder */
+    LOCK_MINORITY, /* no engine has reported another holder, but this run does not have the volume on a majority of the engines */
     LOCK_WAIT,     /* another run started at the same time and must remove its volumes. Keep the volumes of this run and check again */
     LOCK_REFUSED,  /* another run holds the lock or has priority. Remove the volumes of this run */
 };
@@ -62,8 +62,8 @@ enum lock_verdict lock_judge(const struct lock_answer *answers, size_t n, const 
  *   - The run had a majority, and now has the volume on fewer engines than a majority.
  *   - The run had only a minority, with the approval of an operator. Now one of these engines has lost the volume, or an engine reports another holder. */
 bool lock_lost(const struct lock_answer *answers, const bool *had, size_t n, bool minority);
-/* Returns the fencing number for a new lock. This is the wall clock in milliseconds, or the greatest fencing number in `answers` plus 1 if that is
- * larger. If the clocks are right, the new number is also greater than the numbers of all earlier locks. */
+/* Returns the fencing number for a new lock. It is the larger of two values: the wall clock in milliseconds, and the greatest fencing number in `answers` plus
+ * 1. If the clocks are right, the new number is also greater than the numbers of all earlier locks. */
 int64_t lock_fence(const struct lock_answer *answers, size_t n, int64_t wall_ms);
 
 /* Appends the JSON body for creating the volume: {"Name": …, "Driver": …, "Labels": …}. */

@@ -9,7 +9,7 @@
 #include <uv.h>
 
 /* The timers are stored here and not in libuv, so that a virtual clock can control them. The timers form a heap, sorted by time and then by the order of
- * their start. The high bits of a timer's ID are its number in the order of start. The low bits are its slot. place[slot] is the timer's index in the
+ * their start. The high bits of a timer's ID are a sequence number. The low bits are the timer's slot. place[slot] is the timer's index in the
  * heap, so that stopping a timer is fast. */
 enum { slot_bits = 24 };
 struct timer {
@@ -421,7 +421,7 @@ static int poll_events(unsigned events) {
 static void on_poll(uv_poll_t *h, int status, int events) {
     struct loop_fd *f = h->data;
     unsigned come = (events & (UV_READABLE | UV_DISCONNECT) ? LOOP_READ : 0) | (events & UV_WRITABLE ? LOOP_WRITE : 0);
-    if (status < 0) { /* the caller sees the error when it reads or writes. libuv has stopped watching (uv__poll_io in src/unix/poll.c), so start again */
+    if (status < 0) { /* the caller sees the error when it reads or writes. libuv has stopped the watch (uv__poll_io in src/unix/poll.c), so restart it */
         come = LOOP_READ | LOOP_WRITE;
         loop_fd_change(f, f->events);
     }

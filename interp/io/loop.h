@@ -22,7 +22,7 @@ bool loop_is_virtual(const struct loop *l);
 /* Waits until at least one callback is due, and runs all callbacks that are due. Returns false if nothing is running (no timer, work, process, watch or
  * loop_hold), because the loop would wait forever. Signal handlers do not count as running. */
 bool loop_once(struct loop *l);
-/* Wakes loop_once if it is waiting, so that it returns. Can be called from any callback or thread. */
+/* Makes a waiting loop_once return. Can be called from any callback or thread. */
 void loop_wake(struct loop *l);
 
 typedef void loop_fn(void *ud);
@@ -39,8 +39,8 @@ void loop_signal(struct loop *l, int signo, loop_signal_fn *fn, void *ud); /* th
 /* Handles the signals that ask a program to end: SIGINT, SIGTERM and SIGHUP. If SIGHUP is ignored already, for example because of nohup, it stays ignored. */
 void loop_signals_end(struct loop *l, loop_signal_fn *fn, void *ud);
 
-/* Watches a file descriptor until loop_fd_stop. Until then, loop_once waits for events. `events` of loop_fd_watch selects the events to wait for.
- * `events` of the callback has the events that have occurred. */
+/* Watches a file descriptor until loop_fd_stop. Until then, loop_once waits for events. The argument `events` of loop_fd_watch selects the events to wait for.
+ * The callback receives the events that have occurred. */
 enum loop_events { LOOP_READ = 1, LOOP_WRITE = 2 };
 struct loop_fd;
 typedef void loop_fd_fn(void *ud, unsigned events);

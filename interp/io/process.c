@@ -15,7 +15,7 @@
 
 static const size_t default_output = 1 << 20;
 static const int64_t default_grace_ms = 5000;
-static const int64_t linger_ms = 500; /* after a child has ended, quorate waits this long until other processes close the child's streams */
+static const int64_t linger_ms = 500; /* after a child has ended, quorate waits at most this long for other processes to close the child's streams */
 enum { line_max = 16384 }; /* the callback `line` gets a longer line in pieces */
 
 struct stream {
@@ -153,8 +153,8 @@ static void on_child_exit(void *ud) {
 
 /* ---- streams ---- */
 
-/* Removes the line except its last `keep` bytes, which belong to the next piece. These bytes may be the beginning of a secret, and redact_text would not
- * find a secret in two halves. */
+/* Keeps only the last `keep` bytes of the line, for the next piece. These bytes may be the beginning of a secret. redact_text cannot find a secret that is
+ * split between two pieces. */
 static void line_keep(struct buf *line, size_t keep) {
     struct buf rest = BUF_INIT;
     buf_add(&rest, line->data + line->len - keep, keep);

@@ -1,5 +1,5 @@
 /* process.h: runs child processes. Each child gets its own process group. The child's stdin is a text, a file or /dev/null. quorate reads the output and keeps it
- * up to a limit. Instead, stdout can go directly to a file. To end a child, quorate sends TERM to the group, and KILL after grace_ms. */
+ * up to a limit. stdout can also go directly to a file. To end a child, quorate sends TERM to the group, and KILL after grace_ms. */
 #ifndef IO_PROCESS_H
 #define IO_PROCESS_H
 
@@ -13,8 +13,8 @@ struct process_result {
     int exit_status;     /* -1 if a signal ended the process, or if it could not be started */
     int signal;          /* 0 if no signal ended the process */
     bool timed_out, cancelled;
-    /* The output. Valid only during the callback. `over` means that a part of the output is missing, because the output was longer than the limit or
-     * quorate could not read all of it. */
+    /* The output. Valid only during the callback. `over` means that a part of the output is missing. Either the output was longer than the limit, or quorate
+     * could not read all of it. */
     struct buf out, err;
     int out_errno, err_errno; /* why quorate could not read all of this stream, or 0 */
 };

@@ -25,8 +25,8 @@ struct report {
     int error;
 };
 
-/* Returns the signals whose disposition can differ from the default. quorate itself handles or ignores some signals. The first call also finds the signals that
- * the parent process ignores or that a sanitizer handles. Resetting all signals would need more than 60 system calls for each child. */
+/* Returns the signals whose disposition can differ from the default. The set has the signals that quorate handles or ignores. The first call also adds the
+ * signals that the parent process ignores or that a sanitizer handles. Resetting all signals would need more than 60 system calls for each child. */
 static const sigset_t *changed_signals(void) {
     static const int own[] = {SIGABRT, SIGBUS, SIGCHLD, SIGHUP, SIGINT, SIGPIPE, SIGTERM};
     static sigset_t changed;
@@ -45,7 +45,8 @@ static const sigset_t *changed_signals(void) {
     return &changed;
 }
 
-/* Runs in the child between vfork and exec. The child uses the memory of quorate, so it must not change anything there, and no handler may run. */
+/* Runs in the child between vfork and exec. The child shares the memory of quorate. So the child must not change this memory, and must not run a signal
+ * handler. */
 static void child(const struct process_spec *spec, char **env, const struct pipes *ends, pid_t parent, const sigset_t *changed) {
     setpgid(0, 0);
     prctl(PR_SET_PDEATHSIG, SIGKILL);

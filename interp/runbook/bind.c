@@ -148,7 +148,8 @@ static void bind_given(struct bind *b, struct err *err) {
             b->failed = true;
             continue;
         }
-        if (val_is_null(p->val)) { /* null usually counts as not given. So a step can forward an optional input of its runbook, even if it has no value */
+        /* null usually counts as not given. So a step can forward an optional input of its runbook, even if this input has no value */
+        if (val_is_null(p->val)) {
             if (s->resumed && in->input->def)
                 bound(b, in, val_null(), "default");
             continue;
@@ -161,7 +162,7 @@ static void bind_given(struct bind *b, struct err *err) {
     }
 }
 
-/* Adds a hint that says how to give the input a value. untold: the input has no value, because its default reads a fact that was not observed. */
+/* Adds a hint that says how to give the input a value. untold: true if the default of the input reads a fact that was not observed. */
 static void hint_input(const struct bind *b, struct diag *d, const char *name, bool untold, struct err *err) {
     const struct site *site = b->spec.ld->site;
     if (untold && site && site->is_world)
@@ -257,7 +258,7 @@ static bool bind_part(struct bind *b, struct bound_part *p, size_t *n, struct er
     return true;
 }
 
-/* Whether a probe that bind_step has returned has not answered yet. */
+/* Whether the result of a requested probe is still missing. */
 static bool is_probing(const struct bind *b) {
     for (size_t i = 0; i < b->spec.rb->nparts; i++)
         if (b->parts[i].wanted && !b->parts[i].observed)

@@ -30,9 +30,9 @@ struct bind_spec {
 
 struct bind *bind_new(struct arena *a, const struct bind_spec *spec);
 /* Computes all inputs that can be computed now. If bind_step returns BIND_WANTS, *ret has the probes to run next. Each probe is returned only once.
- * If *ret_n is 0, the caller must first pass the results of earlier probes to bind_observed. Errors: missing-input, unknown-input, unobserved (a
- * default or the `with` of a probe reads a fact that could not be observed, or is only known during the run), and the errors of expressions,
- * input_convert and def_values. */
+ * If *ret_n is 0, the caller must first pass the results of earlier probes to bind_observed. Errors: missing-input, unknown-input, unobserved, and the errors
+ * of expressions, input_convert and def_values. unobserved means that a default or the `with` of a probe reads an unavailable fact. The fact could not be
+ * observed, or is only known during the run. */
 enum bind_status bind_step(struct bind *b, const struct bind_want **ret, size_t *ret_n, struct err *err);
 /* Adds the result of a probe to the state. */
 void bind_observed(struct bind *b, const struct part *part, const struct val *value);

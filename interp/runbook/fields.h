@@ -1,4 +1,4 @@
-/* fields.h: the keys of runbooks with their help texts, and likely wrong keys, such as the names that other tools use. */
+/* fields.h: the keys of runbooks with their help texts. Also lists common mistakes, such as the key names of other tools. */
 #ifndef RUNBOOK_FIELDS_H
 #define RUNBOOK_FIELDS_H
 

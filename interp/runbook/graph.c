@@ -71,7 +71,7 @@ static void find_users(struct loading *ld, const struct list *l) {
 
 /* ---- cycles ---- */
 
-/* Returns one of the needs of st that find_cycle has not removed. left[i]: the number of remaining needs of the step with the index i. */
+/* Returns a step from the `needs` of st. Skips the steps that find_cycle has removed. left[i]: the number of remaining needs of the step with the index i. */
 static struct step *needed_and_left(const struct step *st, const size_t *left) {
     for (size_t i = 0; i < st->nneeds; i++)
         if (left[st->needs[i]->index])
@@ -97,7 +97,7 @@ static void tell_cycle(struct loading *ld, struct step *start, const size_t *lef
     buf_done(&b);
 }
 
-/* Repeatedly removes the steps that have no remaining needs. If steps remain, some of them need each other. */
+/* Repeatedly removes the steps that have no remaining needs. If steps remain, their needs contain a cycle. */
 static void find_cycle(struct loading *ld, const struct list *l, size_t *left) {
     struct step **free = arena_array(ld->arena, struct step *, l->n + 1);
     size_t n = 0;

@@ -15,7 +15,7 @@ static bool is_hook(const struct loader *l, const char *name) {
     return files_has(l->files, arena_printf(l->arena, "stdlib/%s", name));
 }
 
-/* Returns the hook with the most similar name, or NULL. name: an unknown hook name. */
+/* Returns the hook whose name is most similar to the unknown name `name`, or NULL. */
 static const char *similar_hook(const struct loader *l, const char *name) {
     const char *const *files;
     const size_t n = files_list(l->files, "stdlib/", ".lua", &files);

@@ -65,7 +65,7 @@ static bool as_number(const struct conversion *c, const struct val *v, const str
     const char *s = text_for(c, v);
     errno = 0;
     const long long whole = s && *s && strspn(s, "+-0123456789") == strlen(s) ? strtoll(s, &end, 10) : 0;
-    if (end && !*end && !errno) { /* a double cannot store each integer of more than 53 bits */
+    if (end && !*end && !errno) { /* keep it as an integer, because a double can round integers of more than 53 bits */
         *ret = val_int(c->a, whole);
         return true;
     }
@@ -312,8 +312,8 @@ static bool in_enum(const struct conversion *c, const struct val *v) {
     return false;
 }
 
-/* Whether the whole value matches the pattern. regexec finds the longest of the leftmost matches (POSIX.1-2017, XBD 9.1). So if the whole value
- * matches, this match is the whole value. */
+/* Whether the whole value matches the pattern. regexec finds the longest of the leftmost matches (POSIX.1-2017, XBD 9.1). So if the whole value matches,
+ * regexec returns the whole value as the match. */
 static bool matches(const struct conversion *c, const struct val *v) {
     regex_t re;
     regmatch_t m;
@@ -336,7 +336,7 @@ static bool matches(const struct conversion *c, const struct val *v) {
     return ok;
 }
 
-/* The number that `min` and `max` limit: the value of a number, the milliseconds of a duration, or the length of another value. */
+/* Returns the number to compare with `min` and `max`: the value of a number, the milliseconds of a duration, or the length of another value. */
 static double measure(const struct conversion *c, const struct val *v) {
     int64_t ms;
     if (!strcmp(c->in->type, "duration") && duration_parse(val_cstr(v), &ms))
@@ -404,7 +404,7 @@ static bool convert(struct conversion c, const struct val *given, const struct v
         *ret = given;
         return true;
     }
-    if (secret) { /* messages must not show the value or quote its line, so they get the position of the declaration */
+    if (secret) { /* report errors at the declaration, because messages must not show the secret or quote its line */
         c.at = in->mark;
         given = given->secret ? given : val_secret(c.a, given);
     }
@@ -457,7 +457,7 @@ bool def_values(struct arena *a, const struct def *d, const struct site *site, c
         return true;
     }
     if (site && site->is_world)
-        site = NULL; /* node names are not checked, because the state in a world file can have nodes that are not in its list of nodes */
+        site = NULL; /* node names are not checked, because the state in a world file can have nodes that the file does not list as nodes of the site */
     for (size_t i = 0; i < val_len(given); i++)
         val_map_set_marked(a, out, given->map.pairs[i].key, given->map.pairs[i].mark, given->map.pairs[i].val);
     for (size_t i = 0; i < val_len(inputs); i++) {

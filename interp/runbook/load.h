@@ -13,11 +13,11 @@ struct loading {
     struct err *err;
     const struct loading *outer;   /* the runbook that uses this runbook, or NULL */
     const char *name;              /* the name or path that was requested */
-    struct map *loaded;            /* name → runbook. Shared with `outer`. If the runbook has errors, its entry points to this map */
-    struct map *ids;               /* "PARENT:ID" → step. If the step could not be read, its entry points to this map */
+    struct map *loaded;            /* name → runbook. Shared with `outer`. For a runbook with errors, the entry is a pointer to this map */
+    struct map *ids;               /* "PARENT:ID" → step. For a step that could not be read, the entry is a pointer to this map */
     uint32_t *seen, stamp;         /* seen[i] == stamp: the current search has visited the step with the index i */
     const struct step **stack;     /* for the current search, with room for all steps */
-    bool too_many;                 /* the error about too many steps was reported */
+    bool too_many;                 /* quorate has reported that the runbook has too many steps */
     bool in_undo;                  /* the steps of an `undo` are being read */
     bool head;                     /* read only the sections that runbook_load_head needs */
     struct map *advised;           /* the hooks and optional keys that were checked already, so that advice is given only once */
@@ -42,8 +42,8 @@ bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret)
 struct input input_declared(const char *name, const struct val *decl);
 
 /* ---- step.c ---- */
-/* Reads a list of steps. parent: the step that contains the list. NULL: top-level steps. role: "", "rescue-" or "undo-", a part of the IDs
- * that are made from positions. *ret has only those steps that could be read. */
+/* Reads a list of steps. parent: the step that contains the list. NULL: top-level steps. role: "", "rescue-" or "undo-". If a step has no ID, the role becomes
+ * a part of its generated ID. *ret has only those steps that could be read. */
 void steps_load(struct loading *ld, const struct val *list, struct step *parent, const char *role, struct step ***ret, size_t *ret_n);
 
 /* The step with this ID directly below parent, or NULL. *ret_broken: the step exists, but could not be read. ret_broken can be NULL. */
@@ -59,7 +59,7 @@ void with_check(struct loading *ld, const struct val *with, struct mark at, cons
 /* ---- hooks.c ---- */
 /* Checks the permissions that the runbook requests for its hooks, and whether the site grants them. */
 void hooks_check(struct loading *ld);
-/* Adds advice for each permission that a hook needs, but the runbook does not request. */
+/* Adds advice if a hook needs a permission that the runbook does not request. */
 void hooks_check_use(struct loading *ld);
 
 /* ---- graph.c ---- */
@@ -91,7 +91,7 @@ const struct step *refs_resolve(const struct place *p, const char *id, bool *ret
 /* ---- runbook.c ---- */
 /* Adds the parts of the state with these names to the runbook, unless the runbook declares them itself. The probe of a part is NAME.cluster. */
 void parts_add(struct loading *ld, const struct val *names, struct mark at);
-/* Loads a runbook. outer: the runbook with the step that uses this runbook. NULL: no step uses it. */
+/* Loads a runbook. outer: the runbook that uses this runbook in a step, or NULL. */
 bool runbook_load_in(struct loader *l, const char *name, struct mark at, const struct loading *outer, const struct runbook **ret,
                      struct err *err);
 

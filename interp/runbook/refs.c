@@ -71,7 +71,7 @@ static void advise_required(struct loading *ld, const struct def *probe, const s
 }
 
 /* Checks a path below `state`. names[0] is the part. If the probe of the part has a schema, the schema must have the other names.
- * marks: a position for each name, or with one_mark a single position for all names.
+ * marks has a position for each name. With one_mark, it has a single position for all names.
  * condition: the path is read in a condition. */
 static void check_path(struct loading *ld, const char *const *names, size_t n, const struct mark *marks, bool one_mark, bool condition) {
     const struct part *part = part_known(ld, names[0], marks[0]);

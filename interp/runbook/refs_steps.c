@@ -31,7 +31,7 @@ static bool comes_after(const struct step *st, const struct step *other) {
     return false;
 }
 
-/* Whether st starts only after `other` has ended, because of the `needs` of st, or of a group around st. The search is not recursive, because chains
+/* Whether `needs` makes st wait until `other` has ended. The `needs` can belong to st or to a group around st. The search is not recursive, because chains
  * of steps can be long. */
 static bool waits_for(struct loading *ld, const struct step *st, const struct step *other) {
     const struct step **stack = ld->stack;
@@ -97,8 +97,8 @@ static bool in_same_list(const struct step *parent, const struct step *a, const 
     return child == is_among(b, parent->children, parent->nchildren) && rescue == is_among(b, parent->rescue, parent->nrescue);
 }
 
-/* Finds the step that must list `other` in its `needs` before st can read the result of `other`. Returns st or a group around st. Returns NULL if no `needs`
- * can have this effect. */
+/* Finds the step that must list `other` in its `needs` before st can read the result of `other`. Returns st or a group around st. Returns NULL if no change of
+ * `needs` would help. */
 static const struct step *step_to_change(struct loading *ld, const struct step *st, const struct step *other) {
     const struct step *s = st;
     while (s && s->parent != other->parent)

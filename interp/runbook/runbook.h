@@ -42,7 +42,7 @@ struct step {
     const struct def *def;   /* the definition of the action or probe, or NULL */
     const struct runbook *sub; /* the runbook that the step uses, or NULL */
     struct tmpl *with;       /* the inputs of an action, a probe or a runbook, as a map; or NULL */
-    struct tmpl *argv;       /* the words of a command: a list of strings, or with `on`: {command: LIST, on: NODE}. See command_words */
+    struct tmpl *argv;       /* the words of a command, as a list of strings. With `on`: {command: LIST, on: NODE}. See command_words */
     struct expr *wait;       /* the condition of wait_for, or NULL */
     int64_t every_ms;        /* how often wait_for checks its condition; default 5 s */
     struct step **children;  /* the steps of a group or the alternatives of first_of, in the order of the list */
@@ -147,7 +147,7 @@ struct loader {
  * folder of --library, in the site's library, and in the shipped runbooks. A runbook that uses itself is an error. */
 bool runbook_load(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* Loads only those sections of a runbook that decide whether the runbook applies: inputs, state, `requires` and preconditions. This is much faster
- * than runbook_load, and is enough to exclude most runbooks. If the whole runbook is in the cache, returns the whole runbook. Otherwise the result lacks
+ * than runbook_load, and is enough to exclude most runbooks. If the cache has the whole runbook, returns it. Otherwise the result lacks
  * the steps, the postconditions, and the parts of the state that only steps need. */
 bool runbook_load_head(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* All runbook names, sorted. */
@@ -160,12 +160,12 @@ const char *command_node(const struct val *with);
 const char *command_unfit(struct arena *a, const struct val *with, const struct val **ret_at);
 /* The reason why quorate refuses to start a command that has a secret in one of its words. NULL: no word contains a secret. */
 const char *command_tells(const struct val *with);
-/* The first action that can only be planned and rehearsed, in this runbook or in the runbooks that it uses; or NULL. */
+/* Returns the first action that quorate can only plan and rehearse, or NULL. Also searches the runbooks that this runbook uses. */
 const struct def *runbook_planned_only(const struct runbook *rb);
-/* Adds a message (err_advise) for each name under `hooks:` of the site for which no file exists. */
+/* Checks the names under `hooks:` of the site. Adds advice (err_advise) for each name that has no file. */
 void hooks_check_site(struct loader *ld, struct err *err);
 /* Checks a value against an input: type, enum, pattern, min, max, items. Also converts text, as on the command line: "3" to an
- * integer, "a,b" to a list. Errors are reported at `at`, at the wrong item of a list, or for secrets at the declaration of the input. */
+ * integer, "a,b" to a list. The position of an error is `at`, or the wrong item of a list. For secrets, the position is the declaration of the input. */
 bool input_convert(struct arena *a, const struct input *in, const struct site *site, const struct val *given, struct mark at,
                    const struct val **ret, struct err *err);
 /* Computes the inputs of an action or a probe: checks and converts the given values according to their declaration, and adds the declared

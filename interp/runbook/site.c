@@ -49,15 +49,16 @@ static const struct field ucp_fields[] = {
 };
 
 static const struct field dtr_fields[] = {
-    {"url", F_STRING, true, "the address, as https://host[:port]; names of images in DTR begin with host[:port]", NULL, NULL},
-    {"ca", F_STRING, false, "file with the certificates that are trusted; without this file, quorate sends passwords to a replica only if 'verify' is false", NULL, NULL},
+    {"url", F_STRING, true, "the address, as https://host[:port]. Names of images in DTR begin with host[:port]", NULL, NULL},
+    {"ca", F_STRING, false,
+     "file with the certificates that are trusted. Without this file, quorate sends passwords to a replica only if 'verify' is false", NULL, NULL},
     {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be DTR and get the password", NULL, NULL},
     {0},
 };
 
 static const struct field store_fields[] = {
     {"url", F_STRING, true, "sqlite:PATH or etcd://HOST:PORT[,HOST:PORT...][/PREFIX]", NULL, NULL},
-    {"ca", F_STRING, false, "file with the certificates that are trusted; with this file or with 'cert', quorate connects over TLS", NULL, NULL},
+    {"ca", F_STRING, false, "file with the certificates that are trusted. With this file or with 'cert', quorate connects over TLS", NULL, NULL},
     {"cert", F_STRING, false, "file with the client certificate", NULL, NULL},
     {"key", F_STRING, false, "file with the key of the client certificate", NULL, NULL},
     {"username", F_STRING, false, "the account in etcd", NULL, NULL},
@@ -232,7 +233,7 @@ static const char *https_url(struct reading *r, const struct val *map) {
     return NULL;
 }
 
-/* Masks a password that was written in place of its source (env:NAME, …), because the message about this error quotes the line. */
+/* A user may write the password instead of its source (env:NAME, …). Masks this password, because the error message quotes the line. */
 static void hide_literal(const struct val *v) {
     const char *s = val_cstr(v), *why;
     if (s && !input_source_fits(s))

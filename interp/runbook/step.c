@@ -104,8 +104,8 @@ static const struct form {
 } forms[] = {{"uses", STEP_ACTION}, {"command", STEP_COMMAND}, {"steps", STEP_GROUP}, {"first_of", STEP_FIRST_OF}, {"wait_for", STEP_WAIT}};
 enum { nforms = sizeof forms / sizeof *forms };
 
-/* Finds the key that defines the kind of the step, such as `uses`. whole: no key of the step was left out because of an error. A missing key is only
- * reported in this case. */
+/* Finds the key that defines the kind of the step, such as `uses`. whole: no key of the step was removed because of an error. The function reports a missing
+ * key only if `whole` is true. */
 static const struct form *form_of(struct loading *ld, const struct val *v, struct mark at, bool whole) {
     const struct form *found = NULL;
     for (int i = 0; i < nforms; i++) {
@@ -299,9 +299,8 @@ static void step_broken(struct loading *ld, const struct val *v, const struct st
         map_put(ld->ids, id_key(ld, parent, id), ld->ids);
 }
 
-/* Finds another step below `parent` that would have the same path as a new step with this ID. The path of a step consists of the path of the parent
- * and the ID. So all children, rescue steps and undo steps of a step must have different IDs. If the step uses a runbook, the steps of this runbook
- * count as children. */
+/* Finds a step below `parent` that already has this ID. The path of a step consists of the parent's path and the step's ID. So all children, rescue steps and
+ * undo steps of a step must have different IDs. If the step uses a runbook, the steps of this runbook count as children. */
 static const struct step *same_id(const struct loading *ld, const struct step *parent, const char *id) {
     const struct step *other = step_find(ld, parent, id, NULL);
     const struct step *used = parent && parent->sub ? parent->sub->root : NULL;

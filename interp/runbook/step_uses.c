@@ -34,7 +34,7 @@ static void check_constant(struct loading *ld, const struct declared *d, const s
     const struct val *ignored;
     tell_fn *const tell = d->state ? err_warn : err_add;
     if (input_is_secret(in) && !val_is_null(p->val)) {
-        struct diag *diag = tell(ld->err, p->mark, "secret-literal", "the input '%s' of %s is a secret, which must not be in this file",
+        struct diag *diag = tell(ld->err, p->mark, "secret-literal", "the input '%s' of %s is a secret, so its value must not be in this file",
                                     in->name, d->what);
         diag_hint(ld->err, diag, "declare an input of the type secret with 'from', and use this input here");
     } else if (d->state) {
@@ -78,7 +78,7 @@ void with_check(struct loading *ld, const struct val *with, struct mark at, cons
     check_with(ld, with, at, &d);
 }
 
-/* Returns those parts that have a probe. An action in the site's library can also change parts without a probe. */
+/* Returns the parts of the state that have a probe. An action in the site's library can also change parts without a probe. */
 static const struct val *can_be_probed(struct loading *ld, const struct val *parts) {
     struct val *names = val_list_new(ld->arena);
     for (size_t i = 0; i < val_len(parts); i++) {

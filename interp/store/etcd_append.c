@@ -68,11 +68,11 @@ static bool lost_site(struct etcd *s, struct arena *a, const char *run_id, const
     return false;
 }
 
-/* records: how many records this process has sent. They may not have arrived. Returns false. */
+/* records: how many records this process has sent. etcd may or may not have received them. Returns false. */
 static bool cannot(struct etcd *s, struct arena *a, enum etcd_end end, const char *why, size_t records, const char **ret_why) {
     static const char *const hints[] = {
         [ETCD_REFUSED] = "",
-        [ETCD_LARGE] = ": the request is too large for etcd; --max-request-bytes and --max-txn-ops of etcd must be at least the defaults",
+        [ETCD_LARGE] = ": the request is too large for etcd (do not set --max-request-bytes or --max-txn-ops below the default)",
         [ETCD_NOBODY] = ": no member has answered successfully",
     };
     const char *more = etcd_advice(s, a, why);

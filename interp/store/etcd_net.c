@@ -231,8 +231,8 @@ static enum verdict ask_member(struct etcd_net *n, struct arena *a, struct membe
     return NEXT;
 }
 
-/* Call this after a member has answered. Reports the members that did not answer. If one member is unreachable, the slow members were probably waiting for a
- * leader election. In this case, quorate does not report the slow members. */
+/* Call this after a member has answered. Reports the members that did not answer. If one member is unreachable, quorate does not report the slow members. They
+ * were probably waiting for a leader election. */
 static void note_silent(struct etcd_net *n) {
     bool gone = false;
     for (size_t i = 0; i < n->n; i++)

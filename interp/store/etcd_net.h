@@ -14,8 +14,9 @@ struct etcd_spec {
     const char *ca, *cert, *key; /* files, or NULL. If `ca` or `cert` is set, requests use https */
     const char *username, *password; /* may be NULL */
     int64_t first_ms;    /* timeout for each member in the first round. Use a short time, so that quorate soon asks the next member */
-    int64_t request_ms;  /* timeout for each member in later rounds. Use more than etcd's own timeout, because etcd then reports the reason. etcd's default is
-                          * 7 s (ReqTimeout in server/config/config.go, 3.5) */
+    /* timeout for each member in later rounds. Use more than etcd's own timeout, so that etcd can report why a request failed. etcd's default is 7 s
+     * (ReqTimeout in server/config/config.go, 3.5) */
+    int64_t request_ms;
     int64_t patience_ms; /* etcd_ask asks all members in rounds. After this time, it starts no new round. The first round is always completed. If all
                           * logins of the first round time out, a second round always follows */
 };

@@ -173,8 +173,8 @@ void run_locks_drop_all(struct run_locks *h) {
         run_lock_drop(h, h->all->id);
 }
 
-/* Reads which process wrote the file, and whether the file is still locked. A missing file means that the run or site is free. Returns false with errno if the
- * file cannot be read. */
+/* Finds out which process wrote the lock file, and whether the file is still locked. A missing file means that the run or site is free. Returns false with
+ * errno if the file cannot be read. */
 static bool read_holder(const struct run_locks *h, const char *id, struct arena *a, struct site_taker *ret) {
     struct flock lock = whole(F_WRLCK);
     *ret = (struct site_taker){0};

@@ -90,7 +90,7 @@ bool transfer_parse(struct arena *a, const struct source *src, struct moved *ret
     if (!next_line(a, src, &at, &line, &v))
         return refuse(err, src, 0, "export-truncated", again, "the last line with the checksum is missing");
     if (!is_type(v, "end"))
-        return refuse(err, src, m.n + 2, "export-damaged", again, "the checksum is missing in this line");
+        return refuse(err, src, m.n + 2, "export-damaged", again, "this line must have the checksum, but does not");
     const char *said = val_get_str(v, "sha256", "");
     if (strcmp(said, hex)) {
         refuse(err, src, m.n + 2, "export-damaged", again, "the file was changed after the export");

@@ -42,7 +42,7 @@ static bool line_of(struct arena *a, const char *line, size_t len, int64_t *ret_
 
 static bool bad(const char *path, struct err *err, const char *what) {
     struct diag *d = err_add(err, mark_none(), "spool", "%s %s", path, what);
-    diag_hint(err, d, "this file has events that quorate could not write to the journal; move the file away only if the journal has the same events");
+    diag_hint(err, d, "this file has events that quorate could not write to the journal. Move the file away only if the journal has the same events");
     return false;
 }
 
@@ -75,7 +75,7 @@ static bool conflict(const struct store *s, const char *run_id, const char *path
     struct diag *d = err_add(err, mark_none(), "spool-conflict", "the run %s %s", run_id, how);
     diag_note(err, d, "the journal is %s", s->url);
     diag_note(err, d, "the events that quorate could not write to the journal are in %s", path);
-    diag_hint(err, d, "compare the journal with the file below; if the journal has all important events, move the file away");
+    diag_hint(err, d, "compare the journal with the file below. If the journal has all important events, move the file away");
     return false;
 }
 

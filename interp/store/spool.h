@@ -7,11 +7,11 @@
 
 #include "store/store.h"
 
-/* Writes n records to the spool file. They follow record number after_seq of the run. The next call must continue with the next record. Returns the number of
+/* Writes n records to the spool file. The first record has the number after_seq + 1. The next call must continue with the next record. Returns the number of
  * written records. If this number is less than n, the last records are missing, and err has the reason. */
 size_t spool_write(const char *run_id, int64_t after_seq, const char *const *json, size_t n, struct err *err);
 /* Compares the spool file with the n `records` of the journal. *ret gets the spooled records that are missing in the journal, and *ret_n gets their number.
- * Adds an error (code spool-conflict) if the journal has lost records, differs from the spool file, or continues after the last spooled record. */
+ * Adds an error (code spool-conflict) in three cases: the journal has lost records, it has different records, or it continues after the last spooled record. */
 bool spool_missing(const struct store *s, const char *run_id, struct arena *a, const struct store_record *records, size_t n, const char *const **ret,
                    size_t *ret_n, struct err *err);
 /* Appends the missing records from the spool file to the journal, and removes the file. *ret_n is the number of appended records. After an error, the file

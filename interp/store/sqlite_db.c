@@ -148,8 +148,8 @@ static bool refuse(struct db *db, struct err *err, const char *what, const char 
 /* Checks the format of the database, and creates the tables if necessary. *ret_empty: whether the database had no tables. */
 static bool set_up(struct db *db, bool *ret_empty, struct err *err) {
     sqlite3_busy_timeout(db->sqlite, busy_ms);
-    /* Read the number of tables first. Another process may be creating the tables now, and its transaction changes both values. If quorate read the version
-     * first, the database could look like the database of another program. */
+    /* Read the number of tables first. Another process may be creating the tables now, and its transaction changes both the number of tables and the version.
+     * If quorate read the version first, the database could look like the database of another program. */
     const int64_t tables = db_number(db, "SELECT count(*) FROM sqlite_master", NULL);
     const int64_t version = tables < 0 ? -1 : db_number(db, "PRAGMA user_version", NULL);
     if (version < 0)
@@ -204,7 +204,7 @@ static bool is_unwritable(struct arena *a, const char *path) {
 
 /* Opens a journal in a read-only folder, where SQLite cannot create the index of the WAL. If there is a WAL, the locking mode EXCLUSIVE makes SQLite use an
  * index in memory (https://sqlite.org/wal.html). Without a WAL, the database file has all data. In both cases, SQLite takes no locks, although another user may
- * have write access. db_check_read detects a change of the database file. */
+ * have write access. So db_check_read checks whether the database file has changed. */
 static bool open_unwritable(struct db *db) {
     const char *path = db->spec.path;
     struct buf name = BUF_INIT;

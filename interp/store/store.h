@@ -58,8 +58,8 @@ struct store_ops {
     bool (*owner)(struct store *s, const char *run_id, struct arena *a, const struct store_owner **ret, struct err *err);
     /* The next three functions exist only if `excludes` is set.
      *
-     * Takes the lock of a site for a run that this process holds. Two runs cannot have the lock of the same site at the same time. Returns false if another run
-     * has the lock and a process works on that run. *ret_by is then the other run. After an error, returns false with an empty *ret_by. If the previous holder
+     * Takes the lock of a site for a run that this process holds. Only one run at a time can have the lock of a site. Returns false if another run has the
+     * lock, and a process still works on that run. *ret_by is then the other run. After an error, returns false with an empty *ret_by. If the previous holder
      * of the lock did not finish, returns true and sets *ret_by to that run. */
     bool (*take_site)(struct store *s, const char *site_id, const char *run_id, struct site_taker *ret_by, struct err *err);
     /* Releases the lock of the site. With broke_off, the journal still names this run, as if the process had died. So the next run can detect that this run did
@@ -109,10 +109,11 @@ bool store_append_wait(struct store *s, const char *run_id, const char *const *j
 const char *store_default_url(struct arena *a);
 /* Returns $XDG_STATE_HOME/quorate, or ~/.local/state/quorate. */
 const char *store_state_dir(struct arena *a);
-/* Creates the missing folders above a file. Only this user can read the new folders. Returns 0, or the first error. If creating the file later fails with
- * ENOENT, the returned error is the real cause. */
+/* Creates the missing parent folders of a file. Only this user can read the new folders. Returns 0, or the first error. If the caller then gets ENOENT when it
+ * creates the file, this first error is the real cause. */
 int store_make_folders(struct arena *a, const char *path);
-/* Whether s is a valid run ID: at most 100 letters, digits, '.', '_' and '-', but no '.' or '-' at the beginning. So an ID can be the name of a file. */
+/* Whether s is a valid run ID. An ID has at most 100 characters: letters, digits, '.', '_' and '-'. It must not begin with '.' or '-'. So an ID can be the name
+ * of a file. */
 bool store_is_run_id(const char *s);
 /* Returns the ID that stores use for a site. */
 const char *store_site_id(struct arena *a, const char *site);

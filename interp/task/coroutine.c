@@ -38,7 +38,7 @@ void *op_new(lua_State *L, const struct op_kind *kind, size_t size) {
     return op;
 }
 
-/* Ends the coroutine with an error. Called if an operation would change something after the lock was lost. If an earlier change may have happened, the
+/* Ends the coroutine with an error. Called if the run has lost the lock, and an operation would change something. If an earlier change may have happened, the
  * outcome is unknown. */
 static int op_refuse(lua_State *L, const struct op *op, const char *lost) {
     const struct task *t = op->co->task;

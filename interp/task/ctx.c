@@ -49,8 +49,8 @@ static const struct host {
       "returns the text of a file on the operator's machine, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_text},
     {{"ctx.sha256", "(path)", "returns the SHA-256 checksum of a file on the operator's machine, or nil and the reason", TASK_READ}, host_sha256},
     {{"ctx.archive", "(path[, {members = names}])",
-      "reads a tar, tar.gz or zip archive to its end and returns {ok, message, format, entries, bytes, first, names, members}. The result `members` has the "
-      "texts of the files that the option `members` names",
+      "reads a tar, tar.gz or zip archive to its end and returns {ok, message, format, entries, bytes, first, names, members}. In the result, `members` has "
+      "the texts of the files that the option `members` names",
       TASK_READ}, host_archive},
     {{"ctx.write", "(path, text)",
       "writes a file on the operator's machine atomically: other programs never see a partial file. Returns true, or nil and the reason",

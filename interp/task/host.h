@@ -36,7 +36,7 @@ struct op {
     bool waiting;
     bool held;          /* the operation must wait until quorate has checked the lock */
     const char *lost;   /* the reason why the lock was lost. NULL unless the operation was refused for this reason */
-    int fds[max_op_fds]; /* file descriptors plus 1. rights_file.c opens them, and they stay open until the operation is freed */
+    int fds[max_op_fds]; /* file descriptors, each stored as fd + 1. rights_file.c opens them, and they stay open until the operation is freed */
     const char *real[max_op_fds], *asked[max_op_fds]; /* for each descriptor: the result of right_path, and the path from the script */
 };
 
@@ -54,8 +54,8 @@ struct co {
     const char *message;
 };
 
-/* Returns the coroutine of L. Raises an error if L has no coroutine. This can happen if a script stores ctx and uses it after the function that received ctx
- * has ended. */
+/* Returns the coroutine of L. Raises an error if L has no coroutine. This can happen if a Lua function stores its ctx, and other code uses this ctx after the
+ * function has ended. */
 struct co *co_of(lua_State *L);
 /* Creates a coroutine. The stack of L must end with a function and its nargs arguments. Pops the function and the arguments. Can raise an error. */
 struct co *co_new(lua_State *L, struct task *t, struct op *group, int nargs);
@@ -107,7 +107,7 @@ const struct val *arg_val(lua_State *L, int idx, struct arena *a, const char *wh
 /* Whether a value is flagged as secret, or contains the text of a known secret. Use this for values that other users of a machine can see. v may
  * be NULL. */
 bool arg_tells(const struct val *v);
-/* Returns the body of a request, or the input of a program. A string is not changed, and all other values are converted to JSON. Secrets are not masked.
+/* Returns the body of a request, or the input of a program. Returns a string unchanged, and converts all other values to JSON. Does not mask secrets.
  * If the value is nil, s is NULL. */
 struct text arg_body(lua_State *L, int idx, struct arena *a, const char *what);
 /* Raises an error if the value is not a table, or has keys that are not in `names`. Accepts nil. */

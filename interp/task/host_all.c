@@ -41,7 +41,7 @@ static void group_start(struct op *op) {
     g->left = g->n;
     if (!g->n)
         tell(g);
-    for (size_t i = 0; i < g->n; i++) /* a group ends in the next turn of the event loop at the earliest, so g stays valid */
+    for (size_t i = 0; i < g->n; i++) /* g stays valid, because a group never ends before the next turn of the event loop */
         co_resume(g->kids[i].co);
 }
 

@@ -162,7 +162,7 @@ static const char *const *environment(lua_State *L, struct arena *a, bool remote
     if (lua_isnil(L, -1))
         return NULL;
     if (remote)
-        luaL_error(L, "ctx.exec: env does not work on another machine; use argv = { \"env\", \"NAME=value\", … }");
+        luaL_error(L, "ctx.exec: env does not work on another machine. Use argv = { \"env\", \"NAME=value\", … }");
     const struct val *m = arg_val(L, lua_gettop(L), a, "ctx.exec: env");
     const size_t n = val_len(m);
     const char **env = arena_array(a, const char *, n + 1);

@@ -151,7 +151,7 @@ static int login_push(lua_State *L, struct op *op) {
 
 static const struct op_kind login_kind = {.start = request_start, .cancel = request_cancel, .push = login_push};
 
-/* Probes are allowed to use ctx.login, too, because they need the token to read from UCP, see
+/* Probes can use ctx.login, too, because they need the token to read from UCP. See
  * https://github.com/docker/docs/blob/24726c2cd194135e4cf25b4ad069261be85bc645/ee/ucp/user-access/cli.md */
 int host_login(lua_State *L) {
     static const char *const accepted[] = {"url", "username", "password", "timeout", "ca", "insecure"};

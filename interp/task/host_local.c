@@ -21,7 +21,7 @@ enum { max_members = 64, chunk = 64 << 10 };
 struct local {
     struct op op;
     const struct local_fn *fn;
-    const char *path, *to;     /* to: for ctx.rename, the new path; for ctx.write, the text */
+    const char *path, *to;     /* `to` is the new path for ctx.rename, and the text for ctx.write */
     const char *real, *to_real; /* the checked paths. Open these instead of `path` and `to` (see task/rights.h) */
     size_t len;                /* length of the text. Before ctx.text has read the file, this is the maximum length */
     const char *why;           /* the reason for an error, or NULL */
@@ -307,7 +307,7 @@ int host_archive(lua_State *L) {
         lua_getfield(L, 2, "members");
         const struct val *names = lua_isnil(L, -1) ? NULL : arg_val(L, 3, l->op.arena, "ctx.archive: members");
         if (val_len(names) > max_members)
-            return luaL_error(L, "ctx.archive: at most %d members at a time", max_members);
+            return luaL_error(L, "ctx.archive: members can have at most %d names", max_members);
         for (size_t i = 0; i < val_len(names); i++) {
             const char *name = val_cstr(val_at(names, i));
             if (!name)

@@ -35,8 +35,8 @@ static struct lists lists_of(const struct task *t) {
 static void missing(lua_State *L, const struct task *t, const char *name, const char *word, bool runbook, bool site) {
     luaL_error(L, "%s: the hook %s does not have the permission '%s': %s [right-not-granted]", name, t->spec.def->file, word,
                !runbook && !site ? "add it to the runbook (hooks, allow) and to the site (hooks)"
-               : runbook         ? "the runbook asks for it, but the site does not grant it; add it to the site (hooks)"
-                                 : "the site grants it, but the runbook does not ask for it; add it to the runbook (hooks, allow)");
+               : runbook         ? "the runbook asks for it, but the site does not grant it. Add it to the site (hooks)"
+                                 : "the site grants it, but the runbook does not ask for it. Add it to the runbook (hooks, allow)");
 }
 
 void right_need(lua_State *L, const char *name, const char *word) {
@@ -54,7 +54,7 @@ void right_need_exec(lua_State *L, const char *name, const char *program, const 
         return;
     right_need(L, name, lua_pushfstring(L, "exec:%s", program));
     lua_pop(L, 1);
-    for (; env && *env; env++) { /* each variable needs a permission, because some variables make a program run other code, such as LD_PRELOAD (ld.so(8)) */
+    for (; env && *env; env++) { /* each variable needs a permission, because variables such as LD_PRELOAD make a program run other code (ld.so(8)) */
         right_need(L, name, lua_pushfstring(L, "env:%s", lua_pushlstring(L, *env, strcspn(*env, "="))));
         lua_pop(L, 2);
     }
@@ -68,7 +68,7 @@ void right_lists(const struct task *t, const struct val *ret[2]) {
 
 /* ---- hosts ---- */
 
-/* Whether an address is internal. Writes the address to text. A name in the public DNS should not lead to an internal address. */
+/* Whether an address is internal. Writes the address into the buffer `text`. A name in the public DNS should not lead to an internal address. */
 static bool is_inside(const struct sockaddr *sa, char *text) {
     unsigned char a[4];
     if (sa->sa_family == AF_INET) {
@@ -102,8 +102,8 @@ static bool address_granted(const struct val *site, const struct sockaddr *sa, c
     return right_in(site, word);
 }
 
-/* Called for each address before quorate connects to it. quorate accepts an internal address only if the hook names it directly (as an address or as
- * localhost), or if the site allows it. */
+/* Called for each address before quorate connects to it. quorate accepts an internal address in two cases: the site allows the address, or the hook names it
+ * directly (as an address or as localhost). */
 static bool may_connect(void *ud, const struct sockaddr *sa) {
     const struct guard *g = ud;
     char text[right_host_size] = "";
@@ -139,7 +139,7 @@ void right_need_http(lua_State *L, const char *name, struct http_spec *spec) {
         if ((unsigned char)spec->url[i] <= ' ' || spec->url[i] == '\\' || spec->url[i] == 0x7f)
             luaL_error(L, "%s: the URL contains a character that must be written as %%XX [right-not-granted]", name);
     if (memchr(s, '@', len))
-        luaL_error(L, "%s: the URL must not contain a user; use the options user and password [right-not-granted]", name);
+        luaL_error(L, "%s: the URL must not contain a user. Use the options user and password [right-not-granted]", name);
     right_need(L, name, word_of(L, name, s, len, tls ? "443" : "80", host));
     if (spec->connect_to)
         right_need(L, name, word_of(L, name, spec->connect_to, strlen(spec->connect_to), "0", host));

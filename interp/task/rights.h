@@ -26,7 +26,7 @@ enum right_use {
     RIGHT_WRITE,  /* a name in an existing folder, for creating, replacing or removing a file */
 };
 const char *right_path(lua_State *L, const char *name, struct op *op, const char *path, enum right_use use, const char **why);
-/* Returns the message `why` with the script's own paths. They replace the paths that right_path has returned. */
+/* Returns the message `why`, with each path from right_path replaced by the path that the script gave. */
 const char *right_shown(const struct op *op, const char *why);
 /* Like right_path, but raises an error instead of returning NULL. */
 const char *right_file(lua_State *L, const char *name, struct op *op, const char *path, enum right_use use);

@@ -48,7 +48,7 @@ static const char *folder_of(const struct task *t, struct arena *a, const char *
     return copy;
 }
 
-/* Tries to open the path below each folder in the list, and stops at the first success. Returns a descriptor, or an error like open_beneath. */
+/* Tries to open the path below each folder in the list, and stops at the first success. Returns a descriptor, or the same errors as open_beneath. */
 static int open_granted(const struct task *t, struct arena *a, const struct val *list, const char *kind, const char *path, int flags, bool *ret_any) {
     int result = out_of_it;
     for (size_t i = 0; i < val_len(list) && result < 0; i++) {
@@ -174,7 +174,8 @@ const char *right_file(lua_State *L, const char *name, struct op *op, const char
 
 /* ---- another machine ---- */
 
-/* The runbook and the site must both allow the path as it is written. On the other machine, the script checks that the real path is also in both allowed folders. */
+/* The runbook and the site must both allow the path as it is written. On the remote machine, a shell script checks that the real path is also in both allowed
+ * folders. */
 const char *const *right_remote(lua_State *L, const char *name, struct op *op, const char *path, const char *const *argv) {
     static const char script[] = "p=$(readlink -f -- \"$1\") && d=$(readlink -f -- \"$2\") && e=$(readlink -f -- \"$3\") || { echo 'the path or an allowed folder does not exist, or cannot be read' >&2; exit 1; }\n"
                                  "case $p/ in \"${d%/}\"/*) ;; *) echo 'the path leads out of the folder that the site allows' >&2; exit 1 ;; esac\n"

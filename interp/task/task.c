@@ -48,8 +48,8 @@ static void end_message(struct task *t, struct task_result *r) {
     buf_done(&b);
 }
 
-/* Determines the outcome of the task. If the script has called ctx.fail, that call sets the outcome. If the script was stopped or raised an error after a
- * possible change, the outcome is unknown. quorate can retry a failed action, but must not retry an action that may have happened. */
+/* Determines the outcome of the task. If the script has called ctx.fail, that call sets the outcome. Otherwise, the outcome is unknown if the script may have
+ * changed something before it was stopped or raised an error. quorate can retry a failed action, but must not retry an action that may have happened. */
 static void judge(struct task *t, struct task_result *r) {
     const struct co *root = t->root;
     r->outcome = TASK_FAILED;

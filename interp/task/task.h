@@ -1,9 +1,9 @@
-/* task.h: runs the Lua functions of probes and actions, which can access engines, files and hosts. Each function runs as a coroutine on the event
+/* task.h: runs the Lua functions of probes and actions. These functions can access engines, files and hosts. Each function runs as a coroutine on the event
  * loop.
  *
  * A coroutine waits for at most one operation at a time, and only the event loop continues the coroutine. The Lua function gets the table `ctx`,
- * whose functions are in the host_*.c files. Probes can only use functions that change nothing. `quorate doc ctx` lists all functions; their texts
- * are in ctx.c. */
+ * whose functions are in the host_*.c files. Probes can only use functions that change nothing. `quorate doc ctx` lists all functions. Their help texts are in
+ * ctx.c. */
 #ifndef TASK_TASK_H
 #define TASK_TASK_H
 
