@@ -1,4 +1,4 @@
-# Hooks for https://pre-commit.com in a repository of `quorate new site DIR`. Both need quorate in PATH.
+# Hooks for https://pre-commit.com in a repository created by `quorate new site DIR`. Both need quorate in PATH.
 - id: quorate-check
   name: quorate check
   description: Check the changed runbooks.

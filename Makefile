@@ -56,7 +56,7 @@ TEST_OBJ := $(UNIT_ALL:%.c=$(OUT)/%.o) $(UNIT_HELP) $(patsubst %.c,$(OUT)/%.o,$(
 PKGS := lua5.4 yaml-0.1 sqlite3 libuv jansson
 # make calls pkg-config only when a rule needs the flags, because `make deps` must work before pkg-config is installed.
 PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PKGS) libcurl))$(PKG_CFLAGS)
-# Lua is linked statically if its archive is installed. With the shared library, an exploration spends a tenth of its time on calls into it.
+# Lua is linked statically if its archive is installed. An exploration would spend a tenth of its time on calls into the shared library.
 PKG_LIBS = $(eval PKG_LIBS := $$(patsubst -llua5.4,$$(LUA_LIB),$$(shell pkg-config --libs $(PKGS))))$(PKG_LIBS)
 LUA_LIB = $(firstword $(wildcard $(shell pkg-config --variable=libdir lua5.4)/liblua5.4.a) -llua5.4)
 
@@ -135,7 +135,8 @@ install: $(BIN)
 uninstall:
 	$(Q)interp/packaging/files uninstall "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
-# A second call of make starts after the packages are installed. One process builds both files, so that two processes never write the same object.
+# A second call of make starts after the packages are installed. It builds both the portable file and the Debian package, so that two processes never write
+# the same object.
 .PHONY: packages
 portable deb: packages
 	@:
@@ -146,7 +147,7 @@ build/quorate.deb: $(BIN) LICENSE $(wildcard interp/packaging/* *.md runbooks/*.
 	$(call say,DEB,$@)
 	$(Q)interp/packaging/deb $(BIN) $@
 
-# These objects come before $(LIB), so the linker does not use the normal ones. All other objects are the same in both programs.
+# These objects come before $(LIB), so the linker uses them instead of the normal objects. The portable and the normal program share all other objects.
 PORTABLE_OBJ := $(patsubst %.c,$(OUT)/portable/%.o,$(shell grep -l '"io/linkage.h"' $(SRC) /dev/null))
 $(PORTABLE_OBJ): private BASEFLAGS += -DQUORATE_PORTABLE
 $(PORTABLE_OBJ): $(OUT)/portable/%.o: %.c $(OUT)/flags
@@ -306,7 +307,7 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 
 UNIT_OBJ := $(UNIT_ALL:%.c=$(OUT)/%.o)
-# `private` prevents $(OUT)/flags, a prerequisite of these objects, from inheriting this flag.
+# $(OUT)/flags is a prerequisite of these objects. Without `private`, it would inherit this flag.
 $(UNIT_OBJ) $(UNIT_HELP): private BASEFLAGS += -Itests/unit
 .SECONDARY: $(UNIT_OBJ) $(UNIT_HELP) $(TEST_OBJ)
 

@@ -68,8 +68,8 @@ async function main(folder) {
   const kinds = ['invalid HTML', 'console', 'request', 'overflow', 'foreign element', 'direction mark', 'failed drawing', 'axe color-contrast'];
   print('the checks find each fault of faulty.html', kinds.filter((kind) => !found.some((text) => text.startsWith(kind))));
 
-  // axe-core takes most of the time, so it checks only the first of several pages with the same markup. Most plans are refused
-  // and look alike, so Chromium also opens only one of these plans. Chromium opens every report.
+  // axe-core takes most of the time, so it checks only the first of several pages with the same markup. Most plans are refused, and these pages
+  // look alike. So Chromium opens only one refused plan. Chromium opens every report.
   const markups = new Set();
   const names = fs.readdirSync(folder).sort();
   for (const name of names) {

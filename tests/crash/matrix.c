@@ -1,9 +1,9 @@
-/* The crash matrix. Each case of the runbooks' tests without `fail` and `happen` runs once undisturbed, and then again for each append to its journal. The process
- * is killed at that append in one of several ways (enum way), and the run is resumed or undone on the same simulated cluster. A resumed run must end like the
- * undisturbed one: with the same exit status, the same state of the cluster, and the same number of successful actions. If the runbook can be undone, each run
- * is also undone at its end. The process is killed during this undo, too.
+/* The crash matrix. It uses the runbooks' test cases that have no `fail` and no `happen`. Each case runs once undisturbed, and then once for each append to its
+ * journal. The process is killed at that append in one of several ways (enum way), and the run is resumed or undone on the same simulated cluster. A resumed
+ * run must end like the undisturbed one: with the same exit status, the same state of the cluster, and the same number of successful actions. If the runbook
+ * can be undone, each run is also undone at its end. The process is killed during this undo, too.
  * A kill is a longjmp out of exec_run(). The simulated cluster survives the kill, and the actions that were under way never report a result.
- * QUORATE_FEW=1 kills each runbook only once, in each way, at each type of record. */
+ * With QUORATE_FEW=1, each runbook gets only one kill for each combination of way and record type. */
 #include "cmd/test.h"
 
 #include "base/clock.h"
@@ -384,7 +384,7 @@ static void tell(struct matrix *mx, const struct test_file *f, const struct test
     mx->fault = NULL;
 }
 
-/* Whether the append has a record type at which the process was not yet killed in this way. */
+/* Whether the append has a record type that was not tested yet with the current way of killing. */
 static bool is_new(struct matrix *mx, struct arena *a, size_t append) {
     bool new = !mx->seen;
     for (const char *t = mx->types[append - 1] + 1; mx->seen && *t; t += strcspn(t, " ") + 1) {

@@ -176,7 +176,7 @@ static const char *swarm_of(const struct val *node) {
     return val_get_str(node, "swarm", "clusterclusterclustercluster");
 }
 
-/* Returns the kind of the leader's record for this node. The first manager of a swarm is its leader. */
+/* Returns how the leader sees this node (`seen` in cluster.h). The first manager of a swarm is its leader. */
 static const char *seen_as(const struct cluster *c, const struct val *node) {
     const char *is = val_get_str(node, "is", "manager"), *role = role_of(node), *seen = val_get_str(node, "seen", NULL);
     if (seen || !strcmp(role, "none"))
@@ -317,7 +317,7 @@ static const struct val *node_answer(struct arena *a, const struct val *known, c
     return answer_of(a, 404, message(a, arena_printf(a, "node %s not found", id)));
 }
 
-/* The node's answer to a reading request. For a few paths, the answer is not recorded but computed here. */
+/* The node's answer to a reading request. For a few paths, this function computes the answer, because there is no recording. */
 static const struct val *reading_answer(struct arena *a, const struct cluster *c, const char *node, const char *path, const struct val *words) {
     const struct val *n = node_of(c, node), *r = val_get(val_get(recorded(c, n), val_get_str(n, "is", "manager")), arena_printf(a, "GET %s", path));
     if (r)
@@ -363,8 +363,8 @@ static const struct val *version_answer(struct arena *a, const struct cluster *c
                                                         "newer version", minor, least)));
 }
 
-/* Merges the file's answers into the engine's own answer. The file has answers for all nodes, for this node, and in the entry of `then` that waits
- * for this request. If the file refuses a request, the volumes stay unchanged. */
+/* Merges the file's answers into the engine's own answer. The answers come from three places: the top level, this node, and the entry of `then` that waits for
+ * this request. If the file refuses a request, the volumes stay unchanged. */
 static const struct val *find_answer(struct arena *a, struct cluster *c, const char *node, const char *method, const char *path, const char *body, int64_t now_ms,
     const struct val *words) {
     const char *plain = strncmp(path, "/v1.", 4) ? path : strchr(path + 1, '/');

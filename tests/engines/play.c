@@ -1,5 +1,6 @@
 #define _GNU_SOURCE /* strcasestr */
-/* play FILE RECORDINGS DIR: simulates the Docker engines that FILE describes (see cluster.h) on sockets in DIR, until the reader of its standard output closes the pipe.
+/* play FILE RECORDINGS DIR: simulates the Docker engines that FILE describes (see cluster.h) on sockets in DIR. `play` ends when the reader of its standard
+ * output closes the pipe.
  *
  * It writes DIR/site.yaml and prints "ready". Each request is appended to DIR/requests ("m1 GET /info"). Requests that change something other than volumes are
  * also appended to DIR/changes, with their body.

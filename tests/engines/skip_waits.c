@@ -33,7 +33,7 @@ int clock_gettime(clockid_t id, struct timespec *t) {
     return 0;
 }
 
-/* Lets the clock jump by at most this time. Returns 0 if `play` does not answer. */
+/* Lets the clock jump by at most `ms` milliseconds. Returns 0 if `play` does not answer. */
 static int skip(long long ms) {
     char line[32];
     const int n = snprintf(line, sizeof line, "%lld\n", ms);

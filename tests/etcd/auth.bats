@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Tokens of etcd expire, and an administrator changes its users, while a run is active. Each test has its own cluster.
+# During a run, etcd's tokens expire, or an administrator changes etcd's users. Each test has its own cluster.
 
 load cluster
 load book
@@ -53,7 +53,7 @@ assert_complete() {
 	q show last | grep 'the run is complete'
 }
 
-# assert_stopped PATTERN: the run must stop before its next step, with a single error that matches.
+# assert_stopped PATTERN: the run must stop before its next step, with a single error that matches PATTERN.
 assert_stopped() {
 	finish_run 9
 	[ "$(tr '\n' ' ' <trace)" = "one begun two " ]
@@ -76,7 +76,8 @@ wait_for_renewal() {
 	return 1
 }
 
-# The first renewal logs in. Its token has expired at the second renewal, 10 s later. etcd 3.5.30 reports this inside the stream of lease/keepalive.
+# quorate logs in at the first renewal of the lease. The token expires before the second renewal, 10 s later. etcd 3.5.30 reports this inside the
+# stream of lease/keepalive.
 # etcd 3.4.23 checks only the token of the next append.
 outlive_tokens() {
 	start_cluster "$1" 4

@@ -63,7 +63,7 @@ two_of_three() {
 	grep 'later records are kept in ' err.txt
 	q show last --store "$store" | grep 'start.*two'
 	export XDG_STATE_HOME=$1
-	# It is unknown whether etcd has stored the last records, because it did not confirm them. So quorate is allowed to ask whether step `two` has ended, or whether step
+	# etcd did not confirm the last records, so they may or may not be stored. So quorate is allowed to ask whether step `two` has ended, or whether step
 	# `three` has begun. quorate must not repeat either step without asking.
 	status=0 skipped=()
 	q resume last --yes --store "$store" >again.txt 2>&1 || status=$?

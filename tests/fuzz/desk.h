@@ -1,5 +1,5 @@
-/* desk.h: functions for all fuzz targets. Each target is a file fuzz_NAME.c with a function LLVMFuzzerTestOneInput. libFuzzer calls it with random bytes, and
- * replay.c with the content of files. A target calls abort() when a check fails. The sanitizers find other errors. */
+/* desk.h: functions for all fuzz targets. Each target is a file fuzz_NAME.c with a function LLVMFuzzerTestOneInput. libFuzzer calls this function with random
+ * bytes. replay.c calls it with the content of files. A target calls abort() when a check fails. The sanitizers find other errors. */
 #ifndef FUZZ_DESK_H
 #define FUZZ_DESK_H
 
@@ -19,7 +19,7 @@ void desk_close(struct desk *d);
 const struct source *desk_source(const struct desk *d, const char *name, const uint8_t *data, size_t size);
 /* Makes this text available as the runbook `name`. */
 void desk_runbook(struct desk *d, const char *name, const struct source *text);
-/* Aborts unless a refused input has an error that can be printed, and an accepted input has no error. */
+/* A refused input must have a printable error, and an accepted input must have no error. Otherwise this function aborts. */
 void desk_told(const struct desk *d, bool accepted);
 /* Aborts if the check fails. what: the condition, in words. */
 void desk_must(bool holds, const char *what);

@@ -1,4 +1,4 @@
-/* Reads any bytes as an exported run, like `import`, and prints its records, like `show`. If the first byte is odd, the input has only the records, and the
+/* Reads any bytes as an exported run (like `import`) and prints its records (like `show`). If the first byte is odd, the input has only the records, and the
  * target adds the other lines with the right checksum. */
 #include "desk.h"
 

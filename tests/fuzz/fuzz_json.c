@@ -1,4 +1,4 @@
-/* Reads any bytes as JSON, prints the value and reads it again, which must give the same text. Also converts the value to Lua and back. */
+/* Reads any bytes as JSON, prints the value and reads it again. Printing the second value must give the same text. Also converts the value to Lua and back. */
 #include "desk.h"
 
 #include "value/json.h"

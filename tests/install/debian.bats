@@ -11,7 +11,8 @@ teardown() { lab_evidence; }
 
 as_operator() { in_debian setpriv --reuid 1000 --regid 1000 --clear-groups env -C /home/operator HOME=/home/operator "$@"; }
 
-# A user with an empty home folder recovers a swarm that has lost one of two managers. quorate reaches the survivor with TLS.
+# A user with an empty home folder recovers a swarm after the loss of one of its two managers. quorate reaches the survivor with
+# TLS.
 recovers() {
 	lab_up 2
 	"$lab" kill node1

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# actions.bash: runs single actions of the library, and records which of them have succeeded with which inputs. The list of actions and inputs comes from
+# actions.bash: runs single actions of the library, and records each successful action with its inputs. The list of actions and inputs comes from
 # `quorate doc`, so the last test fails until a new action or input is tested.
 
 actions() { "$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ { print $1 }'; }
@@ -12,7 +12,7 @@ inputs_of() {
 		END { for (i = 1; i <= n; i++) print names[i] required[i] }'
 }
 
-# Prints what the tests must run: each action with only its required inputs, and with all its inputs.
+# Prints the calls that the tests must make. Each action needs one call with only its required inputs, and one call with all its inputs.
 to_run() {
 	local action
 	for action in $(actions); do printf '%s fewest\n%s all\n' "$action" "$action"; done | sort

@@ -49,7 +49,7 @@ unlock() {
 	for node in $(engines_up); do docker_on "$node" volume rm -f quorate-lock >/dev/null; done
 }
 
-# Succeeds when no timer is left that could still start the engine.
+# Succeeds when no remaining timer can start the engine.
 timers_over() {
 	local look='ls -d /run/quorate-timer-*/armed /run/quorate-timer-*/renew.* 2>/dev/null | grep -F "$1" || true'
 	same "" sh -c "$look" sh "$(newest | head -n 1 | jq -r .run)"
@@ -80,7 +80,7 @@ three_managers_stay() { three_managers && sleep 5 && three_managers; }
 	same "" "$lab" ssh node3 'ls /run/quorate-timer-*/armed 2>/dev/null || true'
 }
 
-# Succeeds if node3 is in no swarm, as before the restore, or if it is the manager from the backup and its swarm folder has a state file.
+# Succeeds if node3 is in no swarm, as before the restore. Also succeeds if node3 is the manager from the backup and its swarm folder has a state file.
 whole() {
 	local state
 	state=$(raft_state node3) || return 1

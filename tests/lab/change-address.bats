@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # The machines of a swarm get addresses in another network. The managers still advertise their old addresses. So they cannot find each other, and a single
-# manager loses its workers. The test does what a person would do: it runs the commands that quorate shows.
+# manager loses its workers. Like an operator, the test runs the commands that quorate prints.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -37,7 +37,7 @@ move() {
 	"$lab" start "$@"
 }
 
-# obey RUN VERB: runs the commands that the run has printed for the machines, if they have this verb.
+# obey RUN VERB: runs each `ip address VERB` and `ip route VERB` command from the output of RUN on its machine.
 obey() {
 	local node command
 	said "$1" | tr -s ' \n' ' ' | grep -oE "on node[0-9], run: ip (address|route) $2 [^)]*\)" | sort -u >"$BATS_TEST_TMPDIR/commands"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# crash.bash: kills the program with -9 while it works on real engines, at points that a seed chooses, and resumes the run each time.
+# crash.bash: kills the program with -9 while it works on real engines, and resumes the run each time. A seed chooses the moments of the kills.
 # SEED=N repeats a choice, KILLS=N sets the number of kills. With KILLS=0 the run is undisturbed, and the test prints how many records the run has written.
 
 # Call this in setup_file().
@@ -74,8 +74,8 @@ slay() {
 
 past() { ((${EPOCHREALTIME/./} >= $1)); }
 
-# ride RECORDS FIRST RUNBOOK OPTION...: starts a run, kills the program at random records or shortly after them, and resumes the run each time until
-# it ends. RECORDS is the approximate number of records of an undisturbed run. If FIRST is not empty, the first kill comes when this command succeeds.
+# ride RECORDS FIRST RUNBOOK OPTION...: starts a run, and kills the program at random records or shortly after them. Resumes the run after each kill, until the
+# run ends. RECORDS is the approximate number of records of an undisturbed run. If FIRST is not empty, the first kill comes when this command succeeds.
 # `exits ride STATUS` checks the exit status of the run.
 ride() {
 	local expected=$1 first=$2 kills points i at had=0 how name=ride0 of
@@ -95,7 +95,7 @@ ride() {
 			at=${points[i]}
 			((at > had)) || at=$((had + 1 + $(roll "more $i" 12)))
 			until_ "${LIMIT:-600}" reached_or_ended "$name" "$at"
-			# Half of the kills come at once, the others up to half a second later.
+			# Half of the kills come immediately. The others come up to half a second later.
 			until_ 10 past $((${EPOCHREALTIME/./} + $(roll "moment $i" 2) * $(roll "delay $i" 500000)))
 		fi
 		how=alone
@@ -131,7 +131,7 @@ planned_steps() {
 
 # run_killed RUNBOOK OPTION...: runs a runbook, kills the program three times with -9, and resumes the run each time. SEED chooses three steps of the plan, and a
 # moment in each step. The function fails if the run ends before the third kill. `exits killed STATUS` checks the exit status of the run, and
-# `says killed REGEX` its journal. The parts of the run are called part0 to part3.
+# `says killed REGEX` checks its journal. The parts of the run are called part0 to part3.
 run_killed() {
 	local kills=${KILLS:-3} steps points i how reached=-1
 	mapfile -t steps < <(planned_steps "$@")
@@ -202,13 +202,13 @@ events_begin() {
 	done
 }
 
-# events ACTION: prints a line for each recorded event of this type whose container belongs to a run: the step, and the exit status if the event has one.
+# events ACTION: prints the recorded events of this type for the containers of runs. Each line has the step, and the exit status if the event has one.
 events() {
 	cat "$BATS_FILE_TMPDIR"/events.node? | jq -r --arg action "$1" 'select(.Action == $action) | .Actor.Attributes |
 		select(."com.quorate.run") | ."com.quorate.step" + " " + (.exitCode // "")' | sed 's/ *$//' | sort
 }
 
-# Prints the first word of the command of each container that a run has created, read from the engines' logs.
+# For each container that a run has created, prints the first word of its command. The commands come from the engines' logs.
 tool_commands() {
 	grep -hoE 'form[ -]data.*com\.quorate\.run' "$QUORATE_LAB"/node?/log | grep -oE '\\"Cmd\\":\[\\"[a-z-]+' | sed 's/.*"//' | sort
 }

@@ -109,7 +109,7 @@ peak_of() {
 	quorate_as unattested run dtr/emergency-repair --input replicas=1 --yes
 	exits unattested 5
 	same "" "$lab" changes
-	# Two machines are down, and quorate cannot find out which of them had the replica. So the attestation names the replica's ID.
+	# Two machines are down, and quorate cannot find out which machine had the replica. So the attestation names the replica's ID.
 	quorate_as emergency run dtr/emergency-repair --input replicas=1 --yes --attest "$(missing)"
 	exits emergency 0
 	says emergency 'FAILED +alone.repair\[node2\]'

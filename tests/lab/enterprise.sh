@@ -70,7 +70,7 @@ product_import() {
 	tag_image "$node" "$image" "${names[@]}"
 }
 
-# enterprise_images [ucp|dtr VERSION]: loads the images of this version. By default, gives new machines the images that the other machines have.
+# enterprise_images [ucp|dtr VERSION]: loads the images of this version. Without arguments, gives new machines the same images as the other machines.
 enterprise_images() {
 	local product version
 	(($# == 0)) || { standin_load "$@"; return; }
@@ -211,9 +211,9 @@ cmd_corrupt() {
 	done
 }
 
-# lab settle NODE...: waits until the engine has restarted its containers. An engine that was off for a long time sometimes
-# fails to attach a container to its overlay network ("context deadline exceeded") and does not retry (seen on Docker Engine 20.10.24). This function
-# starts the container, as an operator would.
+# lab settle NODE...: waits until the engine has restarted its containers. An engine that was off for a long time sometimes fails to attach a container
+# to its overlay network ("context deadline exceeded"). The engine does not retry (seen on Docker Engine 20.10.24). This function starts the container,
+# as an operator would.
 cmd_settle() {
 	local node
 	for node; do within 90 settled "$node" || die "settle: $node: $(unsettled "$node" | xargs)"; done

@@ -3,7 +3,7 @@
 
 certificate() { echo "$QUORATE_LAB/$1/data/swarm/certificates/swarm-node.crt"; }
 
-# expire NODE: gives the swarm a CA whose key is known, and replaces the node's certificate with an expired certificate from this CA.
+# expire NODE: gives the swarm a CA with a known key. Then replaces the node's certificate with an expired certificate from this CA.
 expire() {
 	local dir=$BATS_FILE_TMPDIR/ca key subject
 	mkdir -p "$dir"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Compares predicted with observed states on real engines. Ordinary steps must change exactly what the plan predicts. If a manager
+# Compares predicted with observed states on real engines. Ordinary steps must make exactly the predicted changes. If a manager
 # is still a member after the step that should remove it, quorate must report the difference.
 
 bats_require_minimum_version 1.5.0

@@ -109,7 +109,7 @@ volumes_made() { "$lab" changes | grep -c 'POST .*/volumes/create' || true; }
 	same "" "$lab" changes
 }
 
-# Prints a run's volume if that run changed an engine again after the other run had changed the engine. The lock must prevent these changes.
+# Prints the volume of a run if the two runs took turns on an engine, as in a, b, a. The lock must prevent this order of changes.
 turns() {
 	for node in node1 node2 node3; do
 		"$lab" changes "$node" | grep -oE 'DELETE .*/volumes/[ab]$' | uniq | sort | uniq -d

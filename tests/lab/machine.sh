@@ -93,7 +93,7 @@ machine_pids() {
 machine_up() { [[ -n $(machine_init "$1") ]]; }
 machine_down() { [[ -z $(machine_pids "$1") ]]; }
 
-# Prints the process ID that the machine's PID 1 has on the host.
+# Prints the host's process ID for the machine's PID 1.
 machine_init() {
 	local pid status
 	for pid in $(machine_pids "$1"); do
@@ -103,8 +103,8 @@ machine_init() {
 	done
 }
 
-# When PID 1 ends, the kernel kills all other processes of the machine, also those in containers (pid_namespaces(7)). `unshare`, the parent of PID 1, ends
-# after the last of them.
+# When PID 1 ends, the kernel kills all other processes of the machine, including those in containers (pid_namespaces(7)). `unshare`, the parent of PID 1,
+# ends after the last of them.
 machine_kill() {
 	machine_init "$1" | xargs -r kill -9 2>/dev/null || true
 	# If `up` was killed at the wrong moment, a machine has processes but no PID 1.

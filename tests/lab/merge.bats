@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The machines of a site are in two swarms. swarm/merge moves the machines of one swarm to the other.
+# The machines of a site are in two swarms. swarm/merge moves the machines of one swarm to the other swarm.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A node that returns has no tasks, because a swarm does not move running tasks by itself
+# A node that returns has no tasks, because a swarm does not rebalance running tasks automatically
 # (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 
 bats_require_minimum_version 1.5.0

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016
-# A run on the swarm must do the same as its rehearsal on a captured world: start the same steps in the same order, and reach the predicted state.
+# A run on the swarm must match its rehearsal on a captured world. The run must start the same steps in the same order, and reach the predicted
+# state.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -32,7 +33,7 @@ end_of_plan() {
 		services: .services | map_values({desired, running})}'
 }
 
-# predicted FILTER: applies a jq filter to the final state that the plan on the swarm has predicted, and prints the sorted results on one line.
+# predicted FILTER: applies a jq filter to the predicted final state of the real swarm. Prints the sorted results on one line.
 predicted() { jq -r "select(.type == \"plan\") | .after.swarm | $1" "$(home live.json)" | sort | xargs; }
 
 @test "a plan for the captured world predicts the same final state as a plan for the swarm" {

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# return.bash: the operator has attested that two managers can never start again, but both return during the run, with their old state.
+# return.bash: the operator has attested that two managers can never start again. But both managers return during the run, with their old
+# state.
 # The two managers are a majority of the old swarm, so they can elect a second leader. The result would be two swarms with the same ID. The run
 # may succeed only if there is a single leader. Otherwise, the run must stop and say why.
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# quorate must run a saved plan only once, and only if nothing that the plan depends on has changed in the swarm.
+# quorate must run a saved plan only once, and only if the facts that the plan depends on are unchanged.
 
 bats_require_minimum_version 1.5.0
 load scenario

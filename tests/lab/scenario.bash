@@ -12,7 +12,7 @@ quick=(--input grace=5s)
 # ---- a lab for each test file, which is always removed at the end
 
 # lab_claim [PROGRAM]: call this in setup_file(). This function reserves a free network and a folder for the file's lab. So test files can run at the same time,
-# even in different clones. The next network is free for a second lab. The networks 0 to 9 are for labs that people start.
+# even in different clones. The network with the next number is free for a second lab. The networks 0 to 9 are for labs that are started manually.
 lab_claim() {
 	local net lock
 	WHY_NOT=$("$root/tests/lab/missing" "${1-}")
@@ -85,9 +85,9 @@ lab_evidence() {
 
 # ---- time
 
-# until_ SECONDS COMMAND...: repeats a command until it succeeds. Fails when the time is up, and then prints the command's last output. SECONDS is the time that
-# an idle machine needs. The function waits three times as long, because the machine can be busy. If SECONDS is 60 or more, the pauses between the
-# attempts are longer. Each attempt starts about a dozen processes, and the engines need the processors.
+# until_ SECONDS COMMAND...: repeats a command until it succeeds. Fails when the time is up, and then prints the command's last output. SECONDS is the time
+# limit on an idle machine. The function waits three times as long, because the machine can be busy. If SECONDS is 60 or more, the pauses between the attempts
+# are longer. Each attempt starts about a dozen processes, and the engines need the processors.
 until_() {
 	local deadline=$((SECONDS + 3 * $1)) pause=0.3 said
 	(($1 < 60)) || pause=1
@@ -242,7 +242,7 @@ asked() { "$lab" changes "$1" | grep -qE "$2"; }
 # forced NODE: succeeds when a new cluster was forced on this engine, and the engine reports itself as the only manager.
 forced() { asked "$1" ' POST .*/swarm/init' && [[ $(swarm_of "$1" .Managers) = 1 ]]; }
 
-# once NAME SECONDS COMMAND...: repeats a command until it succeeds. Fails if the run NAME ends before that, or when the time is up.
+# once NAME SECONDS COMMAND...: repeats a command until it succeeds. Fails if the run NAME ends first, or when the time is up.
 once() {
 	local name=$1 deadline=$((SECONDS + $2))
 	shift 2
@@ -253,8 +253,8 @@ once() {
 	done
 }
 
-# damage_ucp NODE...: damages the data of ucp-kv on these nodes. If the data is damaged on every manager, the stand-in for UCP still runs, but cannot recover by
-# itself.
+# damage_ucp NODE...: damages the data of ucp-kv on these nodes. If the data is damaged on every manager, the stand-in for UCP still runs, but cannot recover
+# automatically.
 damage_ucp() {
 	local node
 	for node; do

@@ -30,8 +30,8 @@ take() {
 	nodes=("${nodes[@]:0:i}" "${nodes[@]:i+1}")
 }
 
-# is_possible FAULT: succeeds if the fault can happen now, and runbooks alone can repair the result. quorate never forces a new cluster in an autolocked swarm,
-# and swarm/merge needs two swarms with a quorum.
+# is_possible FAULT: succeeds if the fault can happen now, and if runbooks can repair the swarm without manual work. quorate never forces a new cluster in an
+# autolocked swarm, and swarm/merge needs two swarms with a quorum.
 is_possible() {
 	case $1 in
 	manager_lost | manager_wiped) can_lose_manager || [[ ${#managers[@]} -gt 1 && ! ${story[*]} =~ manager_locked|own_swarm ]] ;;

@@ -43,7 +43,7 @@ health() { admin "$(at "$1")/api/v0/meta/cluster_status" | jq -r '.replica_healt
 members() { health "$1" | cut -d' ' -f1 | xargs; }
 repositories() { admin "$(at "$1")/api/v0/repositories" | jq -r '.repositories[] | "\(.namespace)/\(.name)"' | xargs; }
 
-# refused REGEX NODE COMMAND...: runs DTR's tool, which must fail with status 1 and print one fatal line that matches.
+# refused REGEX NODE COMMAND...: runs DTR's tool, which must fail with status 1 and print one fatal line that matches REGEX.
 refused() {
 	local what=$1
 	shift

@@ -25,7 +25,7 @@ tool() {
 	timeout 400 "$lab" docker "$node" run --rm -i --log-driver none --name ucp -v /var/run/docker.sock:/var/run/docker.sock "docker/ucp:${VERSION:-3.1.4}" "$@"
 }
 
-# refused REGEX NODE COMMAND...: runs the tool, which must fail with status 1 and print one fatal line that matches.
+# refused REGEX NODE COMMAND...: runs the tool, which must fail with status 1 and print one fatal line that matches REGEX.
 refused() {
 	local what=$1
 	shift

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # Tests the main use of quorate. Two of three managers lose power permanently. Two operators start a recovery at the same time, and only one of them may
-# continue. The program that continues is killed with -9 after it has forced the new cluster. The run is resumed, while empty machines replace the
+# continue. The test kills this operator's quorate with -9 after it has forced the new cluster. The run is resumed, while empty machines replace the
 # lost managers.
 
 bats_require_minimum_version 1.5.0

@@ -21,7 +21,8 @@ teardown() { lab_evidence; }
 ping_of() { curl -sk -m 8 -o /dev/null -w '%{http_code}' "https://10.99.$QUORATE_LAB_NET.${1#node}/_ping" || true; }
 node_ids() { nodes_of node1 .ID | sort; }
 
-# was_replaced NODE OLD-ID: the node has a new ID and its old label, both databases have exactly the swarm's managers as members, and UCP's tool never ran.
+# was_replaced NODE OLD-ID: checks that the node has a new ID and its old label. The members of both databases must be exactly the swarm's managers. UCP's
+# tool must not have run.
 was_replaced() {
 	local node volume
 	cli_shows "node1 node2 node3" ""
@@ -57,7 +58,7 @@ was_replaced() {
 	old=$(swarm_of node3 .NodeID)
 	damage_ucp node3
 	until_ 60 same 500 ping_of node3
-	# Without ucp-proxy, the stand-in cannot remove the damaged database from the demoted manager. So the runbook must delete it.
+	# Without ucp-proxy, the stand-in cannot remove the damaged database from the demoted manager. So the runbook must delete the database.
 	docker_on node3 pause ucp-proxy
 	run_killed ucp/replace-manager --input grace=5s
 	exits killed 0

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Unlocks the managers of an autolocked swarm after a restart, with the key of another manager and with the key from a file.
+# Unlocks the managers of an autolocked swarm after a restart. The key comes from another manager or from a file.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -19,7 +19,8 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-# wrong NAME STATUS REGEX QUORATE-ARGUMENT...: runs quorate, which must end with this status, print a line that matches, and ask no engine for a change.
+# wrong NAME STATUS REGEX QUORATE-ARGUMENT...: runs quorate, which must end with this status and print a line that matches REGEX. quorate must not ask
+# any engine for a change.
 wrong() {
 	local name=$1 status=$2 what=$3
 	shift 3
@@ -28,7 +29,7 @@ wrong() {
 	exits "$name" "$status" && says "$name" "$what" && same "" "$lab" changes
 }
 
-# site SED-SCRIPT: writes a copy of the lab's site that is changed by the script, and prints its path.
+# site SED-SCRIPT: applies the sed script to a copy of the lab's site, and prints the path of the copy.
 site() {
 	sed "$1" "$QUORATE_LAB/site.yaml" >"$QUORATE_LAB/other.yaml"
 	echo "$QUORATE_LAB/other.yaml"

@@ -12,7 +12,7 @@
 
 /* Compares the plan of a random runbook with two rehearsals:
  * - Without failures, a step begins if and only if the plan says so, and the run ends in the predicted state.
- * - With random failures, the rehearsal can break a rule only if the exploration has found a way to break it. */
+ * - With random failures, the rehearsal can break a rule only if the exploration has found that the rule can be broken. */
 
 struct calm {
     struct screen screen;
@@ -85,8 +85,8 @@ static bool is_to_begin(const struct plan_line *l) {
     return l->will == WILL_RUN || l->will == WILL_WAIT || l->will == WILL_TIME_OUT;
 }
 
-/* Whether the plan cannot predict how a wait, a `verify` or a postcondition ends. This is the case after an action that declares no `effect`, because this
- * action can have changed any fact. Then the plan assumes a success, but the rehearsal evaluates the condition. */
+/* Whether the plan cannot predict how a wait, a `verify` or a postcondition ends. This is the case after an action without an `effect`, because that action may
+ * have changed any fact. Then the plan assumes a success, but the rehearsal evaluates the condition. */
 static bool is_open(const struct plan *p) {
     bool blind = false, checked = false;
     for (size_t i = 0; i < p->nlines; i++) {

@@ -47,7 +47,7 @@ struct judge {
 
 /* ---- judge.c ---- */
 
-/* For item b of step s4, with the path s1[a].s4[b]: judge_fan returns the path of the step, s1[a].s4, and judge_owner that of the group, s1[a]. */
+/* For item b of step s4, with the path s1[a].s4[b]: judge_fan returns the path of the step, s1[a].s4. judge_owner returns the path of the group, s1[a]. */
 const char *judge_fan(struct judge *j, const char *path);
 const char *judge_owner(struct judge *j, const char *path);
 struct seen *judge_seen(struct judge *j, const char *path);
@@ -61,12 +61,13 @@ struct end {
 bool judge_bad(enum outcome o);
 /* owner: path of the instance that contains the step; "" if the step is in the main list. */
 struct end judge_step(struct judge *j, const char *owner, int step);
-/* The end of a whole list of steps. owner: path of the instance that has the list. step: number of the step that has the list, or -1 for the main list. */
+/* Returns whether and how a whole list of steps has ended. owner: path of the instance that has the list. step: number of the step that has the list, or -1 for
+ * the main list. */
 struct end judge_list(struct judge *j, const char *owner, int step, enum role role);
 /* Which list inside the step runs now, or ran last. */
 enum role judge_role(const struct seen *s);
-/* Whether the step may start now: all needed steps are over, or, in a first_of, all earlier alternatives have failed or were skipped, but not by their
- * `unless`. *ret_bad: a needed step has failed, was refused or has an unknown outcome. */
+/* Whether the step may start now. All needed steps must have ended. In a first_of, each earlier alternative must have failed, or have been skipped for a reason
+ * other than its `unless`. *ret_bad: a needed step has failed, was refused or has an unknown outcome. */
 bool judge_turn(struct judge *j, const char *fan, int step, bool *ret_bad);
 /* Whether the list that contains the step is running. */
 bool judge_on(struct judge *j, const struct gstep *st, const char *owner);

@@ -64,7 +64,7 @@ void judge_act(struct judge *j, const char *path, int attempt, bool follows) {
         else if (!may_repeat(j, s, was))
             fault_found(sh, "'%s' acts again (attempt %d), but attempt %d has taken effect or will take effect", path, attempt, was->attempt);
     }
-    /* After a resume, needed steps can be open again. on_opened() has checked that they were over when this step was opened. */
+    /* After a resume, needed steps can be open again. on_opened() has checked that they had ended when this step was opened. */
     if (!j->resumed && (!judge_turn(j, judge_fan(j, path), s->step, &bad) || bad))
         fault_found(sh, "'%s' acts, but a step that it needs is not over or has failed", path);
     for (const char *up = path; *up; up = judge_owner(j, up)) {
@@ -72,7 +72,7 @@ void judge_act(struct judge *j, const char *path, int attempt, bool follows) {
         if (!judge_on(j, o->st, judge_owner(j, up)))
             fault_found(sh, "'%s' acts, but the step that contains it is not running: '%s'", path, up);
         if (o->st->role == UNDO)
-            break; /* the step that is undone can be inside a step that is over */
+            break; /* the step that is undone can be inside a step that has ended */
     }
     beside(j, s);
     arena_clear(j->turn);

@@ -53,7 +53,8 @@ static void on_answered(struct judge *j, struct seen *s, const struct val *v) {
     s->state = s->asked_after ? ACTED : OPENED;
 }
 
-/* No item may start after too many others have failed. With try_each, an item may start only after all items before it have failed or were skipped by hand. */
+/* No item may start after too many other items have failed. With try_each, an item may start only after all items before it have failed or were skipped by
+ * hand. */
 static void among_items(struct judge *j, const struct seen *s) {
     const char *fan = judge_fan(j, s->path);
     int failed = 0;
@@ -123,7 +124,7 @@ static bool event_is(const struct judge *j, int event) {
     return at >= 0 && j->sh->cells[at].at >= 0 && j->sh->cells[at].at <= j->sh->now;
 }
 
-/* Compares the recorded outcome of a step with the world and with the steps inside it. */
+/* Compares the recorded outcome of a step with the simulated cluster and with the steps inside this step. */
 static void claim(struct judge *j, const struct seen *s, enum outcome o, bool rescue_follows) {
     const struct gstep *st = s->st;
     const bool group = st->kind == GROUP || st->kind == FIRST_OF;
@@ -146,7 +147,7 @@ static void claim(struct judge *j, const struct seen *s, enum outcome o, bool re
         fault_found(j->sh, "'%s' is rescued twice, or has no rescue (record %zu)", s->path, j->at + 1);
 }
 
-/* A step may end with a failure only after all its attempts, and its rescue must follow. After a failed probe, neither rule is checked, because a step can then fail
+/* A step may fail only after its last attempt, and its rescue must then start. After a failed probe, neither rule is checked, because a step can then fail
  * without an attempt. */
 static void gives_up(struct judge *j, const struct seen *s, bool rescue_follows) {
     const struct gstep *st = s->st;
@@ -212,7 +213,7 @@ static bool is_history(struct judge *j, const struct seen *s) {
     return false;
 }
 
-/* Whether the item was opened, refused or interrupted, but will not run any more, because too many other items have failed. */
+/* Whether an opened, refused or interrupted item will never run, because too many other items have failed. */
 static bool gave_up(struct judge *j, const struct seen *s) {
     int failed = 0;
     for (int k = 0; k < s->st->nitems && !s->st->try_each; k++) {
@@ -222,7 +223,7 @@ static bool gave_up(struct judge *j, const struct seen *s) {
     return failed > s->st->max_failures && (s->state == OPENED || s->interrupted || s->outcome == OUT_REFUSED);
 }
 
-/* Whether the step, or a step around it, is over and does not block the steps that need it. If so, the step will not start again. */
+/* Whether the step, or a step around it, has ended and does not block the steps that need it. If so, the step will not start again. */
 static bool is_settled(struct judge *j, const struct seen *s) {
     for (const char *up = s->path; *up; up = judge_owner(j, up)) {
         const struct end e = judge_step(j, judge_owner(j, up), judge_seen(j, up)->step);

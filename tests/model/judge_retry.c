@@ -16,7 +16,7 @@ static bool is_last_tried(struct judge *j, const struct seen *s, const struct se
     return last == s->step;
 }
 
-/* Whether another item of the try_each was tried after this one. */
+/* Whether the try_each has tried another item after this item. */
 static bool is_passed_by(struct judge *j, const struct seen *s) {
     const char *fan = judge_fan(j, s->path);
     bool after = false, passed = false;

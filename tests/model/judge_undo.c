@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Undoing a run must undo exactly the successful steps, one after the other, in reverse order. */
+/* An undo must reverse exactly the successful steps, one after the other, in reverse order. */
 
 static bool to_undo(const struct seen *s) {
     return s->state == OVER && s->outcome == OUT_OK && !s->rescuing && !s->undoing && s->st->ninside[UNDO];

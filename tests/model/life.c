@@ -122,7 +122,7 @@ static bool store_read(struct store *s, const char *run_id, struct arena *a, str
 
 static const struct store_ops store_ops = {.create = store_create, .append = store_append, .read = store_read};
 
-/* ---- the screen, which may get records only after the journal, and in the same order ---- */
+/* ---- the screen, which may get a record only after the journal has stored it, and in the journal's order ---- */
 
 static void told(struct screen *s, const struct event *e, const struct run *r) {
     (void)r;
@@ -136,7 +136,7 @@ static void told(struct screen *s, const struct event *e, const struct run *r) {
     buf_done(&b);
 }
 
-/* ---- the operator, who knows what has happened in the world ---- */
+/* ---- the operator, who knows the true state of the simulated cluster ---- */
 
 struct answer {
     struct world *w;

@@ -40,7 +40,7 @@ static enum kind kind_of(struct making *k, int depth) {
 
 static int list_make(struct making *k, int *list, int most, int parent, enum role role, int depth, bool each);
 
-/* Chooses the `if` of a step. The `if` can test the outcome of a needed step that has no items. */
+/* Chooses the `if` of a step. The `if` can test the outcome of a needed step, if that step has no items. */
 static void condition(struct making *k, struct gstep *st, const int *list, int place, bool alternative) {
     const int c = below(&k->r, 12);
     if (c < 3) {

@@ -1,4 +1,4 @@
-/* Runs trials with random runbooks, faults and kills, and compares them with a model (see model.h). Each trial adds 1 to the seed of the trial before. SEED=N
+/* Runs trials with random runbooks, faults and kills, and compares them with a model (see model.h). The seed grows by 1 with each trial. SEED=N
  * QUORATE_TRIALS=1 repeats a trial, and TRACE=1 prints it even if it passes. */
 #include "model.h"
 
@@ -78,7 +78,7 @@ static void luck(struct shared *sh, const struct less *less) {
     sh->fail_stored = below(&r, 2);
 }
 
-/* Whether the next life undoes the run. A life can undo the run before or after its end, and again if undoing has failed. */
+/* Whether the next life undoes the run. A life can undo a finished or an unfinished run, and can repeat a failed undo. */
 static bool rolls_back(const struct trials *t, const struct made *m, int status, int *tries) {
     const struct shared *sh = t->sh;
     const bool over = status == 0 || status == 1 || status == 6 || status == 11;
@@ -216,7 +216,7 @@ static void tell(const struct shared *sh, const struct made *m, bool trace) {
         printf("#   %zu %.400s\n", i + 1, record_of(sh, i));
 }
 
-/* Makes a failed trial smaller: leaves out one part after the other, and keeps each change after which the trial still fails. */
+/* Makes a failed trial smaller. Removes one part at a time, and keeps the smaller trial if it still fails. */
 static void shrink(struct trials *t, struct made *m, uint64_t seed, struct less *less) {
     const int n = m->nsteps;
     for (int i = 0; i < n + 5 + 4; i++) {

@@ -1,8 +1,8 @@
-/* model.h: compares random runs with a model of runs. A trial has a random runbook, a simulated cluster (the "world") in which actions fail, a store that
- * fails, and processes that are killed. Each process is a fork that starts or resumes the run. The time from the start to the end of a process is called a life. A kill
- * destroys only the memory of the process. The world and the journal survive in memory that all processes share.
- * The model (judge*.c) reads only the generated runbook, the actions that the world has seen, and the texts of the records. From interp/run, the model uses only the
- * names of outcomes. */
+/* model.h: compares random runs with a model of runs. A trial runs a random runbook on a simulated cluster (the "world"). During the trial, actions fail, the
+ * store fails, and processes are killed. Each process is a fork that starts or resumes the run. The time from the start to the end of a process is called a
+ * life. A kill destroys only the memory of the process. The world and the journal survive in memory that all processes share.
+ * The model (judge*.c) reads only the generated runbook, the actions that were started in the simulated cluster, and the texts of the records. From interp/run,
+ * the model uses only the names of outcomes. */
 #ifndef TESTS_MODEL_H
 #define TESTS_MODEL_H
 
@@ -16,7 +16,7 @@ enum { EXIT_DIED = 200, EXIT_ENDLESS = 201, EXIT_FAULT = 202 };
 
 /* ---- make.c: a random runbook ---- */
 
-/* The kinds up to COMMAND change the world. The kinds before COMMAND are actions, which library/stdlib/w defines. */
+/* The kinds up to and including COMMAND change the simulated cluster. The kinds before COMMAND are actions, which library/stdlib/w defines. */
 enum kind { ADD, MEMBER, FOLLOW, WIPE, SURE, PUT, ASK, PEND, BLIND, COMMAND, LAST_ACT = COMMAND, PROBE, WAIT, GROUP, FIRST_OF };
 enum cond { C_NONE, C_ON, C_OFF, C_OK, C_FAILED, C_SKIPPED }; /* the `if` of a step. C_ON always holds, C_OFF never; C_OK to C_SKIPPED test the outcome of another step */
 enum test { T_NONE, T_ON, T_OFF, T_OWN };                     /* `unless` or `verify`. T_ON always holds, T_OFF never, T_OWN if the step's own cell is 1 or more */
@@ -65,7 +65,7 @@ bool made_has(const struct made *m, int step); /* neither the step nor a step ar
 bool made_each(const struct made *m, int step);
 /* Whether the step is an undo step or inside an undo step. */
 bool made_in_undo(const struct made *m, int step);
-/* Whether effects predict all that the step and the steps inside it change. If not, a rehearsal assumes that the step's `verify` holds. */
+/* Whether effects predict every change of the step and of the steps inside it. If not, a rehearsal assumes that the step's `verify` holds. */
 bool made_is_predicted(const struct made *m, int step);
 /* Whether the step is a command that declares the effect "the cell has the value 1". This declaration is wrong if the command runs twice. */
 bool made_says_one(const struct made *m, int step);
@@ -104,7 +104,7 @@ struct shared {
     char schedule[6000];     /* text about kills and injected faults */
     uint64_t seed;
     int life, deaths;
-    int64_t now;             /* time in the world, in ms; each life continues where the last one ended */
+    int64_t now;             /* simulated time in ms; each life continues where the last one ended */
     long points;             /* calls of world_point in this life */
     long die_at;             /* calls of world_point until the process is killed; 0: never */
     long interrupt_at;       /* calls of world_point until the process is interrupted; 0: never */
@@ -115,7 +115,7 @@ struct shared {
     char text[JOURNAL_BYTES];
     long appends, fail_at;   /* fail_at: from this append on, the store fails in this life; 0: never */
     bool fail_stored, store_failed;
-    int owes;                /* the life in which the store failed, so that a later life must write its last records; 0: none */
+    int owes;                /* the life in which the store failed; 0: none. A later life must write the unstored records */
     size_t owes_from;        /* number of records when the life `owes` began */
     size_t told_records;     /* number of records that the screen has received in this life */
     /* world */
@@ -140,7 +140,7 @@ __attribute__((format(printf, 2, 3))) void schedule_add(struct shared *sh, const
 
 /* ---- calm.c: plans and undisturbed rehearsals ---- */
 
-/* Plans and rehearses the random runbook of this seed. Returns whether the rehearsal did what the plan shows. Otherwise prints the smallest runbook with
+/* Plans and rehearses the random runbook of this seed. Returns whether the rehearsal followed the plan. If not, prints the smallest runbook with
  * the same fault. */
 bool calm_passes(struct app *c, struct shared *sh, struct made *m, uint64_t seed);
 

@@ -232,8 +232,8 @@ void world_reset(struct shared *sh, const struct made *m) {
     }
 }
 
-/* Decides whether unfinished actions take effect after the end of their process. If quorate must ask a person about an action, its effect comes now or never, so that
- * the answer stays true. */
+/* Decides whether unfinished actions take effect after the end of their process. If quorate must ask a person about an action, the action takes effect now or
+ * never. So the person's answer stays true. */
 void world_died(struct shared *sh, const struct made *m) {
     uint64_t r = mix(sh->seed ^ (uint64_t)sh->life << 32);
     for (int i = 0; i < sh->nacts; i++) {

@@ -92,7 +92,8 @@ local function describe_service(s, name)
            force_update = 0, problems = s.stuck > 0 and list{ stuck } or nil }
 end
 
--- A probe cannot read the nodes and services of a swarm without a quorum. The world has them anyway, because they return with the quorum.
+-- A probe cannot read the nodes and services of a swarm without a quorum. The world file contains them anyway, because they become visible again when the
+-- quorum returns.
 local function describe_swarm(c, swarm)
   local leader, members = M.leader(swarm), M.members(swarm)
   local s = { cluster = { id = swarm.id, autolock = c.autolock and "on" or "off" }, services = map(swarm.services, describe_service) }

@@ -1,5 +1,5 @@
--- faults.lua SEED: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. Prints the machines that are lost in the first line,
--- and then a line for each fault.
+-- faults.lua SEED: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. The first line of the output lists the lost
+-- machines. Each further line describes a fault.
 
 local here = arg[0]:match("^(.*)/")
 package.path = here .. "/?.lua;" .. here .. "/../stdlib/?.lua;" .. package.path
@@ -71,7 +71,7 @@ end }
 
 faults.tasks_crowded = { leader = true, apply = function(_, s, m) s.services.web.spread = { [m.id] = s.services.web.running } end }
 
--- Whether runbooks alone can repair the cluster. In the other cases, quorate refuses on purpose, and names the manual work that must come first.
+-- Whether runbooks can repair the cluster without manual work. If not, quorate refuses the repair and names the manual work that must come first.
 local function has_runbook(c)
   local s = c.swarms[1]
   local members = M.members(s)

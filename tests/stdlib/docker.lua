@@ -213,7 +213,7 @@ test("all spellings of an image have the same name", function()
   same("docker/ucp:3.1.4", lib.full_name("docker.io/docker/ucp:3.1.4"))
   same("redis@sha256:1", lib.full_name("docker.io/library/redis:7@sha256:1")) same("r:5000/a@sha256:1", lib.full_name("r:5000/a:1@sha256:1"))
   same("r:5000/library/a:1", lib.full_name("r:5000/library/a:1")) same("localhost/a:latest", lib.full_name("localhost/a"))
-  local s = { nodes = { node1 = { answers = true, images = { ["docker.io/library/redis:7"] = true } } } } -- a world file can contain this form
+  local s = { nodes = { node1 = { answers = true, images = { ["docker.io/library/redis:7"] = true } } } } -- a world file can contain the full image name
   same(true, docker.has_image(s, "node1", "redis:7")) same(false, docker.has_image(s, "node1", "redis"))
 end)
 

@@ -161,7 +161,7 @@ setmetatable(E, { __index = function(_, name)
   return E[name]
 end })
 
--- Compares a value with a probe's schema. Returns nil if the value fits, or a text about the first place that does not fit.
+-- Compares a value with a probe's schema. Returns nil if the value fits, or a description of the first mismatch.
 function H.misfit(schema, v, path)
   path = path or "the value"
   if not schema or E.type(v) == "unobserved" then return nil end

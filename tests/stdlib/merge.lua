@@ -1,4 +1,4 @@
--- Tests what the probe reads about a second swarm, and how actions work in one of two swarms.
+-- Tests how the probe reads a second swarm, and how actions work in one of two swarms.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -6,7 +6,7 @@ local mocks = require "mocks/engines"
 local test, same, list = H.test, H.same, H.env.list
 local swarm = H.family("swarm")
 
--- The addresses of an engine with this content of docker-state.json (or none) and this network `ingress`.
+-- Returns the addresses of an engine. state: the content of its docker-state.json, or nil. network: its network `ingress`.
 local function read(state, network)
   local logs = 0
   local files = { ["/d/swarm/docker-state.json"] = state, ["/d/swarm/certificates/swarm-node.crt"] = "BEGIN CERTIFICATE-----aWQx-----END" } -- aWQx is "id1"

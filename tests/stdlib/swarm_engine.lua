@@ -1,4 +1,5 @@
--- Tests how the engine of a manager is stopped and started: the checks before that, and the timer that starts the engine again.
+-- Tests how the engine of a manager is stopped and started: the checks before the stop, and the timer that starts the engine
+-- again.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -25,7 +26,7 @@ local function stoppable(changes, o)
 end
 local systemctl = { node = "node2", command = { "systemctl", "stop", "docker.socket", "docker" } }
 local stopped = { ["GET /_ping"] = { status = false, message = "unix:///s: connection refused" } }
--- Returns a machine whose engine still runs at the first search for its process, and has ended at the second.
+-- Returns a machine whose engine is stopping. The first search finds the engine's process, and the second search does not.
 local function ending()
   local looks = 0
   return { pids = function() looks = looks + 1 return looks == 1 and "77\n" or "" end }
@@ -63,7 +64,7 @@ test("an engine is not stopped if the swarm might lose its quorum, as the leader
   has(why(nil, { node3 = { ["GET /nodes"] = { status = 500, message = "The swarm does not have a leader" } } }), "reaches 1 of 3 managers")
   local no_leader = { ["GET /nodes"] = { status = 500, message = "The swarm does not have a leader" } }
   has(why(nil, { node1 = no_leader, node2 = no_leader, node3 = no_leader }), "no manager returns the leader's list of nodes")
-  -- An engine that refuses the request does not show whether the swarm has a leader.
+  -- If an engine refuses the request, its answer gives no information about the leader.
   local refuses = { node2 = stopped, node3 = { ["GET /nodes"] = { status = 403, message = "forbidden" } } }
   same(nil, act("stop_engine", systemctl, stoppable(nil, refuses), { machine = ending() }).failed)
   has(why(nil, { node3 = { ["GET /nodes"] = list{ { ID = "id3", ManagerStatus = { Leader = true } } } } }), "different leaders")

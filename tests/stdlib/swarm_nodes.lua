@@ -68,7 +68,8 @@ end)
 
 -- ---- new managers ----------------------------------------------------------------------------------------------------
 
--- One manager in zone a, and the machines { zone, joined_through }. A machine without a zone is in no swarm.
+-- Returns a state with one manager in zone a, and these machines. Each machine is { zone, joined_through }. A machine without a
+-- zone is in no swarm.
 local function small(machines)
   local s = { quorum = { held = true, voters = 1 }, services = {}, engines = {}, managers = { m = { addr = "10.0.0.1:2377", reachability = "reachable" } },
               nodes = { m = { labels = { zone = "a" } } } }

@@ -1,4 +1,4 @@
--- Tests why the tasks of a service do not run. The texts of the engine were seen on Docker Engine 20.10.24.
+-- Tests why the tasks of a service do not run. The engine's messages in these tests were seen on Docker Engine 20.10.24.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -59,7 +59,7 @@ verdict() {
     ((++cases))
 }
 
-# can_look WHEN: checks that the commands that only read the journal work now.
+# can_look WHEN: checks that the read-only commands can use the journal now.
 can_look() {
     local words
     for words in 'runs' 'show last' 'export last'; do
@@ -69,7 +69,8 @@ can_look() {
     done
 }
 
-# full KIB same|another: starts a run with KIB KiB free. The spool keeps the records that the journal cannot take, on the same disk or on another disk.
+# full KIB same|another: starts a run with KIB KiB free. The spool keeps the records that do not fit into the journal. The argument says whether the
+# spool is on the same disk.
 full() {
     new_disk
     [[ $2 == same ]] && mkdir disk/state && export XDG_STATE_HOME=$PWD/disk/state

@@ -57,7 +57,7 @@ static void frame(int fd, int which, const char *text) {
 
 /* ---- containers ---- */
 
-/* Copies the text between `head` and `end`, as far as it fits. */
+/* Copies the text between `head` and `end`, and truncates it if it is too long. */
 static void cut(const char *from, const char *head, const char *end, char *out, size_t size) {
     const char *a = strstr(from, head), *b = a ? strstr(a + strlen(head), end) : NULL;
     snprintf(out, size, "%.*s", b ? (int)(b - a - (ssize_t)strlen(head)) : 0, b ? a + strlen(head) : "");

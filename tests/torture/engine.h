@@ -1,5 +1,5 @@
 /* engine.h: a minimal engine on a unix socket, in a process of its own, for tests with failing connections. The engine has one volume (the lock) and
- * containers. A started container adds the first word of its command to a file, prints it on both streams, and ends with status 0. */
+ * containers. A started container adds the first word of its command to a file, prints the word on both streams, and ends with status 0. */
 #ifndef TORTURE_ENGINE_H
 #define TORTURE_ENGINE_H
 

@@ -1,10 +1,11 @@
 /* A shared object for LD_PRELOAD. It makes the N-th call of a class fail, and optionally all later calls. It affects the program `quorate`, but not its child
  * processes.
  *
- * The environment variable FAULT_STATE names a file with a struct fault_state (fault.h). torture.c writes which call must fail, and this object writes the
- * calls and faults. Both programs map the file, so the results survive a crash.
+ * The environment variable FAULT_STATE names a file with a struct fault_state (fault.h). torture.c writes there which call must fail. This object records the
+ * calls and faults there. Both programs map the file, so the results survive a crash.
  *
- * Calls are counted from 1 in each class. FAULT_JOURNAL counts a call on a descriptor only for regular files, and FAULT_SOCKET only for sockets and pipes.
+ * Calls are counted from 1 in each class. FAULT_JOURNAL counts a call on a descriptor only for regular files. FAULT_SOCKET counts it only for sockets and
+ * pipes.
  * Calls on the standard streams are not counted. So the order of the counted calls is nearly the same in each run. */
 #define _GNU_SOURCE
 #include "fault.h"

@@ -39,7 +39,7 @@ LUA
     : >log
 }
 
-# Each word that goes to the log is the path of its step.
+# Each step writes its own path to the log.
 own_runbook() {
     cat >lib/words.yaml <<'YAML'
 runbook: words
@@ -63,7 +63,7 @@ setup_run() {
     own_runbook
 }
 
-# A runbook with two containers on an engine, and a word between them.
+# Writes a runbook with three steps: the first runs a container, the second logs a word, and the third runs another container.
 setup_engine() {
     own_site '{ engine: "unix://@SOCKET" }'
     cat >lib/boxes.yaml <<'YAML'
@@ -94,8 +94,8 @@ setup_moved() {
 
 # ---- afterwards ----
 
-# told FILE: prints an output without the parts that differ between runs: times, IDs, durations, and the order of the lines. Also leaves out the line
-# about the lock: a fault can prevent the lock, and --yes approves a run without a lock.
+# told FILE: prints an output without the parts that differ between runs: times, IDs, durations, and the order of the lines. Also leaves out the line about the
+# lock. A fault can prevent quorate from taking the lock, and --yes then approves a run without a lock.
 told() {
     sed -E '/^[0-9:]{8}  lock /d; s/[0-9]{8}-[0-9]{6}-[0-9a-f]{4}/RUN/; s/ \([0-9.]+m?s\)$//; s/[0-9]+//g' "$1" | sort
 }

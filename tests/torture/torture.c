@@ -1,7 +1,7 @@
 /* Tests quorate while system calls and allocations fail. Each scenario runs once without faults, to count its calls. After that, the scenario runs
- * again for each chosen call (a "point"), and fault.c makes this call fail. The first calls of each class are chosen, and an even sample of the
- * others. FULL=1 chooses all of them. Of all allocations with the same callers, only the first can be chosen. The program must end by itself, in
- * time, and not by a signal. kit.sh checks everything else.
+ * again for each chosen call (a "point"), and fault.c makes this call fail. The test chooses the first calls of each class, and an evenly spread sample of the
+ * later calls. FULL=1 chooses all calls. Of all allocations with the same callers, only the first can be chosen. The program must exit in time, and must not
+ * die from a signal. kit.sh checks everything else.
  *
  *   torture QUORATE FAULT.so KIT.sh     SEED=N repeats a sample, T=word selects scenarios, POINT=N selects one call, KEEP=1 keeps the files */
 #define _GNU_SOURCE
@@ -24,11 +24,12 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Time limits: deadline_s for the tested program, after_s for a function of kit.sh. These functions run the program several times, and can wait for a lock each
- * time. */
+/* deadline_s is the time limit for the tested program, and after_s is the time limit for a function of kit.sh. The functions of kit.sh run the program several
+ * times, and can wait for a lock each time. */
 enum { deadline_s = 20, after_s = 90, most_jobs = 24 };
 
-/* For each kind of fault, the first `first` calls are chosen, and `more` of the others. jobs: number of points that are tested at the same time. */
+/* The sample for each kind of fault. first: number of calls from the beginning. more: number of later calls. jobs: number of points that are tested at the same
+ * time. */
 static const struct sample {
     uint64_t first, more;
     unsigned jobs;
@@ -253,7 +254,7 @@ static bool is_place(const struct fault_state *undisturbed, enum fault_class cla
     return class != FAULT_ALLOC || at >= FAULT_PLACES || undisturbed->first[at];
 }
 
-/* Whether the nth possible call is chosen. The first calls are always chosen, and the seed selects an even sample of the others. */
+/* Whether the nth possible call is chosen. The first calls are always chosen, and the seed selects an evenly spread sample of the later calls. */
 static bool chosen(const struct torture *t, const struct scenario *s, uint64_t nth, uint64_t places) {
     const struct sample *m = sample_of(s);
     if (t->full || nth <= m->first || places <= m->first + m->more)
@@ -289,7 +290,7 @@ static void fire(const struct torture *t, const struct scenario *s, const struct
     place_engine(&p, NULL);
 }
 
-/* Creates the folder from which each point starts. A run without faults counts the calls, and its files go to the folder `undisturbed` inside. */
+/* Creates the folder from which each point starts. A run without faults counts the calls, and its files go to the subfolder `undisturbed`. */
 static bool prepare(const struct torture *t, const struct scenario *s, struct place *ret) {
     struct place plain;
     char name[64];

@@ -1,6 +1,5 @@
-// Package dtr stands in for Docker Trusted Registry. It contains the bootstrap image docker/dtr, which installs, joins, removes,
-// repairs, backs up and restores replicas through UCP, and the containers of a replica. The package imitates the visible behaviour of the real product, but has
-// no registry of its own.
+// Package dtr stands in for Docker Trusted Registry. It contains the bootstrap image docker/dtr and the containers of a replica. The bootstrap installs, joins,
+// removes, repairs, backs up and restores replicas through UCP. The package imitates the visible behaviour of the real product, but has no registry of its own.
 package dtr
 
 import (
@@ -77,7 +76,7 @@ func images(version string) []string {
 	return list
 }
 
-// registry returns the name of the tool's image, without its version. The names of the other images begin with it.
+// registry returns the name of the tool's image, without its version. The names of the other images begin with this name.
 func registry(version string) string {
 	switch {
 	case newer(version, 10):

@@ -9,7 +9,7 @@ import (
 	"standin/internal/docker"
 )
 
-// site is the node of a new replica, with the caller's choices for it.
+// site is the node of a new replica, with the options that the caller has chosen for the replica.
 type site struct {
 	machine
 	id      string
@@ -17,7 +17,8 @@ type site struct {
 	storage string            // bind mount of dtr-registry
 }
 
-// storage checks the options about storage. storage returns the value for the settings and the bind mount for the registry's container.
+// storage checks the storage options. It returns the kind of storage ("default", "volume:NAME" or an NFS URL) and the bind mount for
+// the registry's container.
 func (s *session) storage(id string) (kind, bind string, err error) {
 	chosen := []string{}
 	for _, name := range []string{"dtr-use-default-storage", "dtr-storage-volume", "nfs-storage-url"} {
@@ -129,7 +130,8 @@ func (s *session) makeNetwork() error {
 		return err
 	}
 	for _, n := range list {
-		// The stand-in for UCP puts the node's name before the name of a local network, so this is the overlay network.
+		// The stand-in for UCP puts the node's name before the name of a local network. So only the overlay network can have this exact
+		// name.
 		if n.Name == overlay {
 			return nil
 		}

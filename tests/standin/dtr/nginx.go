@@ -41,7 +41,8 @@ func failed(w http.ResponseWriter, status int, code, message string) {
 	answer(w, status, map[string]any{"errors": []any{map[string]string{"code": code, "message": message}}})
 }
 
-// admitted checks the caller's password with UCP. If it is wrong, admitted sends the answer and returns false.
+// admitted checks the caller's password with UCP. If the password is wrong, admitted sends an error to the caller and returns
+// false.
 func (n *nginx) admitted(w http.ResponseWriter, r *http.Request, s settings) bool {
 	user, password, ok := r.BasicAuth()
 	status := http.StatusUnauthorized

@@ -32,7 +32,7 @@ type job struct {
 	Damage   bool   // inject a fault: leave the replica broken
 }
 
-// result is what phase 2 reports to phase 1.
+// result is the report from phase 2 to phase 1.
 type result struct {
 	Port    int      `json:",omitempty"` // for sending or fetching an archive; reported first, on a separate line
 	Members []string `json:",omitempty"`
@@ -175,7 +175,7 @@ func (j *job) join(say *log) (result, error) {
 	if s.has(j.Replica) {
 		return result{}, fmt.Errorf("a replica with the ID %s is a member already", j.Replica)
 	}
-	(reports{j.Replica: time.Now().UTC()}).save(dataDir) // an error does no harm, because the file only has times for the status
+	(reports{j.Replica: time.Now().UTC()}).save(dataDir) // an error is harmless, because the file only contains times for the status report
 	s.Replica = j.Replica
 	s.Members = append(append([]string{}, s.Members...), j.Replica)
 	s.Address[j.Replica] = j.Address

@@ -17,16 +17,15 @@ import (
 	"time"
 )
 
-// The databases use the network of the hosts, not the overlay network. An engine that returns after a while sometimes cannot
-// attach its containers to an overlay network ("context deadline exceeded") and does not retry (seen on Docker Engine 20.10.24). Such failures would disturb
-// the tests.
+// The databases use the network of the hosts, not the overlay network. After a long downtime, an engine sometimes cannot attach its containers to an overlay
+// network ("context deadline exceeded"). The engine does not retry (seen on Docker Engine 20.10.24). Such failures would disturb the tests.
 const (
 	clusterPort = "29015"
 	tick        = time.Second
 	reportEvery = 5 * time.Second
 )
 
-// peerView is what a replica reports about itself to another replica.
+// peerView is a replica's report about itself to another replica.
 type peerView struct {
 	Replica string
 	Cluster string
@@ -37,7 +36,7 @@ type peerView struct {
 	Reports reports
 }
 
-// statusView is what a replica reports about all replicas to its own nginx and to phase 2.
+// statusView is a replica's report about all replicas. Its own nginx and phase 2 read this report.
 type statusView struct {
 	Replica  string
 	Version  string
@@ -109,7 +108,7 @@ func newRethink(dir string, exit func(string)) (*rethink, error) {
 	return r, nil
 }
 
-// reload reads the state from the disk. The caller holds mu, or is the only user.
+// reload reads the state from the disk. The caller must hold mu, unless no other goroutine uses the database.
 func (r *rethink) reload() error {
 	text, err := os.ReadFile(filepath.Join(r.dir, "state.json"))
 	if err != nil {
@@ -139,7 +138,7 @@ func (r *rethink) adopt(s *state) error {
 	return r.reload()
 }
 
-// look asks all other members for their views, copies a newer state from them, and stores when each was last healthy.
+// look asks all other members for their views, and copies their state if it is newer. It also stores when each member was last healthy.
 func (r *rethink) look(ctx context.Context) {
 	r.mu.Lock()
 	if err := r.reload(); err != nil {
@@ -203,7 +202,7 @@ func (r *rethink) look(ctx context.Context) {
 	}
 }
 
-// status uses the views from the last look. The caller holds mu.
+// status uses the views from the last call of look. The caller holds mu.
 func (r *rethink) status() statusView {
 	s := r.state
 	view := statusView{Replica: s.Replica, Version: s.Version, Members: s.Members, Reports: r.reports, Settings: s.Settings}
@@ -249,7 +248,7 @@ func (r *rethink) agree(ctx context.Context, next *state, force bool) error {
 	}
 	for _, id := range without(all, self) {
 		if !next.has(id) {
-			continue // removed members are not informed, because they are gone or will be
+			continue // removed members are not informed, because they no longer exist or will be deleted
 		}
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		if r.ask(ctx, id, "POST", "/adopt", next, nil) == nil && contains(old, id) {

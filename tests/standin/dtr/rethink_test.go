@@ -64,7 +64,7 @@ func newHerd(t *testing.T, ids ...string) *herd {
 	return h
 }
 
-// look lets all databases look twice, so that a change reaches all of them.
+// look calls the method look of each database twice, so that a change reaches all databases.
 func (h *herd) look() {
 	for i := 0; i < 2; i++ {
 		for id, r := range h.all {

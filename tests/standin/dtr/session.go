@@ -227,7 +227,7 @@ func owner(name string) string {
 	return name[at+1:]
 }
 
-// replica has the containers and volumes of a replica that UCP reports. A replica may have only volumes.
+// replica lists the containers and volumes that UCP reports for one replica. A replica may have only volumes.
 type replica struct {
 	ID, Node   string
 	Version    string // from the label of its database's container; "" without that container
@@ -299,7 +299,7 @@ func (s *session) same(version, id string) {
 	}
 }
 
-// withdraw removes the containers of a replica that UCP reports, and with `volumes` also its volumes.
+// withdraw removes the containers that UCP reports for the replica. If `volumes` is true, it also removes the replica's volumes.
 func (s *session) withdraw(r *replica, volumes bool) error {
 	s.say.info("Stopping containers")
 	s.say.info("Removing containers")

@@ -19,7 +19,7 @@ const (
 	caDir   = "/ca"   // mount point of the volume dtr-ca-ID
 )
 
-// settings are the choices of the bootstrap's caller.
+// settings are the options that the caller of the bootstrap has chosen.
 type settings struct {
 	UCPURL      string
 	UCPCA       string
@@ -30,7 +30,7 @@ type settings struct {
 	CAKey       string
 }
 
-// state is common to all replicas. Epoch grows with each change of members, Seq with each write.
+// state is common to all replicas. Epoch grows with each change of members. Seq grows with each write.
 type state struct {
 	Cluster  string
 	Replica  string // ID of the replica that has this copy
@@ -97,7 +97,7 @@ type reports map[string]time.Time
 func loadReports(dir string) reports {
 	r := reports{}
 	if text, err := os.ReadFile(filepath.Join(dir, "reported.json")); err == nil {
-		json.Unmarshal(text, &r) // without the file, no times are known, which does no harm
+		json.Unmarshal(text, &r) // if the file is missing, the times are unknown, which is harmless
 	}
 	return r
 }

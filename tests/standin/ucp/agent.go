@@ -14,7 +14,7 @@ import (
 const secretFile = "/run/secrets/ucp-state"
 
 // Agent is the task of the services that set up UCP, such as ucp-agent. It creates the containers and volumes that its node needs for its role, and replaces
-// missing ones. Containers and volumes of another installation of UCP, and of a node that leaves the swarm, stay unchanged.
+// missing ones. It does not change the containers and volumes of another installation of UCP, or those of a node that leaves the swarm.
 func Agent([]string) int {
 	untilTold()
 	say, h := logs.New(), local()

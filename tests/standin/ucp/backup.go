@@ -262,7 +262,8 @@ func (s *session) restore() error {
 	return nil
 }
 
-// fill writes the files of a backup to this node's volumes. It leaves out the certificates of nodes and the members of the stores, because these have changed.
+// fill writes the files of a backup to this node's volumes. It leaves out the node certificates and the stores' member lists, because they have changed since
+// the backup.
 func (s *session) fill(st *state, files map[string][]byte) error {
 	labels := map[string]string{labelID: st.ID, labelVersion: st.Version}
 	named := []string{}

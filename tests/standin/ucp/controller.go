@@ -247,7 +247,7 @@ func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// named sends the answer of this node's engine, with the version replaced by that of UCP.
+// named sends the answer of this node's engine, with UCP's version in place of the engine's version.
 func (f *front) named(w http.ResponseWriter, r *http.Request) {
 	var body map[string]any
 	if err := f.Do("GET", r.URL.Path, nil, &body); err != nil {

@@ -98,7 +98,7 @@ func agents() []string {
 	return names
 }
 
-// placement returns the nodes of a service's tasks, as constraints.
+// placement has the constraints that select the nodes for a service's tasks.
 var placement = map[string][]string{
 	"managers": {"node.role==manager"}, "one": {"node.role==manager"}, "workers": {"node.role==worker", "node.platform.os==linux"},
 	"windows": {"node.role==worker", "node.platform.os==windows"},
@@ -188,7 +188,7 @@ type thing struct {
 	Labels map[string]string
 }
 
-// ours returns the containers whose names begin with ucp-, by name.
+// ours returns the containers whose names begin with "ucp-". The key of the map is the name.
 func (h host) ours() (map[string]thing, error) {
 	var list []thing
 	if err := h.Do("GET", "/containers/json?all=1", nil, &list); err != nil {

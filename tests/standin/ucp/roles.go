@@ -81,7 +81,7 @@ func Version() string {
 	return "3.1.4"
 }
 
-// organization returns the owner of a version's images. The map has the first patch release with the owner "mirantis", by minor release of UCP 3
+// organization returns the owner of a version's images. For each minor release of UCP 3, the map has the first patch release whose owner is "mirantis"
 // (https://github.com/Mirantis/launchpad/blob/5eab43277075/pkg/product/mke/config/mke_config.go).
 func organization(version string) string {
 	var major, minor, patch int

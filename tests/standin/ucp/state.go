@@ -63,7 +63,7 @@ func toJSON(v any) []byte {
 	return append(text, '\n')
 }
 
-// volumes has the names of a node's volumes. true: only managers have it.
+// volumes has the names of a node's volumes. The value is true if only managers have the volume.
 var volumes = map[string]bool{
 	"ucp-auth-api-certs": true, "ucp-auth-store-certs": true, "ucp-auth-store-data": true, "ucp-auth-worker-certs": true,
 	"ucp-auth-worker-data": true, "ucp-client-root-ca": true, "ucp-cluster-root-ca": true, "ucp-controller-client-certs": true,

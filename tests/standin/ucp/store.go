@@ -154,7 +154,7 @@ func (s *store) health() error {
 	return nil
 }
 
-// propose replaces the members, if a majority of the current ones agrees.
+// propose replaces the members, if a majority of the current members agrees.
 func (s *store) propose(members map[string]member) error {
 	if err := s.health(); err != nil {
 		return err
@@ -172,7 +172,7 @@ func (s *store) propose(members map[string]member) error {
 	}
 	for id, m := range members {
 		if _, ok := old.Members[id]; !ok {
-			call(s.client, "PUT", at(m.Addr, s.port, "/members"), next, nil) // an error does no harm, because enrollStore sends it again
+			call(s.client, "PUT", at(m.Addr, s.port, "/members"), next, nil) // an error is harmless, because enrollStore sends the membership again
 		}
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 // upgrades returns whether a call turns into a raw stream: `attach`, or the start of an `exec`.
 func upgrades(r *http.Request) bool { return strings.EqualFold(r.Header.Get("Upgrade"), "tcp") }
 
-// tunnel forwards a raw stream over a separate connection. Each direction is closed separately, because a client without input closes its
-// direction at once, and the output still follows.
+// tunnel forwards a raw stream over a separate connection. It closes each direction separately. A client without input closes its
+// direction at once, but must still receive the output.
 func tunnel(w http.ResponseWriter, r *http.Request, path string, dial func() (net.Conn, error)) {
 	back, err := dial()
 	if err != nil {

@@ -15,7 +15,7 @@ local function items(file)
   return r
 end
 
--- Returns what the swarm and a node have, if UCP or DTR is installed: services (answer of GET /services), containers and volumes of the node.
+-- Returns the services (answer of GET /services) of a swarm with UCP or DTR, and the containers and volumes of one node.
 -- file: "ucp-3.8"; registry: "mirantis/"; version: "3.8.10"; role: "manager" or "worker"; id: ID that replaces `ID` in names.
 return function(file, registry, version, role, id)
   local r = { services = list{}, containers = list{}, volumes = list{} }

@@ -238,7 +238,8 @@ func answered(status int, text []byte) *Error {
 	return &Error{status, said.Message}
 }
 
-// Conn is a connection that was upgraded to a raw stream. Read from Reader, which can hold bytes that came with the answer.
+// Conn is a connection that was upgraded to a raw stream. The caller must read from Reader, because its buffer can contain bytes that arrived with the
+// answer.
 type Conn struct {
 	net.Conn
 	Reader *bufio.Reader

@@ -1,4 +1,4 @@
--- The plans of calm.c set the counter `most`. Without it, this rule never applies.
+-- The plans of calm.c set the counter `most`. Without this counter, the rule never applies.
 local function total(w)
   local n = 0
   for name, k in pairs(w.cells) do

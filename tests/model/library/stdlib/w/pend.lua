@@ -1,4 +1,4 @@
--- `done` can confirm that the action has happened, but never that it has not.
+-- `done` can confirm that the action has happened. It can never confirm the opposite.
 return action {
   summary = "Add one. quorate cannot prove that this did not happen",
   inputs = { cell = { type = "string", required = true } },

@@ -1,4 +1,4 @@
--- The team of this site has added this check. A runbook that requires this capability does not begin while DTR and the containers report different replicas.
+-- The team of this site has added this check. If DTR and the containers report different replicas, a runbook that requires this capability does not start.
 
 return capability {
   summary = "DTR reports the same replicas and nodes as their containers",
