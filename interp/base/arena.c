@@ -29,7 +29,7 @@ static void say(const char *s) {
     (void)!write(STDERR_FILENO, s, strlen(s));
 }
 
-/* Does not call abort(), because a core file could contain secrets, and because scripts that start quorate check the exit status. */
+/* Does not call abort(), because a core file could contain secrets. Also, scripts that start quorate need the exit status. */
 void mem_die(const char *why) {
     say("quorate: ");
     say(why);

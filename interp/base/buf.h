@@ -1,7 +1,7 @@
 /* buf.h: a byte buffer that grows up to a limit.
  *
- * data always ends with a NUL that len does not count. In an empty buffer, data is "". If new data would exceed the limit, the buffer keeps its
- * content, sets `over` and ignores further data until buf_clear or buf_done. Code that reads from the network must check `over`. */
+ * data always ends with a NUL that len does not count. In an empty buffer, data is "". If new data would exceed the limit, the buffer keeps its content and
+ * sets `over`. The buffer then ignores further data until buf_clear or buf_done is called. Code that reads from the network must check `over`. */
 #ifndef BASE_BUF_H
 #define BASE_BUF_H
 

@@ -76,7 +76,7 @@ __attribute__((format(printf, 5, 0))) static struct diag *add(struct err *e, str
         return d;
     size_t *n = severity == SEV_ERROR ? &e->nerrors : &e->nwarnings;
     if (++*n > e->max)
-        return d; /* this message is only counted, but callers can still add a hint and notes */
+        return d; /* err counts this message but does not keep it. Callers can still add a hint and notes */
     if (e->last)
         e->last->next = d;
     else

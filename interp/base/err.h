@@ -57,7 +57,7 @@ struct diag *err_warn(struct err *e, struct mark at, const char *code, const cha
 struct diag *err_advise(struct err *e, struct mark at, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 void diag_hint(struct err *e, struct diag *d, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void diag_note(struct err *e, struct diag *d, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-/* If a name is similar to word, sets the hint "did you mean 'x'?". Also adds the note "accepted: a, b, c" with at most 12 names. */
+/* If a name is similar to word, sets the hint "did you mean 'x'?". Also adds the note "accepted: a, b, c", which lists at most 12 names. */
 void diag_accepted(struct err *e, struct diag *d, const char *word, const char *const *names, size_t n);
 /* Like diag_accepted, but the note has all names. */
 void diag_keys(struct err *e, struct diag *d, const char *word, const char *const *names, size_t n);
@@ -73,13 +73,13 @@ void err_render(const struct err *e, struct buf *out);
 /* Appends s with *** in place of secrets. Control characters, invisible characters and invalid UTF-8 become visible (\x1b, \u202e), and each tab
  * becomes a space. Used for text that does not come from quorate. */
 void buf_add_visible(struct buf *b, const char *s, size_t len);
-/* Like buf_add_visible, but for a text with several lines, and shows at most 100 of them. Each line after the first begins with `indent` spaces and
+/* Like buf_add_visible, but for a text with several lines. Appends at most 100 lines. Each line after the first begins with `indent` spaces and
  * ": ". quorate's own lines never begin with ": ", so readers can see that these lines do not come from quorate. */
 void buf_add_lines(struct buf *b, const char *s, size_t len, size_t indent);
 
 struct mark mark_none(void);
 struct mark mark_whole(const struct source *src);
-/* Returns the position of len bytes at offset off. If the line has fewer bytes, the position ends with the line. */
+/* Returns the position of len bytes at offset off. If the line has fewer bytes, the position ends at the end of the line. */
 struct mark mark_at(const struct source *src, size_t off, size_t len);
 /* Copies name and text. */
 struct source *source_new(struct arena *a, const char *name, const char *text, size_t len);

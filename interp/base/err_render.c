@@ -8,7 +8,8 @@
 /* If a quoted line has more than `window` bytes, only about `window` bytes are shown. The shown part begins about `before_mark` bytes before the
  * mark, or at the start of the line. */
 enum { window = 120, before_mark = 60 };
-enum { max_lines = 100, continued = 6 }; /* max_lines: how many lines of a text are shown. continued: the indentation of a message's lines after the first */
+/* max_lines: quorate shows at most this many lines of a text. continued: the indentation of a message's lines after the first. */
+enum { max_lines = 100, continued = 6 };
 
 /* Appends s and makes hidden characters (see utf8_hidden) and invalid bytes visible. The caller must have masked the secrets. */
 static void add_shown(struct buf *b, const char *s, size_t len) {

@@ -28,7 +28,7 @@ static struct {
     size_t longest;   /* bytes of the longest form */
     size_t shortest;  /* bytes of the shortest secret that is not a line */
     bool spaces;      /* whether a secret contains a space, which HTML forms write as + (https://url.spec.whatwg.org/#urlencoded-serializing) */
-    size_t nlimited, limited_used; /* how many secrets and bytes count for the limits of hooks */
+    size_t nlimited, limited_used; /* the secrets and bytes that count towards the limits of hooks */
 } all;
 
 /* ---- memory that is neither swapped out nor dumped ---- */
@@ -87,7 +87,7 @@ static void add_base64(const char *s, size_t len, char *room) {
         }
 }
 
-/* Adds the secret with each `what` replaced by `with`. Used for quotes that were escaped inside a quoted text. */
+/* Adds a copy of the secret that has `with` in place of each `what`. This form occurs if a program escapes the quotes in the secret. */
 static void add_replaced(const char *s, size_t len, char what, const char *with, char *room) {
     size_t n = 0;
     for (size_t i = 0; i < len; i++)
@@ -122,7 +122,7 @@ static size_t in_json(const char *s, size_t len, bool go, char *out) {
 }
 
 static void add_base64_of_json(const char *s, size_t len, char *room) {
-    char *json = room + 9 * len; /* `room` begins with the base64 form. JSON has at most 6 * len bytes, so its base64 form has at most 8 * len */
+    char *json = room + 9 * len; /* `room` begins with the base64 form. The JSON needs at most 6 * len bytes, and its base64 form 8 * len bytes */
     for (int go = 0; go < 2; go++) {
         const size_t n = in_json(s, len, go, json);
         if (n != len)
@@ -255,7 +255,7 @@ bool redact_add(const char *secret, size_t len, const char **ret_why) {
                : len > REDACT_MAX ? "a secret can have at most 32 KiB"
                                   : NULL;
     if (!*ret_why && (!keep(secret, len, false) || (memchr(secret, '\n', len) && !keep_lines(secret, len))))
-        *ret_why = "quorate can hide at most 4096 secrets, with 128 KiB in total; if a secret has several lines, each line counts, too";
+        *ret_why = "quorate can hide at most 4096 secrets, with 128 KiB in total. If a secret has several lines, each line counts, too";
     return !*ret_why;
 }
 
@@ -264,12 +264,12 @@ bool redact_add_limited(const char *secret, size_t len, const char **ret_why) {
     trim(&secret, &len);
     *ret_why = len < limited_min ? "a hook's secret must have at least 8 bytes, because a shorter one could be an ordinary word of the log"
                : all.nlimited >= limited_secrets || (memchr(secret, '\n', len) ? 2 : 1) * len > limited_bytes - all.limited_used
-                   ? "hooks can hide at most 1024 secrets, with 32 KiB in total; if a secret has several lines, each line counts, too"
+                   ? "hooks can hide at most 1024 secrets, with 32 KiB in total. If a secret has several lines, each line counts, too"
                    : NULL;
     if (*ret_why)
         return false; /* also refuse a value that is registered already. Otherwise, hooks could find secrets by guessing */
     const bool ok = redact_add(secret, len, ret_why);
-    /* A value that is registered already also counts towards the limit. Otherwise, a hook could use the remaining limit to test a guessed secret. */
+    /* A value counts towards the limit even if it is registered already. Otherwise, a hook could use the remaining limit to test a guessed secret. */
     all.nlimited += all.n > n ? all.n - n : 1;
     all.limited_used += all.used > used ? all.used - used : len;
     return ok;

@@ -5,14 +5,14 @@
  *   - the value itself, also with quotes escaped as in shell commands and YAML, and with U+FFFD in place of invalid UTF-8
  *   - its base64 form in both alphabets and at all three offsets, also if the value was inside a JSON text before the encoding
  *   - its hexadecimal digits
- *   - each of these after URL encoding, backslash escapes (JSON, C, the shell, quorate's own \x0a) or XML character references, or after two of these
- *     encodings
+ *   - each form above after one or two of these encodings: URL encoding, backslash escapes (JSON, C, the shell, quorate's own \x0a) and XML
+ *     character references
  *   - its hexadecimal digits in groups, as in a hex dump
  * Logs arrive line by line. So if a secret has several lines, each line with at least 8 bytes is masked, too. The BEGIN and END lines of PEM files are
  * not masked.
  *
- * Cost: an Aho-Corasick automaton reads each byte of a text once. If the text contains escapes or hex dumps, the automaton also reads the decoded
- * text, once for each kind of escape, for each pair of nested kinds, and for each dump.
+ * Cost: an Aho-Corasick automaton reads each byte of a text once. If the text contains escapes or hex dumps, the automaton also reads the decoded text. It
+ * makes one pass for each kind of escape, for each pair of nested kinds, and for each dump.
  *
  * The table of secrets is global. If there were several tables, one of them could lack a secret, which would then be printed. No lock protects the
  * table, so only the thread of the event loop may use it. If the system allows it, the memory with the secrets is not swapped out and not written to
@@ -37,7 +37,7 @@ bool redact_add(const char *secret, size_t len, const char **ret_why);
 /* Like redact_add, but for secrets from hooks. Refuses values below 8 bytes, which could be ordinary words. Limits the number and the total size of
  * secrets from hooks, so that hooks cannot mask the whole log. */
 bool redact_add_limited(const char *secret, size_t len, const char **ret_why);
-/* Registers the password in a URL. quorate refuses URLs with a password, and the error message quotes the URL. */
+/* Registers the password in a URL as a secret. quorate refuses URLs with a password, but the error message quotes the URL. */
 void redact_url(const char *url);
 /* Whether any secret is registered. If no secret is registered, callers need not copy their text. */
 bool redact_any(void);
@@ -47,12 +47,12 @@ bool redact_found(const char *text, size_t len);
 void redact_text(const char *text, size_t len, struct buf *out);
 /* Returns a copy of the text with masked secrets, or `text` itself if it contains no secret. */
 const char *redact_str(struct arena *a, const char *text);
-/* For callers that process a stream in pieces. A secret may begin at the end of text and continue in the next piece. Returns how many bytes at the end of text
- * may belong to this secret. The caller must put these bytes before the next piece, or drop them. Adjacent secrets cannot make the result longer than
- * 6 * redact_longest() + 16. */
+/* This function is for callers that process a stream in pieces. A secret may begin at the end of text and continue in the next piece. Returns how many bytes at
+ * the end of text may belong to this secret. The caller must put these bytes before the next piece, or drop them. Even with adjacent secrets, the result is at
+ * most 6 * redact_longest() + 16. */
 size_t redact_tail(const char *text, size_t len);
-/* Appends the next piece of a stream until b has b->max bytes. When b is full, further calls append nothing. If the stream does not fit into b, b does
- * not end with a part of a secret. */
+/* Appends the next piece of a stream until b has b->max bytes. When b is full, further calls append nothing. If the stream is too long for b, this function
+ * never cuts it in the middle of a secret. */
 void redact_keep(struct buf *b, const char *text, size_t len);
 /* The length in bytes of the longest form of any secret, without escapes. */
 size_t redact_longest(void);

@@ -243,8 +243,8 @@ static unsigned kind_of(char c) {
     return in_dump[(unsigned char)c];
 }
 
-/* Returns the start of the next `least` bytes that can all belong to a dump. The search checks the last of these bytes first, so most of the text is
- * never read. */
+/* Finds the next `least` bytes in a row that can all belong to a dump, and returns their start. The search checks the last of these bytes first, so most of the
+ * text is never read. */
 static size_t next_run(const char *text, size_t len, size_t at, size_t least, bool open) {
     while (at < len && (open || len - at >= least)) {
         const size_t end = len - at < least ? len : at + least;

@@ -10,7 +10,7 @@
 struct redact_node {
     uint32_t child, sibling; /* the first child and the next sibling in the trie; 0: none */
     uint32_t fail;           /* the failure link: the longest proper suffix of this node's text that is in the trie */
-    uint32_t term;           /* the output link: the longest pattern with which this node's text ends, or 0 */
+    uint32_t term;           /* the output link: the longest pattern that is a suffix of this node's text, or 0 */
     uint32_t depth;
     unsigned char byte, edges;
     bool ends;               /* this node's text is a pattern */
@@ -60,13 +60,14 @@ char redact_escape_char(enum redact_escape e);
  * from->len bytes, and pos for from->len + 1 entries. Returns the length of the decoded text. */
 size_t redact_decode(enum redact_escape e, const struct redact_view *from, char *text, size_t *pos);
 
-/* Groups of hex digits, separated by one or two spaces or colons, as in the output of xxd(1), od(1), hexdump(1) and `openssl x509 -text`. */
+/* A dump consists of groups of hex digits. The groups are separated by one or two spaces or colons, as in the output of xxd(1), od(1), hexdump(1) and
+ * `openssl x509 -text`. */
 struct redact_dump {
     size_t from, to, digits;
     bool open; /* the dump reaches the end of the text and may continue in the next piece */
 };
-/* Finds the next dump after d->to. A dump has at least two groups and at least `least` digits. With `open`, a shorter dump at the end of the text is
- * found, too. Returns false if there is no further dump. */
+/* Finds the next dump after d->to. A dump has at least two groups and at least `least` digits. If `open` is true, also finds a shorter dump at the end of the
+ * text. Returns false if there is no further dump. */
 bool redact_dump_next(const char *text, size_t len, size_t least, bool open, struct redact_dump *d);
 /* Stores the digits of a dump in `digits`, and their positions in `pos`. digits needs room for d->digits bytes, and pos for d->digits + 1
  * entries. */

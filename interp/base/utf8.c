@@ -49,7 +49,7 @@ static uint32_t unit_at(const unsigned char *s, bool big) {
     return big ? (uint32_t)s[0] << 8 | s[1] : (uint32_t)s[1] << 8 | s[0];
 }
 
-/* Whether a text without a byte-order mark begins like UTF-16: its first two characters are ASCII. Other texts with NUL bytes do not count as UTF-16. */
+/* Whether a text without a byte order mark begins with two ASCII characters in UTF-16. Other texts with NUL bytes do not count as UTF-16. */
 static bool begins_in_ascii(const unsigned char *s, size_t len, bool big) {
     for (size_t i = 0; i < len && i < 4; i += 2)
         if (!unit_at(s + i, big) || unit_at(s + i, big) >= 0x80)

@@ -8,20 +8,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Returns the length in bytes of the character at s (len > 0) and stores its code point. Returns 0 if the bytes are not valid UTF-8. Overlong
- * forms, surrogates and characters that are cut off at the end are not valid. */
+/* Returns the length in bytes of the character at s (len > 0) and stores its code point. Returns 0 if the bytes are not valid UTF-8. Overlong forms, surrogates
+ * and incomplete characters are not valid. */
 size_t utf8_decode(const char *s, size_t len, uint32_t *ret);
 
 /* Stores the character c as UTF-8, without a NUL byte at the end, and returns its length in bytes. */
 size_t utf8_encode(uint32_t c, char ret[4]);
 
 /* If the text is UTF-16, appends it as UTF-8 to out and returns true. UTF-16 begins with a byte order mark, or with two ASCII characters, each with a zero
- * byte. YAML requires only one ASCII character (https://yaml.org/spec/1.2.2/#52-character-encodings), but files that are not UTF-16 can also begin with one
- * ASCII character and a zero byte. Returns false and appends nothing if the text has another encoding or is damaged. */
+ * byte. YAML requires only one ASCII character (https://yaml.org/spec/1.2.2/#52-character-encodings). quorate requires two, because other files can also begin
+ * with one ASCII character and a zero byte. Returns false and appends nothing if the text has another encoding or is damaged. */
 bool utf8_from_utf16(const char *s, size_t len, struct buf *out);
 
-/* Some characters look like a space or a quote, but have no meaning in YAML and Lua. Returns the name of one of these characters, such as "a non-breaking space
- * (U+00A0)". Returns NULL for other characters. *ret_use is the character to use instead. Word processors and web pages write these characters. */
+/* Some characters look like a space or a quote, but have no meaning in YAML and Lua. If c is one of these characters, returns its name, such as "a non-breaking
+ * space (U+00A0)". Returns NULL for other characters. *ret_use is the character to use instead. These characters often come from word processors and web
+ * pages. */
 const char *utf8_lookalike(uint32_t c, const char **ret_use);
 bool utf8_is_quote(uint32_t c); /* whether c is a typographic quote */
 

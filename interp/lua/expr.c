@@ -114,8 +114,8 @@ struct eval {
     struct model *model;
 };
 
-/* Returns the expression as a return statement, and adds () after each capability and finding without (), as in `swarm.quorum and …`. Otherwise, the condition
- * would test the function itself, which is always true. */
+/* Returns the expression as a return statement. An expression can name a capability or a finding without (), as in `swarm.quorum and …`. This function adds the
+ * (), because the condition would otherwise test the function itself, which is always true. */
 static const char *with_calls(struct eval *v) {
     const struct expr *e = v->e;
     struct library *lib = v->sandbox->lib;

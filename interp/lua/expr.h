@@ -1,7 +1,7 @@
 /* expr.h: Lua expressions and ${{ … }} templates.
  *
  * The references of an expression are chains of names, such as inputs.x, state.swarm.quorum.held, steps.join.outputs.id, item.name and
- * swarm.best_survivor(…). References are found in the tokens, without running the expression. Chains that begin with a local name, such as a
+ * swarm.best_survivor(…). quorate finds the references in the tokens, without running the expression. Chains that begin with a local name, such as a
  * parameter of a function, are not references. */
 #ifndef LUA_EXPR_H
 #define LUA_EXPR_H
@@ -27,8 +27,8 @@ struct expr {
     int ref; /* registry reference of the compiled function. 0: the expression was not evaluated yet */
 };
 
-/* Finds the references of an expression and checks its syntax, without running it. Errors have the code expr-syntax, with hints for syntax of other
- * languages, such as != and null. sandbox must not be NULL. */
+/* Finds the references of an expression and checks its syntax, without running it. Errors have the code expr-syntax. They have a hint if the expression uses
+ * syntax of other languages, such as != and null. sandbox must not be NULL. */
 bool expr_parse(struct sandbox *sandbox, struct arena *a, const char *text, struct mark at, struct expr **ret, struct err *err);
 
 /* A template is a value of a runbook whose strings may contain ${{ … }}, also inside maps and lists. */
@@ -38,7 +38,7 @@ bool tmpl_is_const(const struct tmpl *t);         /* whether the template has no
 const struct val *tmpl_source(const struct tmpl *t); /* the original value, with its ${{ … }} */
 /* Returns the template of the value under a key. Returns NULL if t is not a map or does not have the key. */
 const struct tmpl *tmpl_at(const struct tmpl *t, const char *key);
-/* If the template is a string with only one ${{ … }}, returns its expression. Otherwise returns NULL. */
+/* If the template consists of exactly one ${{ … }}, returns its expression. Otherwise returns NULL. */
 const struct expr *tmpl_expr(const struct tmpl *t);
 /* Calls fn for each expression in the template. */
 void tmpl_each(const struct tmpl *t, void (*fn)(void *ud, const struct expr *e), void *ud);
@@ -65,9 +65,9 @@ struct model *expr_state(struct sandbox *sandbox, const struct expr *e, const st
 /* Evaluates a condition. A result that is not a boolean is an error with the code not-boolean. */
 enum call_result expr_test(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct arena *a, bool *ret, struct call_signal *sig,
                            struct err *err);
-/* Evaluates a template. A string that is only one ${{ … }} keeps the type of its value. The parts of other strings are joined as text, with maps and
- * lists as JSON. If one part is secret, the whole text is secret. With keep_unknown, a string with an unknown part becomes val_unknown, and the
- * result is still CALL_OK. */
+/* Evaluates a template. If a string consists of exactly one ${{ … }}, the result has the type of the expression's value. The parts of other strings are joined
+ * as text, with maps and lists as JSON. If one part is secret, the whole text is secret. With keep_unknown, a string with an unknown part becomes val_unknown,
+ * and the result is still CALL_OK. */
 enum call_result tmpl_eval(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, bool keep_unknown, struct arena *a,
                            const struct val **ret, struct call_signal *sig, struct err *err);
 /* Returns the text of a template for messages. Each ${{ … }} becomes its value. If the value is unknown, unobserved or nil, or if the evaluation fails,

@@ -16,8 +16,8 @@ static int by_name(const void *a, const void *b) {
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Reports an unknown name. Suggests similar names of the same family, or of all families if the family is unknown. If some of these definitions have
- * the wanted kind, suggests only their names. */
+/* Reports an unknown name. Suggests similar names of the same family, or of all families if the family is unknown. If definitions of the wanted kind are among
+ * them, suggests only these definitions. */
 static void unknown(struct library *lib, const char *name, enum def_kind kind, struct mark at, struct err *err) {
     struct diag *d = err_add(err, at, arena_printf(err->arena, "unknown-%s", def_kind_name(kind)), "unknown %s '%s'", def_kind_name(kind), name);
     const char *dot = strchr(name, '.');
@@ -43,8 +43,8 @@ enum reader reader_at(const struct library *lib, struct mark at) {
     return at.src && files_has_embedded(lib->files, at.src) ? READER_SHIPPED : READER_SITE;
 }
 
-/* Adds the warnings about a definition to err, unless the previous call has added them to the same err. quorate does not print every struct err, so each new
- * struct err gets the warnings again. */
+/* Adds the warnings about a definition to err, unless the previous call has added the warnings to the same err. quorate does not print every struct err, so
+ * each new struct err gets the warnings again. */
 static void warn(struct entry *e, struct mark at, struct err *err) {
     if (e->warned == err)
         return;
@@ -65,7 +65,7 @@ static const struct def *get(struct library *lib, struct entry *e, enum def_kind
         if (err->nerrors == before)
             err_add(err, at, "broken-definition", "'%s' cannot be loaded", e->name);
         else if (since != err->last && at.src)
-            err_while(err, since, "while loading %s, which %s:%u names", e->name, at.src->name, at.line);
+            err_while(err, since, "while loading %s, which is used in %s:%u", e->name, at.src->name, at.line);
         return NULL;
     }
     if (d->kind != kind) {

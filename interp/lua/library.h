@@ -1,5 +1,4 @@
-/* library.h: the library has the actions, probes, rules, events, capabilities, findings and functions that are
- * defined in Lua files.
+/* library.h: the library. It consists of Lua files that define actions, probes, rules, events, capabilities, findings and functions.
  *
  * Files, with names as in value/files.h:
  *   stdlib/swarm/actions/leave.lua    the action swarm.leave
@@ -8,13 +7,13 @@
  *                                     `functions.best_survivor = func {`. A module can have any name, and returns the table with its definitions
  *   stdlib/swarm/leave.lua            the definition swarm.leave, of any kind. Used by sites
  *   stdlib/replica_id.lua             the definition hooks.replica_id
- *   stdlib/swarm/lib.lua              helper functions. Files of the family call them with `lib`, and other files with library "swarm"
+ *   stdlib/swarm/lib.lua              helper functions. Files of the family call them through `lib`. Other files use library "swarm"
  *   stdlib/old_names.lua              the old and the current names of shipped definitions
  *
  * A definition is loaded when it is first needed. Lua files and expressions call functions and capabilities by name (swarm.best_survivor).
  *
- * A site can have a definition with the same name as a shipped definition. If both exist, the files of the site and the commands use the site's
- * definition, and quorate prints a warning. If a family has shipped files, shipped files use only its shipped definitions.
+ * A site can have a definition with the same name as a shipped definition. If both exist, the commands and the site's files use the site's
+ * definition, and quorate prints a warning. In a family that quorate ships, shipped files use only shipped definitions.
  * Otherwise, shipped files could pass all their permissions to the site's definition. */
 #ifndef LUA_LIBRARY_H
 #define LUA_LIBRARY_H
@@ -32,7 +31,7 @@ enum def_fn {
     FN_BEFORE,  /* action: before(state, with) → value that is recorded before the action, for `done` */
     FN_DONE,    /* action: done(state, with, before) → outputs | false | "pending" */
     FN_ATTESTS, /* action: attests(state, with) → {member = "reason"}: members that must be attested before the action */
-    FN_FOLLOW,  /* action: follow(ctx, with): called by `resume`, waits until the work that the action had started has ended */
+    FN_FOLLOW,  /* action: follow(ctx, with): waits for the end of the work that the action had started. `resume` calls this function */
     FN_IMAGES,  /* action: images(state, with) → {node = image or list}: the images from which the action starts containers */
     FN_HOLDS,   /* capability: holds(state) → boolean or nil[, "why not"] */
     FN_NEVER,   /* rule: never(state, before, by) → message or nothing; by: "step" or "event" */
@@ -71,10 +70,10 @@ struct library *library_new(struct arena *a, struct sandbox *sandbox, const stru
 /* Returns a definition, and loads it if necessary. `at` is the position of the name. If this position is in a shipped file, returns the definition
  * that shipped files use. Returns NULL and adds an error if the name is unknown, if the file cannot be loaded, or if the definition has another kind. */
 const struct def *library_get(struct library *lib, const char *name, enum def_kind kind, struct mark at, struct err *err);
-/* Returns a capability or a finding. Expressions can use both as conditions, as in `swarm.quorum`. Returns NULL if the name is neither of them. */
+/* Returns a capability or a finding. Expressions can use both as conditions, as in `swarm.quorum`. Returns NULL for other names. */
 const struct def *library_condition(struct library *lib, const char *name, struct mark at);
-/* Stores all definitions of a kind in *ret, sorted by name. Loads only the files that can contain definitions of this kind. If some definitions cannot be
- * loaded, returns false, and *ret has the others. */
+/* Stores all definitions of a kind in *ret, sorted by name. Loads only the files that can contain definitions of this kind. If a definition cannot be loaded,
+ * returns false. *ret then has the definitions that could be loaded. */
 bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *const **ret, size_t *ret_n, struct err *err);
 /* Whether a definition has this name, or had it in an older release. Does not load the definition. */
 bool library_has(const struct library *lib, const char *name);
@@ -82,7 +81,7 @@ bool library_has(const struct library *lib, const char *name);
  * families. */
 size_t library_names(const struct library *lib, const char *family, const char *const **ret);
 bool library_is_family(const struct library *lib, const char *name);
-/* Stores a digest of all files that were loaded so far, and of their names, as 64 hex digits and a NUL. */
+/* Stores a digest of the names and contents of all files that were loaded so far. The digest has 64 hex digits and ends with a NUL. */
 void library_digest(const struct library *lib, char ret[65]);
 /* Returns a map with the digest of each loaded file, sorted by name. */
 const struct val *library_files(const struct library *lib, struct arena *a);
@@ -97,8 +96,8 @@ extern const char *const value_type_names[];
 extern const struct field value_types[];
 /* Whether decl.changes contains this part of the state. */
 bool def_changes(const struct def *d, const char *part);
-/* Returns v with the type that `entry`, an entry of decl.inputs, declares. An empty Lua table can be a list or a map, so quorate needs the declared
- * type. */
+/* Returns v with its declared type. `entry` is the declaration, an entry of decl.inputs. An empty Lua table can be a list or a map, so quorate needs the
+ * declared type. */
 const struct val *def_value(struct arena *a, const struct val *entry, const struct val *v);
 
 #endif

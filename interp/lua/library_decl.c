@@ -15,7 +15,7 @@ static const char *const words_on_unknown[] = {"check", "again", "ask", NULL};
     X("list", "a list; on the command line as a,b")                                 \
     X("map", "a map; on the command line as JSON or YAML")                          \
     X("duration", "a time such as 30s, 5m or 1h30m")                                \
-    X("bytes", "a size such as 512MiB or 10GiB. Actions and probes get the number") \
+    X("bytes", "a size such as 512MiB or 10GiB. Lua gets the number of bytes")      \
     X("node", "the name of a node of the site")                                     \
     X("address", "an address such as 10.0.0.1 or host:2377")                        \
     X("path", "the path of a file or folder")                                       \
@@ -31,10 +31,10 @@ const struct field value_types[] = {TYPES(TYPE_FIELD){0}};
 const struct field declared_input_fields[] = {
     {"type", F_STRING, false, "the type of the value (default any)", NULL, value_type_names},
     {"required", F_BOOL, false, "true: the value must be given", NULL, NULL},
-    {"default", F_ANY, false, "the value if none is given", NULL, NULL},
+    {"default", F_ANY, false, "the value if the input is not given", NULL, NULL},
     {"enum", F_LIST, false, "the accepted values", NULL, NULL},
     {"pattern", F_STRING, false, "a POSIX extended regular expression that the whole value must match", NULL, NULL},
-    {"min", F_NUMBER, false, "the smallest number, or the smallest length of a string or list. For a duration: in milliseconds", NULL, NULL},
+    {"min", F_NUMBER, false, "the smallest number, or the smallest length of a string or list. For a duration, the unit is milliseconds", NULL, NULL},
     {"max", F_NUMBER, false, "the largest number or length", NULL, NULL},
     {"items", F_ANY, false, "the type of the items of a list, such as \"string\"", NULL, NULL},
     {"exists", F_BOOL, false, "true: the input is the path of a file that the action reads on the operator's machine. A plan checks that the file can be read", NULL, NULL},
@@ -56,14 +56,14 @@ const struct field schema_fields[] = {
     {"items", F_ANY, false, "the type of the items of a list. Only for `quorate doc`. To check the type, use `of`", NULL, NULL},
     {"description", F_STRING, false, "the meaning of the value", NULL, NULL},
     {"unit", F_STRING, false, "the unit of a number. Only for `quorate doc`", NULL, NULL},
-    {"evidence", F_BOOL, false, "true: the value is a text for people, so it is not compared with the prediction", NULL, NULL},
-    {"moves", F_BOOL, false, "true: the cluster changes this value by itself, so it is not compared with the prediction", NULL, NULL},
+    {"evidence", F_BOOL, false, "true: the value is a text for people, so quorate does not compare it with the prediction", NULL, NULL},
+    {"moves", F_BOOL, false, "true: the value can change without an action, so quorate does not compare it with the prediction", NULL, NULL},
     {0},
 };
 
 #define COMMON                                                                                                                                  \
     {"summary", F_STRING, false, "the purpose, in one line", NULL, NULL}, {"description", F_STRING, false, "details", NULL, NULL},              \
-    {"why", F_STRING, false, "the reasons for this solution", NULL, NULL}, {"see", F_LIST | F_STRING, false, "related names", NULL, NULL}
+    {"why", F_STRING, false, "the reasons for the design of this definition", NULL, NULL}, {"see", F_LIST | F_STRING, false, "related names", NULL, NULL}
 #define INPUTS {"inputs", F_MAP, false, "the inputs that `with` can set, as NAME = { type = …, … }. See quorate doc input", NULL, NULL}
 
 static const struct field action_fields[] = {
@@ -75,7 +75,7 @@ static const struct field action_fields[] = {
     {"changes", F_LIST, false, "the parts of the state that the action changes. quorate probes them again after the action", NULL, NULL},
     {"destroys", F_STRING, false, "the data that the action destroys. quorate asks for approval before the action", NULL, NULL},
     {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
-    {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. For the approval, quorate asks for the name of the site", NULL, NULL},
+    {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. To approve the action, the operator must type the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
      "again: repeat the action. ask: ask the operator. The default is check for actions with `done`, and ask for other actions", NULL, words_on_unknown},
     {"membership", F_STRING, false, "a name such as swarm. Actions with the same `membership` never run at the same time", NULL, NULL},
@@ -114,7 +114,7 @@ static const struct field rule_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the rule reads. If a runbook does not probe all these parts, the rule is not checked", NULL, NULL},
     {"never", F_ANY, false, "function(state, before, by): returns the problem with the change from `before` to `state`, or nothing. "
      "`by` is \"step\" or \"event\"", NULL, NULL},
-    {"harm", F_STRING, false, "the harm if the rule is broken, such as: two swarms. If a plan cannot cause this harm, the plan has a note about this", NULL, NULL},
+    {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two swarms\". If no explored path leads to this harm, the plan says so", NULL, NULL},
     {"finally", F_ANY, false, "function(state): returns the problem that is left at the end of a run, or nothing", NULL, NULL},
     {0},
 };
@@ -124,7 +124,8 @@ static const struct field event_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the event reads", NULL, NULL},
     {"when", F_ANY, true, "function(state): returns whether the event can happen, or a list of the ways in which it can happen. "
      "state.attested has the members that cannot return. An optional second result has one list for each way. "
-     "This list has the kind of the way, and then other names of the objects that the way changes. quorate explores only a few ways of each kind", NULL, NULL},
+     "The first item of this list is a kind. Ways of the same kind differ only in their names, so quorate explores only a few of them. "
+     "The other items are further names of the changed objects", NULL, NULL},
     {"effect", F_ANY, true, "function(state, way, before): changes `state`, which is a copy. `before` is the state before the change", NULL, NULL},
     {0},
 };
@@ -132,7 +133,8 @@ static const struct field event_fields[] = {
 static const struct field capability_fields[] = {
     COMMON,
     {"needs", F_LIST, false, "the parts of the state that the capability reads", NULL, NULL},
-    {"holds", F_ANY, true, "function(state): returns true, or false and the reason. If the cluster does not have this product and does not need it, returns nil and the reason", NULL, NULL},
+    {"holds", F_ANY, true, "function(state): returns true, or false and the reason. "
+     "Returns nil and the reason if the capability belongs to a product that the cluster neither has nor needs", NULL, NULL},
     {0},
 };
 
@@ -144,8 +146,8 @@ static const struct field finding_fields[] = {
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},
     {"when", F_ANY, true, "function(state, now): returns a list with an entry for each cause that it finds, or nothing. `now` is a time such as "
      "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do), "
-     "`fix` = { runbook = NAME, inputs = { … } } (or a list of fixes; quorate uses the first fix that applies), "
-     "and `severity`, if it differs from that of the finding. An optional second result is a list of "
+     "`fix` = { runbook = NAME, inputs = { … } } and `severity` (default: the severity of the finding). "
+     "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "
      "texts about facts that could not be checked", NULL, NULL},
     {0},
 };
@@ -232,8 +234,8 @@ static const struct val *at_key(struct decl *d, const struct val *v) {
     return val_marked(d->a, m, at);
 }
 
-/* Returns the entry without keys that have no effect. Inputs can have keys that only schemas use, and schemas can have keys that only inputs use,
- * because version 0.1.0 accepted them. */
+/* Returns the entry without keys that have no effect. Version 0.1.0 accepted the keys of schemas in inputs, and the keys of inputs in schemas. So these keys
+ * are not errors. */
 static const struct val *without_idle(struct decl *d, const struct val *entry, const struct field *fields, const char *what) {
     const struct field *others = fields == schema_fields ? declared_input_fields : schema_fields;
     struct val *m = val_map_new(d->a);
@@ -287,7 +289,7 @@ static bool check_entry(struct decl *d, const struct val *entry, const struct fi
     return ok;
 }
 
-/* `describe` can contain inputs as ${NAME}. Reports other forms, which would be printed unchanged or as an empty text. */
+/* `describe` can contain inputs as ${NAME}. Reports placeholders of other forms, because quorate would print them unchanged or as an empty text. */
 static void check_describe(struct decl *d, const struct val *decl) {
     static const char *const key = "describe";
     const struct val *inputs = val_get(decl, "inputs");

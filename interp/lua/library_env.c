@@ -102,7 +102,8 @@ static int family_index(lua_State *L) {
         lua_pushlightuserdata(L, (void *)d);
         lua_pushcclosure(L, call_condition, 1);
     } else
-        return luaL_error(L, "'%s' is %s %s, which cannot be called here", name, def_kind_article(d->kind), def_kind_name(d->kind));
+        return luaL_error(L, "'%s' is %s %s, but only functions, capabilities and findings can be called", name, def_kind_article(d->kind),
+                          def_kind_name(d->kind));
     lua_pushvalue(L, 2);
     lua_pushvalue(L, -2);
     lua_rawset(L, 3);
@@ -155,7 +156,7 @@ static int steps_index(lua_State *L) {
     lua_pop(L, 1);
     const struct val *v = s->step(s->ud, b->scope_arena, id);
     if (!v)
-        return luaL_error(L, "the result of a step '%s' cannot be read here", id);
+        return luaL_error(L, "the result of the step '%s' cannot be read here", id);
     lval_push(L, v);
     view_read(L);
     lua_pushvalue(L, -1);
@@ -210,7 +211,7 @@ static bool push_scope_name(lua_State *L, const char *name) {
         (s->lasting ? push_lasting_value : lval_push)(L, v[i]);
         view_read(L);
     } else
-        luaL_error(L, i == 4 || i == 5 ? "'%s' does not exist here: only steps with for_each or try_each and their inner steps can read it"
+        luaL_error(L, i == 4 || i == 5 ? "'%s' does not exist here: it exists only inside a step with for_each or try_each"
                                        : "'%s' cannot be read here", name);
     lua_pushvalue(L, -1);
     lua_setfield(L, -3, name);
@@ -220,7 +221,7 @@ static bool push_scope_name(lua_State *L, const char *name) {
 
 /* --- environments --- */
 
-/* Must be called by env_index, because it reads the upvalues of env_index. */
+/* This function reads the upvalues of env_index, so only env_index may call it. */
 static int unknown_name(lua_State *L, const char *name) {
     struct sandbox *b = sandbox_of(L);
     const char *names[160];

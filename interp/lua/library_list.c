@@ -86,7 +86,7 @@ static bool returns_one_definition(const struct source *src) {
     return false;
 }
 
-/* Adds the definitions of a module. Returns false if the file is not a module, but has only one definition. */
+/* Adds the definitions of a module. Returns false if the file is a single definition instead of a module. */
 static bool list_module(struct library *lib, const char *family, const char *file) {
     const struct source *src = read_quietly(lib, file);
     if (!src || returns_one_definition(src))

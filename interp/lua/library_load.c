@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* Loads definitions from files. A definition is loaded when its name is first used, which can be in the middle of an expression. So L can be any
+/* Loads definitions from files. A definition is loaded when its name is first used. This can happen in the middle of an expression. So L can be any
  * Lua thread of the sandbox. */
 
 struct load {
@@ -197,7 +197,8 @@ static int load_definition(lua_State *L) {
     return 0;
 }
 
-/* Adds copies of the messages in `why` to err, with warnings as advice. Called for each place that names a definition with errors or warnings. */
+/* Adds copies of the messages in `why` to err, with warnings as advice. If a definition has errors or warnings, quorate calls this function wherever the
+ * definition is used. */
 void tell_again(const struct err *why, struct err *err) {
     for (const struct diag *d = why ? why->first : NULL; d; d = d->next) {
         struct diag *copy = d->severity == SEV_ERROR ? err_add(err, d->mark, d->code, "%s", d->message) : err_advise(err, d->mark, d->code, "%s", d->message);
@@ -330,8 +331,8 @@ const struct def *entry_find(struct library *lib, lua_State *L, struct entry *e)
     return d;
 }
 
-/* Chooses between the site's lib.lua and the shipped lib.lua. Files of the site get the site's lib.lua, if it exists. In a family with shipped files,
- * shipped files never get the site's lib.lua, because they pass a ctx with all permissions to the functions of lib.lua. */
+/* Chooses between the site's lib.lua and the shipped lib.lua. Files of the site get the site's lib.lua, if it exists. In a family that quorate ships, shipped
+ * files never get the site's lib.lua. The reason is that shipped files pass a ctx with all permissions to the functions of lib.lua. */
 static struct helpers *helpers_for(struct family *f, enum reader reader) {
     struct helpers *own = &f->lib[READER_SITE], *shipped = &f->lib[READER_SHIPPED];
     return own->file && (reader == READER_SITE || !f->shipped) ? own : shipped;

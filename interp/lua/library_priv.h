@@ -27,12 +27,12 @@ struct entry { /* a definition, which may not be loaded yet */
     size_t at, len;                   /* position of the text of the definition in the module */
     enum load_state state;
     struct def *def;
-    struct err *why;          /* errors and warnings from loading, which are repeated for each place that names the definition */
+    struct err *why;          /* errors and warnings from loading. quorate repeats them wherever the definition is used */
     const struct err *warned; /* the last struct err to which the warnings were added */
 };
 
-/* The kind of file that looks up a name. If the site and quorate both have a definition with this name, files of the site get the site's definition,
- * and shipped files get the shipped definition. */
+/* The kind of file that looks up a name. The site and quorate can both have a definition with this name. Files of the site then get the site's definition, and
+ * shipped files get the shipped definition. */
 enum reader { READER_SITE, READER_SHIPPED, READERS };
 
 struct helpers { /* a lib.lua */
@@ -66,7 +66,7 @@ void library_list(struct library *lib); /* only the first call has an effect */
 struct entry *library_entry(const struct library *lib, const char *name, enum reader reader); /* NULL if this reader cannot use a definition with this name */
 struct family *library_family(const struct library *lib, const char *name);
 
-/* library.c: READER_SHIPPED if the position is in a shipped file */
+/* library.c: returns READER_SHIPPED if the position is in a shipped file */
 enum reader reader_at(const struct library *lib, struct mark at);
 
 /* library_load.c */

@@ -361,8 +361,9 @@ static void push_arg(lua_State *L, const struct val *v) {
     lua_replace(L, -2);
 }
 
-/* Pushes the state for a pure function. If m->plain is set, pushes the table itself. Otherwise, pushes a read-only view, which costs one object for
- * each table that is read. A plain state has no values that raise signals, and the caller hashes the state again to detect changes. */
+/* Pushes the state for a pure function. If m->plain is set, pushes the table itself. Otherwise, pushes a read-only view. A view allocates one object for each
+ * table that the function reads. A plain state needs no view, because none of its values raises a signal. The caller hashes the state again to detect
+ * changes. */
 static void push_state(lua_State *L, const struct model *m) {
     if (!m) {
         lua_pushnil(L);
@@ -472,7 +473,8 @@ bool model_rule(const struct model *m, const struct model *before, const struct 
     case CALL_OK:
         break;
     case CALL_UNKNOWN:
-        err_warn(err, mark_whole(rule->src), "rule-unjudged", "quorate cannot check the rule %s, because it reads %s, which is not known", rule->name, sig.text);
+        err_warn(err, mark_whole(rule->src), "rule-unjudged", "quorate cannot check the rule %s, because the rule reads the unknown value %s",
+                 rule->name, sig.text);
         return true;
     case CALL_UNOBSERVED:
         err_warn(err, mark_whole(rule->src), "rule-unjudged", "quorate cannot check the rule %s: %s", rule->name, sig.text);

@@ -1,6 +1,7 @@
 #include "lua/sandbox_priv.h"
 
-/* A draft is a table with a metatable and at most two entries. Their keys are the addresses of `original` and `changes`. Scripts cannot create these keys. */
+/* A draft is a table with a metatable and at most two entries. The keys of these entries are the addresses of `original` and `changes`. Scripts cannot create
+ * these keys. */
 static const char original, changes;
 /* The table of changes has the assigned values, and the copies of all tables that were read. As a value, the address of `removed` means nil. As a key, this
  * address means that an entry was added or removed. */

@@ -93,9 +93,9 @@ void model_hash(const struct model *m, uint64_t ret[2]) {
 
 /* --- cached results of `once` --- */
 
-/* The table `kept` has an entry for each part of a kept model. The entry is true if the part has no
- * unknown or unobserved values and no secrets, otherwise false. When `once` first looks for a result, the entry becomes a table. This table has the boolean at
- * [1], and maps each function to its result. */
+/* The table `kept` has an entry for each part of a kept model. The entry is false if the part contains a secret, an unknown value or an unobserved value.
+ * Otherwise, the entry is true. When `once` first looks for a result, the entry becomes a table. This table has the boolean at [1], and maps each function to
+ * its result. */
 static int do_keep(lua_State *L) {
     const struct model *m = lua_touserdata(L, 1);
     lua_rawgeti(L, LUA_REGISTRYINDEX, m->sandbox->kept);
@@ -134,8 +134,8 @@ bool parts_is_kept(lua_State *L, int idx) {
     return plain;
 }
 
-/* Pushes the table of cached results for the part at idx. The part can be nil. Returns false if results for this value cannot be cached. If the function
- * returns true, it also replaces a view at idx by the table of the part. */
+/* Pushes the table of cached results for the part at idx. The part can be nil. Returns false if results for this value cannot be cached. Otherwise, a view at
+ * idx is replaced by the table of the part. */
 static bool remembered(lua_State *L, int idx) {
     struct sandbox *b = sandbox_of(L);
     const bool view = view_raw(L, idx);
@@ -174,7 +174,7 @@ static bool remembered(lua_State *L, int idx) {
     return true;
 }
 
-/* once(part, fn): returns fn(part). A part of a kept state cannot change, so the result is computed only once, unless it is nil. */
+/* once(part, fn): returns fn(part). A part of a kept state cannot change, so the result is computed only once. A result of nil is not cached. */
 static int f_once(lua_State *L) {
     lua_settop(L, 2);
     luaL_checktype(L, 2, LUA_TFUNCTION);

@@ -8,16 +8,16 @@
 struct model {
     struct sandbox *sandbox;
     int ref;      /* registry reference of the table. 0: a branch to which no effect was applied yet */
-    size_t bytes; /* size of the table when it was copied, which does not count towards the memory limit of scripts */
+    size_t bytes; /* size of the table when it was copied. These bytes do not count towards the memory limit of scripts */
     bool plain;   /* the model was hashed and has no unknown or unobserved values and no secrets, so functions can read it without a view */
     const struct model *from;           /* the model that a branch comes from */
     struct walk_known known;            /* see model_keep */
     struct walk_hash hash;
-    bool fresh;   /* `hash` was computed with the last change, so the next model_hash can return it */
+    bool fresh;   /* `hash` was computed during the last change, so the next model_hash can return it */
 };
 
-/* Runs a function that builds quorate's own structures. The limits of scripts do not apply to this function. If memory runs out, calls mem_none. Any
- * other error is a mistake in quorate and ends the process. */
+/* Runs a function that builds quorate's own structures. The limits of scripts do not apply to this function. If memory runs out, calls mem_none. Any other
+ * error is a bug in quorate and ends the process. */
 void model_trusted(struct sandbox *b, lua_CFunction fn, void *ud);
 
 /* Returns a copy of `from` in which `part` has the value on top of the stack. Returns NULL if the value is not a table. */

@@ -226,8 +226,8 @@ struct check {
 
 static bool check_value(lua_State *L, struct check *c, int depth, struct walk_hash *ret);
 
-/* Replaces the draft on top of the stack by an ordinary table. If nothing was changed, the result is the original, and the function returns false without
- * computing the hash. */
+/* Replaces the draft on top of the stack by an ordinary table. If the draft has no changes, the result is the original table. The function then returns false
+ * and does not compute the hash. */
 static bool check_draft(lua_State *L, struct check *c, int depth, struct walk_hash *ret) {
     const int result = lua_gettop(L), from = result + 1;
     const bool has_changes = draft_unpack(L, result);
@@ -280,8 +280,8 @@ static struct walk_hash check_table(lua_State *L, struct check *c, int depth) {
     return sum;
 }
 
-/* Checks the value on top of the stack, and replaces a draft or a read-only view by a table. The key must be below the value on the stack. Returns
- * whether *ret has the hash (see check_draft). */
+/* Checks the value on top of the stack, and replaces a draft or a read-only view by a table. The key must be below the value on the stack. Returns true if it
+ * has stored the hash in *ret (see check_draft). */
 static bool check_value(lua_State *L, struct check *c, int depth, struct walk_hash *ret) {
     const int type = lua_type(L, -1);
     if (++c->nodes > max_nodes)

@@ -85,7 +85,7 @@ void opaque_raise(lua_State *L, int idx) {
     lua_error(L);
 }
 
-/* Raises the signal of the value. Lua calls this function for all operators except ==, for indexing and for calls. */
+/* Raises the signal of the value. Lua calls this function for indexing, for calls, and for all operators except ==. */
 static int opaque_operate(lua_State *L) {
     for (int i = 1; i <= lua_gettop(L); i++)
         opaque_raise(L, i);

@@ -66,7 +66,7 @@ static struct chunk *chunk_new(struct pool *p) {
     if (!c)
         return NULL;
     if (size == large_chunk)
-        (void)madvise(c, size, MADV_HUGEPAGE); /* if this fails, the program is only slower */
+        (void)madvise(c, size, MADV_HUGEPAGE); /* if this call fails, quorate still works, but is slower */
     *c = (struct chunk){.next = p->chunks, .size = size - sizeof *c};
     p->chunks = c;
     p->nchunks++;

@@ -14,22 +14,22 @@ extern const char *const right_word[right_words]; /* as written in runbooks and 
 /* Returns the permission that a function of ctx or a method of an engine needs, such as "http:HOST[:PORT]" for "ctx.http". Returns NULL if the
  * function needs no permission. */
 const char *right_of(const char *function);
-/* Stores the functions in a Lua file that need a permission, such as "ctx.http" and "engine:post", in *ret without duplicates. Returns their number.
- * Functions of ctx are found only if the variable has the name `ctx`. */
+/* Searches a Lua file for functions that need a permission, such as "ctx.http" and "engine:post". Stores their names in *ret, without duplicates. Returns their
+ * number. Functions of ctx are found only if the variable has the name `ctx`. */
 size_t right_functions(struct arena *a, const char *text, size_t len, const char *const **ret);
-/* Whether the list has a permission of the same kind as `word`, for example for another host. */
+/* Whether the list has a permission of the same kind as `word`. For example, http:a and http:b have the same kind. */
 bool right_kind_in(const struct val *list, const char *word);
 
 bool right_is_one(const char *s);
-/* Whether the permission `granted` includes the permission `wanted`. docker.write includes docker.read, a host without a port includes all its
- * ports, and a folder includes everything in it. */
+/* Whether the permission `granted` includes the permission `wanted`. docker.write includes docker.read. A host without a port includes all its ports. A folder
+ * includes everything in it. */
 bool right_covers(const char *granted, const char *wanted);
 /* Whether a permission of the list includes the permission `wanted`. */
 bool right_in(const struct val *list, const char *wanted);
 
 /* Writes the standard form of a host to out. Names are in lower case without a final dot. Addresses have the format of inet_ntop, and IPv4 addresses
- * inside IPv6 become IPv4. Returns false for invalid names, and for names that end with a number but are not addresses for inet_pton, such as 0x7f.1,
- * 2130706433 and 010.0.0.1, because inet_aton(3) reads them as addresses. out has room for right_host_size bytes. */
+ * inside IPv6 become IPv4. Returns false for an invalid name. A name that ends with a number is valid only if inet_pton(3) accepts it as an address. The reason
+ * is that inet_aton(3) also reads names such as 0x7f.1, 2130706433 and 010.0.0.1 as addresses. out must have room for right_host_size bytes. */
 enum { right_host_size = 256 };
 bool right_host(const char *s, size_t len, char *out);
 

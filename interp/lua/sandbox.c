@@ -27,8 +27,8 @@ static void *allocate(void *ud, void *p, size_t old, size_t size) {
         b->used -= old;
         return p ? pool_realloc(b->pool, p, old, 0) : NULL;
     }
-    /* quorate's own states do not count towards the limit of scripts. Between sandbox_many_states and sandbox_few_states, only the memory that the running call
-     * adds counts. */
+    /* quorate's own states do not count towards the limit of scripts. Between sandbox_many_states and sandbox_few_states, the limit applies only to the memory
+     * that the running call adds. */
     if (size > old && !b->trusted && b->used + (size - old) > b->max + (b->untidy ? b->since : b->models)) {
         b->refused = size; /* Lua 5.4 collects garbage and tries again (https://www.lua.org/source/5.4/lmem.c.html) */
         return NULL;
@@ -326,7 +326,7 @@ static struct mark fault_place(struct sandbox *b, const char **message, int *ret
         memcpy(said.where, *message, (size_t)(p - *message));
         said.line = (int)strtol(p + 1, NULL, 10);
         const struct source *src = fault_source(b, &said);
-        if (!src && !(f->n && !strcmp(f->frames[0].where, said.where))) /* not a position, because it names neither a file nor the running expression */
+        if (!src && !(f->n && !strcmp(f->frames[0].where, said.where))) /* a position must name a file or the running expression */
             break;
         *message = p + 1 + digits + 2;
         for (int i = 0; i < f->n; i++)

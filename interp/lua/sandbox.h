@@ -39,7 +39,7 @@ void sandbox_now(struct sandbox *b, const char *now);
 struct lua_State *sandbox_lua(struct sandbox *b); /* only for lua/ and task/ */
 struct sandbox *sandbox_of(struct lua_State *L);
 
-/* Placeholders for missing values. An unknown value is only known during the run. An unobserved value could not be read from the cluster. As a
+/* Placeholders for missing values. An unknown value becomes known only during the run. An unobserved value could not be read from the cluster. As a
  * val, a placeholder is a map with the single key "$unknown" or "$unobserved", so that world files and journals can store it. In Lua, a placeholder
  * is an opaque object, which is equal only to placeholders with the same text. An expression that reads a placeholder ends with CALL_UNKNOWN or
  * CALL_UNOBSERVED. */
@@ -48,27 +48,27 @@ const struct val *val_unobserved(struct arena *a, const char *why);    /* why: t
 const char *val_unknown_provider(const struct val *v);                 /* NULL if v is not unknown */
 const char *val_unobserved_why(const struct val *v);                   /* NULL if v is not unobserved */
 
-/* The result of a call of Lua code. CALL_UNKNOWN and CALL_UNOBSERVED: the code read an unknown or unobserved value. The value raised a signal, which
- * ended the code and is stored in *sig. CALL_ERROR: any other error was added to err, if possible with the position in the Lua file. The code of the
- * error is, for example, lua-error, instruction-limit or memory-limit. The message of `error{…}` or `error("…")` is not changed. */
+/* The result of a call of Lua code. CALL_UNKNOWN and CALL_UNOBSERVED: the code read an unknown or unobserved value. The value raised a signal, which ended the
+ * code. *sig describes the signal. CALL_ERROR: the code failed for another reason. err has the error, if possible with the position in the Lua file. The code
+ * of the error is, for example, lua-error, instruction-limit or memory-limit. The message of `error{…}` or `error("…")` is not changed. */
 enum call_result { CALL_OK, CALL_UNKNOWN, CALL_UNOBSERVED, CALL_ERROR };
 struct call_signal {
     const char *text; /* the provider of an unknown value, or the reason why a value was not observed */
 };
 
-/* Call sandbox_many_states before making many models that are kept, and sandbox_few_states afterwards. Between these two calls, garbage is collected only
+/* Call sandbox_many_states before you make and keep many models. Call sandbox_few_states afterwards. Between these two calls, garbage is collected only
  * after memory use has grown a lot. Otherwise, the collector would check the same models again and again. */
 void sandbox_many_states(struct sandbox *b);
 void sandbox_few_states(struct sandbox *b);
-bool sandbox_is_foreign(const struct sandbox *b); /* whether a file was loaded that is not part of the binary */
+bool sandbox_is_foreign(const struct sandbox *b); /* whether the sandbox has loaded a file from outside the binary */
 size_t sandbox_used(const struct sandbox *b);     /* bytes, including garbage */
 void sandbox_collect(struct sandbox *b);          /* frees the garbage now */
 /* The cost of all scripts and states so far, in allocated bytes. An instruction counts as 64 bytes. The result does not depend on the speed of the
  * machine. */
 uint64_t sandbox_work(const struct sandbox *b);
 /* Runs fn(ud), which may use the sandbox. Returns false if the machine ran out of memory before fn had finished. If sandbox_try returns false, the caller can
- * free the arenas that fn used, and can still use the sandbox. Other heap memory that fn had allocated is never freed. Functions that scripts call must
- * not use sandbox_try. */
+ * free the arenas that fn used, and can still use the sandbox. Other heap memory that fn had allocated is never freed. Do not use sandbox_try in a C function
+ * that scripts can call. */
 bool sandbox_try(struct sandbox *b, void (*fn)(void *ud), void *ud);
 
 /* Call sandbox_arm before each resume of the coroutine of a task. `instructions` is the limit until the coroutine waits or ends. After the resume,

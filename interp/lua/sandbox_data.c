@@ -73,7 +73,7 @@ static int f_base64_decode(lua_State *L) {
                 luaL_addchar(&b, (char)(w >> bits & 0xff));
             }
         } else if (c != '=' && c != '\n' && c != '\r' && c != ' ')
-            return luaL_error(L, "base64.decode: byte %d is not a digit of base64", (int)i + 1);
+            return luaL_error(L, "base64.decode: byte %d is not a base64 character", (int)i + 1);
     }
     luaL_pushresult(&b);
     return 1;

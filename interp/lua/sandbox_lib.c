@@ -132,7 +132,7 @@ static int refuse_set(lua_State *L) {
     return luaL_error(L, "the libraries cannot be changed");
 }
 
-/* Replaces the table on top of the stack by an empty table, which reads its fields from the original table. */
+/* Replaces the table on top of the stack by an empty proxy table. The proxy reads its fields from the original table. */
 static void freeze(lua_State *L) {
     lua_newtable(L);
     lua_createtable(L, 0, 3);

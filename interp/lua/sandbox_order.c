@@ -230,7 +230,7 @@ static int f_pairs(lua_State *L) {
     return 1;
 }
 
-/* Returns the smallest key after the given key, and its value. Each call searches all keys, so use it only for `next(t) == nil`. */
+/* Returns the smallest key after the given key, and its value. Each call searches all keys, so scripts should use `next` only for `next(t) == nil`. */
 static int f_next(lua_State *L) {
     lua_settop(L, 2);
     bool view = target(L);

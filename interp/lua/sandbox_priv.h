@@ -1,7 +1,7 @@
 /* sandbox_priv.h: declarations for the files of lua/ only.
  *
- * When an error is raised, Lua leaves C functions with longjmp (https://www.lua.org/manual/5.4/manual.html#4.4). So a C function that Lua calls must
- * allocate its memory from an arena of the caller, or in a userdata with __gc (struct scratch). Other heap memory would leak. */
+ * When an error is raised, Lua leaves C functions with longjmp (https://www.lua.org/manual/5.4/manual.html#4.4). So if Lua calls a C function, this function
+ * must allocate its memory from an arena of the caller, or in a userdata with __gc (struct scratch). Other heap memory would leak. */
 #ifndef LUA_SANDBOX_PRIV_H
 #define LUA_SANDBOX_PRIV_H
 
@@ -42,9 +42,9 @@ struct sandbox {
     bool over;            /* the running call has reached the limit of instructions or time */
     int depth;            /* number of nested protected calls */
     uint64_t rng;         /* state of math.random */
-    bool foreign;         /* a file that is not part of the binary was loaded, so instructions are always counted */
+    bool foreign;         /* a file from outside the binary was loaded, so instructions are always counted */
     int untidy;           /* > 0: only sandbox_tidy collects garbage */
-    size_t tidy_at;       /* bytes in use at which sandbox_tidy collects */
+    size_t tidy_at;       /* sandbox_tidy collects garbage when this many bytes are in use */
     struct fault fault;
 
     int globals, lists, views, intern, families, expr_env, scope_names; /* registry references */
@@ -129,10 +129,10 @@ void lval_mark_list(lua_State *L, int idx);
 bool lval_is_list(lua_State *L, int idx); /* whether a raw table is marked as a list, or its keys start at 1 */
 
 /* model_walk.c: operations on whole tables. All functions of this file can raise Lua errors. */
-/* Pushes a copy of a table. With `reading`, an unknown value in the table raises its signal. With `late`, the copies of maps are drafts, so the
+/* Pushes a copy of a table. If `reading` is true, an unknown value in the table raises its signal. If `late` is true, the copies of maps are drafts, so the
  * original must never change. */
 void walk_clone(lua_State *L, int idx, bool reading, bool late);
-/* Stores the key and the value on top of the stack in the table at idx. The key stays on the stack, for lua_next. */
+/* Sets an entry of the table at idx. The key and the value are on top of the stack. The key stays on the stack, for lua_next. */
 void walk_set_entry(lua_State *L, int idx);
 struct walk_hash {
     uint64_t h[2];
@@ -156,7 +156,8 @@ struct walk_hash walk_check(lua_State *L, struct walk_known known);
 void draft_open(struct sandbox *b, lua_State *L);
 void draft_push(lua_State *L, int idx); /* pushes a draft of a map that never changes */
 bool is_draft(lua_State *L, int idx);
-/* Makes a draft an ordinary table, whose entries can be drafts. Does nothing for other values. C code must call this before it reads a raw table. */
+/* Converts a draft to an ordinary table. The entries of this table can still be drafts. Does nothing for other values. C code must call this before it reads a
+ * raw table. */
 void draft_expand(lua_State *L, int idx);
 /* If the value is a draft that still has the keys of its original, pushes the original and returns true. */
 bool draft_push_keys(lua_State *L, int idx);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Replacements for string functions of Lua that could run almost endlessly or would print addresses. Patterns are in sandbox_pattern.c. */
+/* Replaces the string functions of Lua that could run almost endlessly or would print addresses. Patterns are in sandbox_pattern.c. */
 
 static int f_rep(lua_State *L) {
     size_t len, nsep;
@@ -57,8 +57,8 @@ static int f_format(lua_State *L) {
     return lua_gettop(L);
 }
 
-/* Changes the table of Lua's string functions, which is on top of the stack. The table is changed, not replaced, because ("x"):rep finds its
- * function in the same table. */
+/* Changes the table of Lua's string functions, which is on top of the stack. A new table would not be enough, because ("x"):rep finds its function in the
+ * original table. */
 void sandbox_open_strings(lua_State *L, int globals) {
     static const char *const removed[] = {"dump", "pack", "unpack", "packsize"};
     int t = lua_gettop(L);

@@ -11,7 +11,7 @@ struct tok {
     uint32_t at, len; /* position and length in the text, in bytes */
 };
 
-/* Returns the token at or after *pos, without spaces and comments, and moves *pos to the end of the token. TOK_BAD is a string or comment without an
+/* Returns the token at or after *pos, and sets *pos to the end of the token. Skips spaces and comments. TOK_BAD is a string or comment without an
  * end, or a byte that Lua does not accept. */
 struct tok scan_next(const char *text, size_t len, size_t *pos);
 /* Returns all tokens. The last token is TOK_END, which *ret_n does not count. */
@@ -20,7 +20,7 @@ bool tok_is(const char *text, const struct tok *t, const char *word);
 
 /* Finds the references of an expression and stores them in e->refs. */
 void scan_refs(struct arena *a, struct expr *e, const struct tok *toks);
-/* Reports syntax of other languages, such as `!=`, that Lua does not have. Returns true if an error was added. */
+/* Reports syntax that other languages have but Lua does not, such as `!=`. Returns true if an error was added. */
 bool scan_hints(const struct expr *e, const struct tok *toks, struct err *err);
 
 /* Returns the position of len bytes from offset `off` of a text. The text comes from the YAML scalar at `at`. The position is exact if the source

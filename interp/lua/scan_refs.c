@@ -178,7 +178,7 @@ static struct diag *wrong(const struct expr *e, const struct tok *t, size_t len,
 
 bool scan_hints(const struct expr *e, const struct tok *t, struct err *err) {
     static const struct {
-        const char *first, *second, *hint; /* first and second are adjacent tokens. If second is NULL, first alone is a mistake */
+        const char *first, *second, *hint; /* first and second are adjacent tokens. If second is NULL, the token `first` alone is a mistake */
     } pairs[] = {
         {"!", "=", "use ~="},     {"!", "==", "use ~="},  {"!", NULL, "use not"},  {"&", "&", "use and"},
         {"|", "|", "use or"},     {"+", "=", NULL},       {"-", "=", NULL},        {"*", "=", NULL},

@@ -187,8 +187,7 @@ static void add_text(struct buf *b, const struct val *v) {
     }
 }
 
-/* Returns the text of an unknown or unobserved value inside v, or NULL. A value that contains an unknown or unobserved value cannot be a part of a
- * string. */
+/* Returns the text of an unknown or unobserved value inside v, or NULL. If v contains one of these values, v cannot be a part of a string. */
 static const char *unknown_in(const struct val *v, bool *unobserved) {
     const char *text = val_unknown_provider(v);
     *unobserved = false;
@@ -259,7 +258,7 @@ static enum call_result eval_string(const struct fill *f, const struct tmpl *t, 
             v = unobserved ? val_unobserved(f->a, text) : val_unknown(f->a, text);
             r = unobserved ? CALL_UNOBSERVED : CALL_UNKNOWN;
         } else if (val_is_null(v)) {
-            diag_hint(f->err, err_add(f->err, t->parts[i].expr->mark, "template-nil", "nil cannot be a part of a string"), "use (…) or \"\"");
+            diag_hint(f->err, err_add(f->err, t->parts[i].expr->mark, "template-nil", "nil cannot be a part of a string"), "add a default, as in (…) or \"\"");
             r = CALL_ERROR;
         } else {
             add_text(&b, v);

@@ -114,7 +114,7 @@ static bool write_into(const char *path, const char *data, size_t len, struct er
     return error ? cannot(err, "write", path, error) : true;
 }
 
-/* Creates a file with an unused name next to path. The name is random, so files that a crashed process left in the folder cause no conflict. */
+/* Creates a file with an unused name next to path. The name is random, because a crashed process can have left its temporary file in the folder. */
 static int open_aside(struct arena *a, const char *path, unsigned mode, char **ret) {
     struct clock *c = clock_system();
     for (int tries = 0;; tries++) {

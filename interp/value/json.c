@@ -54,7 +54,8 @@ static const struct val *from_json(struct arena *a, const json_t *j, bool is_wid
 }
 
 /* jansson refuses integers beyond 64 bits, but accepts them with a fraction (https://github.com/akheron/jansson/blob/master/doc/conformance.rst).
- * Copies text to out and replaces each of these integers, so that it keeps its digits. For example, IDs in Raft have 64 bits without a sign. */
+ * Copies text to out and replaces each of these integers by an object (see wide_key), so that no digit is lost. For example, Raft IDs are unsigned 64-bit
+ * integers. */
 static void widen_integers(const char *text, size_t len, struct buf *out) {
     bool in_string = false;
     for (size_t i = 0; i < len;) {

@@ -12,7 +12,7 @@ static const struct val *masked(struct arena *a, const struct val *v, const char
     return m;
 }
 
-/* Masks a number completely or not at all, because a number without some of its digits would be wrong. */
+/* Masks a number completely or not at all, because a partly masked number would be wrong. */
 static const struct val *scalar(struct arena *a, const struct val *v) {
     if (v->kind == VAL_STRING)
         return redact_found(v->string.s, v->string.len) ? masked(a, v, v->string.s, v->string.len) : v;
@@ -29,7 +29,7 @@ static const struct val *scalar(struct arena *a, const struct val *v) {
     return whole ? val_marked(a, val_str(a, "***"), v->mark) : v;
 }
 
-/* Adds a number to a masked key that equals another key of the map, so that no entry is lost. */
+/* A masked key can equal another key of the map. In this case, appends a number to the masked key, so that no entry is lost. */
 static const char *key_of(struct arena *a, const struct val *original, const struct val *m, const char *key) {
     const char *s = redact_str(a, key);
     if (s == key)

@@ -4,8 +4,8 @@
 
 #include "value/val.h"
 
-/* Returns v with *** in place of each secret in a string or a key (see base/redact.h), and of each number that is a secret. Returns v itself if it contains
- * no secret. Values are masked before they are printed as JSON, so that the JSON stays valid. */
+/* Returns v with *** in place of each secret in a string or a key (see base/redact.h). A number that is a secret also becomes ***. Returns v itself if it
+ * contains no secret. Values are masked before they are printed as JSON, so that the JSON stays valid. */
 const struct val *redacted(struct arena *a, const struct val *v);
 /* Whether a text in v contains ***. In recorded values, *** usually replaces a secret. */
 bool is_masked(const struct val *v);

@@ -1,7 +1,7 @@
 /* schema.h: tables that describe the fields of a map. The same table is used for checks, documentation and the JSON Schema.
  *
- * A table is a const array that ends with {0}. schema_check reports unknown keys (with the accepted names and the most similar name), missing keys,
- * and values that a field does not accept, each with its position. */
+ * A table is a const array that ends with {0}. schema_check reports unknown keys, missing keys and invalid values, each with its position. For an unknown key,
+ * the error lists the accepted names and suggests the most similar name. */
 #ifndef VALUE_SCHEMA_H
 #define VALUE_SCHEMA_H
 
@@ -32,7 +32,7 @@ struct field {
     const char *const *oneof;    /* for F_STRING: the accepted words, and NULL at the end */
 };
 
-/* A word that users know from other tools, and the key that quorate has instead, such as {"when", "if"}. A table of aliases ends with {0}. */
+/* Maps a key that users know from other tools to quorate's key, as in {"when", "if"}. A table of aliases ends with {0}. */
 struct field_alias {
     const char *word, *ours;
 };

@@ -89,7 +89,7 @@ struct val *val_list_new(struct arena *a) {
     return make(a, VAL_LIST);
 }
 
-/* Whether an array with n items is full. Arrays have room for 4 items at first and then double, so they are full with 0, 4, 8, 16, … items. */
+/* Whether an array with n items is full. The capacity is 4 items at first and then doubles, so arrays are full with 0, 4, 8, 16, … items. */
 static bool full(size_t n) {
     return n == 0 || (n >= 4 && (n & (n - 1)) == 0);
 }
@@ -114,7 +114,7 @@ struct val *val_map_new(struct arena *a) {
 }
 
 static struct val_pair *pair_of(const struct val *map, const char *key) {
-    if (map->map.index) { /* the index contains positions instead of pointers, because the array of pairs can move */
+    if (map->map.index) { /* the index contains positions instead of pointers, because the address of the array of pairs can change */
         const uintptr_t at = (uintptr_t)map_get(map->map.index, key);
         return at ? &map->map.pairs[at - 1] : NULL;
     }

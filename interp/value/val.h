@@ -76,14 +76,14 @@ const struct val *val_keep_texts(struct arena *a, const struct val *v);
 /* Like val_keep_texts, for the words of a command. Booleans such as False also become strings. For labels, use val_keep_texts instead, because the string
  * "False" is true in a condition. */
 const struct val *val_keep_words(struct arena *a, const struct val *v);
-/* JSON cannot store both a number and its text. Returns the texts of the numbers in v as a map with the same keys (in lists: the indexes), or NULL if no
- * number has a text. */
+/* JSON cannot store both a number and its text. Returns the texts of the numbers in v as a map with the same keys as v. For a list, the keys are the indexes.
+ * Returns NULL if no number has a text. */
 const struct val *val_texts(struct arena *a, const struct val *v);
 /* Returns v with the texts that val_texts has returned. Ignores a text if v has no number at the same place. */
 const struct val *val_with_texts(struct arena *a, const struct val *v, const struct val *texts);
 /* Returns the same value with another position. */
 const struct val *val_marked(struct arena *a, const struct val *v, struct mark m);
-/* Returns a copy of v. The copy and everything in it have the secret flag. Also calls arena_wipe for a. */
+/* Returns a copy of v. The copy and everything in it have the secret flag. Also calls arena_wipe for the arena `a`. */
 const struct val *val_secret(struct arena *a, const struct val *v);
 /* Whether v or a value in it has the secret flag. */
 bool val_has_secret(const struct val *v);
@@ -119,7 +119,7 @@ bool val_equal(const struct val *a, const struct val *b);
 void val_digest(const struct val *v, char ret_hex[33]);
 const char *val_kind_name(enum val_kind k); /* for messages: "a string", "a list", … */
 /* Appends the text of v for messages. Numbers have the text that their author wrote. Lists and maps are on one line, and secrets are ***. Only strings
- * inside lists and maps can have quotes. A text with more than max bytes is cut after at most max bytes, and gets "…". If max is 0, the text is not
+ * inside lists and maps can have quotes. If the text has more than max bytes, it is cut to at most max bytes, and "…" is appended. If max is 0, the text is not
  * cut. Control characters are not escaped, so the caller must print the text with buf_add_visible. */
 void val_show(const struct val *v, struct buf *out, size_t max);
 

@@ -9,8 +9,7 @@
 
 const struct yaml_limits yaml_default_limits = {.max_bytes = 16 << 20, .max_depth = 64, .max_nodes = 1000000};
 
-/* The value of an anchor. val is NULL until the value is complete. If val is still NULL at an alias, the alias is inside the value, and the value would contain
- * itself. */
+/* The value of an anchor. val is NULL until the value is complete. If val is still NULL at an alias, the value would contain itself. */
 struct anchor {
     const struct val *val;
     size_t nodes, depth; /* the number of values in val, and its nesting depth, after all aliases are expanded */
@@ -46,7 +45,7 @@ struct reader {
     const struct val *root;
     size_t nodes;
     bool expanded;       /* the document contains an alias */
-    bool stopped;        /* there was an error after which parsing cannot continue */
+    bool stopped;        /* parsing cannot continue after an error */
 };
 
 /* ---- positions: libyaml counts characters, marks count bytes ---- */
@@ -106,7 +105,7 @@ static bool bad_utf8(struct reader *r, size_t i) {
     const unsigned char c = (unsigned char)r->src->text[i], next = (unsigned char)r->src->text[i + 1];
     struct diag *d = err_add(r->err, mark_at(r->src, i, 1), "invalid-utf8", "this byte (\\x%02x) is not valid UTF-8", c);
     if (!i && ((c == 0xff && next == 0xfe) || (c == 0xfe && next == 0xff)))
-        diag_hint(r->err, d, "this looks like UTF-16, but some bytes are damaged: save the file again as UTF-8");
+        diag_hint(r->err, d, "the file looks like damaged UTF-16: save it again as UTF-8");
     else
         diag_hint(r->err, d, "save the file as UTF-8");
     return false;
@@ -255,7 +254,7 @@ static bool wants_key(const struct reader *r) {
 static void not_a_key(struct reader *r, struct mark at) {
     struct diag *d = fail(r, at, "key-not-scalar", "a key must be a string, not a list, a map or an alias");
     if (at.line <= r->nlines && at.src->text[r->lines[at.line - 1] + at.col - 1] == '{')
-        diag_hint(r->err, d, "write an expression as \"${{ … }}\", with quotes if the value begins with it");
+        diag_hint(r->err, d, "write an expression as \"${{ … }}\". The quotes are needed if the value begins with ${{");
 }
 
 static struct anchor *anchor_new(struct reader *r, const yaml_char_t *name) {
@@ -303,7 +302,7 @@ static void on_alias(struct reader *r, const yaml_event_t *e, struct mark at) {
         diag_hint(r->err, d, "if it is not an alias, put the text in quotes");
         place(r, val_null(), 1, 1);
     } else if (!an->val) {
-        fail(r, at, "alias-limit", "this alias is inside its own anchor, so it would never end");
+        fail(r, at, "alias-limit", "this alias is inside its own anchor, so the value would contain itself");
     } else if (count(r, an->nodes, an->depth, at)) {
         place(r, an->val, an->nodes, an->depth);
     }
@@ -331,8 +330,8 @@ static void on_close(struct reader *r) {
 
 /* ---- syntax errors, with hints for the usual mistakes ---- */
 
-/* Finds a character that looks like a space or a quote at the start of a line or of a value. YAML reads it as a letter, so it often causes an error in a
- * later line. Searches from the line in which the parser's context began, or from the line before the error. */
+/* Finds a character that looks like a space or a quote at the start of a line or of a value. YAML reads this character as a letter, which often causes an error
+ * in a later line. Searches from the line in which the parser's context began, or from the line before the error. */
 static bool find_lookalike(struct reader *r, const yaml_parser_t *p) {
     const size_t last = p->problem_mark.line < r->nlines ? p->problem_mark.line : r->nlines - 1;
     const size_t first = p->context && p->context_mark.line < last ? p->context_mark.line : last ? last - 1 : 0;
@@ -356,7 +355,7 @@ static bool find_lookalike(struct reader *r, const yaml_parser_t *p) {
 static void syntax_error(struct reader *r, const yaml_parser_t *p) {
     if (p->error == YAML_MEMORY_ERROR) /* not an error in the text */
         mem_none();
-    const char *problem = p->problem ? p->problem : "it cannot be parsed";
+    const char *problem = p->problem ? p->problem : "the text is not valid YAML";
     if (p->error == YAML_READER_ERROR) {
         err_add(r->err, mark_at(r->src, r->bom + p->problem_offset, 1), "yaml-syntax", "%s", problem);
         return;

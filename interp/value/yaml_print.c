@@ -83,7 +83,7 @@ static void text(const char *s, size_t len, struct buf *out) {
         quoted(s, len, out);
 }
 
-/* Prints the shortest text that a parser reads as the same number, and not as an integer. */
+/* Prints the shortest text that a parser reads as the same number. The text never looks like an integer. */
 static void number(double d, struct buf *out) {
     if (!isfinite(d)) {
         buf_adds(out, isnan(d) ? ".nan" : d < 0 ? "-.inf" : ".inf");

@@ -72,7 +72,7 @@ static void unknown_tag(const char *tag, struct mark at, struct err *err) {
     diag_hint(err, d, "accepted tags: !!str, !!int, !!float, !!bool, !!null, !!map, !!seq");
 }
 
-/* Warns if a plain scalar is between typographic quotes, or begins or ends with a character that looks like a space. The author probably expects
+/* Warns if a plain scalar is between typographic quotes. Also warns if its first or last character only looks like a space. The author probably expects
  * that YAML removes these characters. The warning does not quote the line, because the text can be a password. */
 static void warn_lookalike(const struct yaml_text *t, struct err *err) {
     if (!t->len || !((t->s[0] | t->s[t->len - 1]) & 0x80))
