@@ -1,4 +1,4 @@
--- This table has the new name for each old name of an action, function or other definition. Runbooks, hooks, saved plans and journals with an old name keep
+-- This table maps each old name of an action, function or other definition to its new name. Runbooks, hooks, saved plans and journals with an old name keep
 -- working. An old name refers to the shipped definition, even if the site has a definition with the new name.
 
 return {

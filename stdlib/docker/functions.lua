@@ -2,7 +2,7 @@
 
 local functions = {}
 
--- All spellings of an image's name are equal (see docker.lib, full_name).
+-- The function accepts every spelling of an image's name (see docker.lib, full_name).
 functions.has_image = func {
   public = true,
   summary = "has_image(docker, node, ref) → whether the engine of that node has the image; unknown if the engine did not list its images",

@@ -1,7 +1,7 @@
 -- Helpers for actions that run a container until it exits. The helpers also check and save the backups that these containers write. The tools of UCP and DTR
--- run in this way, without a terminal or prompts. A container has succeeded if its exit status is 0, its output was read to the end, and no message in the
--- output has the level fatal. Standard output is not searched for messages if it goes to a file or is longer than 1 MiB. If quorate loses the connection while
--- the container still runs, the outcome is unknown.
+-- run in this way, without a terminal or prompts. Success needs exit status 0 and the complete output. The output must not contain a message of level fatal.
+-- quorate does not search standard output for messages if this output goes to a file or is longer than 1 MiB. If quorate loses the connection while the
+-- container still runs, the outcome is unknown.
 
 local lib = {}
 
@@ -89,7 +89,7 @@ function lib.quoted(s)
   return (string.gsub(s, "[^%w%-._~]", function(c) return string.format("%%%02X", string.byte(c)) end))
 end
 
--- Runs a container until it exits, and removes it. The container is not removed if it may still run, or if its exit status could not be read.
+-- Runs a container until it exits, and removes it. quorate keeps the container if it may still be running, or if quorate could not read its exit status.
 -- Fields of `spec`; only `image` is required:
 -- - image, entrypoint, argv: name of the image, its entry point, and a list of arguments without secrets
 -- - env, labels: maps; the values of `env` can be secrets
@@ -104,7 +104,7 @@ end
 -- - stdout, stderr: the output as texts; `stdout` is empty if standard output went to a file, and unobserved if it is longer than 1 MiB
 -- - fatal: the first message of level fatal
 -- - bytes, sha256: length and digest of standard output
--- - unknown: the container may still run, its exit status could not be read, or it has done its work but its output is lost
+-- - unknown: true if the container may still be running, or if quorate could not read its exit status or the output of a successful container
 function lib.run(ctx, node, spec)
   local engine, timeout = ctx.docker(node), spec.timeout or default_timeout
   local path = "/containers/create" .. (spec.name and "?name=" .. spec.name or "")
@@ -161,8 +161,8 @@ function lib.run(ctx, node, spec)
   return r
 end
 
--- Waits until a container has ended, and removes it. A container that was only created may be about to start, so it is removed without force. If the engine
--- refuses the removal because the container has started meanwhile, the function waits for its end and tries again.
+-- Waits until a container has ended, and removes it. A container in the state "created" may be about to start, so the function removes it without force. If the
+-- engine refuses the removal because the container has started meanwhile, the function waits until the container has ended, and tries again.
 local function to_its_end(ctx, node, container, timeout)
   local engine, path, state = ctx.docker(node), "/containers/" .. container.Id, container.State
   for _ = 1, 2 do
@@ -177,8 +177,8 @@ local function to_its_end(ctx, node, container, timeout)
   end
 end
 
--- After an interrupted run, waits for the containers that this step has created. The function logs their further output, and removes them when they have ended.
--- Labels identify these containers on each engine that answers. Then the action's `done` decides whether the action has succeeded.
+-- After an interrupted run, waits for the containers that this step has created. The function logs their remaining output, and removes the containers when they
+-- have ended. Labels identify these containers on each engine that answers. Then the action's `done` decides whether the action has succeeded.
 function lib.follow(ctx, timeout)
   local filters = json.encode{ label = list{ "com.quorate.run=" .. tostring(ctx.run.id), "com.quorate.step=" .. tostring(ctx.run.step) } }
   for _, node in ipairs(keys(ctx.nodes)) do
@@ -199,12 +199,12 @@ function lib.part(ctx, file) return file .. ".part-" .. ctx.run.id end
 -- old backup. If the backup is encrypted, only its beginning is checked. `manifest`: facts about the backup, such as its kind, version and node. `sha256`: the
 -- digest of `part`, or nil if it is not known yet. → true, or nil and the reason. After a failure, `part` is not deleted.
 --
--- The old manifest is removed before the backup is replaced. So after an interruption, a backup can lack its manifest, but it never has the manifest of another
+-- The old manifest is removed before the backup is replaced. So after an interruption, a backup can lack its manifest, but never has the manifest of another
 -- backup.
 function lib.keep(ctx, part, file, manifest, sha256)
   local a = ctx.archive(part)
-  if not a.ok then return nil, tostring(a.message) .. "; " .. part .. " was not deleted, and " .. file .. " was not changed" end
-  if a.format ~= "openpgp" and a.entries == 0 then return nil, part .. " is an empty archive; " .. file .. " was not changed" end
+  if not a.ok then return nil, tostring(a.message) .. ". " .. part .. " was not deleted, and " .. file .. " was not changed" end
+  if a.format ~= "openpgp" and a.entries == 0 then return nil, part .. " is an empty archive, so " .. file .. " was not changed" end
   local digest, why = sha256, nil
   if not digest then digest, why = ctx.sha256(part) end
   if not digest then return nil, why end
@@ -222,8 +222,8 @@ end
 -- machine.
 local state_files = list{ "docker-state.json", "swarm/docker-state.json", "docker/swarm/docker-state.json", "var/lib/docker/swarm/docker-state.json" }
 
--- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has it
--- in one of the places above.
+-- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has this
+-- file at one of the paths in `state_files`.
 function lib.read_archive(ctx, file)
   local a = ctx.archive(file, { members = state_files })
   local prefix = string.match(tostring(a.first), "^%./") or ""
@@ -231,8 +231,8 @@ function lib.read_archive(ctx, file)
   return a
 end
 
--- The version of DTR that wrote a backup, from the first name in the archive ("dtr-backup-v2.6.4/…"); nil if it is not a backup of DTR. `archive`: result of
--- ctx.archive
+-- The version of DTR that wrote a backup, from the first name in the archive ("dtr-backup-v2.6.4/…"); nil if the archive is not a backup of DTR. `archive`:
+-- result of ctx.archive
 function lib.dtr_version(archive) return string.match(tostring(archive.first), "^%.?/?dtr%-backup%-v([^/]+)") end
 
 -- ---- images ----------------------------------------------------------------------------------------------------------------
@@ -240,7 +240,7 @@ function lib.dtr_version(archive) return string.match(tostring(archive.first), "
 -- The name by which Docker engines list an image, as NAME:TAG or NAME@DIGEST. All spellings of an image have the same full name:
 -- - Without a tag or a digest, the tag is `latest`. The colon before a registry's port does not begin a tag.
 -- - With a tag and a digest, only the digest counts.
--- - Names on Docker Hub lose "docker.io/" and "library/". Podman lists these names with both parts.
+-- - The full name of an image on Docker Hub omits "docker.io/" and "library/". quorate assumes that Podman lists names with both parts.
 -- Source: https://github.com/distribution/reference/blob/main/normalize.go. interp/plan/images.c has the same function.
 function lib.full_name(ref)
   local name, digest = string.match(ref, "^([^@]*)(@.*)$")
@@ -252,7 +252,7 @@ function lib.full_name(ref)
   return path .. (digest or tag or ":latest")
 end
 
--- Whether `images`, a map by name, has the image. A world file can have any spelling.
+-- Whether `images`, a map by name, has the image. A world file can use any spelling of the image's name.
 function lib.has_image(images, ref)
   local full = lib.full_name(ref)
   return images[full] == true or any(images, function(there, name) return there == true and lib.full_name(name) == full end)

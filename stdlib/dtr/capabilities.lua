@@ -2,7 +2,8 @@
 
 local capabilities = {}
 
--- The result of a capability if no replica was seen: nil if DTR is certainly not installed and the site names no DTR, else false.
+-- The result of a capability if no replica was seen: nil if quorate has confirmed that DTR is not installed, and the site has no URL of DTR. Otherwise, the
+-- result is false.
 local function without(d)
   if d.url or seen(d, "installed") == nil then return false end
   return nil
@@ -18,7 +19,7 @@ capabilities.healthy = capability {
     if not d.quorum.held then return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. ")" end
     for id, r in pairs(d.replicas) do
       if r.health ~= "healthy" then
-        return false, "replica " .. id .. lib.where(r.node) .. " is not healthy; to replace it: quorate run dtr/repair-replicas"
+        return false, "replica " .. id .. lib.where(r.node) .. " is not healthy. To replace it: quorate run dtr/repair-replicas"
       end
     end
     return true
@@ -36,7 +37,7 @@ capabilities.quorum = capability {
       if lib.rivals(d, lib.view(d)) then return false, "two groups of replicas each have a quorum (" .. dtr.picture(d) .. ")" end
       return true
     end
-    return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. "); to repair DTR: quorate run dtr/emergency-repair"
+    return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. "). To repair DTR: quorate run dtr/emergency-repair"
   end,
 }
 

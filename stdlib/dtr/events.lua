@@ -1,4 +1,4 @@
--- Events that can happen to DTR by themselves, without a step of the runbook.
+-- Events that can happen to DTR without a step of the runbook.
 
 local events = {}
 local as_it_was, remember, holder, meet, recount = lib.was, lib.before, lib.holder, lib.meet, lib.recount
@@ -26,8 +26,8 @@ events.link_breaks = event {
   end,
 }
 
--- The replicas are connected again, and exchange their lists of members. If exactly one group could accept writes, its list wins, because no other group could
--- change the members.
+-- The replicas are connected again, and exchange their lists of members. If exactly one group could accept writes, the members use the list of this group,
+-- because no other group could change the members.
 events.link_heals = event {
   summary = "the network cut between the replicas of DTR ends",
   needs = { "dtr" },
@@ -61,7 +61,7 @@ events.replica_lost = event {
 }
 
 -- Lost replicas can return with their old state and list of members, alone or together. Attested replicas cannot return. A returned replica can still be a
--- member of the group with the quorum. If it is connected to this group, it takes over the group's list. Former members keep their own list.
+-- member of the group with the quorum. If the replica is connected to this group, it copies the group's list. Former members keep their own list.
 
 local few = 4 -- up to this number of absent replicas, any combination can return. With more, either one replica or all replicas return
 

@@ -58,12 +58,12 @@ findings.even_replicas = finding {
     if d.quorum.healthy < n or (n > 1 and n % 2 == 1) then return nil end
     return list{ { what = n == 1 and "DTR has only one replica. If this replica is lost, DTR needs a restore" or
                      "DTR has " .. n .. " replicas. This even number tolerates no more failures than " .. n - 1,
-                   advice = "Add " .. (n == 1 and "two replicas" or "a replica") .. " with the command join of DTR's tool" } }
+                   advice = "Add " .. (n == 1 and "two replicas" or "a replica") .. " with the `join` command of DTR's tool" } }
   end,
 }
 
 findings.certificate = finding {
-  summary = "The certificate that DTR shows to its clients has expired or expires soon",
+  summary = "The certificate that DTR presents to its clients has expired or expires soon",
   severity = "fault",
   needs = { "dtr" },
   when = function(state, now)
@@ -77,7 +77,7 @@ findings.certificate = finding {
 
 findings.backup_missing = finding {
   summary = "DTR has no recent backup that can be read",
-  description = "The key `backups` of the site names the folder and the number of days.",
+  description = "The key `backups` of the site sets the folder and the maximum age in days.",
   severity = "warning",
   needs = { "swarm", "dtr", "backup_folder" },
   when = function(state, now)

@@ -4,7 +4,8 @@ local address, products, text = library "address", library "products", library "
 local functions = {}
 
 -- Chooses the replica through which other replicas are removed and joined (--existing-replica-id). This is a healthy replica of the group with the quorum, if
--- possible with the newest report of health. If no replica is healthy, an unhealthy replica is chosen, so that preconditions can still report the problem.
+-- possible with the newest report of health. If no replica is healthy, the function chooses an unhealthy replica, so that preconditions can still report the
+-- problem.
 
 local function best(d)
   local v = lib.view(d)
@@ -66,7 +67,7 @@ functions.best_repair_candidate = func {
   end,
 }
 
--- The node with the images of the replica comes first. The second choice is a node that answers and had a replica, so that DTR keeps its address.
+-- The node with the images of the replica comes first. The second choice is the node of an old replica that answers, so that DTR keeps its address.
 functions.best_restore_node = func {
   summary = "best_restore_node(dtr, nodes, id) → name of the node for the restored replica with this ID; nil if no node is known to answer",
   call = function(d, nodes, id)
@@ -94,8 +95,8 @@ functions.credentials_problem = func {
 
 functions.default_image = func {
   public = true,
-  summary = "default_image(dtr) → the image of DTR's tool with the registry and the version of the replicas; the default registry if theirs is not known; " ..
-    "nil if the version is not known",
+  summary = "default_image(dtr) → the image of DTR's tool in the version of the replicas, or nil if the version is not known. The image is from the " ..
+    "replicas' registry if it is known, otherwise from the default registry",
   call = function(d)
     local best = dtr.best_healthy_replica(d).id
     local r = d.replicas[best]
@@ -161,7 +162,7 @@ functions.ids = func {
 
 functions.is_installed = func {
   public = true,
-  summary = "is_installed(dtr) → whether a replica of DTR was found; false if it is not known",
+  summary = "is_installed(dtr) → whether quorate found a replica of DTR; false if quorate has too little evidence",
   call = function(d) return lib.installed(d) end,
 }
 
@@ -198,8 +199,8 @@ functions.no_replica_reason = func {
 }
 
 functions.nodes_without_replica = func {
-  summary = "nodes_without_replica(names, dtr) → the names of the nodes that have neither a healthy replica nor the replica that an emergency repair would " ..
-    "start from",
+  summary = "nodes_without_replica(names, dtr) → the given nodes without a healthy replica. If DTR has no quorum, the list omits the node that is " ..
+    "the best candidate for an emergency repair",
   call = function(names, d)
     local first, r = d.quorum.held and {} or dtr.repair_candidates(d)[1] or {}, list{}
     for _, name in ipairs(names) do
@@ -210,7 +211,7 @@ functions.nodes_without_replica = func {
 }
 
 functions.old_ports = func {
-  summary = "old_ports(dtr, backup) → { http, https }: the published ports of the old replicas, else the ports in the manifest of the backup",
+  summary = "old_ports(dtr, backup) → { http, https }: the published ports of the old replicas, otherwise the ports in the manifest of the backup",
   call = function(d, backup)
     local r = find(d.replicas, function(x) return x.port ~= nil end) or {}
     return { http = r.http_port or backup.http_port, https = r.port or backup.https_port }
@@ -218,7 +219,7 @@ functions.old_ports = func {
 }
 
 functions.picture = func {
-  summary = "picture(dtr) → one line, such as \"node4, node5; no answer: node6. 3 replicas, 2 needed: quorum\"; replicas have the names of their machines",
+  summary = "picture(dtr) → one line, such as \"node4, node5; no answer: node6. 3 replicas, 2 needed: quorum\"; the line names replicas by their nodes",
   call = function(d)
     local v = lib.view(d)
     local holder, group = lib.holder(d, v)
@@ -295,8 +296,8 @@ functions.repair_candidates = func {
 }
 
 functions.same_release = func {
-  summary = "same_release(image, version) → whether the image has this version as its tag; true if the version is not known, or if the image has no tag or " ..
-    "has a digest",
+  summary = "same_release(image, version) → whether the image has this version as its tag; also true for an unknown version, an image without a tag, and " ..
+    "an image with a digest",
   call = function(image, version)
     version = products.release(version)
     local tag = image and not string.find(image, "@", 1, true) and string.match(image, ":([%w%.%-_]+)$")
@@ -314,7 +315,7 @@ functions.storage_change_drops_tags = func {
 -- An even number of replicas tolerates no more failures than the odd number below it.
 functions.target_replica_count = func {
   public = true,
-  summary = "target_replica_count(dtr, spare) → the largest odd number of replicas, at most 7, for the current members and `spare` more nodes",
+  summary = "target_replica_count(dtr, spare) → the largest odd number of replicas, at most 7, that fits on the current members and `spare` more nodes",
   call = function(d, spare)
     return odd_at_most(math.min(7, d.quorum.voters + (spare or 0)))
   end,

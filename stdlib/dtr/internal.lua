@@ -8,18 +8,19 @@ local internal = {}
 -- - found: result of dtr.list_replicas
 -- - asked: for each replica ID, the answer to GET /_ping (`ping`: { status, healthy, error, why }) and the result of dtr.parse_cluster_status (`told`)
 -- - balancer: result of dtr.parse_cluster_status for the answer from DTR's URL in the site; nil if this URL was not asked, or did not return cluster_status
--- - corrupt: for each replica ID whose database has corrupt files, the line of the log that reports them
+-- - corrupt: for each replica ID whose database has corrupt files, the log line with this error
 -- - credentials, url, busy: as in the state of DTR
--- - unverified: whether the certificate of a replica was not verified
+-- - unverified: true if quorate did not verify the certificate of at least one replica
 -- - nodes: the nodes of the site
 -- - sizes: size of the volumes of DTR in bytes, by name; nil if the engines were not asked
--- - swarm: whether the swarm has DTR's network (`network`), and its nodes that the site does not contain (`outside`); nil if no manager has answered
+-- - swarm: whether the swarm has DTR's network (`network`), and the swarm's nodes that are not in the site (`outside`); nil if no manager has answered
 -- - other, url_healthy: another product that was found instead of DTR (`name`, `where`), and whether DTR's URL in the site answers like DTR
 --
--- quorate takes a replica's list of members from the replica's own cluster_status. The second choice is the cluster_status of another replica that counts it as
--- a member. The third choice is the error text of its /_ping. If no cluster_status was read, all replicas that were found are taken as members.
+-- quorate takes a replica's list of members from the replica's own cluster_status. The second choice is the cluster_status of another replica that lists this
+-- replica as a member. The third choice is the error text of the replica's /_ping. If quorate could not read any cluster_status, it counts all found replicas
+-- as members.
 
-local fresh = 60 -- in seconds. An older report does not show that a replica is healthy
+local fresh = 60 -- in seconds. An older report does not prove that a replica is healthy
 
 -- ---- answers of replicas ----------------------------------------------------------------------------------------------
 
@@ -28,7 +29,7 @@ local function reports_well(told, id)
   return r and r.ok and (not r.age or r.age <= fresh) or false
 end
 
--- Chooses the answer of cluster_status that reports the most healthy replicas. The health of all replicas is taken from this answer and from /_ping.
+-- Chooses the answer of cluster_status that reports the most healthy replicas. quorate takes the health of all replicas from this answer and from /_ping.
 local function voice_of(seen)
   local best, most
   local function hear(told)
@@ -86,8 +87,8 @@ local function heard(seen, id)
   return f and up(f, "rethinkdb") and x and x.ping and x.ping.status ~= nil
 end
 
--- The side of each replica during a network cut: { [id] = side }; nil if there is no cut. A cut exists if a replica is not connected to another member
--- whose database runs.
+-- The side of each replica during a network cut: { [id] = side }; nil if there is no cut. quorate reports a cut if the database of a member runs, but another
+-- replica has no connection to this database.
 local function sides_of(seen, ids)
   local cut = false
   for _, x in pairs(seen.asked) do
@@ -122,7 +123,7 @@ end
 
 -- ---- the state --------------------------------------------------------------------------------------------------------
 
--- Whether only the images of a replica are left. This volume does not count as a replica, and must not be deleted.
+-- Whether only the images of a replica are left. The volume with the images does not count as a replica, and must not be deleted.
 local function only_images(f) return not lives(f) and next(f.volumes) == "registry" and count(f.volumes) == 1 end
 
 -- Returns the IDs of the replicas, and { [id] = node } for the volumes of former replicas.
@@ -130,7 +131,7 @@ local function all_ids(seen, voice, told_by)
   local ids, left = {}, {}
   local well = any(seen.asked, function(x) return x.ping and x.ping.healthy end)
   for id, f in pairs(seen.found) do
-    -- A replica that has only volumes is a former replica, unless another replica counts it as a member, or no replica answers.
+    -- A replica that has only volumes is a former replica. There are two exceptions: another replica counts it as a member, or no replica answers.
     local counted = any(told_by, function(t) return contains(t.members, id) end)
     if lives(f) or counted or not (voice or well or only_images(f)) then ids[id] = true elseif not only_images(f) then left[id] = f.node end
   end
@@ -156,7 +157,7 @@ local function evidence(seen, d, voice, silent, why)
     for _, text in ipairs(voice.issues) do parts[#parts + 1] = "issue: " .. text end
     if #voice.unready > 0 then parts[#parts + 1] = "not ready for writes: " .. table.concat(voice.unready, ", ") end
   elseif next(d.replicas) ~= nil then
-    local no = { missing = "the site has no credentials for it (ucp.username, ucp.password)", refused = "the credentials were refused" }
+    local no = { missing = "the site has no credentials (ucp.username, ucp.password)", refused = "the credentials were refused" }
     parts[#parts + 1] = "cluster_status could not be read, because " .. (no[d.credentials] or "no replica returned it") ..
       "; all replicas that were found count as members"
   end
@@ -267,7 +268,7 @@ internal.build_state = func {
       end
       if sides and sides[id] then
         r.side = sides[id]
-        -- If a replica has not returned cluster_status, the cut possibly separates only its database, not its node. So the side of the node is not set.
+        -- If a replica has not returned cluster_status, the cut may separate only its database, not its node. So quorate does not set the side of the node.
         if x and x.told and r.node and d.nodes[r.node] then d.nodes[r.node].side = sides[id] end
       end
       why[id] = r.why
@@ -288,13 +289,13 @@ internal.build_state = func {
 }
 
 -- Runs DTR's tool, `docker/dtr COMMAND …`, as a container on an engine, and waits until the state of DTR has the expected change. The tool gets the URL and the
--- credentials of UCP, not the engine's socket. The tool has no terminal for prompts, so actions must set all required options. The tool has succeeded if its
--- exit status is 0, it has written no message of level fatal, and `holds` accepts the state of DTR.
+-- credentials of UCP, not the engine's socket. The tool has no terminal for prompts, so actions must set all required options. Success needs exit status 0 and
+-- no message of level fatal. `holds` must also accept the state of DTR.
 --
 -- Fields of `spec`:
 -- - command: the tool's command
 -- - argv: list of its arguments, without secrets
--- - with: the inputs of the action, of which `options` and `args` are added to the arguments
+-- - with: the inputs of the action; run_tool adds `options` and `args` to the arguments
 -- - via: ID of the replica whose node and version are used if `on` and `image` are not given
 -- - on: node on which the tool runs
 -- - image: image of the tool
@@ -303,10 +304,10 @@ internal.build_state = func {
 -- - timeout: maximum run time of the tool, in seconds
 -- - advice: what to do after a failure
 -- - seen: result of dtr.observe, if the action has observed DTR already
--- - holds(d): whether the state `d` shows the result; if not, the second return value says what is missing
--- - within: maximum time until DTR shows the result, in seconds
+-- - holds(d): whether the state `d` has the expected change; if not, the second return value describes the missing change
+-- - within: maximum time to wait for the expected change, in seconds
 
-local name = "quorate-dtr-tool" -- a fixed name, so that an engine runs only one tool at a time, and a later attempt finds the container after a crash
+local name = "quorate-dtr-tool" -- with a fixed name, an engine runs only one tool at a time. After a crash, the next attempt finds the container by this name
 local default_timeout, default_within, every = 3600, 300, 2
 
 local function of_site(ctx)
@@ -324,7 +325,8 @@ local function of_site(ctx)
   return env
 end
 
--- The image of DTR's tool, with the registry and the version of the replicas; the default registry if theirs is not known; nil if the version is not known
+-- The image of DTR's tool, in the version of the replicas; nil if the version is not known. The image is from the replicas' registry if it is known, otherwise
+-- from the default registry.
 local function fitting(d, via)
   local r = via and d.replicas[via]
   if r and r.image then return r.image end
@@ -334,7 +336,7 @@ local function fitting(d, via)
   return products.image(products.dtr, d.version)
 end
 
--- Removes the ended container of an earlier attempt, and logs its exit status.
+-- Removes the exited container of an earlier attempt, and logs its exit status.
 local function clear(ctx, on)
   local engine = ctx.docker(on)
   local old = engine:get("/containers/" .. name .. "/json", { timeout = 20 })

@@ -6,8 +6,8 @@
 -- - A group could accept writes if its running replicas are a majority, healthy or not. During a change of the members, the majority of the old members can be
 --   enough until every member knows the new list (`needed`). The rule against split brains forbids two groups that could accept writes.
 --
--- Plans call these functions for each explored state, so the functions must be fast. A group is stored as the bits of an integer. Texts are made only if there
--- is a problem. Results are remembered for states that do not change any more.
+-- Plans call these functions for each explored state, so the functions must be fast. A group is stored as the bits of an integer. The functions build texts
+-- only if there is a problem. They cache their results for states that do not change any more.
 
 local pairs, ipairs, next, quorum, list, copy, once, seen = pairs, ipairs, next, quorum, list, copy, once, seen
 
@@ -108,7 +108,7 @@ local function view(d, sick, cured)
   return { n = n, ids = ids, mates = mates, alive = alive, fit = fit, sees = sees }
 end
 
--- Returns the groups of the running replicas, as described above `view`. The result is remembered for this state, so callers must not change it.
+-- Returns the groups of the running replicas, as described above `view`. The result is cached for this state, so callers must not change it.
 function lib.view(d) return once(d, view) end
 
 -- The first replica of the largest group with a quorum. → its ID and its index; nil if no group has a quorum
@@ -149,7 +149,7 @@ function lib.display_name(d, id)
   return node and not others and node or lib.short(d, id)
 end
 
--- The shortest unique beginning of an ID, at least three digits. Predicted IDs are not shortened.
+-- The shortest unique prefix of an ID, with at least three digits. Predicted IDs are not shortened.
 function lib.short(d, id)
   if not string.find(id, "^%x+$") then return id end
   local n = 3
@@ -164,10 +164,10 @@ end
 -- " on node4" for messages; "" if the node is not known.
 function lib.where(node) return node and " on " .. node or "" end
 
--- Whether DTR is certainly installed. `installed` is unobserved if quorate could not determine it.
+-- Whether quorate has confirmed that DTR is installed. Without enough evidence, the field `installed` is unobserved.
 function lib.installed(d) return seen(d, "installed") == true end
 
--- Why DTR cannot be used: it is not installed, or it is not known whether it is installed. → nil if DTR is installed
+-- Why DTR cannot be used: DTR is not installed, or quorate could not confirm the installation. → nil if DTR is installed
 function lib.missing(d)
   local installed, why = seen(d, "installed")
   if installed == nil and why ~= nil then return "it is not known whether DTR is installed: " .. why end
@@ -177,8 +177,8 @@ end
 -- The name of a replica for --attest: its node, or its ID if the node is unknown.
 function lib.label(r, id) return r.node or id end
 
--- The current and former replicas that do not answer and could return: { [node] = why }. `keep`: an ID that is left out. A replica without volumes cannot
--- return.
+-- The current and former replicas that do not answer and could return: { [node] = why }. `keep`: an ID to omit from the result. A replica without volumes
+-- cannot return.
 function lib.absent(d, keep)
   local r = {}
   for _, part in ipairs{ d.replicas, d.gone or {} } do
@@ -288,7 +288,7 @@ function lib.recount(d, was, cured)
   return v
 end
 
--- Gives the replicas `learners` (a list of IDs) the new list `members`. Until all members know the new list, the learners can still use the old majority.
+-- Gives the replicas `learners` (a list of IDs) the new list `members`. Until all members know the new list, these replicas can still use the old majority.
 function lib.learn(d, learners, members)
   local replicas, needed, n, learnt = d.replicas, quorum(#members), 0, {}
   for i = 1, #learners do
@@ -318,8 +318,8 @@ function lib.among(v, mask, members)
   return r
 end
 
--- Updates the lists of members when a network cut ends. `first`: a replica of the group with the quorum, or nil. All members that are connected to `first` take
--- over its list. In each other group, the replicas get a common list with the members of all their lists.
+-- Updates the lists of members when a network cut ends. `first`: a replica of the group with the quorum, or nil. All members that are connected to `first` copy
+-- its list. In each other group, the replicas merge their lists.
 function lib.meet(d, first)
   local v = view(d)
   local seen_already = {}
@@ -377,7 +377,7 @@ function lib.haunt(d, id)
 end
 
 -- Removes the replicas `victims` (a list of IDs) from the member list of a group. This is the group of the replica `via`, whose index is i. With `clear`, the
--- containers and volumes of the victims that answer are deleted. For a victim that does not answer, see lib.leave_behind.
+-- removed replicas that answer also lose their containers and volumes. For a replica that does not answer, see lib.leave_behind.
 function lib.drop(state, v, via, i, victims, clear)
   local d = state.dtr
   local members, replicas = list{}, d.replicas
@@ -416,14 +416,14 @@ end
 -- Adds options to the arguments of DTR's tool, in the order of their names. Options with the value false are left out.
 lib.options = products.add_options
 
--- Adds the settings of a new replica to the arguments of the tool, except for settings that the site has given in `options` or `args`.
+-- Adds the settings of a new replica to the arguments of the tool. Settings in the inputs `options` and `args` have priority.
 function lib.add_settings(argv, with, settings)
   for _, word in ipairs(products.site_arguments(with) or {}) do settings[string.match(word, "^%-%-([^=]+)") or ""] = nil end
   return lib.options(argv, settings)
 end
 
--- The images that an action needs: { [node] = image }. Actions use this function as `images`. The image must be on the node on which DTR's tool runs, and on
--- the node that gets a replica.
+-- The images that an action needs: { [node] = image }. Actions use this function as `images`. The node that runs DTR's tool needs the image. The node that gets
+-- a replica needs it, too.
 function lib.images(state, with)
   local d = state.dtr
   local via = with.existing_replica or with.replica

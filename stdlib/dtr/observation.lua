@@ -3,7 +3,7 @@
 local address, products = library "address", library "products"
 local observation = {}
 
--- Finds the containers and volumes of DTR by their names. An engine calls a container `/dtr-api-ID`, and UCP calls it `NODE/dtr-api-ID`
+-- Finds the containers and volumes of DTR by their names. An engine lists a container as `/dtr-api-ID`, and UCP lists it as `NODE/dtr-api-ID`
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html). NODE can contain hyphens. ID has
 -- 12 hexadecimal digits. Other names that begin with dtr- are ignored.
 
@@ -11,7 +11,7 @@ local function replica_id(s)
   return type(s) == "string" and #s == 12 and not string.find(s, "[^0-9a-f]") and s or nil
 end
 
--- "/node-1/dtr-notary-server-a1640e1c15b6" → "notary-server", "a1640e1c15b6"; nil if it does not belong to DTR. `what`: "containers" or "volumes"
+-- "/node-1/dtr-notary-server-a1640e1c15b6" → "notary-server", "a1640e1c15b6"; nil if the name does not belong to DTR. `what`: "containers" or "volumes"
 local function parts(name, what)
   local last = string.match(tostring(name), "([^/]*)$")
   local component, id = string.match(last, "^dtr%-(.+)%-([^-]+)$")
@@ -61,8 +61,8 @@ local function container(to, node, c)
   end
 end
 
--- Whether a container with this name runs DTR's tool. quorate starts the tool as quorate-dtr-tool (see dtr.run_tool), and assumes that the tool calls the
--- container of its second phase dtr-phase2.
+-- Whether a container with this name runs DTR's tool. quorate starts the tool as quorate-dtr-tool (see dtr.run_tool), and assumes that the container of the
+-- tool's second phase has the name dtr-phase2.
 local function is_tool(name) -- source: https://github.com/PacktPublishing/Docker-Certified-Associate-DCA-Exam-Guide/blob/98d5733d3ffd/chapter13/Readme.md
   local last = string.match(tostring(name), "([^/]*)$")
   return last == "dtr-phase2" or string.find(last, "^quorate%-dtr%-") ~= nil
@@ -70,9 +70,9 @@ end
 
 observation.list_replicas = func {
   summary = "list_replicas(engines) → { [ID] = { node, containers, volumes, version, image, port } } and { [node] = running container of DTR's tool }; " ..
-    "engines: their answers",
+    "`engines` has the answer of each engine",
   call = function(engines)
-    local all, busy = {}, {} -- all[ID][node]: what a node has of a replica. busy[node]: name of the tool's container
+    local all, busy = {}, {} -- all[ID][node]: the replica's containers and volumes on this node. busy[node]: name of the tool's container
     local function to(id, node)
       all[id] = all[id] or {}
       all[id][node] = all[id][node] or { node = node, containers = {}, volumes = {} }
@@ -102,8 +102,8 @@ observation.list_replicas = func {
   end,
 }
 
--- Observes DTR for the probe, and for actions that wait for their result. quorate asks first the engines, then each replica, and then UCP. GET /_ping shows the
--- health of one replica, and cluster_status shows all replicas
+-- Observes DTR for the probe, and for actions that wait for their result. quorate asks first the engines, then each replica, and then UCP. GET /_ping reports
+-- the health of one replica, and cluster_status reports the health of all replicas
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/monitor-and-troubleshoot/monitor-dtr.html). Each status of /_ping other than 200
 -- counts as unhealthy. If no replica is found, quorate asks the swarm and DTR's URL whether DTR could be installed.
 
@@ -134,8 +134,8 @@ local function with_port(url)
   return string.find(plain, ":%d+$") and plain or plain .. ":443"
 end
 
--- Sends a request to a replica. If the certificate matches neither DTR's name in the site nor the replica's address, the request is sent without verification.
--- A request with the password then fails, unless the site has `verify: false`. → the answer, and whether the certificate was not verified
+-- Sends a request to a replica. If the certificate matches neither DTR's name in the site nor the replica's address, quorate sends the request without
+-- verification. But it sends the password without verification only if the site has `verify: false`. → the answer, and true if the certificate was not verified
 local function get(ctx, base, path, login)
   local d = ctx.site.dtr
   if d and d.ca and not d.insecure then
@@ -176,7 +176,8 @@ local function ask_replica(ctx, base, login)
   return r
 end
 
--- Finds corrupt databases. Only databases that do not run, or that have just started, are checked. → { [id] = line of the log that reports the corrupt files }
+-- Finds corrupt databases. The function checks only databases that do not run, or that have just started. → { [id] = line of the log that reports the corrupt
+-- files }
 local function corrupt_ones(ctx, found)
   local asks = {}
   for id, f in pairs(found) do
@@ -239,7 +240,7 @@ local function ask_others(ctx, engines)
   return name and { name = name, where = d.url } or nil, false
 end
 
--- The sizes of DTR's volumes, by name. Engines that do not report them in time are left out.
+-- The sizes of DTR's volumes, by name. The result omits the volumes of engines that do not answer in time.
 local function ask_sizes(ctx, found)
   local asks, sizes = {}, {}
   for _, f in pairs(found) do
@@ -259,8 +260,8 @@ local function stranger(answer)
 end
 
 observation.observe = func {
-  summary = "observe(ctx, soft) → the current state of DTR; if the state is not known, the task fails, or with `soft`, the result is nil and the reason; " ..
-    "for the function 'run'",
+  summary = "observe(ctx, soft) → the current state of DTR, for the function 'run'. If the state is not known, the task fails. With `soft`, the " ..
+    "function returns nil and the reason instead",
   call = function(ctx, soft)
     local ucp, asks = ctx.site.ucp, {}
     local login = ucp and ucp.username and ucp.password and ucp or nil
@@ -309,7 +310,7 @@ observation.observe = func {
       return ctx.fail(why)
     end
     local d = dtr.build_state(seen)
-    -- Measuring a large volume can take long. So quorate only asks for the volumes that a removal or a restore would delete.
+    -- Measuring a large volume can take long. So quorate only asks for the sizes of volumes that a removal or a restore would delete.
     local at_risk = filter(found, function(_, id) return not d.quorum.held or d.replicas[id] ~= nil and d.replicas[id].health ~= "healthy" end)
     if d.quorum.held and not next(at_risk) then return d end
     seen.sizes = ask_sizes(ctx, at_risk)
@@ -323,8 +324,8 @@ observation.observe = func {
 
 -- Reads the answer to GET /api/v0/meta/cluster_status. The list current_issues is at the top level
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/monitor-and-troubleshoot/monitor-dtr.html) or in rethink_system_tables
--- (https://github.com/docker/docs/blob/3b152975a3b2/ee/dtr/admin/monitor-and-troubleshoot/troubleshoot-dtr.md). The members are the replicas to which tables
--- are replicated. If the answer lists no table, the members are the replicas with a report of health or a connected server.
+-- (https://github.com/docker/docs/blob/3b152975a3b2/ee/dtr/admin/monitor-and-troubleshoot/troubleshoot-dtr.md). The members are the replicas that store a copy
+-- of a table. If the answer lists no table, the members are the replicas with a report of health or a connected server.
 
 local function server_id(name)
   return replica_id(string.match(tostring(name), "^dtr[_-]rethinkdb[_-]([0-9a-f]+)$"))
@@ -359,8 +360,8 @@ end
 local function add(set, id) if id then set[id] = true end end
 
 observation.parse_cluster_status = func {
-  summary = "parse_cluster_status(body, date) → { members, sees, replicas, issues, unready }; nil if body is not an answer of cluster_status; date: its " ..
-    "HTTP header Date",
+  summary = "parse_cluster_status(body, date) → { members, sees, replicas, issues, unready }; nil if `body` is not an answer of cluster_status. `date` is " ..
+    "the HTTP header Date of the answer",
   call = function(body, date)
     if type(body) ~= "table" then return nil end
     local sys = rows(body.rethink_system_tables)

@@ -2,6 +2,8 @@
 
 local rules = {}
 
+-- Without a quorum, logins, pulls and pushes fail
+-- (https://github.com/docker/docs/blob/3b152975a3b2/ee/dtr/admin/disaster-recovery/repair-a-cluster.md).
 -- The rule ignores events. An event can also cause the loss of the quorum, but no plan can prevent an event.
 rules.held_quorum = rule {
   summary = "A step never makes DTR lose its quorum",
@@ -21,7 +23,7 @@ rules.last_copy = rule {
   summary = "A step never deletes the last good copy of DTR's data",
   harm = "the loss of DTR's data",
   needs = { "dtr" },
-  why = "only these volumes have the repositories, tags, access rights and signatures; without them, only a backup helps",
+  why = "only these volumes have the repositories, tags, access rights and signatures. Without them, you must restore a backup",
   never = function(state, before, by)
     if by == "event" or not before or not before.dtr then return nil end
     local now = state.dtr.replicas
@@ -62,14 +64,14 @@ local function changed(now, was)
 end
 
 rules.layer = rule {
-  summary = "DTR is never changed while the swarm below it has no quorum",
+  summary = "DTR is never changed while the swarm has no quorum",
   needs = { "swarm", "dtr" },
-  why = "without a quorum, the swarm's information on containers, networks and nodes can be wrong; recover the swarm first",
+  why = "without a quorum, the swarm's information on containers, networks and nodes can be wrong. Recover the swarm first",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or not before.dtr or before.swarm.quorum.held then return nil end
     local id, how = changed(state.dtr.replicas, before.dtr.replicas)
     if not id then return nil end
-    return "DTR is changed (replica " .. id .. how .. ") while the swarm has no quorum; first recover the swarm: quorate run swarm/recover-quorum"
+    return "DTR is changed (replica " .. id .. how .. ") while the swarm has no quorum. First recover the swarm: quorate run swarm/recover-quorum"
   end,
 }
 
@@ -77,7 +79,7 @@ rules.layer = rule {
 rules.odd_replicas = rule {
   summary = "At the end the number of DTR replicas is odd",
   needs = { "dtr" },
-  why = "an even number of replicas tolerates no more losses than the odd number below it, and a network cut between two halves stops both",
+  why = "an even number of replicas tolerates no more losses than the odd number below it, and a network cut between two halves stops both halves",
   finally = function(state)
     local n = state.dtr.quorum.voters
     if n % 2 == 1 then return nil end
@@ -105,7 +107,7 @@ rules.split_brain = rule {
   summary = "There are never two groups of DTR replicas that each have a quorum",
   harm = "two DTR clusters",
   needs = { "dtr" },
-  why = "both groups accept writes, so one cluster becomes two clusters with different data; the data of one cluster is lost",
+  why = "both groups accept writes, so one cluster becomes two clusters with different data. The data of one cluster is lost",
   never = function(state, before)
     local d = state.dtr
     local v = view(d)

@@ -15,9 +15,10 @@ storage.after_copying = func {
   end,
 }
 
--- The ID of a replica that does not answer is not used again, because two machines would then have the same replica.
+-- quorate does not reuse the ID of a replica that does not answer, because two machines would then have replicas with the same ID.
 storage.backed_up_replica = func {
-  summary = "backed_up_replica(dtr, node, id) → ID for the restored replica, from the node and the ID in the manifest of its backup; nil if it is not known",
+  summary = "backed_up_replica(dtr, node, id) → ID for the restored replica, or nil if no ID is known or usable. `node` and `id` come from the " ..
+    "backup's manifest",
   call = function(d, node, id)
     if id then return (not d.replicas[id] or d.replicas[id].answers) and id or nil end
     local x = find(dtr.leftovers(d), function(x) return x.node ~= nil and x.node == node end)
@@ -31,8 +32,8 @@ storage.has_images = func {
 }
 
 storage.image_volumes = func {
-  summary = "image_volumes(dtr, replicas) → \"dtr-registry-ID on node4, …\": the volumes of these replicas that can have images, or \"\"; by default, of all " ..
-    "replicas that a restore destroys",
+  summary = "image_volumes(dtr, replicas) → \"dtr-registry-ID on node4, …\": the replicas' volumes that may contain images, or \"\". The default for " ..
+    "`replicas` is the list of all replicas that a restore destroys",
   call = function(d, replicas)
     local r = list{}
     for _, x in ipairs(replicas or dtr.leftovers(d)) do
@@ -59,7 +60,7 @@ storage.images_problem = func {
 }
 
 storage.is_local_storage = func {
-  summary = "is_local_storage(storage) → whether DTR can have its images in a volume dtr-registry-ID with this storage",
+  summary = "is_local_storage(storage) → whether this storage setting lets DTR store its images in a volume dtr-registry-ID",
   call = function(name) return name == "default" or string.find(name, "^dtr%-registry%-") ~= nil end,
 }
 

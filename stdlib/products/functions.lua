@@ -4,7 +4,7 @@ local functions = {}
 
 -- Runbooks check all options in a precondition. Otherwise, a wrong option of a restore would stop the run after the uninstallation.
 functions.options_problem = func {
-  summary = "options_problem(options, …) → why one of these maps of options is not accepted for the tools of UCP and DTR, or \"\"",
+  summary = "options_problem(options, …) → why quorate refuses one of these options for the tools of UCP and DTR, or \"\"",
   call = function(...)
     for _, options in ipairs{ ... } do
       local _, why = lib.site_arguments{ options = options }

@@ -1,4 +1,4 @@
--- What quorate assumes about UCP and DTR. Mirantis sells UCP as MKE from version 3.3 on, and DTR as MSR from version 2.8 on.
+-- quorate's assumptions about UCP and DTR. Mirantis sells UCP as MKE from version 3.3 on, and DTR as MSR from version 2.8 on.
 --
 -- Each assumption has a list of rows. A row applies to the versions from `since` up to, but not including, `before`. `source` is a public page, or names the
 -- version on which the fact was seen. quorate uses the first row that applies. In a list of names, it uses all rows.
@@ -24,7 +24,7 @@ lib.ucp = {
     { since = "3.3.2", value = "mirantis/ucp", source = launchpad .. "mke_config.go" },
     { value = "docker/ucp", source = launchpad .. "mke_config.go" },
   },
-  -- The services of the swarm that set up UCP on the nodes. The names of the services for workers have an ending, such as ucp-worker-agent-win-x.
+  -- The services of the swarm that set up UCP on the nodes. The names of the services for workers have a suffix, as in ucp-worker-agent-win-x.
   agents = {
     { before = "3.2", value = "ucp-agent", source = docs .. "0941af33d662/ee/ucp/ucp-architecture.md" },
     { since = "3.2", value = "ucp-manager-agent", source = mirantis .. "mke/3.8/ref-arch/manager-nodes.html" },
@@ -45,7 +45,7 @@ lib.ucp = {
     { before = "3.2", value = true, source = docs .. "da5191684661/reference/ucp/3.1/cli/backup.md" },
     { since = "3.2", value = false, source = mirantis .. "mke/3.8/cli-ref/mke-cli-backup.html" },
   },
-  -- Whether a manager can be backed up after UCP has lost its quorum. From 3.2 on, this is not guaranteed.
+  -- Whether a manager can be backed up after UCP has lost its quorum. From 3.2 on, this backup can fail.
   backup_after_crash = {
     { before = "3.2", value = true, source = docs .. "2c484001cbde/ee/admin/disaster-recovery.md" },
     { since = "3.2", value = false, source = mirantis .. "containers/v2.1/dockeree-products/ucp/admin/disaster-recovery/backup-ucp.html" },
@@ -85,8 +85,8 @@ lib.dtr = {
   network = { { value = "dtr-ol", source = mirantis .. "msr/2.10/ref-arch/networks/" } },
 }
 
--- Other products that can run on the same engines. They have other tools, so quorate must not change them. `container`: a part of the name of a container, as a
--- Lua pattern. `path`: a path that answers with status 200 at the product's URL. `text`: a part of this answer.
+-- Other products that can run on the same engines. These products need other tools, so quorate must not change them. `container`: a part of the name of a
+-- container, as a Lua pattern. `path`: a path that answers with status 200 at the product's URL. `text`: a part of this answer.
 lib.others = {
   { name = "MSR 3", instead_of = "dtr", container = "msr%-api%-", source = mirantis .. "msr/3.1/cli-ref.html" },
   { name = "MSR 4 or another Harbor", instead_of = "dtr", container = "harbor%-core",
@@ -148,8 +148,8 @@ function lib.other_product(kind, containers)
   return nil
 end
 
--- Whether a URL answers this path successfully, and differently from a path that does not exist. A load balancer can give the same answer to every path, and
--- that answer does not identify the product. `ask(path)`: sends a GET request for a path of the URL. → true or false, and the answer
+-- Whether a request for this path succeeds. A load balancer can give the same answer to every path, and that answer does not identify the product. So the
+-- answer must differ from the answer for a path that does not exist. `ask(path)`: sends a GET request for a path of the URL. → true or false, and the answer
 function lib.answers(ask, path)
   local answer = ask(path)
   if not answer.ok then return false, answer end
@@ -209,7 +209,7 @@ function lib.site_arguments(with)
   return argv
 end
 
--- Wraps the effect of an action that starts a tool, so that a plan reports arguments that are not accepted.
+-- Wraps the effect of an action that starts a tool, so that quorate already refuses invalid arguments during planning.
 function lib.tool_effect(effect)
   return function(state, with, before)
     if with.args or with.options and next(with.options) then

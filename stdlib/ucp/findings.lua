@@ -59,7 +59,7 @@ findings.login_refused = finding {
 }
 
 findings.certificate = finding {
-  summary = "The certificate that UCP shows to its clients has expired or expires soon",
+  summary = "The certificate that UCP presents to its clients has expired or expires soon",
   severity = "fault",
   needs = { "ucp" },
   when = function(state, now)
@@ -70,7 +70,7 @@ findings.certificate = finding {
 
 findings.backup_missing = finding {
   summary = "UCP has no recent backup that can be read",
-  description = "The key `backups` of the site names the folder and the number of days.",
+  description = "The key `backups` of the site sets the folder and the maximum age in days.",
   severity = "warning",
   needs = { "swarm", "ucp", "backup_folder" },
   when = function(state, now)

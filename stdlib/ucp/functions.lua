@@ -26,7 +26,7 @@ functions.after_machines = func {
 -- A service of the swarm installs UCP on every manager (https://docs.mirantis.com/mke/3.8/ref-arch/manager-nodes.html). So the prediction does not change the
 -- state of UCP if the swarm has no quorum.
 functions.after_recovery = func {
-  summary = "after_recovery(ucp, swarm) → the predicted state of UCP after it was set up on every manager of the swarm that answers",
+  summary = "after_recovery(ucp, swarm) → the predicted state of UCP after it was set up on every swarm manager that answers",
   call = function(u, s)
     if not lib.installed(u) or not s.quorum.held then return u end
     u = copy(u)
@@ -40,7 +40,7 @@ functions.after_recovery = func {
   end,
 }
 
--- Up to UCP 3.1, a backup stops UCP on its manager. This is an outage if no other manager is healthy.
+-- Up to UCP 3.1, a backup stops UCP on its manager. The backup then causes an outage if no other manager is healthy.
 functions.backup_causes_outage = func {
   summary = "backup_causes_outage(ucp, image, node) → whether UCP is not available during a backup on that manager",
   call = function(u, image, node)
@@ -54,8 +54,8 @@ functions.backup_stops_ucp = func {
   call = function(image) return products.value(products.ucp.backup_stops, lib.image_version(image)) ~= false end,
 }
 
--- Prefers a manager that answers, has a running ucp-kv, is healthy, and is not the leader of the swarm. The leader comes last, because a backup can stop UCP on
--- its manager (see above).
+-- Prefers a healthy manager that answers and runs ucp-kv. Among equal managers, the leader of the swarm comes last, because a backup can stop UCP on its
+-- manager (see above).
 
 local function rank(s, node, m)
   local leader = s.leader and s.managers[s.leader]
@@ -113,7 +113,7 @@ functions.best_surviving_manager = func {
 }
 
 functions.can_restore = func {
-  summary = "can_restore(swarm, node) → whether UCP can be restored on the node, because it is a manager of a swarm with a quorum, or no engine is in a swarm",
+  summary = "can_restore(swarm, node) → whether UCP can be restored on the node. If a swarm exists, the node must be a manager, and the swarm needs a quorum",
   call = function(s, node)
     local e = s.engines[node]
     if not e or not e.answers then return false end
@@ -140,7 +140,7 @@ functions.default_image = func {
 }
 
 functions.has_any_swarm = func {
-  summary = "has_any_swarm(swarm) → whether some engine that answers is in a swarm, with or without a quorum",
+  summary = "has_any_swarm(swarm) → whether any engine that answers is in a swarm, with or without a quorum",
   call = function(s) return lib.any_swarm(s) end,
 }
 
@@ -171,7 +171,7 @@ functions.image_of_version = func {
 }
 
 functions.is_on_all_managers = func {
-  summary = "is_on_all_managers(ucp, swarm) → whether every manager of the swarm that answers has UCP",
+  summary = "is_on_all_managers(ucp, swarm) → whether UCP is on every swarm manager that answers",
   call = function(u, s)
     return all(s.managers, function(m)
       local x = m.name and u.managers[m.name]
@@ -191,12 +191,12 @@ functions.leftovers = func {
 }
 
 functions.needs_uninstall = func {
-  summary = "needs_uninstall(ucp) → whether UCP is installed, or the swarm or a machine that answers has parts of UCP",
+  summary = "needs_uninstall(ucp) → whether UCP is installed, or parts of UCP are left in the swarm or on a machine that answers",
   call = function(u) return lib.has_parts(u) end,
 }
 
 functions.node_states_settled = func {
-  summary = "node_states_settled(swarm) → whether every node is ready, or is down or disconnected and its engine does not answer",
+  summary = "node_states_settled(swarm) → whether every node is ready or lost. A lost node is down or disconnected, and its engine does not answer",
   call = function(s)
     return all(s.nodes, function(n, id)
       if n.state == "ready" then return true end
@@ -207,7 +207,7 @@ functions.node_states_settled = func {
 
 -- The number of managers becomes odd, because an even number tolerates no more losses than the odd number below it.
 functions.nodes_to_rejoin = func {
-  summary = "nodes_to_rejoin(swarm, nodes) → the given nodes that can become managers now, limited so that the number of managers becomes odd",
+  summary = "nodes_to_rejoin(swarm, nodes) → the given nodes that can become managers now. The list omits one node if the number of managers would be even",
   call = function(s, nodes)
     local r = filter(list(copy(nodes)), function(node)
       local how = ucp.way_to_rejoin(s, node)

@@ -6,8 +6,8 @@ local internal = {}
 -- Finds the value for the option --id of UCP's tool. This is the output of `docker/ucp id`, otherwise the cluster ID of the swarm, as in Mirantis Launchpad
 -- (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go).
 internal.instance_id = func {
-  summary = "instance_id(ctx, node, image) → the ID that `docker/ucp id` prints, else the swarm's cluster ID; the task fails if both are missing; for the " ..
-    "function 'run'",
+  summary = "instance_id(ctx, node, image) → the ID that `docker/ucp id` prints, otherwise the swarm's cluster ID. The task fails if both are " ..
+    "missing. Use it only in the function 'run'",
   call = function(ctx, node, image, seen)
     local r = ucp.run_tool(ctx, { command = "id", node = node, image = image, timeout = 120, soft = true, seen = seen })
     local id = r.ok and string.match(tostring(r.stdout or ""), "^%s*(%w+)%s*$")
@@ -25,24 +25,24 @@ internal.instance_id = func {
 }
 
 -- Runs UCP's tool, `docker/ucp COMMAND …`, on an engine, and waits until the state of UCP has the expected change. The tool needs the engine's socket and the
--- container name `ucp` (https://github.com/docker/docs/blob/0cbcd1c70529/reference/ucp/3.2/cli/index.md), so only one tool can run on an engine at a time. The
--- tool has succeeded if its exit status is 0, it has written no message of level fatal, and `holds` accepts the state of UCP.
+-- container name `ucp` (https://github.com/docker/docs/blob/0cbcd1c70529/reference/ucp/3.2/cli/index.md), so only one tool can run on an engine at a time.
+-- Success needs exit status 0 and no message of level fatal. `holds` must also accept the state of UCP.
 --
 -- Fields of `spec`:
 -- - command: the tool's command
 -- - node: node on which the tool runs
 -- - image: image of the tool
 -- - argv: list of its arguments, without secrets
--- - with: the inputs of the action, of which `options` and `args` are added to the arguments
+-- - with: the inputs of the action; run_tool adds `options` and `args` to the arguments
 -- - binds: further mounts, such as "/var/log:/var/log"
 -- - stdin, stdout: paths of the files for the tool's input and output
 -- - quiet: whether the engine must not log the output
 -- - timeout: maximum run time of the tool, in seconds
 -- - advice: what to do after a failure
 -- - seen: result of ucp.observe, if the action has observed UCP already
--- - holds(u): whether the state `u` shows the result; if not, the second return value says what is missing
--- - within: maximum time until UCP shows the result, in seconds
--- - soft: whether run_tool returns a failure of the tool; otherwise, the task fails
+-- - holds(u): whether the state `u` has the expected change; if not, the second return value describes the missing change
+-- - within: maximum time to wait for the expected change, in seconds
+-- - soft: if true, run_tool returns a failure of the tool to its caller; otherwise, the task fails
 
 local default_timeout, default_within, every = 3600, 300, 3
 local socket = "/var/run/docker.sock:/var/run/docker.sock"
@@ -61,7 +61,8 @@ local function make_room(ctx, u)
           "could undo each other's work. Wait until this container has ended. If it is not needed any more: docker rm -f ucp")
       end
       if not labels["com.quorate.run"] then
-        return ctx.fail(node .. ": a container is called ucp (" .. state .. "), but UCP's tool needs this name. If the container is not needed: docker rm ucp")
+        return ctx.fail(node .. ": a container has the name ucp (" .. state .. "), but UCP's tool needs this name. " ..
+          "If the container is not needed: docker rm ucp")
       end
       ctx.log(node .. ": removing the container ucp that the run " .. labels["com.quorate.run"] .. " left behind (" .. state .. ")")
       local gone = d:delete("/containers/" .. c.Id .. "?v=1", { timeout = 60 })

@@ -2,7 +2,8 @@
 --
 -- UCP has two databases on the swarm's managers: ucp-kv (etcd) and ucp-auth-store (RethinkDB)
 -- (https://docs.mirantis.com/mke/current/ops/tshoot-cluster/tshoot-configs.html). Each database needs a majority of its own members. quorate assumes that
--- UCP removes a demoted manager from both databases while they have their quorum. Without the quorum, a lost manager stays a member until UCP is restored.
+-- UCP removes a demoted manager from both databases if the databases have their quorum. Without the quorum, a lost manager stays a member until UCP is
+-- restored.
 
 local address, docker, products, swarm = library "address", library "docker", library "products", library "swarm"
 
@@ -69,7 +70,7 @@ local function name_of(seen, id, addr, host)
 end
 
 -- The machines that are or were managers: managers that answer, machines with ucp-kv or its data, and managers of the swarm that do not answer. If a machine
--- answers, reports of other machines about it are ignored. → { [inventory name, otherwise host name or ID] = true }
+-- answers, the function uses only its own answer, not the reports of other machines. → { [inventory name, otherwise host name or ID] = true }
 function lib.managers_seen(seen)
   local r = {}
   for name, e in pairs(seen.engines) do
@@ -96,7 +97,7 @@ end
 
 -- ---- reading a state -----------------------------------------------------------------------------------------------------
 
--- Whether UCP is certainly installed. `installed` is unobserved if quorate could not determine it.
+-- Whether quorate has confirmed that UCP is installed. Without enough evidence, the field `installed` is unobserved.
 function lib.installed(u) return seen(u, "installed") == true end
 
 -- The machines that answer and have containers or volumes of UCP: { [node] = number of containers and volumes }.
@@ -134,7 +135,7 @@ function lib.well(u)
   return true
 end
 
--- What to do if UCP is not healthy. A restore is only advised if UCP is certainly not installed, or has lost its quorum.
+-- What to do if UCP is not healthy. quorate advises a restore only if it has confirmed that UCP is not installed, or that UCP has lost its quorum.
 function lib.advice(u)
   if seen(u, "installed") == false then return "To restore a backup: quorate run ucp/restore-from-backup --input file=BACKUP" end
   if not lib.installed(u) then return "Until this is known, do not change UCP" end
@@ -167,7 +168,7 @@ function lib.record_of(s, node)
   return nil
 end
 
--- Whether some engine that answers is in a swarm, with or without a quorum.
+-- Whether any engine that answers is in a swarm, with or without a quorum.
 function lib.any_swarm(s)
   return any(s.engines, function(e) return e.answers and e.local_state ~= "inactive" end)
 end
@@ -196,7 +197,7 @@ function lib.busy(u) return u.busy ~= nil and any(u.busy, function(state) return
 
 -- ---- effects ---------------------------------------------------------------------------------------------------------------
 
--- The text that a prediction uses for an ID that only the cluster can choose.
+-- The placeholder for an ID in a prediction. Only the cluster can choose the real ID.
 function lib.future_id(what) return "new-" .. tostring(what) end
 
 -- Calculates the quorums of both databases. If one database has no quorum, sets the /_ping of healthy managers to unhealthy.
@@ -218,7 +219,8 @@ function lib.set_manager(u, node, store, ping, version)
 end
 
 -- The effect of uninstalling UCP on every machine for which `reached(node)` is true. `service`: whether UCP's services are also removed, so that UCP is not
--- installed any more. Other machines are removed from `managers` if they do not answer and are not managers of the swarm. Otherwise, they become unhealthy.
+-- installed any more. If the uninstallation does not reach a machine, the machine becomes unhealthy. But if this machine does not answer and is not a manager
+-- of the swarm, the function removes it from `managers`.
 function lib.take_away(state, reached, service)
   local u, s = state.ucp, state.swarm
   for node, m in pairs(u.managers) do
@@ -239,7 +241,8 @@ function lib.take_away(state, reached, service)
   lib.recount(u)
 end
 
--- Replaces the state of the swarm by a new swarm of one manager, as `docker/ucp restore` creates it on an engine in no swarm. → the node ID
+-- Replaces the state of the swarm by a new swarm of one manager, with the same result as `docker/ucp restore` on an engine that is not in a swarm. → the node
+-- ID
 function lib.set_swarm(s, node)
   local e, id = s.engines[node], lib.future_id(node)
   local addr = address.with_port(e.address, 2377)
@@ -256,7 +259,7 @@ function lib.set_swarm(s, node)
   return id
 end
 
--- Whether UCP can be changed through a machine. The machine must answer, and be a manager of a swarm that has its quorum and is not split.
+-- Whether UCP can be changed through a machine. The machine must answer and be a manager. The swarm must have its quorum, and must not be split.
 function lib.can_manage(s, node)
   local e = s.engines[node]
   return e ~= nil and e.answers and e.control and s.quorum.held and not s.split

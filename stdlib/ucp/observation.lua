@@ -5,7 +5,7 @@ local observation = {}
 
 -- ---- containers, volumes and services ------------------------------------------------------------------------------------
 
--- Whether a volume belongs to UCP, and has data while no backup runs.
+-- Whether a volume belongs to UCP. The volume ucp-backup does not count, because it is empty while no backup runs.
 local function is_our_volume(v)
   return string.sub(v.Name, 1, 4) == "ucp-" and v.Name ~= products.value(products.ucp.backup_volume)
 end
@@ -58,7 +58,7 @@ local function manager(seen, name)
     m.cert_expires = p.cert_expires
     if m.ping ~= "healthy" then m.why = "GET /_ping: " .. p.why end
   end
-  if not m.answers then m.why = e and tostring(e.why) or "the site does not contain it, so quorate did not ask it" end
+  if not m.answers then m.why = e and tostring(e.why) or "this manager is not in the site, so quorate did not ask it" end
   if m.ping == "unknown" and m.kv == "absent" then m.ping = "silent" end
   return m
 end
@@ -75,11 +75,11 @@ local function majority(managers, key, what, proved, refuted)
 end
 
 -- Whether UCP is installed. UCP is installed if one of these combinations was observed:
--- - the swarm has a service that sets up UCP, and a machine has a part of a manager of UCP
+-- - the swarm has a service that sets up UCP, and a machine has a container or volume of a UCP manager
 -- - a manager has the container ucp-controller, and its /_ping is healthy
 -- - no manager returns the services of the swarm, and a machine has the container ucp-proxy or ucp-controller
--- UCP counts as not installed only if no source reports a part of UCP. → true or false, and the evidence; nil, the reason and its kind (`doubt` in the state of
--- UCP) if quorate cannot determine the answer
+-- UCP counts as not installed only if no source reports a part of UCP. → true or false, and the evidence. If quorate cannot determine the answer, the function
+-- returns nil, the reason, and the value for the field `doubt`.
 local function is_installed(seen, managers, services)
   local part, at, proxy, silent = nil, nil, nil, list{}
   for name, e in pairs(seen.engines) do
@@ -105,7 +105,7 @@ local function is_installed(seen, managers, services)
   end
   if part then
     return nil, at .. " has " .. part .. ", but " .. missing .. ", and no manager of UCP is healthy. UCP may be uninstalled only in part, or its " ..
-      "service may be deleted", "parts"
+      "service may have been deleted", "parts"
   end
   if seen.other then
     return nil, tostring(seen.url) .. " answers like " .. seen.other .. ", and not like UCP. " .. seen.other .. " is another product, and quorate does not " ..
@@ -277,8 +277,8 @@ local function ask_swarm(ctx, engines)
   return nil
 end
 
--- Sends a GET request without secrets to a manager or to UCP's URL. The certificate can lack the address of this manager. So if quorate cannot verify the
--- certificate with the site's CA, it sends the request without verification.
+-- Sends a GET request without secrets to a manager or to UCP's URL. A manager's certificate does not always contain the manager's address. So if quorate cannot
+-- verify the certificate with the site's CA, it sends the request without verification.
 local function ask(ctx, url)
   local ucp, answer = ctx.site.ucp, nil
   if ucp and ucp.ca and not ucp.insecure then
@@ -291,7 +291,7 @@ end
 -- Web servers can answer each path with a web page and status 200. So a web page does not count as an answer of UCP's /_ping.
 local function is_page(answer) return answer.ok and type(answer.body) == "string" and string.find(answer.body, "^%s*<") ~= nil end
 
--- Asks UCP's URL in the site which product answers there. → whether the answer is like UCP's, and the name of another product
+-- Finds out which product answers at UCP's URL in the site. → whether the answer is like UCP's, and the name of another product
 local function ask_url(ctx, url)
   if not url then return false, nil end
   local base = string.gsub(url, "/+$", "")
@@ -313,8 +313,8 @@ end
 -- quorate reads the engines, the nodes of the swarm, UCP's services, and /_ping of each manager. If a manager is healthy and the site has credentials, quorate
 -- also logs in to UCP. If no machine has a part of UCP, quorate asks UCP's URL in the site.
 observation.observe = func {
-  summary = "observe(ctx, soft) → the current state of UCP; if no engine answers, the task fails, or with `soft`, the result is nil and the reason; for the " ..
-    "function 'run'",
+  summary = "observe(ctx, soft) → the current state of UCP, for the function 'run'. If no engine answers, the task fails. With `soft`, the function " ..
+    "returns nil and the reason instead",
   call = function(ctx, soft)
     local site, asks = ctx.site.ucp, {}
     for name in pairs(ctx.nodes) do asks[name] = function() return ask_engine(ctx, name) end end

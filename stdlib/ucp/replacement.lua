@@ -12,7 +12,7 @@ local function swarm_manager(s, name) return find(s.managers, function(m, id) re
 
 replacement.faulty_managers = func {
   public = true,
-  summary = "faulty_managers(ucp, swarm) → sorted names of the managers that are lost or broken, or on which quorate has observed a fault of UCP",
+  summary = "faulty_managers(ucp, swarm) → sorted names of the managers that are lost, are broken, or have an observed fault of UCP",
   call = function(u, s)
     local names = {}
     for _, name in ipairs(swarm.broken_managers(s)) do names[name] = true end
@@ -26,7 +26,7 @@ replacement.faulty_managers = func {
 -- The engine refuses to demote an available manager if the swarm would lose its quorum (see swarm.lib.demote). So the managers that the swarm cannot reach come
 -- first.
 replacement.unhealthy_records = func {
-  summary = "unhealthy_records(ucp, swarm, names) → list of {name, node_id, labels, availability} of these managers, without the healthy ones",
+  summary = "unhealthy_records(ucp, swarm, names) → list of {name, node_id, labels, availability} of the unhealthy managers in `names`",
   call = function(u, s, names)
     local broken = swarm.broken_managers(s)
     local records = filter(swarm.manager_records(s, names), function(r) return contains(broken, r.name) or not is_healthy(u.managers[r.name]) end)
@@ -35,7 +35,7 @@ replacement.unhealthy_records = func {
 }
 
 replacement.other_managers_problem = func {
-  summary = "other_managers_problem(ucp, swarm, names) → why the swarm and UCP cannot rely on their other managers, or \"\"",
+  summary = "other_managers_problem(ucp, swarm, names) → why the managers that are not in `names` cannot keep the quorums of the swarm and UCP, or \"\"",
   call = function(u, s, names)
     if not swarm.has_quorum(s) or s.split then return swarm.problem_summary(s) end
     if not (u.quorum.held and u.auth.held) then return ucp.problem_summary(u) end
@@ -59,7 +59,7 @@ local function manager_obstacle(u, s, name)
   local m, id = swarm_manager(s, name)
   if not m then return name .. " is not a manager of the swarm. quorate diagnose lists the managers" end
   local e, availability, is_broken = s.engines[name], (s.nodes[id] or {}).availability or "active", contains(swarm.broken_managers(s), name)
-  if not e then return "The site does not contain " .. name .. ", so quorate cannot let its machine join. Add the node to the site" end
+  if not e then return "The site does not contain " .. name .. ", so quorate cannot join this node to the swarm again. Add the node to the site" end
   if e.local_state == "locked" then return name .. " is locked. Unlock it instead: quorate run swarm/unlock" end
   if not is_broken and is_healthy(u.managers[name]) then return "UCP is healthy on " .. name .. ", so this manager is not replaced" end
   if not is_broken and not e.answers then

@@ -26,9 +26,9 @@ local function differs(a, b)
 end
 
 rules.layer = rule {
-  summary = "UCP is never changed while the swarm below it has no quorum, except by a restore if there is no swarm",
+  summary = "UCP is never changed while the swarm has no quorum, except by a restore if there is no swarm",
   needs = { "swarm", "ucp" },
-  why = "services of the swarm uninstall and restore UCP; recover the swarm first",
+  why = "services of the swarm uninstall and restore UCP. Recover the swarm first",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or not before.ucp or before.swarm.quorum.held then return nil end
     local is, had = lib.installed(state.ucp), lib.installed(before.ucp)
@@ -43,14 +43,14 @@ rules.layer = rule {
       if not where and not was[node] then where = "changed on " .. node end
     end
     if not where then return nil end
-    return "UCP is " .. where .. " while the swarm has no quorum; first recover the swarm: quorate run swarm/recover-quorum"
+    return "UCP is " .. where .. " while the swarm has no quorum. First recover the swarm: quorate run swarm/recover-quorum"
   end,
 }
 
 rules.restore_over_installed = rule {
   summary = "UCP is never restored while parts of another UCP are left",
   needs = { "swarm", "ucp" },
-  why = "the parts of the old UCP could continue to run with the old certificates and databases; uninstall it everywhere first",
+  why = "the parts of the old UCP could continue to run with the old certificates and databases. First uninstall the old UCP from all nodes",
   never = function(state, before, by)
     if by == "event" or not before or not before.ucp or not lib.installed(state.ucp) then return nil end
     local was = before.ucp
@@ -69,7 +69,7 @@ rules.restore_over_installed = rule {
 rules.second_swarm = rule {
   summary = "UCP is never restored in a new swarm while machines are in another swarm",
   needs = { "swarm", "ucp" },
-  why = "services, nodes and tokens stay with the old swarm, and the new UCP does not know them; restore UCP on a manager of the old swarm",
+  why = "services, nodes and tokens stay with the old swarm, and the new UCP does not know them. Restore UCP on a manager of the old swarm",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or not before.ucp or lib.installed(before.ucp) or not lib.installed(state.ucp) then return nil end
     if not lib.any_swarm(before.swarm) then return nil end
@@ -90,7 +90,7 @@ local function lives(m) return m and m.answers and m.kv ~= "absent" end
 rules.uninstall_with_dead_nodes = rule {
   summary = "UCP is never uninstalled while the swarm has nodes that are not ready",
   needs = { "swarm", "ucp" },
-  why = "uninstall-ucp waits for every node of the swarm, times out, and leaves parts of UCP behind; remove the records of dead nodes first",
+  why = "uninstall-ucp waits for every node of the swarm, times out, and leaves parts of UCP behind. Remove the records of dead nodes first",
   never = function(state, before, by)
     if by == "event" or not before or not before.ucp or not before.swarm or not before.swarm.quorum.held then return nil end
     local gone = lib.installed(before.ucp) and not lib.installed(state.ucp)

@@ -1,5 +1,5 @@
--- The size of ucp-kv. This database is an etcd. etcd refuses changes when its file has reached the quota. The quota is 2 GiB, unless the option
--- --quota-backend-bytes sets another one (https://etcd.io/docs/v3.4/dev-guide/limit/).
+-- The size of ucp-kv. ucp-kv is an etcd database. etcd refuses changes when its file has reached the quota. The quota is 2 GiB, unless the option
+-- --quota-backend-bytes sets another value (https://etcd.io/docs/v3.4/dev-guide/limit/).
 
 local store = {}
 
@@ -18,7 +18,7 @@ store.read_store_size = func {
   summary = "read_store_size(ctx, ucp) → {node, bytes, quota} of ucp-kv on the first manager whose files quorate can read; for probes",
   call = function(ctx, u)
     local node = keys(filter(u.managers, function(m, name) return m.kv == "running" and ctx.nodes[name] ~= nil and ctx.nodes[name].shell ~= nil end))[1]
-    if not node then return unobserved("quorate cannot read files on a manager that runs ucp-kv") end
+    if not node then return unobserved("quorate cannot read its files, because no manager that runs ucp-kv has an ssh:// or unix:// endpoint in the site") end
     local answer = ctx.docker(node):get("/containers/ucp-kv/json", { timeout = 10 })
     local container = answer.ok and type(answer.body) == "table" and answer.body or {}
     local mount = find(container.Mounts or {}, function(m) return m.Name == "ucp-kv" and string.sub(m.Source or "", 1, 1) == "/" end)

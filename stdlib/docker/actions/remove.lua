@@ -11,7 +11,9 @@ return action {
   on_unknown = "again",
 
   run = function(ctx, with)
-    if not string.find(with.container, "^[%w][%w_.-]*$") then return ctx.fail("'" .. with.container .. "' cannot be the name of a container") end
+    if not string.find(with.container, "^[%w][%w_.-]*$") then
+      return ctx.fail("'" .. with.container .. "' cannot be the name of a container. Use letters, digits, '_', '.' and '-', and begin with a letter or digit")
+    end
     local got = ctx.docker(with.node):delete("/containers/" .. with.container .. "?v=1" .. (with.force and "&force=1" or ""), { timeout = 60 })
     if got.status == 404 then return { removed = false } end
     if got.status == 409 and not with.force then

@@ -1,6 +1,6 @@
--- Finds out whether a backup file can be read to its end, and reads its kind, age and origin from the manifest beside it. If the manifest cannot be read or
--- belongs to another file, the origin is not known. The age is then the time since the file was changed. In this case, the probe takes the kind of the backup
--- from the names in the archive:
+-- Checks that a backup file can be read to its end. The kind, age and origin of the backup come from the manifest beside the file. If the manifest cannot be
+-- read or belongs to another file, the origin is not known. The age is then the time since the file was changed. In this case, the probe takes the kind of the
+-- backup from the names in the archive:
 -- - dtr: the first folder has the name dtr-backup-vVERSION
 -- - ucp: the archive has folders of UCP's volumes
 -- - swarm: the archive has a file docker-state.json

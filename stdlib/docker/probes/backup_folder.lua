@@ -4,7 +4,7 @@
 local most_reads = 30
 local day = 24 * 60 * 60 * 1000 -- ms
 
--- The manifest beside a file. It is read with patterns, because a damaged manifest must not end the probe.
+-- The manifest beside a file. The function uses patterns instead of a JSON parser, because a damaged manifest must not make the probe fail.
 local function read_manifest(ctx, file)
   local text = ctx.text(file .. ".json", 65536) or ""
   local function field(name) return string.match(text, '"' .. name .. '":%s*"?([%w_-]+)') end
@@ -16,7 +16,7 @@ local function may_be_backup(name, names)
   return names[name .. ".json"] or any({ "%.tar$", "%.tar%.gz$", "%.tgz$", "%.zip$", "%.gpg$", "%.asc$" }, function(ending) return string.find(name, ending) ~= nil end)
 end
 
--- Adds the files of a folder to `files`. If something cannot be read, adds the reason to `doubts`.
+-- Adds the files of a folder to `files`. If a folder or a possible backup cannot be read, adds the reason to `doubts`.
 local function collect(ctx, folder, depth, files, doubts)
   local names, why = ctx.files(folder)
   local has = {}
@@ -56,9 +56,9 @@ local function text(description) return { type = "string", description = descrip
 return probe {
   summary = "The newest readable backups in a folder on this machine",
   inputs = { folder = { type = "path", required = true, description = "folder with backups; its direct subfolders are searched, too" },
-             days = { type = "integer", min = 1, default = 7, description = "older backups are not read" } },
+             days = { type = "integer", min = 1, default = 7, description = "maximum age in days; the probe does not read older backups" } },
   schema = { type = "map", keys = {
-    folder = text("the folder"), days = { type = "integer", description = "older backups were not read" },
+    folder = text("the folder"), days = { type = "integer", description = "maximum age in days; the probe did not read older backups" },
     doubts = { type = "list", of = text("reason"), description = "why the folder could have more backups" },
     files = { type = "list", description = "the files that were read, and the newest older backup of each kind; the newest file is first", of = { type = "map", keys = {
       file = text("path"), kind = text("swarm, ucp or dtr, if it is known"), cluster_id = text("ID of the swarm, from the manifest"),

@@ -1,4 +1,4 @@
--- Lists the images of each engine. A recovery pulls no images, because the registry may be down, so the engines must have them already.
+-- Lists the images of each engine. A recovery pulls no images, because the registry may be down. So the engines must have the images already.
 -- The names are the RepoTags and RepoDigests in the answer of GET /images/json.
 
 local function text(description) return { type = "string", description = description } end

@@ -1,7 +1,7 @@
 -- Write the metadata of DTR to a file: `docker/dtr backup --existing-replica-id A > FILE`, without -t and with --log-driver none.
 -- The replica must be healthy. The contents of images, the users and the vulnerability database are not in the backup
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/create-a-backup.html).
--- After a crash, the backup is written again. An old file is replaced only after the new file has been read to its end.
+-- After a crash, quorate writes the backup again. It replaces an old file only after it has read the new file to its end.
 
 local docker, products = library "docker", library "products"
 

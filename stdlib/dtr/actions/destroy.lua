@@ -14,8 +14,8 @@ local function names(what, id)
   return r
 end
 
--- quorate assumes that DTR's tool deletes all volumes of the replica. To keep the volume with the images, quorate does not use the tool, and deletes the
--- containers and the other volumes through the engine.
+-- quorate assumes that DTR's tool deletes all volumes of the replica. So this function does not use the tool. It deletes the containers and volumes through the
+-- engine, except for the volume with the images.
 local function destroy_except_images(ctx, d, id, node)
   if lib.busy(d) then return ctx.fail("DTR's tool runs on " .. next(d.busy) .. ". Wait until this tool has ended") end
   if not node then return ctx.fail("quorate does not know on which node the replica " .. id .. " runs. Add all nodes of DTR to the site") end

@@ -2,8 +2,8 @@
 -- The command is `docker/dtr emergency-repair --existing-replica-id A --yes`.
 -- The tool checks the volumes, redeploys the components and removes all other replicas from the cluster
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-cluster.html).
--- Replicas that do not answer could return as the old cluster, so each of these replicas needs an attestation. Another replica is tried only after the tool has
--- certainly failed.
+-- Replicas that do not answer could return as the old cluster, so each of these replicas needs an attestation. The runbook tries another replica only after
+-- quorate has confirmed that the tool has failed.
 
 local products = library "products"
 
@@ -74,7 +74,7 @@ return action {
 
   before = lib.place,
 
-  -- If the result is false, the runbook tries the next replica. So the result is only false if the engine answers.
+  -- If the result is false, the runbook tries the next replica. So the result stays "pending" while the engine does not answer.
   done = function(state, with, before)
     if lib.busy(state.dtr) or lib.silent(state.dtr, before and before.node) then return "pending" end
     local r = state.dtr.replicas[with.replica]

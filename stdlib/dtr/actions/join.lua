@@ -1,6 +1,7 @@
 -- Add a replica: `docker/dtr join --ucp-node NODE --existing-replica-id A`. Add only one replica at a time, because each new replica changes the majority.
 -- During a network cut, the new replica can join the side with fewer replicas, which can cause a split brain
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html). `--unsafe-join` is never used.
+-- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html). quorate never uses
+-- `--unsafe-join`.
 
 local products = library "products"
 
@@ -28,7 +29,8 @@ local function on_side(d, v, side)
   return nil
 end
 
--- Finds a replica that a network cut separates from replica i. Its group must not be larger than the group of replica i. → its index, or nil
+-- Finds a replica that a network cut separates from replica i. The group of the separated replica must not be larger than the group of replica i. → the index
+-- of the separated replica, or nil
 local function minority(d, v, i)
   for j = 1, v.n do
     if v.mates[j] ~= 0 and v.sees[j] & v.sees[i] == 0 and v.alive[j] <= v.alive[i] then return j end

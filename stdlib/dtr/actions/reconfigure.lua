@@ -3,14 +3,14 @@
 
 local products = library "products"
 
--- Why this release of DTR would drop all tags with these settings; nil if it keeps them. A release that is not known is treated like 2.6.4.
+-- Why this release of DTR would drop all tags with these settings; nil if DTR keeps the tags. quorate treats an unknown release like 2.6.4.
 local function lost_tags(version, with)
   local settings = with.settings
   if any(with.args or {}, function(word) return string.find(word, "^%-[%w-]*storage") ~= nil end) then
     return "a change of the storage can drop all tags. Write the storage options under 'settings' instead of 'args', so that quorate can check them"
   end
   if dtr.storage_change_drops_tags(version, settings["nfs-storage-url"]) then
-    return "DTR " .. version .. " drops all tags when nfs-storage-url is reconfigured; upgrade to 2.6.4 or later first"
+    return "DTR " .. version .. " drops all tags when nfs-storage-url is reconfigured. Upgrade to 2.6.4 or later first"
   end
   if products.value(products.dtr.change_drops_tags, version) == false then return nil end
   if settings["storage-migrated"] == nil and (settings["nfs-storage-url"] or settings["dtr-storage-volume"]) then

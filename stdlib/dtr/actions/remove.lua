@@ -6,7 +6,7 @@ local products = library "products"
 
 local as_it_was, remember, through, drop, recount = lib.was, lib.before, lib.through, lib.drop, lib.recount
 
--- Selects the replicas that the step has not removed from the state yet, whether they are members or not. → list of IDs
+-- Selects the IDs in `with.replicas` that the state still contains, including replicas that are not members. → list of IDs
 local function victims(d, with)
   local r = list{}
   for _, id in ipairs(with.replicas or {}) do
@@ -32,7 +32,7 @@ return action {
   describe = "remove the DTR replicas ${replicas}",
   inputs   = { existing_replica = { type = "string", required = true, description = "ID of a healthy replica to keep" },
                replicas = { type = "list", items = "string", required = true, description = "IDs of the replicas to remove" },
-               protect_images = { type = "boolean", default = false, description = "fail if a volume dtr-registry-ID of these replicas can have images" },
+               protect_images = { type = "boolean", default = false, description = "fail if a volume dtr-registry-ID of these replicas may contain images" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
                args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
@@ -74,7 +74,7 @@ return action {
         if any(with.replicas or list{}, function(id) return contains(r.members, id) end) then return false end
       end
     end
-    return told and {} or "pending" -- only a healthy replica can show that the removed replicas are not members any more
+    return told and {} or "pending" -- only the member list of a healthy replica can confirm the removal
   end,
 
   images = lib.images,

@@ -1,8 +1,8 @@
 -- Install DTR from a backup, as a cluster of one replica: `docker/dtr restore … < FILE`. Use this action only if no replica can be repaired.
 -- All old replicas must be destroyed first, and the image must have the version of the backup
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/restore-from-backup.html).
--- Old replicas that do not answer could return beside the new cluster, so each of these replicas needs an attestation. From 2.8 on, the tool needs the option
--- --replica-id (https://docs.mirantis.com/msr/2.9/cli-ref/restore.html).
+-- Old replicas that do not answer could return and run in parallel with the new cluster, so each of these replicas needs an attestation. From 2.8 on, the tool
+-- needs the option --replica-id (https://docs.mirantis.com/msr/2.9/cli-ref/restore.html).
 
 local docker, products = library "docker", library "products"
 
@@ -65,7 +65,7 @@ return action {
                storage = { type = "string", default = "default", description = "storage of the images at the time of the backup: default, a volume's name, " ..
                  "or nfs://HOST/PATH" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the version of the backup" },
-               external_url = { type = "string", description = "the address that people use (--dtr-external-url)" },
+               external_url = { type = "string", description = "URL at which users reach DTR (--dtr-external-url)" },
                http_port = { type = "integer", min = 1, max = 65535, description = "published HTTP port; default: 80" },
                https_port = { type = "integer", min = 1, max = 65535, description = "published HTTPS port; default: 443" },
                options = { type = "map", description = "more options of the tool, such as { nfs-options: nfsvers=4 }" },

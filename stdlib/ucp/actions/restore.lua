@@ -1,7 +1,7 @@
 -- Install UCP from a backup: `docker/ucp restore < FILE`, on a manager of a swarm without UCP, or on an engine in no swarm. If the engine is in no swarm, the
--- tool also creates a swarm. All parts of an old UCP must be removed from the nodes first, and the image must have the major and minor version of the backup
+-- tool also creates a swarm. All parts of an old UCP must be removed from the nodes first. The image must have the major and minor version of the backup
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/admin/disaster-recovery/restore-ucp.html). A former manager could return with the old UCP.
--- So each machine that does not answer needs an attestation if it may have been a manager.
+-- So if a machine does not answer and may have been a manager, it needs an attestation.
 
 local products = library "products"
 
@@ -113,14 +113,14 @@ return action {
     if not archive.ok then return ctx.fail(with.file .. ": " .. tostring(archive.message)) end
     if lib.restorable(with.version, lib.image_version(with.image)) == false then
       return ctx.fail(with.file .. ": it is a backup of UCP " .. with.version .. ", but " .. with.image .. " has another major or minor version, or an " ..
-        "earlier patch version")
+        "earlier patch version. Use the image of UCP " .. with.version)
     end
     local info = ctx.docker(node):get("/info", { timeout = 30 })
     if not info.ok then return ctx.fail(node .. ": GET /info: " .. tostring(info.message)) end
     local swarm, argv = info.body.Swarm or {}, list{}
     if (swarm.LocalNodeState or "inactive") == "inactive" then
       local address = with.host_address or ctx.nodes[node].address
-      if not address then return ctx.fail(node .. ": its address in the new swarm is not known; set the input 'host_address'") end
+      if not address then return ctx.fail(node .. ": its address in the new swarm is not known. Set the input 'host_address'") end
       argv = list{ "--host-address", address }
     elseif not swarm.ControlAvailable or (swarm.Error or "") ~= "" then
       return ctx.fail(node .. ": in a swarm, UCP can only be restored on a manager, and the swarm must have its quorum" ..

@@ -1,7 +1,7 @@
 -- Uninstall UCP from every node of the swarm. The command `docker/ucp uninstall-ucp --id ID` runs once, on a manager. The swarm and its other services stay
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/ucp-cli-reference/ucp-cli-uninstall.html). The tool starts a global service, waits about two
--- minutes for every node, and fails if a node does not report back
--- (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go). So first remove the records of nodes that are down.
+-- minutes for every node, and fails if a node does not answer (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go).
+-- So first remove the records of nodes that are down.
 
 local products = library "products"
 

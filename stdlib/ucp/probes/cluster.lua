@@ -1,4 +1,4 @@
--- Finds out whether UCP is installed, which managers have it, whether they are healthy (GET /_ping), and whether UCP's databases have their quorum.
+-- Finds out whether UCP is installed, and on which managers. Also checks the health of each manager (GET /_ping) and the quorum of UCP's databases.
 
 local function text(description) return { type = "string", description = description } end
 local function flag(description) return { type = "boolean", description = description } end
@@ -20,8 +20,9 @@ return probe {
     installed = flag("whether UCP is installed, according to the services of the swarm, the containers, the volumes and the managers' /_ping"),
     version = text("version of UCP"), id = text("instance ID of UCP"), url = text("UCP's URL in the site"), why = evidence(text("the evidence for " ..
       "`installed`")),
-    doubt = evidence(words({ "silence", "parts", "url", "product" }, "why it is not known whether UCP is installed: machines do not answer, only some parts " ..
-      "of UCP exist, `url` belongs to another cluster, or `url` belongs to another product; absent if it is known")),
+    doubt = evidence(words({ "silence", "parts", "url", "product" }, "why quorate does not know whether UCP is installed. silence: machines do not " ..
+      "answer. parts: only some parts of UCP exist. url: `url` belongs to another cluster. product: `url` belongs to another product. Absent if there is " ..
+      "no doubt")),
     other = evidence(text("the product that answers at `url` instead of UCP, such as MKE 4")),
     quorum = majority("quorum of ucp-kv"), auth = majority("quorum of ucp-auth-store"),
     managers = { type = "map", description = "managers of the swarm, and machines with the data of a manager of UCP, by inventory name",
