@@ -65,8 +65,8 @@ static bool add_folder(struct app *c, const char *dir, const char *const *prefix
     return ok;
 }
 
-/* Adds the folders in the site's `library`. Adds each file under two prefixes, because a folder can contain runbooks (NAME.yaml) and definitions
- * (FAMILY/NAME.lua, or NAME.lua for a hook). */
+/* Adds the folders in the site's `library`. A folder can contain runbooks (NAME.yaml) and definitions (FAMILY/NAME.lua, or NAME.lua for a hook). So each file
+ * is added under both prefixes. */
 static bool add_site_folders(struct app *c) {
     static const char *const prefixes[] = {"runbooks/", "stdlib/", NULL};
     bool ok = true;
@@ -150,7 +150,7 @@ static const char *runtime_dir(struct app *c) {
     return arena_printf(c->arena, "%s/quorate-%ld", base && *base ? base : "/tmp", (long)getpid());
 }
 
-/* Without a site file, chooses the engine that the docker client would use, unless the command has chosen one. */
+/* Chooses the engine that the docker client would use. Keeps an engine that the command has already chosen. Does nothing with a site file. */
 static bool choose_engine(struct app *c) {
     if (c->site->src)
         return true;

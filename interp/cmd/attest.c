@@ -109,8 +109,8 @@ static size_t times(const struct val *list, const char *name) {
     return n;
 }
 
-/* Returns the machines whose attestation counts. A machine that quorate never tried to reach must be named twice, unless it was already attested in
- * the saved plan. */
+/* Returns the machines whose attestation counts. If quorate never tried to reach a machine, the user must name it twice. An attestation from the saved plan
+ * always counts. */
 static const struct val *counted(struct app *c, const struct names *all) {
     const struct val *words = typed(c);
     struct val *labels = val_list_new(c->arena), *list = val_list_new(c->arena);

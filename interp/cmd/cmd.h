@@ -59,7 +59,7 @@ struct app {
     struct site *site;
     const struct source *site_text; /* the text of the site file, even if --world replaces the site; NULL without a site file */
     const char *commit; /* the commit that --rev selects, or NULL */
-    const char *commit_dir; /* the folder in whose repository quorate has resolved --rev to `commit` */
+    const char *commit_dir; /* the folder in which git has resolved --rev to `commit` */
     struct files *files;
     struct sandbox *sandbox;
     struct library *lib;
@@ -150,7 +150,7 @@ const struct val *run_seen(struct arena *a, const struct val *attested, bool reh
  * - command:WORD WORD … is the output of a command. The command runs without a shell, in the folder of the site file or in the working directory.
  * - prompt is a question on the terminal.
  * If the source does not exist, *ret is NULL, and the list `tried` gets the reason. An empty environment variable and an empty answer on the terminal
- * count as missing sources. If the source exists but cannot be read, or has no usable secret, returns false with an error in c->err. A secret is not
+ * count as missing sources. If the source exists but is unreadable or has no usable secret, returns false with an error in c->err. A secret is not
  * usable if it is empty, contains a NUL byte, or cannot be masked, for example because it is too short. `what` names the secret in messages, such as
  * "the input 'password'". */
 bool secret_from(struct app *c, const char *what, const char *from, struct val *tried, const char **ret);
@@ -168,9 +168,9 @@ void secret_hide(struct app *c, const char *from);
 /* Returns the value of `site` for tasks. Tasks also get the CA certificates and the TLS settings of UCP and DTR, which expressions do not see. On
  * failure, returns false with an error in c->err. */
 bool credentials(struct app *c, const struct val **ret);
-/* Reads the password of UCP and adds it to the value of `site` for tasks. Does nothing with --world, or if the runbook uses neither UCP nor DTR. The user
- * should not have to type an unnecessary password. rb: NULL if the command runs all probes. Call this function after app_world. If probes will run, calls
- * app_require_http first. On failure, returns false with an error in c->err. */
+/* Reads the password of UCP and adds it to the value of `site` for tasks. Does nothing with --world, or if the runbook uses neither UCP nor DTR, so that the
+ * user types no unnecessary password. rb: NULL if the command runs all probes. Call this function after app_world. If probes will run, calls app_require_http
+ * first. On failure, returns false with an error in c->err. */
 bool credentials_for(struct app *c, const struct runbook *rb);
 
 /* ---- journal.c ---- */
@@ -181,20 +181,20 @@ bool credentials_for(struct app *c, const struct runbook *rb);
  * - JOURNAL_READ works like JOURNAL_LOOK, but also prints a message if *ret is NULL. */
 enum journal_use { JOURNAL_LOOK, JOURNAL_READ, JOURNAL_WRITE };
 bool journal_open(struct app *c, enum journal_use use, struct store **ret);
-/* If the journal is the default journal of this account, returns a text that says how to use the journal of another account. Otherwise returns NULL. */
+/* Returns a hint about using the journal of another account. Returns NULL unless the command uses the default journal of this account. */
 const char *journal_others(struct app *c);
 
 /* ---- attest.c ---- */
 
-/* Returns the machines that --attest names. The state has not been observed yet. So if the site does not have a name, this function returns the name as the
- * user typed it. A machine that quorate never tried to reach must be named twice, unless it was already attested in the saved plan. */
+/* Returns the machines that --attest names. quorate has not observed the state yet, so a name that matches no node of the site is returned as the user typed
+ * it. If quorate never tried to reach a machine, the user must name it twice. An attestation from the saved plan always counts. */
 const struct val *attest_given(struct app *c);
 /* Finds the machines that --attest names, among the nodes of the site and the members in the observed state. Stores these machines in run.attested.
  * If an engine did not answer, also stores the reason in its node of the site. */
 bool attest_observed(struct app *c, const struct runbook *rb, const struct model *state);
-/* Adds an error for each name of --attest that matches no machine, or several machines. The known machines are the nodes of the site, the members in
- * the state, and the members for which the plan or `asked` ({member: …}) needs an attestation. plan and asked can be NULL. If the plan is refused,
- * adds warnings instead of errors. */
+/* Adds an error for each name of --attest that matches no machine, or several machines. A name can match a node of the site or a member in the state. It can
+ * also match a member that needs an attestation according to the plan or `asked` ({member: …}). plan and asked can be NULL. If the plan is refused, adds
+ * warnings instead of errors. */
 bool attest_known(struct app *c, const struct runbook *rb, const struct model *state, const struct plan *plan, const struct val *asked);
 
 /* ---- inputs.c ---- */
@@ -263,7 +263,8 @@ struct lock_before {
 struct execution;
 /* Takes the lock on the engines, or in the journal if the site has no engines. Does nothing in a rehearsal, or if no step of the runbook needs the lock. If
  * another run could still change the cluster, asks the operator whether to continue. This happens, for example, if quorate can lock only a minority of the
- * engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The reason was printed or is in c->err. */
+ * engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The function has then printed the reason,
+ * or has added it to c->err. */
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e);
 /* Releases the lock, unless the run keeps it for a later resume. Prints the engines from which the lock could not be removed. */
 void lock_end(struct app *c, struct execution *e);
@@ -285,11 +286,12 @@ struct execution {
     /* set by lock_begin */
     struct cluster_lock *lock;         /* the lock on the engines, or NULL */
     const char *site;            /* the ID of the site that was locked in the journal, or NULL */
-    bool broke_off;              /* an outcome is unknown or not recorded, so the journal must keep this run's entry as a warning for the next run */
+    bool broke_off;              /* an outcome is unknown or not recorded, so the lock's entry must stay in the journal to warn the next run */
     const struct val *locked;
 };
-/* Lists the steps that a rollback would undo, and asks for approval. If the rollback is approved, returns 0, and *ret_how is the source of the
- * approval, such as "--yes". Otherwise returns the exit status. The reason was printed or is in c->err. events: all recorded events of the run. */
+/* Lists the steps that a rollback would undo, and asks for approval. If the rollback is approved, returns 0, and *ret_how is the source of the approval, such
+ * as "--yes". Otherwise returns the exit status. The function has then printed the reason, or has added it to c->err. events: all recorded events of the
+ * run. */
 int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct event *const *events, size_t n, struct asker *asker, const char **ret_how);
 /* Returns an asker with the options of the command line. */
 struct asker *asker_of(struct app *c);
@@ -309,12 +311,12 @@ extern const struct here this_machine;
 /* Finds a run in the store by its ID. The word "last" means the newest run. */
 bool find_run(struct app *c, struct store *s, const char *word, const char **ret_id);
 /* Returns all records of a run. If the journal could not be reached during the run, adds the records that this machine has kept, and prints a note.
- * If these records contradict the journal, leaves them out and prints the reason. If `whole` is set, a contradiction is an error instead. */
+ * If the kept records contradict the journal, leaves them out and prints the reason. If `whole` is set, a contradiction is an error instead. */
 bool read_records(struct app *c, struct store *s, const char *id, bool whole, struct store_record **ret, size_t *ret_n);
 bool read_events(struct app *c, struct store *s, const char *id, struct event ***ret, size_t *ret_n);
-/* Adds the error for a run without records. Either its process ended before it wrote the first record, or the run has only just begun. */
+/* Adds the error for a run without records. Either the process of the run ended before the first record, or the run has only just begun. */
 void no_records(struct app *c, const char *id);
-/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. The caller needs the runbook to replay the events, and so to get the
+/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the caller can replay the events and compute the
  * times and outcomes of the steps. */
 const struct runbook *runbook_then(struct app *c, const struct event *first);
 /* Corrects the cause of a failure in `events`, if the runbook has not changed. The journal stays the same. Versions up to 0.1.0 could record the wrong

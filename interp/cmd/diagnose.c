@@ -15,11 +15,11 @@ struct diagnosis {
     struct findings found;
     const struct advice *advice;
     size_t nadvice;
-    const struct val *wrong;     /* the codes of faults, capabilities that do not hold or cannot be checked, and state.PART for parts that could not be probed;
-                                    "state": nothing was probed */
+    const struct val *wrong;     /* the codes of faults, the names of false or unknown capabilities, and state.PART for each part that could not be probed.
+                                    The entry "state" means that quorate has probed nothing */
     bool anything;               /* quorate has tried to probe at least one part */
     const struct finding *first; /* see findings_first */
-    const char *how; /* the options with which another command uses the same site, library and world */
+    const char *how; /* the options that select the same site, library and world in a suggested command */
 };
 
 /* ---- one line about a layer ---- */
@@ -177,7 +177,7 @@ static void list_wrong(struct app *c, struct diagnosis *d) {
     d->wrong = list;
 }
 
-/* Whether the cluster does not have the product of this layer. */
+/* Whether the product of this layer is not installed in the cluster. */
 static bool is_unneeded(const struct diagnosis *d, const char *layer) {
     for (size_t k = 0; k < d->found.nconditions; k++)
         if (d->found.conditions[k].unneeded && !strcmp(d->found.conditions[k].layer, layer))

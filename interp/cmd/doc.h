@@ -1,4 +1,4 @@
-/* doc.h: prints the reference for `quorate doc`. The keys of files come from the tables with which quorate reads these files. */
+/* doc.h: prints the reference for `quorate doc`. The reference and the parsers use the same tables of keys. */
 #ifndef CMD_DOC_H
 #define CMD_DOC_H
 
@@ -8,7 +8,7 @@
 
 void doc_heading(const char *text);
 void doc_text(const char *text);
-/* Prints `left`, and `text` beside it from this column on. If `left` is too long, `text` begins on the next line. */
+/* Prints `left`, and then `text` at the given column. If `left` is too long, `text` begins on the next line. */
 void doc_beside(size_t column, const char *left, const char *text);
 /* Prints a name with its type or arguments, such as "timeout" and ": DURATION", and a text beside them. */
 void doc_entry(size_t indent, const char *name, const char *args, const char *text);

@@ -9,7 +9,8 @@ static const struct {
     const char *next;
 } advice[] = {
     {EXIT_DONE, NULL},
-    {EXIT_STEP, "After quorate diagnose, plan the runbook that it names. If a step has failed, remove the cause, then repeat the step: quorate resume last --retry"},
+    {EXIT_STEP, "If quorate diagnose has found a fault, plan the runbook that it names. If a step has failed, remove the cause, then repeat the "
+                "step: quorate resume last --retry"},
     {EXIT_USAGE, "quorate COMMAND --help lists the arguments and options of a command."},
     {EXIT_INVALID, "The message names the wrong or missing value, and often its file and line. Correct it. quorate check RUNBOOK lists all mistakes of a runbook."},
     {EXIT_REFUSED, "The message gives the reason, and often names a better runbook. If the run had begun, quorate show last lists its steps."},
@@ -21,7 +22,7 @@ static const struct {
     {EXIT_LOCKED, "quorate unlock shows which run holds the lock. Wait until this run ends. If its process died, continue the run: quorate resume RUN"},
     {EXIT_JOURNAL, "The message names the problem, for example with the disk, the permissions or etcd. Correct it. To continue a run that had begun: quorate resume last"},
     {EXIT_CHANGES, "Nothing was changed yet."},
-    {EXIT_POSTCONDITION, "The message says what is still wrong. Correct it, or make a new plan."},
+    {EXIT_POSTCONDITION, "The message names the remaining problem. Correct it, or make a new plan."},
     {EXIT_INTERRUPTED, "To continue a run that had begun: quorate resume last"},
 };
 

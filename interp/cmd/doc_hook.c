@@ -51,7 +51,7 @@ void doc_kind(const char *kind) {
     static const char *const texts[] = {[DEF_ACTION] = "changes something. A step names it under `uses`.",
                                         [DEF_PROBE] = "reads something. It fills a part of the state, or a step names it under `uses`.",
                                         [DEF_RULE] = "is checked after each change that a plan predicts or a run observes.",
-                                        [DEF_EVENT] = "is a change that can happen in the cluster by itself. `plan` explores its consequences.",
+                                        [DEF_EVENT] = "is a change that can happen in the cluster without any step. `plan` explores its consequences.",
                                         [DEF_CAPABILITY] = "is a condition that a working cluster meets. Runbooks name it under `requires`, and `diagnose` checks it.",
                                         [DEF_FINDING] = "is a fault or a risk that `diagnose` looks for. Expressions can use it as a condition.",
                                         [DEF_FUNC] = "is a pure function for expressions and for other Lua files."};

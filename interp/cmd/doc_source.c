@@ -10,7 +10,7 @@ static bool begins(const char *line, const char *word) {
     return !strncmp(line, word, strlen(word));
 }
 
-/* Whether this line belongs to the definition above it. These lines are indented, or close a bracket or a function. */
+/* Whether this line belongs to the definition above it. The lines of a definition are indented, or close a bracket or a function. */
 static bool continues(const char *line) {
     return strchr(" \t})]", *line) || begins(line, "end");
 }

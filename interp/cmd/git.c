@@ -65,7 +65,7 @@ const char *git_init(struct arena *a, const char *dir) {
 
 /* ---- the files of a commit ---- */
 
-/* The reason for a refusal begins with this text if quorate does not know whether the files have changed. */
+/* If git fails, quorate does not know whether the files have changed. The reason for the refusal then begins with this text. */
 static const char git_failed[] = "could not be compared with its commit, because git failed: ";
 
 /* Returns the checked-out commit, or NULL with the reason in *why. */
@@ -181,7 +181,7 @@ static const char *difference(struct arena *a, const struct source *src, const c
 }
 
 /* Returns the first file or folder of the library that differs from its commit or could not be compared. *why is the reason. Returns NULL if all files are the
- * same. Compares the texts, because `git status` leaves out ignored files and files that `git update-index` has marked as unchanged (manual page
+ * same. Compares the texts, because `git status` can miss changes. `git status` leaves out ignored files, and files that are marked as unchanged (manual page
  * git-update-index(1)). quorate reads each file only once, so it runs exactly the text that was compared. */
 static const char *changed_file(struct app *c, const struct folder *f, const char **why) {
     struct map *committed = map_new(c->arena);

@@ -77,8 +77,8 @@ static bool take_word(struct app *c, const struct runbook *rb, const struct foun
     return true;
 }
 
-/* Reads one source of `from`. If the source has no value, *ret is NULL. For a secret, `tried` then gets the reason. Values that are not secret are
- * parsed as YAML, except values from the environment or the terminal. */
+/* Reads one source of `from`. If the source has no value, *ret is NULL. For a secret, the reason is then added to the list `tried`. Values that are not secret
+ * are parsed as YAML, except values from the environment or the terminal. */
 static bool take_source(struct app *c, const struct input *in, const char *from, struct val *tried, const struct val **ret) {
     const char *what = arena_printf(c->arena, "the input '%s'", in->name), *s = NULL;
     const bool env = !strncmp(from, "env:", 4), file = !strncmp(from, "file:", 5);
@@ -141,7 +141,7 @@ static bool can_be_found_again(struct app *c, const char *name, const char *wher
     if (strcmp(where, "argument") && strcmp(where, "argument:-") && strcmp(where, "inputs:-"))
         return true;
     struct diag *d = err_add(c->err, mark_none(), "secret-literal", "the input '%s' is a secret, and a saved plan cannot contain secrets", name);
-    diag_hint(c->err, d, "use --input %s=@FILE, or a source under 'from' in the runbook; the plan only stores the source of the secret", name);
+    diag_hint(c->err, d, "use --input %s=@FILE, or a source under 'from' in the runbook. The plan only stores the source of the secret", name);
     return false;
 }
 
@@ -240,7 +240,7 @@ bool inputs_given(struct app *c, const struct runbook *rb, const struct val **re
         ok &= take_word(c, rb, &f, c->opt.inputs.items[i]);
     for (size_t i = 0; i < rb->ninputs; i++)
         for (size_t k = 0; k < val_len(rb->inputs[i].from) && input_is_secret(&rb->inputs[i]); k++)
-            secret_hide(c, val_cstr(val_at(rb->inputs[i].from, k))); /* child processes must not inherit the variable, even if the value has another source */
+            secret_hide(c, val_cstr(val_at(rb->inputs[i].from, k))); /* child processes must not inherit the variable, even if quorate does not use it */
     for (size_t i = 0; ok && i < rb->ninputs; i++)
         if (rb->inputs[i].from && !val_get(f.given, rb->inputs[i].name))
             ok = take_from(c, &rb->inputs[i], &f);

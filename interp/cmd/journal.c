@@ -40,7 +40,8 @@ static bool access_of(struct app *c, struct store_spec *spec) {
 
 const char *journal_others(struct app *c) {
     const bool is_default = !c->opt.store && !(c->site && c->site->store);
-    return is_default ? "each account has its own journal; to use the journal of another account: --store sqlite:/home/NAME/.local/state/quorate/journal.db" : NULL;
+    return is_default ? "each account has its own journal. To use the journal of another account: --store sqlite:/home/NAME/.local/state/quorate/journal.db"
+                      : NULL;
 }
 
 bool journal_open(struct app *c, enum journal_use use, struct store **ret) {

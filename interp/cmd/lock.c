@@ -158,7 +158,7 @@ bool lock_is_question(const char *word) {
 
 bool lock_approved(struct app *c, const char *name, const struct buf *text, bool resume, struct asker *asker, struct lock_waiting *w) {
     const struct question q = {.path = name, .text = arena_strdup(c->arena, text->data)};
-    if (!c->opt.yes && isatty(STDOUT_FILENO)) { /* on a terminal, the asker expects that a screen has shown the text, but no screen exists yet */
+    if (!c->opt.yes && isatty(STDOUT_FILENO)) { /* on a terminal, a screen normally prints the question, but no screen exists yet */
         lock_say(text);
         out_adds(stderr, "\n");
     }
@@ -168,7 +168,7 @@ bool lock_approved(struct app *c, const char *name, const struct buf *text, bool
     struct buf b = BUF_INIT;
     if (!isatty(STDIN_FILENO))
         buf_printf(&b, "%s\n", q.text);
-    buf_printf(&b, "quorate: refused, nothing was changed: %s was not approved (%s); --yes approves it", name, w->how ? w->how : "interrupted");
+    buf_printf(&b, "quorate: refused, nothing was changed: %s was not approved (%s). --yes approves it", name, w->how ? w->how : "interrupted");
     if (resume)
         buf_printf(&b, ", or --approve %s", name);
     buf_addc(&b, '\n');
@@ -194,7 +194,7 @@ static bool minority(struct app *c, const struct cluster_lock *k, bool resume, s
     return yes;
 }
 
-/* Returns the nodes on which this run had its lock, according to the records of the run. The list ends with NULL. */
+/* Returns the nodes that this run had locked, according to its records. The list ends with NULL. */
 static const char *const *held_before(struct app *c, const struct lock_before *before) {
     struct val *on = val_list_new(c->arena);
     for (size_t i = 0; i < before->n; i++) {
@@ -226,8 +226,8 @@ static bool has_ended(struct app *c, const struct lock_holder *h, struct asker *
     buf_done(&b);
     ask(c, asker, &q, w);
     if (!w->yes)
-        out_printf(stderr, "quorate: refused, nothing was changed: you did not confirm that the process has ended (%s); if it has ended, remove its lock: quorate "
-                           "unlock %s\n",
+        out_printf(stderr, "quorate: refused, nothing was changed: you did not confirm that the process has ended (%s). If it has ended, remove its lock: "
+                           "quorate unlock %s\n",
                    w->how ? w->how : "interrupted", h->run);
     return w->yes;
 }
@@ -281,7 +281,7 @@ static int take_engines(struct app *c, const char *const *nodes, const struct lo
 
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e) {
     const char *const *nodes = lock_inventory(c);
-    /* without a site file, `command` steps need no lock, so that runbooks without actions also work on a machine without an engine */
+    /* without a site file, `command` steps need no lock. A runbook without actions then also works on a machine that has no engine */
     if (!c->runner->real || !changes(rb, !c->site->src))
         return 0;
     c->runner->stopped = &c->interrupted;
@@ -307,7 +307,7 @@ void lock_end(struct app *c, struct execution *e) {
     if (cluster_lock_untouched(e->lock))
         cluster_lock_keep(e->lock);
     if (cluster_lock_kept(e->lock))
-        buf_printf(&b, "quorate: the run keeps its lock for a later resume; if you will never continue the run: quorate unlock %s\n", e->run_id);
+        buf_printf(&b, "quorate: the run keeps its lock for a later resume. If you will never continue the run: quorate unlock %s\n", e->run_id);
     else
         give_back(c, e->lock, &b);
     if (b.len)

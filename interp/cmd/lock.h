@@ -11,7 +11,7 @@ struct lock_waiting {
     struct app *c; /* a signal sets c->interrupted; NULL: no signal handler uses this struct */
     struct cluster_lock *lock;
     bool over;
-    bool asking; /* a question is waiting for its answer, so a signal must end the waiting */
+    bool asking; /* quorate waits for the answer to a question, so a signal must end the wait */
     bool yes;
     const char *how;
 };
@@ -52,7 +52,7 @@ void lock_show_holder(struct app *c, const struct lock_holder *h, struct buf *b)
 void lock_show_holders(struct app *c, const struct lock_answer *answers, size_t n, struct buf *b);
 void lock_add_same(const struct lock_answer *answers, size_t n, struct buf *b); /* appends " (node3 is another name of node1)" */
 void lock_show_silent(const struct lock_answer *answers, size_t n, struct buf *b);
-/* Appends commands for the run of the first holder: to show the run, to continue it, and to remove its lock. If the holder's run is unknown, appends
+/* Appends three commands, which show, continue and unlock the run of the first holder. If the holder's run is unknown, appends
  * the command that removes the volume of the lock. */
 void lock_show_way(const struct lock_answer *answers, size_t n, struct buf *b);
 /* Returns whether the holder's process still runs, has ended, or cannot be checked from this machine. */

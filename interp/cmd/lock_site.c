@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* On a site without engines, the lock is an entry in the journal. The journal also shows whether a process still works on the run of this entry. If no process
- * does, the next run can start. If the earlier run ended abnormally, the next run prints a warning. */
+ * works on that run, the next run can start. If the earlier run ended abnormally, the next run prints a warning. */
 
 static struct lock_holder holder_of(const struct store_owner *o) {
     return (struct lock_holder){.run = o->run, .user = o->user, .host = o->host, .pid = o->pid, .since = o->since};
@@ -116,7 +116,7 @@ static void show(struct app *c, const struct store *s, const struct site_taker *
     buf_done(&b);
 }
 
-/* Removes the lock after a confirmation. After an error, returns EXIT_DONE with the error in c->err, and the caller reports it. */
+/* Removes the lock after a confirmation. After an error, also returns EXIT_DONE, so the caller must check c->err. */
 static int free_site(struct app *c, struct store *s, const char *site, const struct site_taker *by, const char *run_id) {
     if (!by->owner || strcmp(by->owner->run, run_id) != 0) {
         struct buf b = BUF_INIT;
@@ -128,7 +128,7 @@ static int free_site(struct app *c, struct store *s, const char *site, const str
         return EXIT_INVALID;
     }
     if (!by->broke_off) {
-        out_printf(stderr, "quorate: refused, nothing was changed: process %lld still works on that run; end the process first\n", (long long)by->owner->pid);
+        out_printf(stderr, "quorate: refused, nothing was changed: process %lld still works on that run. End the process first\n", (long long)by->owner->pid);
         return EXIT_LOCKED;
     }
     const struct lock_holder h = holder_of(by->owner);

@@ -13,7 +13,8 @@ enum { LANGUAGE = OPT_SITE | OPT_LIBRARY, BINDING = LANGUAGE | OPT_REV | OPT_INP
 
 /* The commands for an emergency come first. `quorate --help` lists only the first sentence of each text. */
 const struct command_info command_infos[] = {
-    {"diagnose", "", "Show what is wrong with the cluster, and how to repair it. Exit status 1 if there is a fault. With -v, also show all runbooks and capabilities.",
+    {"diagnose", "", "Show the faults of the cluster, and how to repair them. The exit status is 1 if there is a fault. With -v, also show all "
+                     "runbooks and capabilities.",
      LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE, 0, 0, cmd_diagnose},
     {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
     {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
@@ -33,7 +34,7 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
     {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
     {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT, 1, -1, cmd_check},
-    {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. The file describes the cluster. Waiting takes no time.",
+    {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
      BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT, 1, 1, cmd_rehearse},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
                                       "reached.",
@@ -67,11 +68,12 @@ const struct option_info option_infos[] = {
     {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (journaled)"},
     {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (journaled)"},
     {"retry", 0, NULL, OPT_RESUME, KIND_FLAG, offsetof(struct options, retry), "repeat the steps that made the run fail"},
-    {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "this step was done by hand; accepted only if the state shows it"},
+    {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. The observed state must confirm this"},
     {"skip", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, skip), "do not carry out this step; needs --because"},
     {"because", 0, "WHY", OPT_RESUME, KIND_TEXT, offsetof(struct options, because), "the reason for --skip (journaled)"},
     {"world", 'w', "FILE", OPT_WORLD, KIND_TEXT, offsetof(struct options, world), "a world file: use this simulated cluster instead of the real one"},
-    {"store", 'S', "URL", OPT_STORE, KIND_TEXT, offsetof(struct options, store), "the journal: sqlite:PATH or etcd://HOST:PORT,...; default: the site's journal, or a file below $XDG_STATE_HOME"},
+    {"store", 'S', "URL", OPT_STORE, KIND_TEXT, offsetof(struct options, store),
+     "the journal (sqlite:PATH or etcd://HOST:PORT,...). The default is the site's journal, or a file below $XDG_STATE_HOME"},
     {"parallel", 'j', "N", OPT_PARALLEL, KIND_TEXT, offsetof(struct options, parallel), "maximum number of actions at the same time (default 4)"},
     {"events", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, events), "unexpected events of the cluster in each explored sequence (default 1)"},
     {"max-states", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, max_states), "maximum number of states to explore (default 200000)"},
@@ -81,13 +83,13 @@ const struct option_info option_infos[] = {
     {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed), "the seed for the random numbers of a rehearsal"},
     {"save-world", 0, "FILE", OPT_SEED, KIND_TEXT, offsetof(struct options, save_world), "after the rehearsal, write the simulated cluster to this world file"},
     {"fail", 0, "STEP[#N][:HOW]", OPT_INJECT, KIND_WORDS, offsetof(struct options, fail),
-     "make a step end like this: failed, lost, lost-before or an outcome of its action; for waits: timeout or holds. #N: only attempt N"},
+     "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
     {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},
     {"out", 'O', "FILE", OPT_SAVE, KIND_TEXT, offsetof(struct options, out), "save the plan to a file, for quorate run FILE"},
     {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit status 10 if the plan changes something"},
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
-     "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST; default without DIR: the engine that docker uses"},
+     "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
     {"source", 0, NULL, OPT_SOURCE, KIND_FLAG, offsetof(struct options, source), "print the Lua or YAML text"},
     {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format; the first format is the default"},
     {"verbose", 'v', NULL, OPT_VERBOSE, KIND_FLAG, offsetof(struct options, verbose), "show more details"},
@@ -187,7 +189,7 @@ static bool take_option(struct app *c, const struct command_info *cmd, const str
 }
 
 /* Adds the rest of a list of names to --attest. The shell splits "--attest node2, node3" into two words, so node3 is among the arguments. next: the
- * word after a value that ends with a comma. This word is taken as a name only if the command has too many arguments. */
+ * word after a value that ends with a comma. quorate treats this word as a name only if the command has too many arguments. */
 static void take_names(struct app *c, const struct command_info *cmd, const char *next) {
     for (int i = 0; next && i < c->argc && cmd->max_args >= 0 && c->argc > cmd->max_args;) {
         if (c->argv[i] != next) {
@@ -261,9 +263,9 @@ static bool word_known(const char *what, const char *word, const char *const *ac
     return false;
 }
 
-/* Opens /dev/null for each standard stream that is closed. Otherwise, the next file that quorate opens, such as the journal, would get the number of the
- * stream, and quorate would write its output into that file. Every use of the stream must still fail, so standard input is opened write-only, and an output
- * stream is opened read-only. */
+/* Opens /dev/null for each standard stream that is closed. Otherwise, a file such as the journal could get the file descriptor of the stream. quorate would
+ * then write its output into that file. Every use of the stream must still fail, so standard input is opened write-only, and an output stream is opened
+ * read-only. */
 static void streams_taken(void) {
     for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
         if (fcntl(fd, F_GETFD) < 0)

@@ -13,13 +13,13 @@ inputs:
 state:                         # the results of probes; state.swarm reads them
   swarm: { probe: swarm.cluster }
 
-preconditions:                 # all must hold before the first step
+preconditions:                 # quorate starts the first step only if all of these are true
   - check: state.swarm.quorum.held
     message: The swarm has no quorum (${{ state.swarm.quorum.why }}). Use swarm/recover-quorum.
   - check: state.swarm.services[inputs.service] ~= nil
     message: There is no service '${{ inputs.service }}'.
 
-steps:                         # run one after the other, unless `needs` changes the order
+steps:                         # the steps run one after the other, unless `needs` changes the order
   - id: restart
     title: Restart the tasks of ${{ inputs.service }}, one after the other
     uses: swarm.force_update

@@ -78,8 +78,8 @@ static const char *engine_of(struct search *s, const struct machine *m, size_t w
     return name;
 }
 
-/* Asks a manager for the list of nodes. GET /info only has the IDs and addresses of other managers (RemoteManagers in the Docker Engine API 1.41), but
- * the list of nodes also has workers, host names and labels. */
+/* Asks a manager for the list of nodes. GET /info only has the IDs and addresses of other managers (RemoteManagers in the Docker Engine API 1.41). The list of
+ * nodes also has workers, host names and labels. */
 static void list_nodes(struct search *s, const struct machine *m, size_t way) {
     const struct answer *an = ask(s, engine_of(s, m, way), "/nodes", nodes_ms);
     wait_all(s);

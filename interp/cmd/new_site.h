@@ -34,7 +34,7 @@ void machines_add_nodes(struct machines *all, const struct val *nodes);
 /* Adds possible URLs of a machine, with the scheme, user, port and path of `from`, the URL of the first engine. If `from` is a unix:// URL, adds ssh://
  * and tcp:// URLs. tls: these tcp:// URLs use port 2376, not 2375. */
 void machine_find_ways(const struct machines *all, struct machine *m, const struct endpoint *from, bool tls);
-/* Removes the old node of each machine that has joined the swarm again. The new node of the machine answers at the address of the old node. */
+/* Removes the old node of each machine that has joined the swarm again. A node counts as old if a new node answers at its address. */
 void machines_leave_out_old(struct machines *all);
 /* Uses the host name of each machine as its name. Adds a suffix if several machines have the same host name. If the host name is unknown, the address
  * or the ID becomes the name. */

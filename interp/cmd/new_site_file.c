@@ -208,7 +208,7 @@ static void add_comment(struct buf *out, const char *indent, const char *text) {
 
 void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out) {
     struct arena *a = all->arena;
-    add_comment(out, "", "Written by quorate new site. Correct each machine with \"no answer\", or remove it if it no longer exists.");
+    add_comment(out, "", "Written by quorate new site. If a machine has \"no answer\", correct its URL. Remove machines that no longer exist.");
     yaml_print(val_map_with(a, val_map_new(a), "site", val_str(a, site)), out);
     buf_adds(out, "nodes:\n");
     if (missing)

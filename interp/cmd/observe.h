@@ -9,7 +9,7 @@ enum seen_how {
     SEEN_PROBED,
     SEEN_UNOBSERVED, /* the probe failed */
     SEEN_UNASKED,    /* an input of the probe is missing or not valid */
-    SEEN_ABSENT,     /* the world or the site does not have this part */
+    SEEN_ABSENT,     /* the world file or the site does not have this part */
 };
 const char *seen_name(enum seen_how how);
 
@@ -28,9 +28,9 @@ struct observed {
     const char *skipped;  /* the part that quorate has skipped, with the reason; or NULL */
 };
 
-/* Observes each part of all runbooks once. If runbooks use different probes for a part, prefers the probe FAMILY.cluster, such as swarm.cluster. Also
- * runs each probe FAMILY.cluster of the library that needs no inputs. A failed probe is a result, not an error. The caller must free the state.
- * for_plans: also probes the swarm of a site without engines, because plans need this part. */
+/* Observes each part of the state that a runbook reads, only once. If runbooks use different probes for a part, prefers the probe FAMILY.cluster, such as
+ * swarm.cluster. Also runs the library's other FAMILY.cluster probes if they need no inputs. A failed probe is a result, not an error. The caller must free the
+ * state. for_plans: also probes the swarm of a site without engines, because plans need this part. */
 struct observed observe_all(struct app *c, const struct advisor *ad, bool for_plans);
 
 #endif

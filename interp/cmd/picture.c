@@ -38,7 +38,7 @@ static const char *refusal_text(struct app *c, const struct plan *p) {
     return plan_refusal(c->arena, p);
 }
 
-/* Whether the plan was checked with this rule. The plan must have all parts that the rule reads. */
+/* Whether quorate has checked the plan against this rule. quorate checks a rule only if the plan has all parts that the rule reads. */
 static bool is_checked(const struct plan *p, const struct def *rule) {
     const struct val *needs = val_get(rule->decl, "needs");
     for (size_t i = 0; i < val_len(needs); i++)
@@ -91,7 +91,7 @@ struct screen *screen_for(struct app *c, const struct execution *e) {
         return html_screen_new(c);
     if (prints_json(c))
         return screen_json(c->arena, stdout);
-    /* for a resumed run, the plan has only the lines from the journal, which are not enough for step numbers */
+    /* the plan of a resumed run has only the lines from the journal, so the screen cannot number the steps */
     const struct live_spec spec = {.out = stdout, .style = c->style, .loop = c->loop, .plan = e->resume ? NULL : e->plan, .state = e->plan->before,
                                    .picture = picture_of_value, .ud = c, .yes = c->opt.yes};
     if (c->opt.verbose || !screen_is_live(stdout))

@@ -20,7 +20,7 @@ const char *next_command(struct app *c, const struct plan *p, const char *word);
 const char *picture_text(struct app *c, const struct model *state, const char *part);
 /* Returns the texts that the screen and the HTML page of a plan share. Does not set the pictures. */
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command);
-/* Appends the short form of the plan (ui/plan_screen.h). command: the next command for the user, or NULL if the run continues by itself. */
+/* Appends the short form of the plan (ui/plan_screen.h). command: the next command for the user, or NULL if quorate starts the run next. */
 void plan_show(struct app *c, const struct prepared *p, const char *command, struct style style, struct buf *out);
 /* Returns the screen for a run: the format of -o json or -o html, a live screen on a terminal without -v, or else plain lines. */
 struct screen *screen_for(struct app *c, const struct execution *e);

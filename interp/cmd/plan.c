@@ -29,10 +29,10 @@ const char *next_command(struct app *c, const struct plan *p, const char *word) 
     if (plan_refusal(c->arena, p))
         return arena_printf(c->arena, "%s -v", typed_as(c, "plan", word, NULL));
     const char *command = c->world ? "rehearse" : "run", *attest = attest_names(c->arena, c->site, plan_attests_all(c->arena, p));
-    const char *yes = c->world ? " --yes" : ""; /* --yes is safe in a rehearsal, which then needs no terminal */
+    const char *yes = c->world ? " --yes" : ""; /* a rehearsal changes nothing, so --yes is safe. With --yes, it needs no terminal */
     if (!c->opt.out && !c->saved)
         return arena_printf(c->arena, "%s%s", typed_as(c, command, word, attest), yes);
-    /* the command for a saved plan is short, because the plan has the other options */
+    /* a saved plan stores most options, so the command does not repeat them */
     const char *world = c->world ? arena_printf(c->arena, " --world %s", arena_shell_word(c->arena, c->opt.world)) : "";
     return arena_printf(c->arena, "quorate %s %s%s%s%s%s", command, arena_shell_word(c->arena, c->opt.out ? c->opt.out : word), world, *attest ? " --attest " : "",
                         *attest ? arena_shell_word(c->arena, attest) : "", yes);
@@ -42,12 +42,12 @@ static bool save(struct app *c, const struct prepared *p, const char *word, bool
     const char *id, *out = c->opt.out;
     fflush(stdout);
     if (refused) {
-        out_printf(stderr, "quorate: %s was not written: a plan that is refused cannot be carried out\n", out);
+        out_printf(stderr, "quorate: %s was not written, because a refused plan cannot be carried out\n", out);
         return true;
     }
     if (!saved_write(c, p, &id))
         return false;
-    out_printf(stderr, "quorate: the plan %s is saved; to carry it out: %s\n", id, next_command(c, p->plan, word));
+    out_printf(stderr, "quorate: the plan %s is saved. To carry it out: %s\n", id, next_command(c, p->plan, word));
     return true;
 }
 

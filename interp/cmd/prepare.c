@@ -125,8 +125,8 @@ const char *plan_refusal(struct arena *a, const struct plan *p) {
     return NULL;
 }
 
-/* Makes and explores the plan. Evaluates --attest twice. The observed state shows which machines the names mean, and the plan shows which
- * attestations are needed. */
+/* Makes and explores the plan. Evaluates --attest twice. First, the names are matched with the machines in the observed state. Then they are compared with the
+ * attestations that the plan needs. */
 static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepared *p) {
     if (!observe(c->arena, spec, p, c->err))
         return false;

@@ -32,7 +32,7 @@ static const char *nested_risk(struct arena *a, const struct step *st) {
     return risk;
 }
 
-/* The plan lacks the details of steps that run only after a failure, and of runbooks that are planned later. So assume that all their steps run. */
+/* The plan has no details about steps that run only after a failure, or about runbooks that are planned later. So assume that all steps inside them run. */
 static const char *line_risk(struct arena *a, const struct plan_line *l) {
     if (l->will == WILL_ELSE || l->arrival)
         return nested_risk(a, l->step);
@@ -51,7 +51,7 @@ static const char *line_key(struct arena *a, const struct plan_line *l, enum wil
     return key;
 }
 
-/* counts: key → the number of lines in the old plan that are still without a match in the new plan. */
+/* counts: key → the number of lines in the old plan that have no match in the new plan yet. */
 static bool take_match(struct map *counts, const char *key) {
     size_t *count = map_get(counts, key);
     if (!count || !*count)
@@ -90,7 +90,8 @@ static void list_new_risks(struct arena *a, const struct plan *then, const struc
 
 /* ---- the question ---- */
 
-/* Shows the new plan and asks for approval. Returns 0 or the exit status. *ret_waited: a person has answered, so the cluster may have changed again. */
+/* Shows the new plan and asks for approval. Returns 0 or the exit status. *ret_waited: quorate has waited for the user, so the cluster may have changed
+ * again. */
 static int approve(struct app *c, const char *word, const struct prepared *then, const struct prepared *now, struct execution *e, bool *ret_waited) {
     struct buf b = BUF_INIT, risks = BUF_INIT;
     list_new_risks(c->arena, then->plan, now->plan, &risks);
@@ -101,7 +102,7 @@ static int approve(struct app *c, const char *word, const struct prepared *then,
         buf_printf(&b, "\nThese risks are new%s:\n%s", c->opt.yes ? ", so --yes does not approve the new plan" : "", risks.data);
     else
         buf_adds(&b, "\nThe new plan destroys nothing more and needs no new attestation.\n");
-    if (*ret_waited && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)) /* the asker then expects that a screen has shown the text */
+    if (*ret_waited && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)) /* in this case, the asker does not print the question */
         buf_printf(&b, "%s\n", q.text);
     lock_say(&b);
     buf_done(&b);

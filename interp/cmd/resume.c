@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Continues a run or rolls it back. Reads the records of the run, checks that its runbook still fits them, observes the state again, and calls
+/* Continues a run or rolls it back. Reads the records of the run, checks that its runbook still matches them, observes the state again, and calls
  * `execute`. */
 
 struct taken {
@@ -45,7 +45,7 @@ static bool can_go_on(struct app *c, const struct taken *t) {
     struct diag *d = err_add(c->err, mark_none(), "run-ended", "the run %s has ended with exit %lld: %s", t->id, (long long)status, val_get_str(last->data, "message", ""));
     if (status == EXIT_DONE)
         diag_hint(c->err, d, outcome_of(val_get_str(last->data, "outcome", NULL)) == OUT_UNDONE ? "the run was rolled back, so it has no more steps to do"
-                                 : "the run has no more steps to do; quorate undo %s rolls it back, if its runbook has 'undo' steps", t->id);
+                                 : "the run has no more steps to do. quorate undo %s rolls it back, if its runbook has 'undo' steps", t->id);
     else if (was_rolled_back(t))
         diag_hint(c->err, d, "remove the cause, then continue the rollback: quorate undo %s. Or mark the failed step with --done STEP or --skip STEP --because "
                              "WHY", t->id);
@@ -95,7 +95,7 @@ static bool same_site(struct app *c, const struct taken *t) {
         return true;
     struct diag *d = err_add(c->err, mark_none(), "other-site", "the run %s belongs to the site '%s', but this site is '%s'", t->id, was, now ? now : "none");
     diag_hint(c->err, d, strcmp(was, "local") ? "use the site file of the run: --site FILE"
-                                              : "'local' is the site of runs without a site file: resume this run in a folder without site.yaml");
+                                              : "'local' is the site of runs without a site file. Resume this run in a folder without site.yaml");
     return false;
 }
 
@@ -114,8 +114,7 @@ static int newer_first(const void *x, const void *y) {
     return strverscmp(*(const char *const *)y, *(const char *const *)x);
 }
 
-/* Looks for an earlier release of the shipped runbooks that fits the run, in stdlib/released/VERSION. If a release fits, t->rb becomes the runbook of
- * this release. */
+/* Searches the earlier releases in stdlib/released/VERSION for a runbook that matches the records of the run. Stores a matching runbook in t->rb. */
 static bool released_fits(struct app *c, struct taken *t, const char *word) {
     static const char released[] = "stdlib/released/";
     const struct runbook *now = t->rb;
@@ -141,8 +140,7 @@ static bool released_fits(struct app *c, struct taken *t, const char *word) {
     return false;
 }
 
-/* Loads the runbook of the run. The runbook is allowed to differ from the text at the start of the run, but the steps that have begun must be the
- * same. */
+/* Loads the runbook of the run. The runbook may have changed since the start of the run, but the steps that have begun must be the same. */
 static bool same_runbook(struct app *c, struct taken *t) {
     const char *name = val_get_str(t->first, "runbook", "?"), *asked = val_get_str(t->first, "asked", name), *was = val_get_str(t->first, "digest", "");
     const char *word = asked, *which;
@@ -162,7 +160,7 @@ static bool same_runbook(struct app *c, struct taken *t) {
         return true;
     if (fits(c, t, &which)) {
         if (!same)
-            out_printf(stderr, "quorate: the runbook %s has changed, but not the steps that have begun; the run continues with the new text\n", name);
+            out_printf(stderr, "quorate: the runbook %s has changed, but the steps that have begun are the same. The run continues with the new text\n", name);
         return true;
     }
     if (released_fits(c, t, word))
@@ -225,7 +223,7 @@ static const char *last_id(struct arena *a, const char *path) {
     return dot ? dot + 1 : id;
 }
 
-/* Reports each name in --approve that is not a step or a question about the lock. The name would otherwise be ignored. Checks only the IDs,
+/* Checks that each name in --approve is a step or a question about the lock. Without this check, quorate would ignore a misspelt name. Checks only the IDs,
  * because the items of the steps are not known yet. */
 static bool approved_known(struct app *c, const struct runbook *rb) {
     enum { max = 1000 };
@@ -265,8 +263,7 @@ static int go_on(struct app *c, struct taken *t, struct execution *e) {
     return execute(c, e);
 }
 
-/* Checks the names of --attest. Also accepts members about which the run has already asked, even if neither the site nor the state has these
- * members. */
+/* Checks the names of --attest. If the run has already asked about a member, accepts its name even if neither the site nor the state has this member. */
 static bool attested_known(struct app *c, struct taken *t) {
     struct val *asked = val_map_new(c->arena);
     for (size_t i = 0; i < t->n; i++) {

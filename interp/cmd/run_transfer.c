@@ -23,7 +23,7 @@ static bool export_run(struct app *c, struct store *s) {
     if (!find_run(c, s, c->argv[0], &id) || !read_records(c, s, id, true, &records, &n))
         return false;
     if (s->ops->owner(s, id, c->arena, &by, err_new(c->arena)) && by)
-        out_printf(stderr, "quorate: the run is still in use by %s; the file does not contain later records\n", owner_text(c->arena, by));
+        out_printf(stderr, "quorate: the run is still in use by %s, so the file will not contain its later records\n", owner_text(c->arena, by));
     struct buf b = BUF_INIT;
     transfer_print(id, texts_of(c->arena, records, n), n, &b);
     out_record(stdout, b.data, b.len);

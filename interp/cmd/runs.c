@@ -251,7 +251,7 @@ bool read_events(struct app *c, struct store *s, const char *id, struct event **
 
 void no_records(struct app *c, const char *id) {
     struct diag *d = err_add(c->err, mark_none(), "unknown-run", "the run %s has no records", id);
-    diag_hint(c->err, d, "no step of this run has begun; to start a new run: quorate run RUNBOOK");
+    diag_hint(c->err, d, "no step of this run has begun. To start a new run: quorate run RUNBOOK");
 }
 
 static void show_json(struct app *c, const struct store_record *records, size_t n) {

@@ -259,7 +259,7 @@ static void tell_facts(struct buf *b, const struct saved_fact *facts, size_t n) 
     size_t weighty = 0;
     while (weighty < n && !facts[weighty].evidence)
         weighty++;
-    if (weighty) /* show facts with `evidence` only if no other facts have changed */
+    if (weighty) /* facts with `evidence` only inform the operator, so show them only if no other facts have changed */
         n = weighty;
     buf_adds(b, n ? "observed at planning time -> now:\n" : "no observed fact has changed\n");
     for (size_t i = 0; i < n && i < max_told; i++) {

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Reads secrets from their sources. If a source does not exist, the caller tries the next source. If a source exists but cannot be used, this is an error,
+/* Reads secrets from their sources. If a source does not exist, the caller tries the next source. A source that exists but cannot be used causes an error,
  * because quorate must not silently use another password. Buffers that contained a secret are overwritten. */
 
 enum { patience_ms = 60 * 1000, max_words = 32 };
@@ -182,7 +182,7 @@ static bool look(const struct looking *l, const char **ret) {
     for (size_t i = 0; i < sizeof sources / sizeof *sources; i++)
         if (!strncmp(l->from, sources[i].prefix, strlen(sources[i].prefix)))
             return sources[i].look(l, l->from + strlen(sources[i].prefix), ret);
-    return absent(l, "it is not a valid source");
+    return absent(l, "a source must be env:NAME, file:PATH, command:WORDS or prompt");
 }
 
 bool secret_from(struct app *c, const char *what, const char *from, struct val *tried, const char **ret) {

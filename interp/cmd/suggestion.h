@@ -1,4 +1,4 @@
-/* suggestion.h: completes the command at the end of the message of a precondition. A runbook does not know the options that the user typed. */
+/* suggestion.h: adds the user's options to the command that a failed precondition suggests. The runbook itself does not know these options. */
 #ifndef CMD_SUGGESTION_H
 #define CMD_SUGGESTION_H
 

@@ -8,7 +8,7 @@
 
 struct trial;
 
-/* A file with test cases. test_load has read the file and checked everything that can be checked without a run. */
+/* A file with test cases. test_load has read the file and has made all checks that need no run. */
 struct test_file {
     const char *name;           /* for messages */
     const char *dir;            /* the folder of the file, on disk or in the tree of embedded files */
@@ -64,7 +64,7 @@ bool test_find(struct tester *t);
 
 /* ---- test_file.c ---- */
 
-/* Parses the text of a test file, loads its runbook, and checks everything that can be checked without a run. */
+/* Parses the text of a test file, loads its runbook, and makes all checks that need no run. */
 bool test_load(struct tester *t, const struct source *src, struct test_file *f);
 /* Returns the world at the start of a case. written: the value of `world`, which is a file name or the world itself. */
 bool test_world(struct tester *t, const struct test_file *f, const struct val *written, const struct val **ret);

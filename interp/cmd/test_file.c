@@ -11,7 +11,8 @@ static const size_t max_world = 16 << 20;
 static const char *const verdicts[] = {"safe", "refused", NULL};
 
 static const struct field expect_fields[] = {
-    {"verdict", F_STRING, false, "The verdict on the plan. For example, a rule, a precondition or an invalid input refuses a plan.", NULL, verdicts},
+    {"verdict", F_STRING, false, "The verdict on the plan. For example, a broken rule, a false precondition or an invalid input causes a refusal.",
+     NULL, verdicts},
     {"rule", F_STRING, false, "A rule that the plan can break.", NULL, NULL},
     {"plan", F_MAP, false, "The expected entries of the plan: step → run, skip, wait, … or absent.", NULL, NULL},
     {"exit", F_INT, false, "The exit status. Default: 0, or 4 for a refused plan, or 3 for a refused input.", NULL, NULL},

@@ -99,8 +99,8 @@ static bool judge_verdict(struct trial *x) {
     return true;
 }
 
-/* Whether the name in an expectation means the step instance at path. If a top-level step has this ID, the name means only that step, and no inner
- * step with the same ID. */
+/* Whether the name in an expectation means the step instance at path. If a top-level step has this ID, the name means only that step. Inner steps with the same
+ * ID do not match. */
 static bool is_named(const struct trial *x, const char *name, const char *path) {
     const struct step *root = x->f->rb->root;
     const size_t len = strcspn(name, "[.");
@@ -201,7 +201,7 @@ static void judge_expr(struct trial *x, const struct val *v) {
     else if (r == CALL_ERROR)
         test_faults_of(x, err);
     else if (r != CALL_OK)
-        test_fault(x, "expected at the end: %s; the value of this expression is unknown: %s", text, sig.text);
+        test_fault(x, "expected at the end: %s. The value of this expression is unknown: %s", text, sig.text);
 }
 
 static void judge_state(struct trial *x) {

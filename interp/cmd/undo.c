@@ -55,7 +55,8 @@ static bool is_unknown(const struct item *it) {
 
 static bool may_end_well(const struct item *it);
 
-/* Whether this step of a group can still succeed without further steps. Running steps and steps with an unknown outcome may have succeeded. */
+/* Whether this step of a group can still count as successful, even if the run begins no further step. Running steps and steps with an unknown outcome may have
+ * succeeded. */
 static bool may_do(const struct fan *f) {
     size_t failed = 0, never = 0;
     bool any = false;
@@ -82,7 +83,7 @@ static bool may_end_well(const struct item *it) {
     return it->fan->step->kind == STEP_FIRST_OF ? well > 0 : well == it->nfans;
 }
 
-/* Appends the steps that a rollback undoes. Returns their number, including the steps that are only undone if they have succeeded. */
+/* Appends the steps that a rollback undoes. Returns their number. The number includes steps whose outcome is still unknown. */
 static size_t list_undone(struct run *r, struct event *const *events, size_t n, struct buf *out) {
     size_t steps = 0;
     struct buf left = BUF_INIT;
@@ -149,6 +150,6 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
         out_printf(stderr, "\nquorate: interrupted; nothing was changed\n");
         return EXIT_INTERRUPTED;
     }
-    out_printf(stderr, "quorate: refused, nothing was changed: the rollback was not approved (%s); --yes approves it\n", w->how ? w->how : "no answer");
+    out_printf(stderr, "quorate: refused, nothing was changed: the rollback was not approved (%s). --yes approves it\n", w->how ? w->how : "no answer");
     return EXIT_APPROVAL;
 }

@@ -72,7 +72,8 @@ static int ask(struct app *c, const struct lock_answer *answers, size_t n, const
 int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiting *w) {
     struct buf b = BUF_INIT;
     if (lock_process(h) == OWNER_ALIVE) {
-        buf_printf(&b, "quorate: refused, nothing was changed: process %lld on this machine still works on that run; end the process first\n", (long long)h->pid);
+        buf_printf(&b, "quorate: refused, nothing was changed: process %lld on this machine still works on that run. End the process first\n",
+                   (long long)h->pid);
         lock_say(&b);
         buf_done(&b);
         return EXIT_LOCKED;

@@ -94,8 +94,8 @@ static void at_once_named(void *ud) {
     free(k);
 }
 
-/* Whether the user has already answered for this machine, when quorate asked about several machines. A machine that quorate never tried to reach
- * must be named twice. */
+/* Whether an earlier question about several machines has already covered this machine. If quorate never tried to reach a machine, the user must name it
+ * twice. */
 static bool was_answered(const struct asking *k) {
     const struct ui_asker *ui = k->ui;
     if (!k->q.attest || !times_named(ui->offered, k->q.attest))
@@ -226,7 +226,7 @@ static void ask(struct asker *a, const struct question *q, answer_fn *done, void
         return;
     }
     const bool busy = ui->first != NULL;
-    k->second = !busy && k->q.again && times_named(ui->offered, q->attest); /* the machine was named once, so only the second question is left */
+    k->second = !busy && k->q.again && times_named(ui->offered, q->attest); /* the user has named the machine once, so quorate asks only the second question */
     *ui->end = k;
     ui->end = &k->next;
     if (!busy)
@@ -240,8 +240,8 @@ struct asker *asker_new(struct arena *a, struct loop *l, bool yes, const char *c
     return &ui->asker;
 }
 
-/* Uses read(), because stdio would keep the secret in its buffer. The interrupt key only ends the line. This function then turns the echo on again and raises
- * SIGINT itself. */
+/* Uses read(), because stdio would keep the secret in its buffer. During the input, the interrupt key ends the line and sends no signal. This function then
+ * turns the echo on again and raises SIGINT itself. */
 char *asker_secret(const char *prompt) {
     enum { max = 4096 };
     struct termios old, quiet;

@@ -248,7 +248,7 @@ static void junit(const struct check_report *r, struct arena *a, struct buf *out
         buf_adds(out, c->rb ? "\"/>\n" : "\">\n      <failure message=\"");
         if (c->rb)
             continue;
-        xml_add(out, c->ndiags ? c->diags[0]->message : "the limit of errors was reached before this runbook");
+        xml_add(out, c->ndiags ? c->diags[0]->message : "earlier runbooks have already reached the limit of errors");
         buf_adds(out, "\">");
         for (size_t k = 0; k < c->ndiags; k++)
             rendered(c->diags[k], out);

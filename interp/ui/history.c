@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* A journal records the losses of a step and the kind of an attestation only in the texts that run/question.c writes. */
+/* The journal has no fields for the losses of a step or the kind of an attestation. So this file parses the texts of run/question.c. */
 static const char disk_words[] = "nothing needs the old data of ", disk_note[] = "attested that nothing needs the old data of this machine: ";
 
 struct reader {
@@ -18,7 +18,7 @@ struct reader {
     struct val *disks;       /* keys: machines with the attestation that nothing needs their old data */
     struct val *named;       /* keys: all attested machines */
     struct val *returned;    /* keys: attested machines that were available after their attestation */
-    struct val *automatic;   /* the one decision for all steps that --yes has approved in this process, or NULL */
+    struct val *automatic;   /* a single entry for all approvals by --yes in this process, or NULL */
     struct val *approved;    /* keys: paths of the steps that were approved by --yes but have not begun yet */
 };
 
@@ -275,7 +275,7 @@ static void read_lock(struct reader *r, const struct event *e) {
     add_entry(r, e);
 }
 
-/* The notes about the kind of each attestation follow run.started. A note continues with "NAME: " or "NAME (ADDRESS): ". */
+/* After run.started, a note records the kind of each attestation. After disk_note, the text of a note continues with "NAME: " or "NAME (ADDRESS): ". */
 static void find_disks(struct reader *r, struct event *const *events, size_t n) {
     const struct val *attested = val_get(events[0]->data, "attested");
     for (size_t i = 1; i < n && events[i]->type == EV_NOTE; i++) {

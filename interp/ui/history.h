@@ -53,7 +53,7 @@ struct history {
 
 /* n must be at least 1. */
 const struct history *history_read(struct canvas *c, struct event *const *events, size_t n);
-/* The outcome of an attempt. OUT_UNKNOWN if the journal does not have its end. */
+/* The outcome of an attempt. OUT_UNKNOWN if the journal has not recorded the end of the attempt. */
 enum outcome history_outcome(const struct history_entry *e);
 /* The time between two events in ms. 0 if the clock was set back. */
 int64_t history_elapsed(const struct event *from, const struct event *to);

@@ -18,7 +18,7 @@ struct canvas {
 struct figure_spec {
     const char *caption, *remark;
     const struct val *drawing;
-    const struct val *earlier;  /* the drawing with which the members are compared, or NULL */
+    const struct val *earlier;  /* an earlier drawing, for comparing the members; or NULL */
     const struct val *attested; /* a map whose keys are the machines that cannot come back with their old state, or NULL */
     bool is_small;              /* leave out addresses, workers and notes */
     bool is_uncertain;          /* the state is predicted, or it can be out of date */

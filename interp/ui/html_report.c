@@ -25,7 +25,7 @@ static bool is_open(const struct history_entry *e) {
 
 /* ---- the result ---- */
 
-/* Returns the titles of the parts whose last state has this quorum, or NULL. was_bad: only parts that began without a quorum or with a split brain. */
+/* Returns the titles of the parts that ended in this quorum state, or NULL. was_bad: only parts that began without a quorum or with a split brain. */
 static const char *parts_with(const struct report *r, enum quorum_state state, bool was_bad) {
     struct val *titles = val_map_new(r->arena);
     for (struct map_iter it = map_iter(r->h->parts); map_next(&it);) {
@@ -66,7 +66,7 @@ static void add_summary(const struct report *r, const struct history_part *part)
         html_add(a, r->page, "summary", NULL, arena_printf(a, "%s%s", before, after));
 }
 
-/* Returns the message of the result. If the page already shows this message in an expanded step or under "Still to do", returns a general text instead. */
+/* Returns the message of the result. Returns a general text instead if an expanded step or the list "Still to do" already shows this message. */
 static const char *result_message(const struct report *r) {
     const char *message = val_get_str(r->h->last->data, "message", "");
     if (r->blamed && r->status == EXIT_UNKNOWN)

@@ -4,7 +4,7 @@
 
 /* Prints the commands that the user can run after a failed or interrupted run. */
 
-/* Whether only the operator can decide the outcome of a step, and has not answered this question. */
+/* Whether quorate has asked the operator for the outcome of a step, and the outcome is still unknown. */
 static bool needs_answer(const struct run *r) {
     for (struct map_iter it = map_iter(r->items); map_next(&it);) {
         const struct item *item = it.value;

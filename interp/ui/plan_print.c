@@ -192,7 +192,7 @@ static void print_untried(const struct val *members, const struct site *site, st
     buf_done(&names);
 }
 
-/* Returns the members whose old data matters (disks), or the members that can come back (!disks). See struct plan. */
+/* If `disks` is set, returns the members that may have old data. Otherwise returns the members that could come back. See struct plan. */
 static const struct val *some_of(struct arena *a, const struct plan *p, const struct val *members, bool disks) {
     struct val *some = val_map_new(a);
     for (size_t i = 0; i < val_len(members); i++)

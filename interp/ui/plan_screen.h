@@ -17,7 +17,7 @@ struct plan_words {
     const char *harms;   /* the harm that the checked rules prevent, such as "two swarms or …"; NULL: no rule describes a harm */
     const char *refusal; /* why the plan cannot be carried out, or NULL */
     const char *condition; /* when to use the command, such as "If the swarm is not autolocked:"; or NULL */
-    const char *command; /* the next command for the user, with all options that it needs; NULL: the run continues by itself */
+    const char *command; /* the next command for the user, with all options that it needs; NULL: quorate starts the run next */
 };
 
 void plan_screen(const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out);

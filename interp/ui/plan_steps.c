@@ -95,7 +95,7 @@ static const char *without_id(struct arena *a, const struct plan_line *l, const 
     return arena_printf(a, "%.*s%s", (int)(at - text), text, rest + strspn(rest, " "));
 }
 
-/* Returns the sentence for a plan line. Without a title, the line of a wait only has an expression, so the sentence has the ID of the step instead. */
+/* Returns the sentence for a plan line. If a wait has no title, the sentence names the ID of the step instead of the expression. */
 static const char *sentence(struct arena *a, const struct plan_line *l) {
     const char *text = without_sources(a, redact_str(a, l->title)); /* mask secrets before the text is split into words */
     const size_t n = strlen(text);
@@ -245,8 +245,8 @@ static const char *wait_option(struct arena *a, const struct plan *p, const stru
     return value ? arena_printf(a, "%s=%s", name, value) : NULL;
 }
 
-/* Whether the short plan leaves out this wait. The wait must declare an `effect`, and the run must continue after a timeout. The timeout must be at most 2
- * minutes, and must not come from an expression. */
+/* Whether the short plan leaves out this wait. For this, the wait must declare an `effect`, and the run must continue after a timeout. The timeout must be at
+ * most 2 minutes, and must not come from an expression. */
 static bool is_detail(const struct plan_line *l) {
     static const int64_t brief_ms = 2 * 60 * 1000;
     const struct step *st = l->step;
@@ -267,7 +267,7 @@ static bool is_next_item(const struct plan *p, const struct plan_line *l) {
     return l->will == WILL_ELSE && o < l;
 }
 
-/* Returns the first part of the state for which this action is the point of no return. Returns "" if the action names no part. Returns NULL if the action is
+/* Returns the first part of the state that cannot be restored after this action. Returns "" if the action names no part. Returns NULL if the action is
  * not a new point of no return. lost: the parts that cannot be restored after the earlier actions. */
 static const char *part_lost(struct arena *a, const struct inside *in, struct map *lost) {
     const char *first = NULL;
@@ -305,7 +305,7 @@ size_t plan_steps(struct arena *a, const struct plan *p, struct plan_step **ret)
     struct plan_step *steps = arena_array(a, struct plan_step, p->nlines + 1);
     struct group *groups = arena_array(a, struct group, p->nlines + 1);
     struct map *lost = map_new(a);
-    size_t n = 0, number = 0, from = 0; /* from: later lines can only be merged into steps from this index on */
+    size_t n = 0, number = 0, from = 0; /* from: index of the first step into which later lines can be merged */
     for (size_t i = 0; i < p->nlines; i++) {
         const struct plan_line *l = &p->lines[i];
         if (!is_shown(p, l) || is_next_item(p, l))

@@ -1,5 +1,5 @@
-/* plan_steps.h: makes the numbered steps of the short plan. Steps that change nothing, some short waits, and alternatives that destroy nothing are left
- * out. Similar items of a list become one step. */
+/* plan_steps.h: makes the numbered steps of the short plan. The short plan leaves out steps that change nothing, short optional waits, and alternatives that
+ * destroy nothing. Similar items of a list become one step. */
 #ifndef UI_PLAN_STEPS_H
 #define UI_PLAN_STEPS_H
 

@@ -65,8 +65,8 @@ static void print_pictures(const char *label, const struct map *pictures, struct
         }
 }
 
-/* Prints the data that the run has destroyed, or may have destroyed. A failed step counts, because an engine can report an error after
- * the change. *ret_final: some of this data cannot be restored. *ret_all_failed: all steps with a permanent loss have failed. */
+/* Prints the data that the run has destroyed, or may have destroyed. Includes failed steps, because an engine could report an error after it has made the
+ * change. *ret_final: at least one loss is permanent. *ret_all_failed: all steps with a permanent loss have failed. */
 static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
     struct buf texts = BUF_INIT;
     *ret_final = false;
