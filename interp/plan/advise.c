@@ -231,7 +231,7 @@ static bool reads_inputs(const struct expr *e) {
     return false;
 }
 
-/* Whether the runbook certainly does not apply. This check is fast, because it evaluates only preconditions that read no inputs. */
+/* Returns true only if the runbook certainly does not apply. This check is fast, because it skips the preconditions that read inputs. */
 static bool surely_not(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct advise_spec *spec) {
     const struct scope sc = {.lib = ad->ld->lib, .state = spec->state, .site = spec->site, .run = spec->run};
     if (part_missing(a, rb, spec))

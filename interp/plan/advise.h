@@ -3,8 +3,8 @@
  * A runbook applies if its `requires` and all its preconditions hold, with the inputs from the site and the defaults. A runbook that is not a repair
  * gets ADVICE_ANYTIME instead of ADVICE_APPLIES.
  *
- * Each part of the state is a layer. A runbook belongs to the layer with which its name begins: dtr for dtr/repair-replicas. If the runbook does not read
- * the part with this name, the runbook belongs to the highest layer that it reads. Layers are repaired from the lowest to the highest: Swarm, UCP, DTR,
+ * Each part of the state is a layer. The name of a runbook begins with its layer: dtr/repair-replicas belongs to the layer dtr. If the runbook does not
+ * read that part of the state, the runbook belongs to the highest layer that it reads. Layers are repaired from the lowest to the highest: Swarm, UCP, DTR,
  * then others. */
 #ifndef PLAN_ADVISE_H
 #define PLAN_ADVISE_H
@@ -39,8 +39,8 @@ struct advisor *advise_load_heads(struct loader *ld);
 struct advise_spec {
     const struct model *state;    /* not changed. A runbook gets ADVICE_UNTOLD if `state` lacks a part that the runbook reads */
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
-    /* parts: the parts of `state`, each with the probe that observed the part. A runbook that needs another probe for one of these parts gets ADVICE_UNTOLD.
-     * NULL: probes are not compared. */
+    /* parts: the parts of `state`, each with the probe that observed the part. A runbook gets ADVICE_UNTOLD if it needs a different probe for one of these
+     * parts. NULL: probes are not compared. */
     const struct part *parts;
     size_t nparts;
 };

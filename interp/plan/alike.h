@@ -1,9 +1,9 @@
-/* alike.h: finds events that differ only in a name, so that the exploration needs to try only a few of them. Only the exploration uses this header.
+/* alike.h: finds events that differ only in a name, so that the exploration can skip most of these events. Only the exploration uses this header.
  *
  * If a hundred workers have the same properties, it makes no difference which of them is lost. An event's function `when` returns the list of choices,
- * such as the workers that can be lost. The second result of `when` has the kind of each choice. Choices of the same kind differ only in their names. The
+ * such as the workers that can be lost. The second result of `when` lists the kind of each choice. Choices of the same kind differ only in their names. The
  * exploration tries only the first and the last choice of each kind, because a step can go through a list from either end. Steps can also depend on a name.
- * So the exploration tries each choice whose name is used, for example in the text of the runbook or in a value of a step. */
+ * So the exploration also tries each choice with a used name. A name is used if it occurs, for example, in the text of the runbook or in a value of a step. */
 #ifndef PLAN_ALIKE_H
 #define PLAN_ALIKE_H
 

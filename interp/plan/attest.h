@@ -6,8 +6,8 @@
 #include "runbook/site.h"
 #include "value/val.h"
 
-/* Whether quorate has never tried to reach the engine of this machine, because the site has no URL for this engine. If quorate has never tried, the
- * operator must attest the machine twice. Returns false for the nodes of a world file, and if s is NULL. */
+/* Whether the site has no URL for the engine of this machine. In that case, quorate has never tried to reach the engine, and the operator must attest the
+ * machine twice. Returns false for the nodes of a world file, and if s is NULL. */
 bool attest_untried(const struct site *s, const char *member);
 /* Returns a text for the operator: "quorate never tried to reach node3: site.yaml does not name the engine of this machine". members: one name,
  * or several names with commas. */
@@ -17,7 +17,7 @@ const char *attest_untried_text(struct arena *a, const struct site *s, const cha
 const char *attest_text(struct arena *a, const struct site *s, const char *member, const struct val *why);
 /* Replaces each `why` in {member: why} by the result of attest_text. */
 const struct val *attest_texts(struct arena *a, const struct site *s, const struct val *members);
-/* Returns the facts about these members for programs: a list of {member, why, address, engines, tried, untried}. */
+/* Returns the facts about these members in machine-readable form: a list of {member, why, address, engines, tried, untried}. */
 const struct val *attest_val(struct arena *a, const struct site *s, const struct val *members);
 /* Returns the value for --attest that attests all members of {member: why}. If quorate has never tried to reach a member, the value names this member twice:
  * "node2,node3,node3". */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The stored result for a change or a state: the rules that the change breaks, or that do not hold in the state. */
+/* The stored result for a change or a state: a list of the broken rules. */
 struct judged {
     struct breach *breaches;
     size_t n;
@@ -64,7 +64,7 @@ bool cluster_set_check(struct cluster_set *s) {
     table_free(seen);
     if (!same)
         err_add(s->err, mark_none(), "impure",
-                "a rule, an event, an effect, or a function that one of these uses, has changed a read-only state");
+                "Lua code has changed a read-only state. Check your rules, events and effects, and the functions that they call");
     return same;
 }
 
@@ -148,7 +148,7 @@ static void judge_one(struct cluster_set *s, const struct def *rule, const struc
         (void)model_rule(to->model, from ? from->model : NULL, rule, by ? FN_NEVER : FN_FINALLY, by, s->arena, &message, s->err);
     else if (message)
         j->breaches[j->n++] = (struct breach){.rule = rule, .message = message};
-    else if (errs->nwarnings && !s->unjudged) /* the rule reads a fact that is not known. Other states would only repeat this warning */
+    else if (errs->nwarnings && !s->unjudged) /* the rule reads a fact that is not known. Only the first warning is kept */
         s->unjudged = arena_strdup(s->arena, errs->first->message);
     arena_clear(s->scratch);
 }

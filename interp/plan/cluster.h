@@ -1,4 +1,4 @@
-/* cluster.h: the set of all states of the cluster that the exploration has found. Only the exploration (explore*.c) uses this header.
+/* cluster.h: the set of all cluster states that the exploration has found. Only the exploration (explore*.c) uses this header.
  *
  * Each state is stored only once. Rules and events are pure functions, so each of them runs only once for a state or a change. The set stores the
  * results. */
@@ -31,7 +31,7 @@ struct occurrence { /* an event that can happen in a state */
     const struct cluster *to; /* the state after the event */
 };
 
-struct breach { /* a rule that a change breaks, or that does not hold in a state */
+struct breach { /* a broken rule: a `never` rule for a change, or a `finally` rule for a state */
     const struct def *rule;
     const char *message;
 };
@@ -58,11 +58,11 @@ struct cluster_set {
 /* Makes an empty set. The set uses a rule or an event of the library only if the state has all parts in its `needs`. */
 bool cluster_set_new(struct sandbox *sandbox, struct library *lib, const struct model *state, struct err *err, struct cluster_set **ret);
 /* Checks that no state has changed since it was stored, because rules, events and effects must not change a stored state. If all Lua files are shipped with
- * quorate, checks only the first states, because the library's tests cover these files. */
+ * quorate, this function checks only the first states, because the library's tests cover these files. */
 bool cluster_set_check(struct cluster_set *s);
 void cluster_set_free(struct cluster_set *s); /* also frees all states in the set. s can be NULL */
 
-/* Returns the stored state with this content. Frees the model, or keeps it in the set. */
+/* Returns the stored state with this content. Takes ownership of the model. */
 const struct cluster *cluster_intern(struct cluster_set *s, struct model *m);
 /* Returns the stored value with this content, or NULL if v is NULL. All names in the value count as used (alike.h). */
 const struct val *cluster_val(struct cluster_set *s, const struct val *v);
@@ -73,7 +73,7 @@ const struct breach *cluster_judge(struct cluster_set *s, const struct cluster *
                                    size_t *ret_n);
 /* The `finally` rules that do not hold in the state. */
 const struct breach *cluster_finally(struct cluster_set *s, const struct cluster *c, size_t *ret_n);
-/* The events that can happen in the state. Later calls can return more events, because more names are used by then (alike.h). Earlier
+/* The events that can happen in the state. A later call can return more events if more names were marked as used (alike.h). Earlier
  * results stay valid. */
 const struct occurrence *cluster_events(struct cluster_set *s, const struct cluster *c, size_t *ret_n);
 /* The state as one line of text, made by the library functions PART.picture. "": no function has returned a text. */

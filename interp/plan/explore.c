@@ -9,7 +9,8 @@ static const int64_t default_ms = 10000;
 /* Converts work (sandbox_work) to time. Measured on one core of an AMD EPYC, with a swarm of 100 workers, and with 14 commands that can run in any
  * order. */
 static const uint64_t bytes_per_ms = 600000;
-/* The factor by which copying the tree of steps is faster than Lua's work. Measured with a chain of 1,500 commands, and with 9 commands in any order. */
+/* Copying the tree of steps is this many times faster than the same amount of work in Lua. Measured with a chain of 1,500 commands, and with 9 commands in
+ * any order. */
 static const uint64_t copy_speedup = 3;
 
 /* ---- states ---- */
@@ -104,7 +105,7 @@ static size_t bytes_kept(const struct search *s) {
            arena_used(s->next.arena) + s->cap * sizeof *s->records;
 }
 
-/* Returns the number by which the limits for time and memory are divided. The first search, without failures and events (calm), gets only a quarter
+/* Returns the divisor for the time limit and the memory limit. The first search, without failures and events (calm), gets only a quarter
  * of each limit. */
 static size_t share(const struct search *s) {
     return s->machine.calm ? 4 : 1;
@@ -115,7 +116,7 @@ static bool over_memory(const struct search *s) {
     if (bytes_kept(s) <= most)
         return false;
     sandbox_collect(s->spec->ld->sandbox);
-    return bytes_kept(s) > most / 4 * 3; /* the search stops if less than a quarter is free, to avoid a garbage collection for each new state */
+    return bytes_kept(s) > most / 4 * 3; /* stop above 3/4 of the limit. Otherwise each new state would cause a garbage collection */
 }
 
 static bool over_limit(struct search *s) {
@@ -241,8 +242,8 @@ static void result(struct search *s) {
 
 /* ---- events that differ only in a name ---- */
 
-/* Whether this runbook and all runbooks that it uses are shipped and unchanged. Other runbooks can treat nodes differently because of their names, so all events
- * must be tried for them. */
+/* Whether this runbook and all runbooks that it uses are shipped and unchanged. Any other runbook can treat nodes differently because of their names, so
+ * the search must try all events. */
 static bool is_shipped(struct search *s, const struct runbook *rb) {
     struct files *files = s->spec->ld->files;
     const char *file = arena_printf(s->set->arena, "runbooks/%s.yaml", rb->name);
@@ -289,7 +290,7 @@ static void search_all(void *ud) {
 
 const char explore_no_memory[] = "the memory of this machine";
 
-/* Ends a search that has run out of memory. Frees the states, because the rest of the program needs the memory. Keeps the broken rules. */
+/* Ends a search that has run out of memory. Frees the states, because the rest of the program needs the memory. Keeps the list of broken rules. */
 static void without_memory(struct search *s) {
     search_free(s);
     s->out->limit = explore_no_memory;

@@ -1,15 +1,16 @@
 /* explore.h: searches all paths that a run of a plan can take, and checks the rules on each path (explicit-state model checking).
  *
- * A state consists of the progress of all steps, the state of the cluster, and the number of events so far. From each state, the search tries every
- * outcome of every step that can start or end, in every order that `needs` allows. The search also tries every event that can happen, with at most
- * `events` on one path. The search leaves out events that differ only in a name (alike.h). Some failures only prevent other steps from starting. The search
- * leaves out these failures if another path reaches the same state of the cluster. The search continues from each state only once. It tries paths with
- * fewer changes of the cluster first, so it finds the shortest path to a broken rule.
+ * A state consists of the progress of all steps, the state of the cluster, and the number of events so far. From each state, the search tries every outcome
+ * of every step that can start or end. It tries every order of steps that `needs` allows. The search also tries every event that can happen. The limit
+ * `events` is the maximum number of events on one path. The search leaves out events that differ only in a name (alike.h). Some failures only prevent other
+ * steps from starting. The search leaves out these failures if another path reaches the same state of the cluster. The search continues from each state
+ * only once. It tries paths with fewer changes of the cluster first, so it finds the shortest path to a broken rule.
  *
  * The search evaluates expressions at the same points as a run: `if` and `for_each` when the step is reached, `with` when the step starts. If a condition
  * is only known during the run, the search tries both results. For an unknown list, the search tries 0, 1 and 2 items (`bounded`).
  *
- * An attestation counts as given when the action that needs it starts. The member is then added to state.attested, which events read. */
+ * When an action starts, the search assumes that the operator has given all attestations for this action. The search adds these members to state.attested,
+ * which events read. */
 #ifndef PLAN_EXPLORE_H
 #define PLAN_EXPLORE_H
 
@@ -22,7 +23,7 @@ struct explore_limits {
     size_t max_bytes;  /* the limit for all memory that the exploration keeps; default 512 MiB */
 };
 
-/* A broken rule: a change that a `never` rule forbids, or a last state in which a `finally` rule does not hold. */
+/* A broken rule. Either a `never` rule forbids a change, or a `finally` rule does not hold in the last state of a path. */
 struct explore_breach {
     const struct def *rule;
     const char *message;       /* the message of the rule */
@@ -54,11 +55,11 @@ extern const char explore_no_memory[]; /* the value of explored.limit if the mac
 
 struct explored {
     /* states: the number of states that the search has reached.
-     * clusters: the number of different states of the cluster that the exploration has computed. */
+     * clusters: the number of different cluster states that the exploration has computed. */
     size_t states, clusters;
     size_t ends;             /* the number of states in which no step can start or end */
     int events;              /* the maximum number of events on one path */
-    bool safe;               /* no rule was broken, except accepted rules. If `limit` is set, not all paths, rules and events were checked */
+    bool safe;               /* no rule was broken, except accepted rules. If `limit` is set, the check was incomplete */
     bool bounded;            /* an unknown list was tried with 0, 1 and 2 items */
     const char *limit;       /* the limit that the search has reached, such as "200000 states" or "the known facts (REASON)"; or NULL */
     const struct explore_breach *breaches; /* the broken `never` and `finally` rules, each only once, with the shortest path */
@@ -79,7 +80,7 @@ struct explore_spec {
     struct explore_limits limits; /* a limit that is 0 gets its default */
     const char *const *accepted;  /* the rules that the operator allows the plan to break: a list of names that ends with NULL; or NULL */
     bool fails;                   /* list the possible failures in explored.fails. This takes more time */
-    bool each;                    /* for tests: try all events, also those that differ only in a name (alike.h) */
+    bool each;                    /* for tests: try all events, even if they differ only in a name (alike.h) */
 };
 
 /* Returns false only if an expression, an effect, a rule or an event raised an error. Broken rules and reached limits are results, not errors.

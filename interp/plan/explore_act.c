@@ -6,7 +6,7 @@
  * - The action succeeds.
  * - The action fails and changes nothing.
  * - The action ends with an outcome that its definition declares.
- * - The action gives no answer, after it has changed the cluster or without a change. The function `done` of the action then decides whether the
+ * - The action gives no answer. It may or may not have changed the cluster. The function `done` of the action then decides whether the
  *   action has succeeded. */
 
 struct collect {
@@ -22,7 +22,7 @@ static void add(struct collect *c, struct act_end e) {
         e.outputs = NULL;
     for (size_t i = 0; i < c->n; i++)
         if (c->ends[i].to == e.to && c->ends[i].end == e.end && c->ends[i].outputs == e.outputs)
-            return; /* an outcome that was added before leads to the same state */
+            return; /* an earlier outcome in the list leads to the same state */
     *arena_push(c->m->arena, c->ends, c->n, c->cap) = e;
 }
 
@@ -30,7 +30,7 @@ static const struct val *outputs_of(struct machine *m, const struct item *it, co
     return cluster_val(m->set, outputs_predicted(m->scratch, it, predicted));
 }
 
-/* For an action with an unknown outcome, calls its function `done` to find out whether the action has succeeded in the state c. */
+/* Determines an unknown outcome. Calls the action's function `done` to find out whether the action has succeeded in the state c. */
 static enum outcome ask_done(struct machine *m, const struct item *it, const struct cluster *c, const struct val **ret_outputs) {
     const struct def *d = it->fan->step->def;
     *ret_outputs = NULL;
@@ -50,8 +50,8 @@ static const char *how_of(struct machine *m, const struct def *d, const char *ou
 }
 
 /* Returns the state after an outcome of the action. outcome NULL: the action succeeds. Returns NULL if the outcome is impossible in the current
- * state, or if the function for the outcome raised an error. If the state cannot be predicted, adds the step to left_out. The result is then the current
- * state for a successful action, and NULL for other outcomes. */
+ * state, or if the function for the outcome raised an error. If the state cannot be predicted, adds the step to left_out. In that case, returns the current
+ * state if the action succeeds, and NULL for other outcomes. */
 static const struct cluster *apply(struct machine *m, const struct item *it, const char *outcome, const struct val **ret_outputs,
                                    enum outcome *ret_end) {
     const struct def *d = it->fan->step->def;

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-/* Evaluates expressions. A result depends only on the state of the cluster and on the values that the expression reads. Each result is stored with a
- * key made from these data, so no expression is evaluated twice with the same data. */
+/* Evaluates expressions. A result depends only on the state of the cluster and on the values that the expression reads. The state and these values form the
+ * key of a stored result, so no expression is evaluated twice with the same data. */
 
 struct evaluator machine_evaluator(const struct machine *m, const struct cluster *at) {
     const struct explore_spec *s = m->spec;

@@ -24,7 +24,7 @@ static void store_result(struct machine *m, struct fan *f) {
 
 void machine_end_attempt(struct machine *m, struct item *it, enum outcome end) {
     if (end == OUT_REFUSED)
-        it->cause = "precondition"; /* the exploration has no other refusals */
+        it->cause = "precondition"; /* in the exploration, only preconditions cause refusals */
     it->begun = NULL;
     item_end(&m->agenda, it, end, after_attempt(it, end, it->cause));
     if (it->status == ITEM_OVER && it->fan->status == FAN_OPEN && machine_reads(m, it->fan->step))
@@ -99,7 +99,7 @@ static bool is_quiet(const struct machine *m, const struct item *it) {
     return item_is_ready(it) && !changes && !st->unless && !st->verify && !st->nrescue && !in_fragile_list(it->fan) && !machine_reads(m, st);
 }
 
-/* Adds the item to m->quiet or counts it in m->busy. it: an act that can start, or an act or a wait that is running. */
+/* Adds the item to m->quiet or counts it in m->busy. `it` must be a running act, a running wait, or an act that can start. */
 static void count_item(struct machine *m, struct item *it) {
     if (!is_quiet(m, it)) {
         m->busy++;
@@ -148,8 +148,8 @@ static void look_everywhere(struct machine *m, struct item *it) {
     }
 }
 
-/* Ends all quiet acts successfully. Their possible failures are only recorded, because a failure of a quiet act only prevents later steps from
- * starting. The search reaches the states before the start of these steps anyway. */
+/* Ends all quiet acts successfully. Their possible failures are recorded but not explored. The failure of a quiet act only prevents later steps from
+ * starting, and the search already covers the states before these steps start. */
 static void pass_quiet(struct machine *m) {
     struct item **quiet = m->quiet;
     const size_t n = m->nquiet;

@@ -24,7 +24,7 @@ static void item_verify(struct machine *m, struct item *it) {
         struct evaluator ev = machine_evaluator(m, m->at);
         ev.err = is_read ? ev.err : NULL; /* an error in outputs that no step reads does not stop the search */
         r = eval_outputs(&ev, origin_of_item(it), it->outputs);
-        if (r.status == CALL_UNOBSERVED && !m->calm && machine_choose(m, 2) == 1) { /* the run probes again, and can then observe the fact */
+        if (r.status == CALL_UNOBSERVED && !m->calm && machine_choose(m, 2) == 1) { /* a run probes again, so the step can succeed or fail */
             fail_attempt(m, it, "ends, but an output reads a fact that could not be observed");
             return;
         }
@@ -142,7 +142,7 @@ static void attest(struct machine *m, const struct item *it) {
     *table_slot(m->memo, k) = (void *)(uintptr_t)m->at;
 }
 
-/* Computes the inputs of an act. Returns the reason if they cannot be computed or are wrong, otherwise NULL. */
+/* Computes the inputs of an act. Returns NULL on success, or the reason why the inputs are invalid or cannot be computed. */
 static const char *bind_act(struct machine *m, struct item *it) {
     const struct evaluated r = machine_eval(m, eval_inputs, origin_of_item(it), NULL, step_inputs(it->fan->step));
     it->with = r.ok ? r.value : NULL;
@@ -242,7 +242,7 @@ static void finish_wait(struct machine *m, struct item *it) {
         } else {
             it->effected = true;
         }
-    } else if (misses) { /* the timeout leads to no new states: the search reaches them while the step still waits */
+    } else if (misses) { /* the timeout adds no states, because the search reaches the same states while the step still waits */
         m->nowhere = true;
     } else {
         machine_note(m, it->path, times_out, "timeout", machine_end(it, OUT_FAILED));
@@ -255,7 +255,7 @@ static void finish_wait(struct machine *m, struct item *it) {
 static bool is_covered(const struct machine *m, const struct item *it, const struct act_end *e, const struct act_ends *all) {
     if (e->end == OUT_OK || !only_blocks(it))
         return false;
-    if (e->to == m->at && (m->alone || !step_membership(it->fan->step))) /* if an action has a `membership`, other actions can wait for its end */
+    if (e->to == m->at && (m->alone || !step_membership(it->fan->step))) /* other actions may have to wait until an action with a `membership` has ended */
         return true;
     return all->ends[0].end == OUT_OK && e->to == all->ends[0].to;
 }

@@ -15,7 +15,7 @@ struct record {
     const struct cluster *at;
 };
 
-struct level { /* states that are reached after the same number of changes of the cluster. A level is freed as a whole */
+struct level { /* states that are reached after the same number of changes of the cluster. All states of a level are freed together */
     struct arena *arena;
     struct node {
         struct item *root;
@@ -32,7 +32,7 @@ struct search {
     struct machine machine;
     struct cluster_set *set;
     const struct cluster *start;
-    /* now: the states from which the search continues now.
+    /* now: the states that the search is expanding.
      * same: new states that need no further change of the cluster. next: new states that need one more change. */
     struct level now, same, next;
     struct explore_breach *breaches; /* out->nbreaches entries, in the order in which they were found */

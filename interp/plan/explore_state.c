@@ -2,12 +2,13 @@
 
 #include <string.h>
 
-/* Copies and compares the progress of the steps. If a step or an item is over, its result is compared only if an expression reads it. So two sequences of steps
- * with the same results lead to the same state. Equal values (cluster_val) and equal paths are stored once, and are compared by address. */
+/* Copies and compares the progress of the steps. The result of a finished step or item is compared only if an expression reads this result. So two
+ * sequences of steps with the same results lead to the same state. Equal values (cluster_val) and equal paths are stored once, and are compared by
+ * address. */
 
 static void copy_inside(struct arena *a, struct item *it);
 
-/* Gives an open fan its own copies of the items that are not over. */
+/* Gives an open fan its own copies of the unfinished items. */
 static void copy_items(struct arena *a, struct fan *to, const struct fan *from) {
     const size_t parallel = (size_t)from->step->parallel;
     to->items = arena_array(a, struct item, parallel < from->count ? parallel : from->count);
@@ -79,7 +80,7 @@ void progress_key(struct key *k, const struct item *it) {
     key_add(k, (uint64_t)inside_outcome(it) << 1 | it->inside_over);
     for (size_t i = 0; i < it->nfans; i++) {
         const struct fan *f = &it->fans[i];
-        /* the key needs no f->outcome, because f->result, inside_outcome, and failed_need of other fans already reflect it */
+        /* f->outcome is not part of the key. It only matters through f->result, inside_outcome, and the failed_need of other fans */
         key_add(k, (uint64_t)f->status << 1 | (f->status == FAN_WAITING && f->failed_need));
         if (f->result)
             key_add_ptr(k, f->result);

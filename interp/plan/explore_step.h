@@ -19,7 +19,7 @@ struct note { /* describes one thing that happened in a transition: the end of a
      * how: a description of the outcome, such as "times out". NULL: the step succeeds, or the note is about an event. */
     const char *step, *how;
     const char *outcome;    /* the outcome of a step that did not succeed, such as "failed"; or NULL */
-    enum outcome end;       /* the result for the run. OUT_OK after a failure: the run continues */
+    enum outcome end;       /* the result for the run. OUT_OK for a failed step means that the run continues */
     bool event;
     const struct cluster *after; /* the state of the cluster afterwards */
 };
@@ -38,7 +38,7 @@ struct machine {
     bool bounded;            /* see explored.bounded */
     const struct occurrence *occurrences; /* events that can happen in the current state */
     size_t noccurrences;
-    const char *limit;       /* a transition has reached this limit, so some paths were not tried. NULL: no limit was reached */
+    const char *limit;       /* the limit that a transition has reached. Some paths were then not tried. NULL: no limit was reached */
     /* the data of the current transition */
     struct item *root;
     const struct cluster *at;
@@ -52,8 +52,8 @@ struct machine {
     struct agenda agenda;
     struct item **quiet;    /* quiet acts that can start */
     size_t nquiet, capquiet;
-    size_t busy;             /* the number of other acts and waits that can start or are running */
-    bool alone;              /* no other act or wait can start or is running */
+    size_t busy;             /* the number of other acts and waits that are running or ready to start */
+    bool alone;              /* no other act or wait is running or ready to start */
     /* choice: the numbers that machine_choose returns, in order.
      * of: for each choice, the number of possibilities. */
     unsigned choice[max_choices], of[max_choices];
@@ -96,13 +96,13 @@ bool item_is_ready(const struct item *it);
 struct item *progress_copy(struct arena *a, const struct item *root);
 /* Adds the data of the steps inside an item to the key. Leaves out data that cannot influence the later steps of the run. */
 void progress_key(struct key *k, const struct item *it);
-/* Adds to the key the values of an item that expressions can read. */
+/* Adds an item's values to the key, if expressions can read these values. */
 void item_values_key(struct key *k, const struct item *it);
 
 /* explore_eval.c: evaluates expressions, and stores the results. */
 /* The evaluator for a state of the cluster. Its results are in the scratch arena. */
 struct evaluator machine_evaluator(const struct machine *m, const struct cluster *at);
-/* Evaluates a key of a step, or returns the stored result. e, t: the expression or the template of this key; the other one is NULL. The value is stored
+/* Evaluates a key of a step, or returns the stored result. e, t: the expression or the template of this key. One of e and t must be NULL. The value is stored
  * with cluster_val. The result has no `why`. */
 struct evaluated machine_eval(struct machine *m, eval_fn *key, struct origin o, const struct expr *e, const struct tmpl *t);
 /* Returns a hash of all data on which the value of this expression or template depends. */
@@ -135,7 +135,7 @@ void item_inside_over(struct machine *m, struct item *it);
 /* explore_follow.c */
 /* Starts steps and ends lists until only acts and waits remain. If only quiet acts remain, ends these too. */
 void machine_settle(struct machine *m);
-/* Ends the items whose steps have ended in this transition, unless an expression reads the state at their end. */
+/* Ends each item whose inner steps have ended in this transition. Skips an item if an expression reads the state at the end of that item. */
 void machine_end_groups(struct machine *m);
 /* Ends an attempt (item_end), and stores the results that expressions read. */
 void machine_end_attempt(struct machine *m, struct item *it, enum outcome end);

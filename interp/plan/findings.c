@@ -22,8 +22,9 @@ struct look {
 
 /* ---- definitions ---- */
 
-/* The layer of a definition: the highest part that it reads. If a finding reads the part that has the name of its family, this part is the layer.
- * *ret_there: the state has all parts that the definition reads, and quorate could observe them. */
+/* The layer of a definition: the highest part that it reads. If a finding reads the part of its own family, such as state.swarm for swarm.no_quorum, that
+ * part is the layer.
+ * *ret_there: true if quorate has observed all parts that the definition reads. */
 static const char *layer_of(const struct look *k, const struct def *d, bool *ret_there) {
     const struct val *needs = val_get(d->decl, "needs");
     const char *layer = NULL;
@@ -125,7 +126,7 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
     return true;
 }
 
-/* Adds an entry of the list that `when` has returned. Returns false if the entry has a wrong form. */
+/* Adds one entry from the result of `when`. Returns false if the entry has a wrong form. */
 static bool add_entry(struct look *k, const struct def *d, const char *layer, const struct val *v) {
     const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault"));
     struct finding f = {.code = d->name, .layer = layer, .fault = strcmp(severity, "warning") != 0, .what = val_get_str(v, "what", NULL),
@@ -158,7 +159,7 @@ static void look_for(struct look *k, const struct def *d) {
         err_warn(k->err, mark_whole(d->src), "wrong-type", "%s was not checked completely: 'when' must return a list of maps with `what`. See quorate doc finding", d->name);
 }
 
-/* ---- capabilities that do not hold, although no finding explains this ---- */
+/* ---- failed capabilities that no finding explains ---- */
 
 static bool is_quorum(const struct condition *c) {
     const char *dot = strrchr(c->def->name, '.');
@@ -183,7 +184,7 @@ static const struct advice *repair_of(const struct look *k, const char *layer) {
     return NULL;
 }
 
-/* Why a capability does not hold, with the name of its layer. */
+/* Returns the reason why a capability does not hold. The text includes the name of the layer. */
 static const char *named(const struct look *k, const struct condition *c) {
     const char *title = layer_title(c->layer);
     return strstr(c->why, title) ? c->why : arena_printf(k->arena, "%s: %s", title, c->why);

@@ -1,4 +1,4 @@
-/* findings.h: finds the faults and risks of a cluster. They come from the library's findings, and from capabilities that do not hold. */
+/* findings.h: finds the faults and risks of a cluster. The sources are the library's findings, and the capabilities that do not hold. */
 #ifndef PLAN_FINDINGS_H
 #define PLAN_FINDINGS_H
 
@@ -21,7 +21,7 @@ struct finding {
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */
     const char *advice;       /* advice for the operator, or NULL */
-    const struct advice *repair; /* the runbook that repairs the fault, and whether it applies now; or NULL */
+    const struct advice *repair; /* the runbook that repairs the fault, and whether this runbook applies now; or NULL */
     const struct advice *refused; /* the runbook for this fault, if one of its preconditions does not hold. `repair` is then NULL */
     const struct val *inputs; /* the inputs for this runbook, or NULL */
 };
@@ -34,12 +34,12 @@ struct findings {
     struct val *unchecked;    /* a list of texts about facts that could not be checked */
 };
 
-/* Looks for findings in the parts that spec->state has. all: the result of advise_on for this state. Definitions with errors are reported as warnings in
- * err, because users could otherwise think that these checks had passed. */
+/* Looks for findings in the parts that spec->state has. all: the result of advise_on for this state. Adds a warning to err for each definition with errors.
+ * Without the warning, users could think that the check had passed. */
 struct findings findings_look(struct arena *a, struct loader *ld, const struct advisor *ad, const struct advise_spec *spec, const struct advice *all, size_t nall,
                               struct err *err);
 /* Returns the finding to repair first. Chooses a fault in the lowest faulty layer, and prefers faults for which a runbook applies.
- * Without a fault, returns the first warning with a runbook that applies. Returns NULL if no finding qualifies. */
+ * If there is no fault, returns the first warning whose runbook applies. Returns NULL if no finding qualifies. */
 const struct finding *findings_first(const struct findings *f);
 
 #endif

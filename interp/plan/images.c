@@ -8,8 +8,8 @@ static const char *without(const char *text, const char *prefix) {
     return strncmp(text, prefix, n) ? text : text + n;
 }
 
-/* Returns the name by which Docker engines list an image. All spellings of an image have the same full name. lib.full_name in stdlib/docker/lib.lua has the
- * rules and their source. */
+/* Returns the full name of an image, as Docker engines list it. All spellings of an image have the same full name. lib.full_name in stdlib/docker/lib.lua
+ * has the rules and their source. */
 static const char *full_name(struct arena *a, const char *image) {
     const char *name = without(image, "docker.io/");
     name = name == image ? without(image, "index.docker.io/") : name;
@@ -49,8 +49,8 @@ struct found {
     size_t cap;
 };
 
-/* Whether a line before `by` loads the image. The image counts as loaded if the node has the image after the run, and an earlier action changes
- * state.docker. */
+/* Whether a line before `by` loads the image. The image counts as loaded if an earlier action changes state.docker, and the node has the image in the
+ * predicted final state. */
 static bool loaded(struct arena *a, const struct plan *p, const struct plan_line *by, const char *node, const char *image) {
     if (look(a, val_get(p->after, "docker"), node, image) != IMAGE_THERE)
         return false;

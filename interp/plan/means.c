@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Checks the requirements of the steps outside the cluster: programs and files on this machine, and ssh to the nodes. */
+/* Checks the requirements that steps have outside the cluster: programs and files on this machine, and ssh to the nodes. */
 
 struct asked {
     struct arena *arena;
@@ -11,7 +11,7 @@ struct asked {
     struct plan *plan;
 };
 
-/* Whether the run can continue after a failure in this step, because the failure is allowed, or because a rescue or an alternative follows. */
+/* Whether the run can continue after a failure in this step. The run can continue if the failure is allowed, or if a rescue or an alternative follows. */
 static bool is_tolerant(const struct step *st) {
     return st->continue_on_failure || st->nrescue || st->kind == STEP_FIRST_OF || st->try_each || st->max_failures > 0;
 }
@@ -30,8 +30,8 @@ bool plan_is_needed(const struct plan *p, const struct plan_line *l) {
     return true;
 }
 
-/* Whether a step before line i could create the missing file. This step can be a command on this machine, a runbook that is planned during the run, or
- * an action that has the path as an input. */
+/* Whether a step before line i could create the missing file. Three kinds of steps count: commands on this machine, runbooks that are planned during the
+ * run, and actions with the path as an input. */
 static bool may_be_made(const struct plan *p, size_t i, const char *path) {
     for (const struct plan_line *l = p->lines; l < &p->lines[i]; l++) {
         if (l->will != WILL_RUN && l->will != WILL_MAYBE && l->will != WILL_ELSE)

@@ -33,7 +33,7 @@ static const char *item_key(struct arena *a, const struct val *item) {
 }
 
 static const char *usable_key(const char *key) {
-    /* a key must not look like a part of a path, and must not break lines */
+    /* a key must not contain path syntax or a line break */
     if (!key || !*key || strlen(key) > 64 || key[strcspn(key, "[]#\n\r\t\x1b")])
         return NULL;
     /* a key must not contain a secret, or the *** that replaces a secret in a journal */
@@ -88,7 +88,7 @@ const char *text_with(struct arena *a, const char *text, const struct val *value
 
 static const char *text_of(struct arena *a, struct loader *ld, const struct tmpl *t, const struct scope *scope) {
     struct call_signal sig = {0};
-    struct err *quiet = err_new(a); /* an error in a text must not prevent the plan. tmpl_text names the expression that failed */
+    struct err *quiet = err_new(a); /* an error in a display text must not stop the planning. tmpl_text names the expression that failed */
     const struct val *v = NULL;
     if (tmpl_eval(ld->sandbox, t, scope, true, a, &v, &sig, quiet) != CALL_OK)
         v = val_str(a, tmpl_text(ld->sandbox, t, scope, a));

@@ -1,8 +1,8 @@
-/* plan.h: predicts what a run of a runbook does, for given inputs and a given state of the cluster. The plan is the third of the five main types (val
+/* plan.h: predicts the steps and the result of a run, for given inputs and a given state of the cluster. The plan is the third of the five main types (val
  * → runbook → plan → event → run). A plan never changes after it was made.
  *
  * To make a plan, quorate goes through the steps in the same way as a run, and applies the effect of each step to a model of the state. Each line of
- * the plan has a mark (enum known), which says how reliable its prediction is. The mark of a line is the weakest mark of all facts on which the
+ * the plan has a mark (enum known), which says how reliable the prediction of the line is. The mark of a line is the weakest mark of all facts on which the
  * prediction depends. */
 #ifndef PLAN_PLAN_H
 #define PLAN_PLAN_H
@@ -21,14 +21,14 @@ enum known {
 };
 const char *known_name(enum known k);
 
-/* What the run is predicted to do with a step. */
+/* The prediction for a step: whether the step runs, or why it does not run. */
 enum will {
     WILL_RUN,
     WILL_SKIP,     /* the step is skipped, because its `if` is false or its list is empty */
     WILL_ALREADY,  /* the step is skipped, because its `unless` is true */
     WILL_MAYBE,    /* whether the step runs depends on facts that are only known during the run */
-    WILL_NOT,      /* the step does not run: a needed step does not run, or a needed step or earlier items are predicted to fail */
-    WILL_WAIT,     /* a wait_for that is predicted to succeed, or whose condition reads a fact that is not known */
+    WILL_NOT,      /* the step does not run. A needed step is predicted to fail or not to run, or earlier items are predicted to fail */
+    WILL_WAIT,     /* a wait_for that is predicted to succeed, or that depends on an unknown fact */
     WILL_TIME_OUT, /* a wait_for whose condition is false, and does not become true in this plan */
     WILL_EACH,     /* a step with for_each or try_each. The lines of its items follow */
     WILL_ELSE,     /* a rescue step, a later alternative or a later item of try_each. It runs only if another step or item fails */
@@ -48,8 +48,8 @@ struct plan_line {
     const char *approve;      /* the question that the run asks before this step, or NULL */
     const struct val *attests; /* members that still need an attestation before this step: {member: why}; or NULL */
     size_t items;             /* WILL_EACH: the number of items */
-    bool no_return;           /* the data that the step destroys cannot be restored */
-    bool arrival;             /* the step uses a runbook that can only be planned when the run reaches the step */
+    bool no_return;           /* the step destroys data that cannot be restored */
+    bool arrival;             /* quorate can plan the step's runbook only when the run reaches the step */
     bool late;                /* a preview: the step belongs to a runbook whose line has `arrival`. Runs and saved plans are not compared with this line */
     const char *refused;      /* only with `arrival`: the precondition that does not hold in the predicted state, or NULL */
     bool holds;               /* the condition of the wait_for is true already */
@@ -77,7 +77,7 @@ struct plan_image {
     const char *node, *image;
     const char *path;         /* the path of a line that needs the image. Lines that certainly run are preferred */
     bool maybe;               /* it is not certain that a step needs the image */
-    bool needed;              /* a step that needs the image certainly runs, and its failure ends the run */
+    bool needed;              /* the image is needed by a step that certainly runs, and a failure of this step ends the run */
     enum image_there there;
 };
 
@@ -96,9 +96,9 @@ struct plan {
     const char *means_missing;         /* the missing programs, files and ssh:// URLs, as text (plan_means). NULL: nothing is known to be missing */
     const struct val *attests;         /* members that need an attestation before the run: {member: why} */
     const struct val *attests_later;   /* members that may need an attestation later, for lines with `late`: {member: why} */
-    /* disks: the members whose machines the plan uses, for example for a join: {member: why}. They come from `attests`, `attests_later` and `attested`. For
-     * these members, the operator attests that nothing needs the old data on their disks. For all other members, the operator attests that they cannot come
-     * back with their old state. */
+    /* disks: the members whose machines the plan uses, for example for a join: {member: why}. These members come from `attests`, `attests_later` and
+     * `attested`. For these members, the operator attests that nothing needs the old data on their disks. For each other member, the operator attests that
+     * the member cannot come back with its old state. */
     const struct val *disks;
     const struct val *attested;        /* members that need an attestation, and are in run.attested already: {member: why} */
     size_t changes;                    /* the number of actions and commands that run, or may run */
@@ -120,10 +120,10 @@ struct plan_spec {
 };
 
 /* Returns false only after an error, for example in an expression, in an effect or in the inputs of a step. If a precondition does not hold, the plan is
- * `refused`. A precondition that reads an unobserved fact counts as not held, and its message says why the fact is missing. */
+ * `refused`. A precondition also fails if it reads an unobserved fact. Its message then says why the fact is missing. */
 bool plan_make(struct arena *a, const struct plan_spec *spec, const struct plan **ret, struct err *err);
 
-/* Evaluates the postconditions (post), or `requires` and the preconditions. */
+/* If `post` is true, evaluates the postconditions. Otherwise evaluates `requires` and the preconditions. */
 bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, bool post, const struct scope *scope, enum known known,
                  struct plan_check **ret, size_t *ret_n, struct err *err);
 /* Replaces each "${NAME}" in the text of a definition by the value of this name. */
@@ -146,26 +146,26 @@ const struct val *plan_attests_all(struct arena *a, const struct plan *p);
 /* Collects the images that the actions need, and looks for them in state.docker. Leaves out actions whose inputs are only known during the
  * run. */
 void plan_images(struct arena *a, const struct model *state, struct plan *p);
-/* Whether a step certainly runs, and its failure ends the run, because no rescue or alternative follows and the failure is not allowed. */
+/* Whether a step certainly runs, and its failure ends the run. A failure ends the run if the failure is not allowed, and no rescue or alternative follows. */
 bool plan_is_needed(const struct plan *p, const struct plan_line *l);
-/* Lists the missing images that would make the run fail. The text names their nodes, and says how to load the images.
+/* Lists the missing images that would make the run fail. The text names the nodes that lack the images, and says how to load the images.
  * NULL: no image is known to be missing. */
 const char *plan_image_missing(struct arena *a, const struct plan *p);
-/* Checks that this machine has the programs and files that the steps need, and that quorate can run commands on the nodes of command steps. Adds a problem
- * to means_missing under three conditions: the step certainly runs, its failure ends the run, and no earlier step could create the missing program or file.
- * Otherwise only the `why` of the line reports the problem. here NULL: checks nothing. */
+/* Checks that this machine has the programs and files that the steps need. Also checks that quorate can run commands on the nodes of command steps. Adds a
+ * problem to means_missing under three conditions: the step certainly runs, its failure ends the run, and no earlier step could create the missing program
+ * or file. Otherwise only the `why` of the line reports the problem. here NULL: checks nothing. */
 void plan_means(struct arena *a, const struct here *here, const struct val *site, struct plan *p);
 /* Combines means_missing and plan_image_missing in one text. NULL: both are NULL. */
 const char *plan_missing(struct arena *a, const struct plan *p);
 /* Whether a value, or a value inside it, is only known during the run. */
 bool plan_has_unknown(const struct val *v);
-/* Whether unknown values caused these errors of an effect. The effect may have computed with an unknown value, or its inputs are only known during the run.
- * With an unknown key, a table returns nil, and the effect then raises an ordinary error. */
+/* Whether unknown values caused these errors of an effect. Either the effect has used an unknown value, or its inputs are only known during the run.
+ * Unknown inputs can cause an ordinary Lua error, because a table returns nil for an unknown key. */
 bool plan_is_unpredictable(const struct err *errs, const struct val *with);
 /* The path of a step instance below its owner: "OWNER.ID". */
 const char *path_step(struct arena *a, const char *owner, const struct step *st);
-/* The path of an item of a list: "PATH[KEY]". KEY is the item itself, or its `node`, `name`, `id` or `node_id`. The path is "PATH[#N]" if the item has no
- * usable KEY. A KEY is not usable if it is too long, contains a secret or a character such as [ or #, or belongs to an earlier item.
+/* The path of an item of a list: "PATH[KEY]". KEY is the value of the item, or its field `node`, `name`, `id` or `node_id`. The path is "PATH[#N]" if the
+ * item has no usable KEY. A KEY is not usable if it is too long, contains a secret or a character such as [ or #, or belongs to an earlier item.
  * index counts from 0, N from 1. */
 const char *path_item(struct arena *a, const char *path, const struct val *list, size_t index);
 

@@ -18,7 +18,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     const struct step *st = f->at.fan->step;
     const struct scope sc = eval_scope(&w->ev, f->at);
     const bool maybe = f->maybe && (will == WILL_RUN || will == WILL_WAIT || will == WILL_EACH);
-    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the step's title fits only an item that runs */
+    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the step's title describes a running item */
     struct plan_line *l = arena_push(w->arena, w->lines, w->nlines, w->cap);
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late,
@@ -26,8 +26,9 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     return l;
 }
 
-/* Adds the line of a step or an item that runs only if `other` fails. The plan ignores its effect, but the exploration does not. A step that never runs with
- * these inputs is skipped. For example, a step that restores a backup does not run if the inputs name no backup. */
+/* Adds the line of a step or an item that runs only if `other` fails. The plan ignores the effect of this step, but the exploration includes the effect. If
+ * the step can never run with these inputs, its line says that the step is skipped. For example, a step that restores a backup does not run if the inputs
+ * name no backup. */
 static void predict_else(struct prediction *w, const struct frame *f, const char *other) {
     const struct expr *cond = f->at.fan->step->cond;
     bool reads_more = false;
@@ -100,7 +101,7 @@ static struct result predict_item(struct prediction *w, const struct frame *f, s
     return st->nrescue && !predict_has_errors(w) ? predict_rescue(w, *f, it, r) : r;
 }
 
-/* Adds the lines of an item if only the run can decide whether the item is skipped. The predicted state stays the same, but the parts that the item could
+/* Adds the lines of an item that may or may not be skipped during the run. The predicted state stays the same, but the parts that the item could
  * change get the mark KNOWN_UNKNOWN. why: the reason that the plan shows. */
 static struct result predict_maybe(struct prediction *w, struct frame f, struct item it, const char *why) {
     struct model *kept = w->ev.state;
@@ -130,8 +131,7 @@ static void end_item(struct prediction *w, struct item *it, struct result r) {
 
 /* ---- one step. Each function ends the step, and returns the mark of its result ---- */
 
-/* Adds the line of an item after too many earlier items were predicted to fail. With `parallel`, the last of these items can still be running when this
- * item begins. */
+/* Adds the line of an item after too many earlier items were predicted to fail. With `parallel`, this item can begin before the last failure has happened. */
 static void predict_after_failures(struct prediction *w, const struct frame *f, const struct item *it, enum known known) {
     const int allowed = it->fan->step->max_failures;
     if (it->fan->step->parallel > 1)
@@ -143,7 +143,7 @@ static void predict_after_failures(struct prediction *w, const struct frame *f, 
 static enum known predict_items(struct prediction *w, const struct frame *outer, struct fan *fan) {
     const struct step *st = fan->step;
     struct frame f = *outer;
-    struct evaluated again = {.ok = true}; /* `if` in the state after the earlier items */
+    struct evaluated again = {.ok = true}; /* the result of `if` after the earlier items */
     enum known weakest = f.known;
     line_add(w, outer, WILL_EACH, f.known, NULL)->items = fan->count;
     f.item_known = f.known;
@@ -175,7 +175,7 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
     return fan->winner ? known_worst(f.known, KNOWN_ASSUMED) : fan->outcome == OUT_FAILED ? weakest : f.known;
 }
 
-/* For a step whose `if` or list is only known during the run. The path "PATH[?]" stands for all items of a list. */
+/* Adds the lines of a step whose `if` or list is only known during the run. The path "PATH[?]" stands for all items of a list. */
 static enum known predict_undecided(struct prediction *w, struct frame f, struct fan *fan, const char *why) {
     struct item it = fan_make_item(fan, 0, fan->path);
     if (fan->step->for_each) {
@@ -225,8 +225,8 @@ static enum known predict_step(struct prediction *w, struct frame f, struct fan 
 
 /* ---- lists of steps ---- */
 
-/* Each step comes after the steps that it needs. Other steps keep their order. The search for needed steps is not recursive, because chains of steps can be
- * long. The stack is large enough, because graph_load refuses cycles. */
+/* In the plan, each step comes after all steps in its `needs`. Other steps keep their order. The search for needed steps is not recursive, because chains
+ * of steps can be long. The stack is large enough, because graph_load refuses cycles. */
 enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it) {
     struct todo {
         struct fan *fan;

@@ -24,14 +24,14 @@ struct prediction {
     struct val *attests, *attested, *attests_later, *disks; /* see struct plan */
 };
 
-/* The position of the prediction. A step passes a copy to its items and to the steps inside. */
+/* The position of the prediction. A step passes a copy of this struct to its items and to its inner steps. */
 struct frame {
     struct origin at;
     const struct bind *bind; /* the inputs of the runbook */
-    enum known known;        /* how reliable the prediction is that the item runs */
+    enum known known;        /* the mark of the prediction that the item runs */
     enum known item_known;   /* the mark of `item` and `index` */
     unsigned depth;
-    bool maybe;              /* whether these steps run is only known during the run */
+    bool maybe;              /* the plan cannot predict whether these steps run */
     bool late;               /* see plan_line.late */
 };
 

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* One function for each kind of step adds the line, and returns the predicted result. at: the index of this line. */
+/* Each kind of step has its own function, which adds the line and returns the predicted result. at: the index of this line. */
 
 /* ---- the end of an attempt ---- */
 
@@ -14,8 +14,8 @@ static struct result predict_failure(struct prediction *w, size_t at, const char
     return (struct result){OUT_FAILED, known_worst(known, KNOWN_PREDICTED)};
 }
 
-/* The result of a step that succeeds unless its `verify` is certainly false. If the facts of `verify` are only known during the run, the plan assumes that
- * `verify` is true. This function ignores errors in `verify`, because the exploration reports them. */
+/* Returns the predicted result of a step. The step succeeds unless its `verify` is certainly false. If the facts of `verify` are only known during the run,
+ * the plan assumes that `verify` is true. This function ignores errors in `verify`, because the exploration reports them. */
 static struct result predict_success(struct prediction *w, const struct frame *f, struct item *it, size_t at, enum known known) {
     const struct step *st = it->fan->step;
     if (predict_has_errors(w))
@@ -106,7 +106,7 @@ static struct result predict_group(struct prediction *w, const struct frame *f, 
 
 /* ---- runbooks ---- */
 
-/* Returns the first precondition that does not hold. If there is none, returns the first precondition that cannot be checked yet, or NULL. */
+/* Returns the first precondition that does not hold. If no precondition is false, returns the first precondition that cannot be checked yet, or NULL. */
 static const struct plan_check *find_refusal(struct prediction *w, const struct item *it) {
     const struct scope sc = eval_scope(&w->ev, origin_of_runbook(it));
     struct plan_check *pre, *found = NULL;
@@ -118,8 +118,8 @@ static const struct plan_check *find_refusal(struct prediction *w, const struct 
     return found;
 }
 
-/* Computes the inputs of a runbook as far as they are known. Parts of the state that were not observed yet become unknown values, also in the state.
- * Returns NULL after an error. */
+/* Computes the inputs of a runbook as far as they are known. If an input needs a part that was not observed yet, this part becomes an unknown value in the
+ * state. Returns NULL after an error. */
 static struct bind *bind_known(struct prediction *w, const struct step *st, const struct val *with) {
     struct bind *b = eval_bind(w->arena, &w->ev, st, with, true);
     const struct bind_want *wants;
@@ -131,7 +131,7 @@ static struct bind *bind_known(struct prediction *w, const struct step *st, cons
     return s == BIND_DONE ? b : NULL;
 }
 
-/* Adds a preview of the lines of a runbook that can only be planned during the run, and predicts the state after this runbook. Returns the message of the
+/* Adds preview lines for a runbook that can only be planned during the run. Also predicts the state after this runbook. Returns the message of the
  * precondition that does not hold in the predicted state, or NULL. After an error, planning continues without the preview. */
 static const char *preview_runbook(struct prediction *w, struct frame f, struct item *it, const struct val *with) {
     const struct prediction kept = *w;
@@ -188,8 +188,8 @@ static struct result predict_sub(struct prediction *w, const struct frame *f, st
 
 /* ---- actions, probes and commands ---- */
 
-/* Finds the members that need an attestation before this action. If several actions need an attestation for the same member, the reason of the
- * first action is kept, because later actions see a predicted state. */
+/* Finds the members that need an attestation before this action. If several actions need an attestation for the same member, keeps the reason of the first
+ * action. The reasons of later actions describe only a predicted state. */
 static bool line_attests(struct prediction *w, struct plan_line *l) {
     const struct val *all = NULL, *named = val_get(w->ev.run, "attested");
     struct err *errs = err_new(w->arena);

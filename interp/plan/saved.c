@@ -11,7 +11,7 @@
 
 enum {
     shown_value = 60, /* the maximum number of bytes of a value that are shown */
-    max_path = 400    /* in bytes. All facts below a longer path count as one fact */
+    max_path = 400    /* in bytes. If a path is longer, all facts below it count as one fact */
 };
 
 /* ---- the document ---- */
@@ -32,7 +32,7 @@ static const struct field site_in[] = {{"file", F_STRING, true, "the path of the
                                        {0}};
 static const struct field git_in[] = {
     {"commit", F_STRING, true, "the commit of --rev, or HEAD of the work tree with the runbook or the site", NULL, NULL},
-    {"clean", F_BOOL, true, "whether runbook, site and library are committed", NULL, NULL},
+    {"clean", F_BOOL, true, "whether the runbook, the site and the library are committed", NULL, NULL},
     {"rev", F_STRING, false, "the value of --rev", NULL, NULL},
     {0}};
 static const struct field explore_in[] = {{"events", F_STRING, false, "the value of --events", NULL, NULL},
@@ -50,7 +50,7 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {0}};
 static const struct field saved_in[] = {
     {"quorate-plan", F_STRING, true, "the version of the format", NULL, NULL},
-    {"id", F_STRING, true, "the ID of the plan; a journal accepts it only once", NULL, NULL},
+    {"id", F_STRING, true, "the ID of the plan; a journal accepts each ID only once", NULL, NULL},
     {"quorate", F_STRING, true, "the version of quorate that made the plan", NULL, NULL},
     {"made", F_STRING, true, "when the plan was made", NULL, NULL},
     {"folder", F_STRING, true, "the working directory in which the plan was made", NULL, NULL},
@@ -102,7 +102,7 @@ static bool inputs_fit(const struct val *inputs, struct err *err) {
     return ok;
 }
 
-/* Whether the ID has the form of all IDs that quorate makes. Other IDs are refused, because an ID appears on screens and in keys of the journal. */
+/* Whether the ID has a valid form. quorate restricts the characters, because the ID appears on screens and in keys of the journal. */
 static bool plain_id(const char *id) {
     return *id && strlen(id) <= 64 && strspn(id, "0123456789abcdefghijklmnopqrstuvwxyz-") == strlen(id);
 }
@@ -134,11 +134,11 @@ bool saved_parse(const struct val *doc, struct saved *ret, struct err *err) {
                             .lines = val_get(doc, "lines"),
                             .before = val_get(doc, "before")};
     if (!strcmp(val_get_str(s.runbook, "asked", "-"), "-")) {
-        err_add(err, mark_none(), "bad-plan", "the runbook of a saved plan cannot be standard input");
+        err_add(err, mark_none(), "bad-plan", "the runbook of a saved plan cannot be standard input. Save the runbook in a file and make a new plan");
         return false;
     }
     if (!plain_id(s.id)) {
-        err_add(err, mark_none(), "bad-plan", "'%s' is not the ID of a plan", s.id);
+        err_add(err, mark_none(), "bad-plan", "'%s' is not the ID of a plan. An ID has 1 to 64 characters: a-z, 0-9 and '-'", s.id);
         return false;
     }
     if (!strings(s.attested, "the members in 'attested'", err) || !strings(val_get(doc, "accepted"), "the rules in 'accepted'", err) ||
@@ -267,7 +267,7 @@ static const char *shown(struct arena *a, const struct val *v) {
     return s;
 }
 
-/* The inputs in which the two lines differ, with their values in `line`. */
+/* Lists the inputs that differ between the two lines. The values come from `line`. */
 static const char *with_text(struct arena *a, const struct val *line, const struct val *other) {
     const struct val *with = val_get(line, "with"), *others = val_get(other, "with");
     const char *s = "";
@@ -296,8 +296,8 @@ static const char *line_text(struct arena *a, const struct val *line, const stru
     return arena_printf(a, "%-9s %s", will, detail);
 }
 
-/* Makes a unique key for each line: the number of earlier lines with the same path, and the path. Several lines can have the same path, because
- * secrets in a path are masked: "a[***]". */
+/* Makes a unique key for each line from a counter and the path. The counter is the number of earlier lines with the same path. Several lines can have the
+ * same path, because secrets in a path are masked: "a[***]". */
 static const char **line_keys(struct arena *a, const struct val *lines) {
     const char **keys = arena_array(a, const char *, val_len(lines) + 1);
     struct map *last = map_new(a);

@@ -2,8 +2,8 @@
  * no I/O.
  *
  * A saved plan is one JSON document. The table `saved_in` in saved.c describes it. The comparison covers only the order of the lines, and `path`,
- * `will`, `with`, `destroys` and `attests` of each line. Titles, reasons and marks (`known`) are ignored, because these can differ although the run would
- * do the same. In both plans, *** replaces each secret. */
+ * `will`, `with`, `destroys` and `attests` of each line. Titles, reasons and marks (`known`) are ignored, because they can differ between two plans that
+ * perform the same actions. In both plans, *** replaces each secret. */
 #ifndef PLAN_SAVED_H
 #define PLAN_SAVED_H
 
@@ -26,11 +26,11 @@ struct saved {
 /* Checks a document and fills *ret, which then points into the document. Errors: bad-plan, and the errors of schema_check. */
 bool saved_parse(const struct val *doc, struct saved *ret, struct err *err);
 
-/* Returns the lines of a plan in the form that a saved plan has. */
+/* Returns the lines of a plan in the format of a saved plan. */
 const struct val *saved_lines(struct arena *a, const struct plan *p);
 /* The value of run.id while quorate plans. */
 #define PLAN_RUN_ID "plan"
-/* Returns the value in the form that is read from a saved plan, with *** for each secret. Replaces run_id by PLAN_RUN_ID,
+/* Converts the value to the format of a saved plan, with *** for each secret. Replaces run_id by PLAN_RUN_ID,
  * so that values of a run can be compared with values of a plan. */
 const struct val *saved_normal(struct arena *a, const struct val *v, const char *run_id);
 /* The digests of all runbooks that the runbook rb uses: name → digest. */
@@ -55,7 +55,7 @@ struct saved_fact {
     enum val_kind kind;     /* the kind of the new value, or of the old value if there is no new value */
 };
 /* Compares two observed states (part → value), and returns the number of differences. *ret is sorted by `evidence` (false
- * first), then by `depth`, then by kind (booleans first), then by `path`. schemas: part → the schema of its probe, for parts that have a schema. */
+ * first), then by `depth`, then by kind (booleans first), then by `path`. schemas: part → the schema of its probe, if the probe has a schema. */
 size_t saved_facts(struct arena *a, const struct val *then, const struct val *now, const struct val *schemas,
                    const struct saved_fact **ret);
 

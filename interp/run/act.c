@@ -111,8 +111,8 @@ void begin_attempt(struct live *l) {
     attempt(l, l->item->with);
 }
 
-/* Called when the action's function `follow` has ended. `follow` does not return the outcome of the action, so the outcome is still unknown until
- * after_act has settled it. */
+/* Called when the action's function `follow` has ended. `follow` does not return the outcome of the action. The outcome stays unknown until after_act has
+ * determined it. */
 static void followed(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
     (void)outcome, (void)outputs;
     acted(ud, OUT_UNKNOWN, NULL, message ? message : "quorate ended while the step was under way");

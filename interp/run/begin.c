@@ -108,7 +108,7 @@ void begin(struct live *l) {
         const bool nobody = x->spec->runner->real && !strcmp(it->message, ANSWER_NOBODY);
         const char *why = arena_printf(x->scratch, "not approved: %s", it->message);
         if (nobody)
-            why = arena_printf(x->scratch, "%s; to approve it, resume the run with --approve %s", why,
+            why = arena_printf(x->scratch, "%s. To approve the step, resume the run with --approve %s", why,
                                arena_shell_word(x->scratch, it->path));
         end_item(l, OUT_REFUSED, NULL, why, "approval");
         return;

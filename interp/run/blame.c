@@ -64,7 +64,7 @@ struct blame run_blame(const struct run *r) {
     return inmost ? item_blame(inmost) : (struct blame){0};
 }
 
-/* Returns the item that a message of the form "'PATH': WHY" names, or NULL. */
+/* Returns the item at PATH for a message of the form "'PATH': WHY", or NULL. */
 static const struct item *named_by(const struct run *r, const char *message) {
     for (struct map_iter i = map_iter(r->items); *message == '\'' && map_next(&i);) {
         const struct item *it = i.value;

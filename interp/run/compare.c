@@ -54,7 +54,7 @@ static void walk(struct comparison *w, const struct val *schema, const struct va
     const bool emptied = after && after->kind >= VAL_LIST && !val_len(after) && val_is(before, VAL_MAP); /* all values in the map disappear */
     const bool map = emptied || (val_is(after, VAL_MAP) && val_len(after) && !val_unobserved_why(after) && !val_unknown_provider(after));
     if (!map || w->n == max_depth) {
-        /* A value can disappear only if it was observed before. Parts of the value may have been unknown. */
+        /* A removal counts as a change only if the old value was observed. The old value is allowed to have unknown parts. */
         if (after ? known(before) && known(after) : !val_unobserved_why(before))
             add(w, after);
         return;

@@ -6,8 +6,7 @@
 
 #include "value/val.h"
 
-/* One value that is predicted to change. A map is split into its values. A list, a new empty map, and a map that disappears
- * count as one value. */
+/* One value that is predicted to change. A map is split into its values. A list, a new empty map, and a removed map each count as one value. */
 struct change {
     const char **keys;           /* the path to the value; keys[0] is the part of the state */
     size_t nkeys;
@@ -22,13 +21,13 @@ struct changes {
 };
 
 /* Adds the values of a part that differ between before and after. Leaves out values that are unknown in either state. Also leaves out informational texts
- * (`evidence` in the schema), and values that the cluster changes by itself (`moves`). schema may be NULL. The values are not copied. */
+ * (`evidence` in the schema), and values that can change without an action (`moves`). schema may be NULL. The values are not copied. */
 void compare_changes(struct arena *a, const char *part, const struct val *schema, const struct val *before, const struct val *after,
                      struct changes *c);
 
 /* Replaces symbols in the changes by real names. An effect cannot predict a name that the cluster chooses. Instead, the effect predicts a symbol,
- * such as "new-node3", as an output and in the state. The real name is the output that the action returned under the same key. If the action did not
- * return the real name, the changes with the symbol are left out, because they cannot be checked. parts: the state before the action, name → value. A
+ * such as "new-node3", as an output and in the state. The real name is the output that the action returned under the same key. If the action did not return
+ * the real name, this function removes the changes with that symbol, because they cannot be checked. parts: the state before the action, name → value. A
  * predicted output that occurs in `parts` is a real name, not a symbol. */
 void compare_symbols(struct arena *a, struct changes *c, const struct val *parts, const struct val *predicted, const struct val *outputs);
 
@@ -49,7 +48,8 @@ struct compared {
  * not observed. */
 void compare_observed(struct arena *a, const struct changes *c, const struct val *before, const struct val *parts, struct compared *ret);
 
-/* Returns a text with up to four differences, such as "state.swarm.quorum.voters: predicted 3, observed 4", and the number of the other differences. */
+/* Returns a text with up to four differences, such as "state.swarm.quorum.voters: predicted 3, observed 4". If there are more differences, the text ends
+ * with their count. */
 const char *compare_text(struct arena *a, const struct compared *c);
 
 #endif

@@ -13,7 +13,7 @@ static void add(struct coverage *c, const char *where, const char *what) {
         c->branches = all;
     }
     const char *name = arena_printf(c->arena, "%s: %s", where, what);
-    for (int i = 2; map_get(c->by_name, name); i++) /* the runbook can have the same condition more than once, so later branches get a number */
+    for (int i = 2; map_get(c->by_name, name); i++) /* the runbook can have the same condition more than once, so a repeated name gets a number */
         name = arena_printf(c->arena, "%s: %s (%d)", where, what, i);
     size_t *at = arena_new_of(c->arena, size_t);
     *at = c->n;

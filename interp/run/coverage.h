@@ -1,8 +1,8 @@
-/* coverage.h: measures which branches of a runbook its tests have visited.
+/* coverage.h: records the branches that the tests of a runbook have visited.
  *
  * Examples of branches: a precondition does not hold, `if` is false, a list is empty, an action fails, a wait times out. The list of branches
- * depends only on the runbook and on the outcomes that its actions declare. A refused plan visits the branch of its failed precondition. Only runs can
- * visit the other branches. Steps of sub-runbooks do not count, because these runbooks have their own tests. */
+ * depends only on the runbook and on the outcomes that its actions declare. If a plan is refused, the branch of the failed precondition counts as visited.
+ * All other branches need a run. Steps of sub-runbooks do not count, because these runbooks have their own tests. */
 #ifndef RUN_COVERAGE_H
 #define RUN_COVERAGE_H
 

@@ -40,14 +40,14 @@ struct live {
     bool acting;             /* the item occupies a slot (slot.c), from the beginning of an attempt until the attempt is settled */
     bool in_act;             /* the runner is carrying out the action. false for probe steps, because a run can end without their result */
     bool queued;             /* the item waits for a slot */
-    bool looked;             /* the state that the step reads is recent enough for its action, see refresh_state */
+    bool looked;             /* the observed state is recent enough to begin the action, see refresh_state */
     const char *membership;  /* the `membership` of the action while the item occupies a slot (slot.c), or NULL */
     size_t probes;           /* number of probes that have not answered yet */
     live_fn *next;           /* called after all probes have answered, or when the timer expires */
     int lines;               /* number of lines that the attempt has printed. act.c stops counting after its limit */
     uint64_t timer;
     int64_t deadline;        /* end of a wait or of settling; monotonic ms */
-    bool announced;          /* for a wait: the note about the wait was added */
+    bool announced;          /* for a wait: quorate has added the note that announces the wait */
     bool asked;              /* the operator was asked whether the action has happened */
     const struct val *shown; /* the values of the action in the last request for approval. The approval is valid only for these values */
     bool yes_to_any;         /* the approval is valid for all values, because it came from --yes */
@@ -57,7 +57,7 @@ struct live {
     struct prediction *prediction; /* the predicted changes of the attempt, or NULL */
     int64_t settle_ms;       /* maximum time until the change is visible */
     int64_t look_ms;         /* for settling: when the last probes began; monotonic ms */
-    int64_t no_ms;           /* when the action's function `done` began to answer only "no"; monotonic ms. -1: the last answer was not "no" */
+    int64_t no_ms;           /* start of the current series of "no" answers from the action's `done`; monotonic ms. -1: the last answer was not "no" */
     int64_t tell_ms;         /* when to add a note that quorate is still probing; monotonic ms */
     struct bind *bind;       /* for a runbook step: its inputs while they are being computed, otherwise NULL */
     struct bind *bound;      /* for a runbook step: its inputs after they were computed, otherwise NULL */
@@ -89,14 +89,14 @@ struct exec {
     bool slots_freed;        /* a slot has become free since the queue was last checked */
     uint64_t order;          /* number of the last probe request */
     struct evaluator ev;     /* uses the scratch arena */
-    size_t catching_up;      /* for a resumed run: number of runbooks whose parts are still being probed */
+    size_t catching_up;      /* for a resumed run: number of runbooks that still wait for their probes */
     int64_t recorded;        /* number of records of the run, in the journal or in the spool (store/spool.h) */
-    const struct event **unkept; /* after the journal has failed: events that are not in the spool either, in order */
+    const struct event **unkept; /* after the journal has failed: events that quorate could not write to the spool, in order */
     size_t nunkept;
     bool committing;         /* the journal is storing a batch */
     bool broken;             /* the journal has failed */
     bool finishing, spooled;
-    int interrupts;          /* number of interrupts: SIGINT, SIGTERM and SIGHUP. A SIGHUP counts only as the first interrupt */
+    int interrupts;          /* number of interrupts: SIGINT, SIGTERM and SIGHUP. A SIGHUP counts only if it is the first interrupt */
 };
 
 /* ---- exec.c ---- */
@@ -118,9 +118,9 @@ void live_timer(struct live *l, int64_t ms, live_fn *next);
 /* Ends the attempt. Also ends the item, unless a retry or the rescue steps follow. cause: the `cause` of EV_ENDED (see event.c), or NULL. */
 void end_item(struct live *l, enum outcome outcome, const struct val *outputs, const char *message, const char *cause);
 int64_t now_ms(const struct exec *x);
-/* Whether the run is rolled back and the step is not an undo step. Then no more items or retries of the step begin. */
+/* Whether a rollback has begun and the step is not an undo step. In that case, no more items or retries of the step begin. */
 bool left_behind(const struct exec *x, const struct fan *f);
-/* Whether the run stops or left_behind is true. Then no more items of the step begin in this process. */
+/* Whether the run is stopping, or left_behind is true. In both cases, no more items of the step begin in this process. */
 bool closed(const struct exec *x, const struct fan *f);
 /* Stops the run: no more steps begin, and all waits end. Actions that are under way continue. */
 void run_stop(struct exec *x, const char *why);
@@ -131,10 +131,10 @@ struct evaluated live_eval(struct live *l, eval_fn *key);
 /* If the result is not ok, the attempt fails for this reason. Returns r.ok. */
 bool live_require(struct live *l, struct evaluated r);
 const char *live_title(struct live *l, const struct val *with);
-/* Evaluates the postconditions (post) or the preconditions of a runbook step. The status is CALL_OK if the first check that does not hold is false, and
- * CALL_UNOBSERVED if it reads a missing fact. */
+/* Evaluates the postconditions (if `post` is true) or the preconditions of a runbook step. The first failed check determines the status: CALL_OK if the
+ * check is false, and CALL_UNOBSERVED if the check reads a missing fact. */
 struct evaluated live_check_runbook(struct live *l, bool post);
-/* Returns the root item or the runbook step whose runbook contains the item's step. */
+/* Returns the nearest runbook step around the item, or else the root item. */
 const struct item *home_of(const struct item *it);
 /* These functions add parts of the state to a set: name → const struct part *. */
 void parts_of_expr(struct loader *ld, const struct runbook *rb, const struct expr *e, struct map *set); /* the parts that the expression reads */
@@ -145,7 +145,7 @@ void parts_all(const struct runbook *rb, struct map *set); /* all parts of the r
 /* ---- observe.c ---- */
 
 /* Probes the parts in the set, and calls `next` after all probes have answered and the state is updated. If the set is empty, calls `next` at once.
- * home: the item whose inputs the arguments of the probes can read. */
+ * home: the item that provides `inputs` for the arguments of the probes. */
 void observe(struct live *l, const struct item *home, struct map *set, live_fn *next);
 /* Like observe, but for the probes that bind_step has returned. */
 void observe_wants(struct live *l, const struct bind_want *wants, size_t n, live_fn *next);
@@ -174,8 +174,8 @@ extern const char skipped_by_hand[]; /* if --skip leaves out a step, the recorde
 
 /* Applies the recorded events and continues the steps that were under way. Returns false after an error. */
 bool resume_start(struct exec *x);
-/* Settles an action that had begun before the run was resumed, and whose outcome is unknown (ITEM_ACTED). Returns false if the caller must check the state.
- * For this check, the caller uses the action's function `done`, `verify`, or the condition of a wait_for. */
+/* In a resumed run, settles an earlier action whose outcome is unknown (ITEM_ACTED). Returns false if the caller must check the state.
+ * For this check, the caller uses the action's function `done`, the step's `verify`, or the condition of a wait_for. */
 bool orphan_begin(struct live *l);
 /* Call this after orphan_begin has returned false and the state was checked. Do not call it if the state shows that the action has happened. not_done: the
  * state shows that the action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
@@ -186,8 +186,8 @@ void orphan_end(struct live *l, bool not_done, const char *why);
 /* Call this after the events were applied. Puts the secrets back into the inputs of the run. All other masked secrets become unobserved values. */
 void unmask_begin(struct exec *x);
 /* Puts secrets back into the lists of for_each and try_each, and into the inputs of runbook steps. all_observed: all parts of the state were probed, so
- * secrets can also be put back into the `with` of steps. Returns whether inputs have changed. After a change, all parts that are probed with these inputs
- * must be probed again. */
+ * secrets can also be put back into the `with` of steps. Returns whether inputs have changed. After a change, the caller must repeat all probes that use
+ * these inputs. */
 bool unmask_given(struct exec *x, bool all_observed);
 
 /* ---- question.c ---- */
@@ -217,14 +217,14 @@ const char *plan_drift(struct exec *x, const struct item *it, const struct val *
 void begin(struct live *l);
 /* Whether the item must not begin any more, because its step is over or too many items of the list have failed. */
 bool too_late(const struct item *it);
-/* Whether the item must wait, because the running items of the list have reached the limit `parallel`. Items have to wait only in a resumed
+/* Whether the item must wait, because the number of running items in its list has reached the limit `parallel`. Items have to wait only in a resumed
  * run, where earlier items can begin again. Items that wait for their next attempt do not block each other. */
 bool no_room(const struct item *it);
 
 /* ---- late_planning.c ---- */
 
-/* Plans and explores a runbook step that could not be planned before the run. Returns false if the item has ended. An item is refused if a
- * program, a file or an image that its steps need is missing, or if a rule could be broken. An item fails after an error. */
+/* Plans and explores a runbook step that could not be planned before the run. Returns false if the item has ended. The item is refused if a required
+ * program, file or image is missing, or if its steps could break a rule. The item fails if the planning reports an error. */
 bool plan_late(struct live *l);
 
 /* ---- act.c ---- */
@@ -240,7 +240,7 @@ void begin_attempt(struct live *l);
 
 /* Predicts the changes of an attempt, just before the attempt begins. effects: the evaluated `effect` of the step (eval_effects). */
 void predict(struct live *l, const struct val *with, const struct val *effects);
-/* Like predict, but for an action that succeeded before the run was resumed and was not settled. The prediction starts from the state that was
+/* Like predict, but for a resumed run in which an action has succeeded and is not settled yet. The prediction starts from the state that was
  * recorded before the action began. Commands get no prediction. */
 void predict_then(struct live *l);
 enum seen { SEEN_NONE, SEEN_PENDING, SEEN_SOME, SEEN_ALL };
@@ -248,7 +248,8 @@ enum seen { SEEN_NONE, SEEN_PENDING, SEEN_SOME, SEEN_ALL };
  * decides: SEEN_NONE for false, SEEN_PENDING for "pending", otherwise SEEN_SOME. Without `done`, one visible value is enough for SEEN_SOME. *ret_text
  * lists the differences, in the scratch arena. */
 enum seen predict_seen(struct live *l, const char **ret_text);
-/* Returns the rule that the observed change breaks, with its message, or NULL. If the risk was accepted, only adds a note. */
+/* Returns the name and the message of a rule that the observed change breaks, or NULL. If the operator accepted the risk of a broken rule, only adds a note
+ * for that rule. */
 const char *predict_broken_rule(struct live *l);
 
 /* ---- settle.c ---- */
@@ -280,9 +281,9 @@ void never_begun(struct exec *x, const struct event *const *events, size_t n);
 
 /* ---- locked.c: how the run uses its lock on the engines ---- */
 
-/* Records how the lock was taken, or why the run has no lock. From now on, the run stops if the lock is lost. */
+/* Records how quorate took the lock, or why the run has no lock. After this call, the run stops if the lock is lost. */
 void locked_started(struct exec *x);
-/* Call this before EV_RUN_ENDED. Records whether the lock is released, or kept because an outcome is unknown. */
+/* Call this before EV_RUN_ENDED. Records whether quorate releases or keeps the lock. quorate keeps the lock if the outcome of a step is unknown. */
 void locked_ending(struct exec *x);
 void locked_ended(struct exec *x);
 

@@ -17,7 +17,8 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"library", "digest of the library files in use"},
                          {"site", "name"},
                          {"inputs", "the values after binding, with *** instead of secrets"},
-                         {"attested", "members that the operator has attested: they cannot come back with their old state, or nothing needs their old data"},
+                         {"attested", "members that the operator has attested. "
+                                      "These members cannot come back with their old state, or nothing needs their old data"},
                          {"accepted", "accepted risks of the plan: {rule: how the rule can be broken}"},
                          {"risks", "all rules that --accept-risk named"},
                          {"plan", "ID and SHA-256 of the saved plan; absent without a saved plan"},
@@ -37,14 +38,15 @@ const struct event_info event_infos[EV_COUNT] = {
     [EV_ASKED] = {"approval.asked", "The step waits for the operator's answer to a question.",
                   {{"question", "the text"},
                    {"attest", "the member that must be attested; absent for other questions"},
-                   {"members", "all members about which the same question must be answered before the step: {member: the facts that quorate knows about the member}"},
-                   {"word", "if the action destroys data that cannot be restored: the name of the site, which the operator must type to approve the action"},
+                   {"members", "all members that need the same kind of attestation before the step: {member: the facts that quorate knows about the member}"},
+                   {"word", "the name of the site, which the operator must type to approve the action. "
+                            "Present only if the action destroys data that cannot be restored"},
                    {"with", "for an approval: the values that the action will get"}}},
     [EV_ANSWERED] = {"approval.answered", "The question was answered, or could not be asked.",
                      {{"yes", "whether the answer was yes"},
                       {"how", "the source of a yes, such as terminal or --yes, or the reason for a no"},
                       {"attest", "as in approval.asked"},
-                      {"no", "only if the question was whether an action has happened, and the answer was not yes. true: the operator answered no. "
+                      {"no", "present only if quorate asked whether an action has happened, and the answer was not yes. true: the operator answered no. "
                              "false: there was no clear answer"}}},
     [EV_BOUND] = {"runbook.bound", "The inputs of a runbook step are now fixed.", {{"inputs", "after binding"}}},
     [EV_STARTED] = {"step.started", "An attempt begins. The journal stores this event before the action begins.",
@@ -66,7 +68,7 @@ const struct event_info event_infos[EV_COUNT] = {
                              "skipped: if (the `if` of the step has become false), or skip (by the operator)"}}},
     [EV_LOG] = {"step.log", "The step printed a line.", {{"line", "the text"}}},
     [EV_NOTE] = {"note", "Information for the operator.",
-                 {{"text", "the text"}, {"check", "the postcondition, if the note says that it does not hold"}}},
+                 {{"text", "the text"}, {"check", "the postcondition that does not hold; absent in other notes"}}},
     [EV_STOPPING] = {"run.stopping", "From now on, no step begins.",
                      {{"why", "the reason"}, {"cause", "'lock' if the lock on the engines was lost"}}},
     [EV_RUN_ENDED] = {"run.ended", "The run is over.",
@@ -112,8 +114,8 @@ struct event *event_new(struct arena *a, enum event_type type, int64_t at, const
     return e;
 }
 
-/* The fields in `ours` are never masked, because quorate needs them to read the run again. So a secret stays visible if one of these fields happens to have
- * the same text. */
+/* The fields in `ours` are never masked, because quorate needs them to read the run again. So if one of these fields has the same text as a secret, this
+ * text stays visible. */
 static bool is_ours(const char *key) {
     static const char *const ours[] = {"run", "runbook", "digest", "library", "part", "outcome", "cause", "attest"};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)

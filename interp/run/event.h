@@ -56,7 +56,8 @@ struct event *event_new(struct arena *a, enum event_type type, int64_t at, const
 /* Returns the event with *** instead of each known secret inside a text. Values that are flagged as secret can stay, because json_print and val_show mask
  * them. Call this before texts are cut, because masking cannot find a secret that was cut. */
 const struct event *event_redacted(struct arena *a, const struct event *e);
-/* Whether the journal would store `now` with the same text as `was`. was: a value from the journal. If `now` is NULL, it counts as the JSON value null. */
+/* Whether `now` and `was` have the same text in the format of the journal. was: a value that was read from the journal. If `now` is NULL, it counts as the
+ * JSON value null. */
 bool is_recorded_as(const struct val *now, const struct val *was);
 /* Appends the event as one line of JSON, without a line end and with masked secrets. */
 void event_print(const struct event *e, struct buf *out);

@@ -61,7 +61,7 @@ void record_event(struct exec *x, enum event_type type, const char *path, int at
     const struct event *e = event_new(x->arena, type, c->wall_ms(c), path ? arena_strdup(x->arena, path) : NULL, attempt,
                                       data ? val_copy(x->arena, data) : NULL);
     bool ok = run_apply(x->run, e, x->err);
-    assert(ok); /* the executor creates only events that fit the state */
+    assert(ok); /* the executor creates only events that are valid in the current state */
     *mem_push(x->batch, x->nbatch, x->capbatch) = e;
 }
 
@@ -215,7 +215,7 @@ static void commit(struct exec *x) {
     x->spec->store->ops->append(x->spec->store, x->run->id, printed(x->scratch, c->events, c->nevents), c->nevents, committed, c);
 }
 
-/* Whether the run cannot end yet, because an action is under way or not settled, or a probe has not answered. After a second interrupt, or after the
+/* Whether the run must wait before it ends. The run waits for running actions, unsettled actions and unanswered probes. After a second interrupt, or after the
  * journal has failed, the run waits only for actions that are under way. */
 static bool busy(const struct exec *x) {
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
@@ -226,7 +226,7 @@ static bool busy(const struct exec *x) {
     return false;
 }
 
-/* Call this in a run that is rolled back. After all actions are settled, begins the undo steps of the next item. Returns whether the rollback is over. */
+/* Call this during a rollback. After all actions are settled, begins the undo steps of the next item. Returns whether the rollback is over. */
 static bool undone(struct exec *x) {
     struct run *r = x->run;
     bool waits = x->catching_up || r->undo_now || busy(x);
@@ -282,7 +282,7 @@ static void interrupt_handle(struct exec *x, struct pending_event *h) {
     (void)h;
     if (x->run->ended)
         return;
-    run_stop(x, "interrupted; actions that are under way continue. Interrupt again to cancel them");
+    run_stop(x, "interrupted. Actions that are under way continue. Interrupt again to cancel them");
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
         struct live *l = it.value;
         const bool settling = l->item->status == ITEM_ACTED && l->outcome == OUT_UNKNOWN;

@@ -1,9 +1,9 @@
-/* exec.h: the executor, which carries out a new run or continues an earlier one.
+/* exec.h: the executor, which carries out a new run or continues an earlier run.
  *
- * The executor works in turns. Callbacks only add pending events (`pending_event`) to an inbox. A turn makes events from the inbox and from the
- * steps that can begin now. The turn applies the events to the run, and appends them to the journal as one batch. When the journal has stored the
- * batch, the screens show the events, and the actions and probes of the turn begin. This order ensures that each action is recorded before it
- * begins. While a batch is being stored, no other turn begins. */
+ * The executor works in turns. Callbacks only add pending events (`pending_event`) to an inbox. A turn creates events for the entries of the inbox, and for
+ * the steps that can begin now. The turn applies the events to the run, and appends them to the journal as one batch. When the journal has stored the
+ * batch, the screens show the events, and the actions and probes of the turn begin. This order ensures that each action is recorded before it begins. While
+ * a batch is being stored, no other turn begins. */
 #ifndef RUN_EXEC_H
 #define RUN_EXEC_H
 
@@ -23,12 +23,12 @@ struct question {
     bool disk;            /* for an attestation: the question is whether old data on the disk of this member is still needed */
     const char *again;    /* for an attestation: a second question, if quorate never tried to reach the machine; otherwise NULL */
     const char *missing;  /* for an attestation: all members that need the same attestation before this step, as a value for --attest */
-    bool fact;            /* the question is whether something has happened, not whether the run is allowed to continue. --yes never answers this question */
+    bool fact;            /* the question asks for a fact, not for an approval. --yes never answers this kind of question */
     bool action;          /* for a fact: the question is whether the action of a step has happened */
     bool repeats;         /* for an action: if the answer is no, quorate begins the action again. This does not apply in a rollback */
 };
-/* how: the source of a yes ("--yes", "--approve", "terminal"), or the reason for a no ("denied on the terminal", ANSWER_NOBODY). For a question with `fact`
- * that got no yes, ANSWER_NO means that the user typed no. Any other text means that there was no clear answer. */
+/* how: the source of a yes ("--yes", "--approve", "terminal"), or the reason for a no ("denied on the terminal", ANSWER_NOBODY). If `yes` is false for a
+ * question with `fact`, ANSWER_NO means that the operator typed no. Any other text means that there was no clear answer. */
 #define ANSWER_NO "no"
 #define ANSWER_YES "--yes" /* approves all values */
 #define ANSWER_NOBODY "no terminal to ask on"
@@ -65,7 +65,7 @@ struct exec_spec {
     struct screen **screens; /* ended by NULL */
     const char *run_id;
     const struct plan *plan;      /* must not be refused */
-    struct model *state;          /* the observed state, which the answers of probes change */
+    struct model *state;          /* the observed state. The executor updates it with the answers of probes */
     const struct val *site, *run; /* the values that expressions read as `site` and `run`. `run` includes the attested members */
     const struct val *about;      /* host, user, version, … for EV_RUN_STARTED and EV_RESUMED */
     int parallel;                 /* maximum number of actions at a time in the whole run */
@@ -80,9 +80,9 @@ struct exec_spec {
     const char *plan_id, *plan_digest; /* ID and SHA-256 of a saved plan, or NULL. The store accepts a saved plan only once */
 };
 
-/* Carries out the run and returns the exit status (base/exits.h). If the run could not begin, or if the journal or the program itself failed, err says
- * why, and the status is 9. After the first SIGINT, SIGTERM or SIGHUP, no more steps begin, and all waits end. A second SIGINT or SIGTERM cancels the
- * actions that are under way. */
+/* Carries out the run and returns the exit status (base/exits.h). The status is 9 if the run could not begin, if the journal failed, or after an internal
+ * error. In these cases, err has the reason. After the first SIGINT, SIGTERM or SIGHUP, no more steps begin, and all waits end. A second SIGINT or SIGTERM
+ * cancels the actions that are under way. */
 int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err);
 
 /* Returns a new run ID from the time and a random number: "20260301-120000-3f9a". Run IDs sort by time. */

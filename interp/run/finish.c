@@ -101,7 +101,7 @@ static struct verdict of_undo(struct exec *x) {
     return v;
 }
 
-/* Whether the item is a first_of, and was skipped only because the operator skipped its last alternative. */
+/* Whether the item is a first_of that counts as skipped only because the operator skipped its last alternative. */
 static bool is_skipped_inside(const struct item *it) {
     return item_has_alternatives(it) && it->nfans && fan_is_skipped_by_hand(&it->fans[it->nfans - 1]);
 }

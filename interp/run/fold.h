@@ -6,7 +6,7 @@
 
 /* Call this after an item has returned to ITEM_NEW. Ends the fan if too many other items have failed and no item is under way. */
 void fold_unbegun(struct run *r, struct fan *f);
-/* Gives the new fans inside an item their paths, and adds them to run.fans. */
+/* Sets the paths of the new fans inside an item, and adds these fans to run.fans. */
 void fold_name_fans(struct run *r, struct item *owner);
 /* Applies EV_UNDO: the undo steps of an item begin. */
 bool fold_undo(struct run *r, const struct event *e, struct err *err);

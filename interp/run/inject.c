@@ -107,7 +107,7 @@ static bool outcome_check(struct injection *in, const struct step *st, const cha
             if (strcmp(in->outcome, "holds") || st->neffects)
                 return true;
             struct diag *d =
-                err_add(err, in->mark, "injection", "'%s' cannot end with 'holds': it has no `effect:` that says what changes", path);
+                err_add(err, in->mark, "injection", "'%s' cannot end with 'holds': the step has no `effect:`", path);
             diag_note(err, d, "add an `effect:` to the step, or use an event that makes its condition true");
             return false;
         }

@@ -1,7 +1,7 @@
 /* inject.h: the outcomes and events that a rehearsal or a test asks for.
  *
- * Steps are named as in step_name.h. #N selects only attempt N of the step. If several outcomes match an attempt, the first outcome with #N is used. If
- * none has #N, the first outcome is used. */
+ * Steps are named as in step_name.h. #N selects only attempt N of the step. If several outcomes match an attempt, quorate uses the first outcome with #N.
+ * If no matching outcome has #N, quorate uses the first match. */
 #ifndef RUN_INJECT_H
 #define RUN_INJECT_H
 

@@ -44,12 +44,12 @@ void locked_ending(struct exec *x) {
     }
     cluster_lock_keep(x->spec->lock);
     const size_t n = x->run->unknown;
-    tell(x, "kept", arena_printf(x->scratch, "quorate keeps %s, because the outcome of %zu step%s is unknown; resume this run before you begin another",
+    tell(x, "kept", arena_printf(x->scratch, "quorate keeps %s, because the outcome of %zu step%s is unknown. Resume this run before you begin another run",
                                  cluster_lock_lost(x->spec->lock) ? "the remaining volumes of the lock" : "the lock", n, n == 1 ? "" : "s"));
 }
 
 void locked_ended(struct exec *x) {
-    const bool broken = x->broken; /* after the journal has failed, outcomes can be missing in it */
+    const bool broken = x->broken; /* after the journal has failed, the journal can lack outcomes */
     if (x->spec->broke_off)
         *x->spec->broke_off = broken || x->run->unknown;
     if (!x->spec->lock)

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Updates the state with the answer of a probe, unless a later request was already answered. */
+/* Updates the state with the answer of a probe, unless the answer to a later request has already arrived. */
 static void take(struct exec *x, const struct pending_event *h) {
     const char *part = h->part->name;
     struct asked *newest = map_get(x->asked, part);
@@ -83,7 +83,7 @@ void observe(struct live *l, const struct item *home, struct map *set, live_fn *
         struct err *errs = err_new(x->scratch);
         struct evaluated with = eval_template(&x->ev, origin_of_runbook(home), NULL, q->part->with);
         if (!with.ok || !def_values(x->scratch, q->part->probe, x->spec->ld->site, with.value, q->part->mark, &with.value, errs)) {
-            answered(q, false, NULL, with.ok ? eval_error_text(x->scratch, errs) : with.why); /* the part becomes unobserved for this reason */
+            answered(q, false, NULL, with.ok ? eval_error_text(x->scratch, errs) : with.why); /* the part becomes unobserved, with the message as the reason */
             continue;
         }
         q->with = val_copy(x->arena, with.value);

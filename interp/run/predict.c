@@ -126,8 +126,8 @@ enum seen predict_seen(struct live *l, const char **ret_text) {
 
 /* ---- rules ---- */
 
-/* Whether the rule must be checked. A rule is checked if it declares no `needs`, or reads a part that the action changes. All parts that the rule
- * reads must have been probed before and after the action. */
+/* Whether the rule must be checked. quorate checks a rule if the rule declares no `needs`, or reads a part that the action changes. quorate skips the rule
+ * if one of its parts was not probed both before and after the action. */
 static bool concerns(const struct def *rule, const struct prediction *p, const struct model *was, const struct model *is) {
     const struct val *needs = val_get(rule->decl, "needs");
     bool touched = !val_len(needs);

@@ -45,8 +45,8 @@ static const char *second_question(struct arena *a, const struct site *site, con
                         attest_untried_text(a, site, member), member);
 }
 
-/* Returns the members that need the same kind of attestation as this member. There are two kinds: nothing needs the member's old data, or the member cannot
- * come back. */
+/* Returns the members that need the same kind of attestation as this member. One kind attests that nothing needs the member's old data. The other kind
+ * attests that the member cannot come back. */
 static const struct val *asked_alike(struct arena *a, const struct val *with, const struct val *missing, const char *member) {
     struct val *alike = val_map_new(a);
     for (size_t i = 0; i < val_len(missing); i++)

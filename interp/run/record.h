@@ -16,7 +16,7 @@ const struct val *risks_record(struct arena *a, const char *const *rules);
 
 /* Returns a hash of each step of a runbook and its sub-runbooks (see val_digest): {"swarm/rebalance:drain": hash}. */
 const struct val *steps_record(struct arena *a, const struct runbook *rb);
-/* Whether the runbook still has the same text for each step that the run has begun or skipped. false: *ret_which is the path of a step that has changed or
+/* Whether the runbook still has the same text for each step that the run has begun or skipped. If not, *ret_which is the path of a step that has changed or
  * is missing in the record. */
 bool steps_same(struct arena *a, const struct val *record, const struct run *r, const char **ret_which);
 

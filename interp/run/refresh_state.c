@@ -1,7 +1,7 @@
 #include "run/engine_internal.h"
 
 /* The maximum age of the state that an action reads. An older state can be out of date, for example after a long action or a question to the
- * operator. The exploration of a plan assumes that nothing changes between the check of `if` and the action, so this time must be short. A
+ * operator. The exploration of a plan assumes that nothing changes between the check of `if` and the action, so the maximum age must be short. A
  * rehearsal always probes again, because its probes take no real time. */
 static const int64_t fresh_ms = 5000;
 
@@ -17,7 +17,7 @@ static void read_see(void *ud, const struct expr *e) {
         parts_of_expr(r->x->spec->ld, r->rb, e, r->set);
 }
 
-/* Returns the parts that the step's `if`, `unless`, `with` and `command` read, and the parts that the action changes. */
+/* Returns the parts that the action changes, and the parts that the step reads in `if`, `unless`, `with` and `command`. */
 static struct map *parts_read(struct live *l) {
     const struct step *st = l->item->fan->step;
     const struct item *home = home_of(l->item);
@@ -56,6 +56,6 @@ bool refresh_state(struct live *l) {
     if (stale)
         observe(l, home_of(l->item), parts, looked);
     else if (map_count(parts))
-        looked(l); /* the state is recent, but an earlier item can have made the `if` false */
+        looked(l); /* the state is recent, but an earlier item may have made the `if` false */
     return map_count(parts) > 0;
 }

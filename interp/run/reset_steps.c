@@ -6,8 +6,7 @@
 
 /* When a run is resumed, quorate resets some steps, so that these steps can continue or begin again. quorate resets steps with an unknown outcome,
  * and steps that were interrupted or not approved. --retry also resets failed and refused steps if can_retry allows it. --done and --skip reset the steps
- * that they name. The groups around a reset step are reset, too. If a step was skipped because it needs one of these steps, quorate also resets
- * the skipped step. */
+ * that they name. The groups around a reset step are reset, too. quorate also resets the skipped steps that were blocked by a reset step. */
 
 static void inside_again(struct item *owner) {
     owner->inside_over = false;
@@ -28,8 +27,8 @@ static void undo_again(struct run *r, struct item *it) {
 
 static void fan_again(struct run *r, struct fan *f, enum fan_status status);
 
-/* Updates step u after a step in its `needs` was reset. If u was skipped because of a failure, u is reset, too. If u was not skipped, u keeps its
- * outcome, because u may have run after a tolerated failure of the needed step. */
+/* Updates step u after a step in its `needs` was reset. If u was skipped because of a failure, u is reset, too. If u was not skipped, u keeps its outcome.
+ * This case is possible if the run tolerated the failure of the needed step. */
 static void user_again(struct run *r, struct fan *u) {
     const struct item *owner = u->owner;
     u->waits++;
@@ -133,7 +132,8 @@ static bool is_reason(const struct fan *f) {
 /* Whether --retry applies to an item. For a group, --retry only checks `verify` and the postconditions again. So --retry does not apply to the group if a
  * step inside caused the failure. */
 static bool can_retry(const struct item *it) {
-    /* The reasons for these refusals can disappear. After a refusal with the cause "moved", the plan is out of date, so a retry would be refused again. */
+    /* A retry can succeed after these refusals, because the cluster may have changed. After a refusal with the cause "moved", the plan is out of date, so a
+     * retry would be refused again. */
     static const char *const refusals[] = {"precondition", "rule", NULL};
     if (it->status != ITEM_OVER || (it->nfans && (it->inside_failed || it->rescuing || it->undoing || is_passed_by(it))))
         return false;
@@ -177,7 +177,7 @@ static enum item_status becomes(const struct run *r, const struct item *it, cons
     return retry && can_retry(it) ? ITEM_NEW : ITEM_OVER;
 }
 
-/* Whether the status of an item has become irrelevant, because rescue or undo steps have replaced the item or a group around it. Items of successful
+/* Whether the status of an item has become irrelevant. This happens when rescue or undo steps replace the item, or a group around the item. Items of successful
  * undo steps are irrelevant, too. */
 static bool is_history(const struct item *it) {
     for (; it->fan; it = it->fan->owner) {
@@ -283,8 +283,8 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
     return true;
 }
 
-/* Whether the executor must look at an item after a resume. Items in ITEM_ACTING are not included, because resume.c handles them. closed: the run is
- * rolled back, and this is not an undo step. The executor only ends closed items that have already begun. */
+/* Whether the executor must process an item after a resume. Items in ITEM_ACTING are not included, because resume.c handles them. closed: a rollback has
+ * begun, and the item is not an undo step. The executor processes a closed item only to end it, and only if the item has already begun. */
 static bool to_look_at(const struct item *it, bool closed) {
     if (closed)
         return it->status == ITEM_ACTED || it->status == ITEM_RETRYING || (it->status == ITEM_INSIDE && it->inside_over);

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
-/* Resumes a run: applies the recorded events, and then settles each action that was under way, before its step continues. If the action has a
- * function `follow`, `follow` waits until the earlier action is over. The field `on_unknown` of the action selects how quorate settles an unknown
- * outcome: `check` calls the function `done`, `again` repeats the action, and `ask` asks the operator. The default is `check` if the action has
- * `done`, otherwise `ask`. */
+/* Resumes a run. quorate first applies the recorded events. If an action was under way, quorate settles the action before its step continues. If the action
+ * has a function `follow`, `follow` waits until the earlier action is over. The field `on_unknown` of the action selects how quorate settles an unknown
+ * outcome. `check` calls the function `done`, `again` repeats the action, and `ask` asks the operator. The default is `check` if the action has `done`,
+ * otherwise `ask`. */
 
 static bool fold(struct exec *x) {
     const struct resume *re = x->spec->resume;
@@ -36,7 +36,7 @@ static void observed_now(struct exec *x) {
 
 /* ---- an action that was under way ---- */
 
-/* Whether a rollback needs the outcome of an item, because the item or a group around it has undo steps. */
+/* Whether a rollback needs the outcome of an item. The outcome is needed if the item, or a group around the item, has undo steps. */
 static bool undo_depends(const struct item *it) {
     for (; it->fan; it = it->fan->owner)
         if (it->fan->step->nundo)
@@ -112,7 +112,7 @@ bool orphan_begin(struct live *l) {
     const bool can_tell = it->fan->step->def && it->fan->step->def->fn[FN_DONE];
     if (it->claimed && !can_tell && (it->fan->step->verify || it->fan->step->wait)) {
         l->outcome = OUT_OK; /* settling still checks `verify` or the wait's condition */
-        l->message = "done by hand, and the state shows it";
+        l->message = "done by hand; the state confirms this";
         return false;
     }
     if (it->claimed) {
@@ -205,7 +205,8 @@ static bool can_retry(struct exec *x) {
                                               : "this run has no failed step that can be tried again";
     struct diag *d = err_add(x->err, mark_none(), "usage", "--retry: %s", why);
     if (open || run_can_go_on(r->exit_status))
-        diag_hint(x->err, d, "first resume the run without --retry: quorate resume %s. If a step fails then, --retry repeats it", r->id);
+        diag_hint(x->err, d, "first resume the run without --retry: quorate resume %s. "
+                             "If a step fails in the resumed run, use --retry to repeat the step", r->id);
     else
         diag_hint(x->err, d, "make a new plan");
     return false;
@@ -254,8 +255,8 @@ static void resumed(struct exec *x) {
     record_event(x, EV_RESUMED, NULL, 0, d);
 }
 
-/* Puts recorded values into the state for parts that only a sub-runbook probes. The recorded values are used until these probes have answered. Parts
- * with a secret are left out, because the journal has only *** instead of the secret. */
+/* Some parts are probed only by a sub-runbook. This function puts the recorded values of these parts into the state. The run uses the recorded values until
+ * the probes have answered. Parts with a secret are left out, because the journal has only *** instead of the secret. */
 static void observed_then(struct exec *x) {
     for (struct map_iter i = map_iter(x->run->state); map_next(&i);)
         if (!model_has(x->spec->state, i.key) && !is_masked(i.value))
@@ -282,7 +283,7 @@ static void go_on(struct live *l) {
     }
 }
 
-/* Probes again all parts that the unfinished runbooks read, and then continues the run. A rollback also needs the parts of the finished runbooks. */
+/* Repeats the probes for all parts that the unfinished runbooks read, and then continues the run. A rollback also needs the parts of the finished runbooks. */
 static void catch_up(struct exec *x) {
     x->catching_up = 1;
     x->run->agenda.n = 0; /* steps must not begin before the probes have answered */

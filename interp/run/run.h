@@ -1,9 +1,8 @@
 /* run.h: the state of a run, which is computed from the events of the run.
  *
  * Only run_apply changes the state, in live runs, in resumed runs, in reports and in tests. There are two exceptions. The executor sets `begun`
- * and clears the agenda. unmask.c puts secrets back into values from
- * the journal. The state has no handles, timers or callbacks. The executor (exec.h) keeps these in a `struct live` for each item, and finds the structure by
- * the path of the item.
+ * and clears the agenda. unmask.c puts secrets back into values from the journal. The state has no handles, timers or callbacks. The executor (exec.h)
+ * keeps this runtime data in a `struct live` for each item, and finds the structure by the path of the item.
  *
  * The progress of the steps is a tree of fans and items (steps/tree.h).
  *
@@ -60,9 +59,9 @@ struct run {
 };
 
 struct run *run_new(struct arena *a, const char *id, const struct runbook *rb);
-/* Applies one event. The event and its data must live as long as the run. Returns false if the event does not fit the state, for example if it has an
- * unknown path, or ends a step that is over already. An event that does not fit means that the journal was changed, or that the run used another
- * version of the runbook. */
+/* Applies one event. The event and its data must live as long as the run. Returns false if the event is not valid in this state. For example, the event has
+ * an unknown path, or ends a step that is over already. An invalid event means that the journal was changed, or that the run used another version of the
+ * runbook. */
 bool run_apply(struct run *r, const struct event *e, struct err *err);
 /* Call this in a resumed run after its events were applied. Adds to the agenda all fans and items that can continue, and sets `begun` of each fan. */
 void run_look_at_all(struct run *r);
@@ -75,8 +74,8 @@ struct blame {
 };
 struct blame run_blame(const struct run *r);
 struct blame item_blame(const struct item *it);
-/* Versions of quorate up to 0.1.0 could record the wrong step as the reason for a failure. Call this after the last record was applied. Returns the right step if
- * the record names a wrong step. If the record is correct, the path in the result is NULL. */
+/* Versions of quorate up to 0.1.0 could record the wrong step as the reason for a failure. Call this after the last record was applied. Returns the step
+ * that caused the failure, if the record names a different step. If the record is correct, the path in the result is NULL. */
 struct blame run_blame_corrected(const struct run *r);
 /* Whether `quorate resume` without --retry can continue a run that ended with this status. */
 bool run_can_go_on(int exit_status);

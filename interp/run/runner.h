@@ -27,7 +27,8 @@ struct act_call {
     int attempt;
     const struct val *with;     /* for a command: see command_words */
     const struct val *effect;   /* the evaluated `effect` of the step: path → value; or NULL */
-    bool follow;                /* an earlier process began the action, which can still be running. The runner waits for the end of the action, and does not repeat it */
+    /* an earlier process began the action, and the action may still be running. The runner waits for the end of the action, and does not repeat it */
+    bool follow;
     int64_t timeout_ms;         /* 0: none */
     void (*log)(void *ud, const char *line);
     void (*done)(void *ud, enum outcome outcome, const struct val *outputs, const char *message);
@@ -55,9 +56,8 @@ struct runner {
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
 /* Returns a runner that changes only a model of the cluster. At first, the model has the values in `state`, which come from a world file. */
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state);
-/* Sets the outcomes and events of a rehearsal; inject_check must have accepted them. attested: a list of names. The model gets these names as
- * state.attested at the start of the first action that needs an attestation. The library's events read state.attested, and do not bring these members
- * back. */
+/* Sets the outcomes and events of a rehearsal; inject_check must have accepted them. attested: a list of names. The runner adds these names to
+ * state.attested when the first action that needs an attestation starts. The library's events read state.attested, and do not bring these members back. */
 void runner_world_inject(struct runner *r, struct injections *injections, const struct val *attested);
 /* Sets a path below `state` in the model ("swarm.cluster.autolock"). null removes it. */
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err);

@@ -17,7 +17,7 @@ static const int64_t probe_timeout_ms = 120 * 1000; /* for a probe that declares
 struct live_runner {
     struct runner runner;
     const struct task_world *world;
-    struct map *acts; /* path → struct act *. After an action is over, its entry points to the runner */
+    struct map *acts; /* path → struct act *. For a finished action, the value is the address of the runner */
 };
 
 /* ---- probes ---- */

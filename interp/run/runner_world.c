@@ -14,7 +14,7 @@ struct world {
     struct runner runner;
     struct arena *arena;
     struct model *model;
-    struct map *acts; /* path → struct act *. After an action is over, its entry points to this struct */
+    struct map *acts; /* path → struct act *. For a finished action, the value is the address of this struct */
     struct injections *injections; /* or NULL */
     const struct val *attested;    /* attested members that are not in the model yet, or NULL */
     bool fail_probe;               /* the probe step that begins now must fail */
@@ -173,7 +173,7 @@ static struct end go_injected(struct world *w, const struct act_call *c, struct 
     return e.outcome == OUT_OK ? (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: no answer came"} : e;
 }
 
-/* In a rehearsal, an action of an earlier process is always over. Its outcome is not known, so the executor settles it (orphan_begin). */
+/* In a rehearsal, an action of an earlier process is always over. The outcome is not known, so the executor settles the action (orphan_begin). */
 static void follow_due(void *ud) {
     struct act *act = ud;
     act->call.done(act->call.ud, OUT_UNKNOWN, NULL, "rehearsed: the action is not running any more");
@@ -228,8 +228,8 @@ static void attest(struct world *w) {
     arena_free(a);
 }
 
-/* Returns the requested choice of an event, or else the first choice. Returns val_null() for an event without choices. Returns NULL if the event
- * or the choice is not possible, and *ret_why is the reason. */
+/* Returns the requested choice of an event, or else the first choice. Returns val_null() for an event without choices. If the event or the choice is not
+ * possible, returns NULL and sets *ret_why to the reason. */
 static const struct val *choose(struct arena *a, const struct injection *in, const struct val *offered, const char **ret_why) {
     if (val_is(offered, VAL_BOOL) && offered->boolean && !in->choice)
         return val_null();

@@ -5,7 +5,7 @@
 static const int64_t settle_default_ms = 60 * 1000; /* maximum time until a change is visible, if the action declares no `settle` */
 static const int64_t look_every_ms = 1000;          /* interval between probes */
 static const int64_t rest_ms = 10 * 1000;           /* once a predicted change is partly visible: the maximum wait for the rest */
-static const int64_t silence_ms = 10 * 1000;        /* after this time, a note says how long quorate will still check */
+static const int64_t silence_ms = 10 * 1000;        /* after this time, quorate adds a note with the remaining time */
 
 static const char *kept(struct live *l, const char *s) {
     return s ? arena_strdup(l->x->arena, s) : NULL;
@@ -51,8 +51,8 @@ static bool may_look_again(struct live *l) {
 }
 
 /* Calls the action's function `done` to check whether the action has happened. Returns true if l->outcome is final. A single "no" is not final,
- * because the change can still appear. A "no" becomes final when `done` has answered only "no" for the duration in the action's `shows`. It also becomes
- * final when the settling time ends. */
+ * because the change can still appear. A "no" becomes final when `done` has answered only "no" for as long as the action's field `shows` specifies. A "no"
+ * also becomes final when the settling time ends. */
 static bool settle_unknown(struct live *l) {
     struct exec *x = l->x;
     const struct def *def = l->item->fan->step->def;
@@ -87,8 +87,8 @@ static bool settle_unknown(struct live *l) {
 }
 
 /* Compares the observed state with the prediction. Returns true if l->outcome is final. The outcome is OUT_FAILED if no part of the predicted change
- * is visible, or if the observed change breaks a rule. It is OUT_UNKNOWN if `done` says that the change is pending. After a broken rule, the run stops,
- * and *ret_cause is set. */
+ * is visible, or if the observed change breaks a rule. The outcome is OUT_UNKNOWN if `done` says that the change is pending. After a broken rule, the run
+ * stops, and *ret_cause is set. */
 static bool settle_prediction(struct live *l, const char **ret_cause) {
     struct exec *x = l->x;
     const char *text = NULL;
@@ -184,7 +184,7 @@ static void rescue_over(struct live *l) {
     const char *why = it->message ? it->message : "it failed";
     const enum outcome outcome = inside_outcome(it);
     static const char ending[] = "; its rescue ";
-    const char *said = strstr(why, ending); /* in a resumed run, the message can already have this ending. Release 0.1.0 wrote "did not end well" */
+    const char *said = strstr(why, ending); /* in a resumed run, the message can already end with this text. Release 0.1.0 wrote "did not end well" */
     why = said ? arena_strndup(l->x->scratch, why, (size_t)(said - why)) : why;
     why = outcome == OUT_OK ? arena_printf(l->x->scratch, "rescued: %s", why)
                             : arena_printf(l->x->scratch, "%s%s%s", why, ending, outcome == OUT_UNKNOWN ? "has an unknown outcome" : "did not succeed");
@@ -253,7 +253,7 @@ void group_over(struct live *l) {
     } else if (it->rb && it->rb->npost) {
         struct map *parts = map_new(l->x->scratch);
         parts_all(it->rb, parts);
-        observe(l, it, parts, runbook_over); /* commands can have changed the state since the last probe */
+        observe(l, it, parts, runbook_over); /* commands may have changed the state since the last probe */
     } else {
         settle_begin(l);
     }

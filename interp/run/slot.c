@@ -73,7 +73,7 @@ void queue_retry(struct exec *x) {
         }
         queue[i]->queued = queue[i]->looked = false;
         if (queue[i]->item->status == ITEM_NEW)
-            begin(queue[i]); /* `begin` probes the state again if it is too old */
+            begin(queue[i]); /* if the state is too old, `begin` probes again */
         else
             begin_attempt(queue[i]);
     }

@@ -38,7 +38,7 @@ static bool part_fits(const struct part_of_path *name, const struct part_of_path
 }
 
 bool step_name_fits(const char *name, const char *path) {
-    const bool anywhere = !*step_name_find(name, '.'); /* a single ID, which fits at any depth */
+    const bool anywhere = !*step_name_find(name, '.'); /* a single ID, which matches at any depth */
     struct part_of_path want, is = {0};
     if (anywhere) {
         while (*path)
@@ -102,7 +102,7 @@ static void search_list(struct search *s, const char *owner, struct step *const 
         search_step(s, owner, steps[i]);
 }
 
-/* Whether each part is ID or ID[ITEM]. A malformed name would match no step, so a test that expects the step not to begin would always pass. */
+/* Whether each part is ID or ID[ITEM]. A malformed name would match no step. If a test expected that this step does not begin, the test would always pass. */
 static bool is_well_formed(const char *name) {
     while (*name) {
         const char *end = step_name_find(name, '.'), *open = memchr(name, '[', (size_t)(end - name));

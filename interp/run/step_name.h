@@ -1,7 +1,7 @@
 /* step_name.h: finds steps by the names that rehearsals and tests use.
  *
- * A name is a path as plans and runs print it ("replace[node2].join"). A part without [item] means all items of that step. A name with only one part, such as "join",
- * means all steps with that ID, at any depth. */
+ * A name is a path as plans and runs print it ("replace[node2].join"). A part without [item] matches all items of that step. A name with only one part,
+ * such as "join", matches all steps with that ID, at any depth. */
 #ifndef RUN_STEP_NAME_H
 #define RUN_STEP_NAME_H
 
@@ -18,9 +18,8 @@ const char *step_name_find(const char *s, char c);
 bool step_name_fits(const char *name, const char *path);
 /* Whether the step only contains other steps, because it is a group, a first_of or a runbook. */
 bool step_holds_others(const struct step *st);
-/* Returns the number of steps that a name means, including steps of sub-runbooks and rescue steps. If the name is unknown, returns 0 and adds an
- * error that lists the accepted names. *ret begins with the steps that the name means. only_acts: the accepted names do not include steps that
- * only contain other steps. */
+/* Returns the number of steps that match a name, including steps of sub-runbooks and rescue steps. If the name is unknown, returns 0 and adds an
+ * error that lists the accepted names. *ret begins with the matching steps. only_acts: leave groups, first_of and runbook steps out of the accepted names. */
 size_t step_name_resolve(struct arena *a, const struct runbook *rb, const char *name, bool only_acts, struct mark at,
                          const struct named_step **ret, struct err *err);
 

@@ -1,8 +1,8 @@
 #include "run/fold.h"
 
 /* Rolls a run back. The undo steps run for each successful step instance that has `undo`. The instance that was completed last is undone first.
- * Instances that were skipped, failed or needed a rescue are not undone, but the successful steps inside them are undone. During a rollback, only
- * undo steps begin. */
+ * quorate does not undo an instance that was skipped, that failed, or that needed a rescue. But quorate undoes the successful steps inside these instances.
+ * During a rollback, only undo steps begin. */
 
 bool run_in_undo(const struct fan *f) {
     for (; f; f = f->owner->fan)

@@ -1,6 +1,7 @@
 /* keys.h: evaluates the keys of a step. Planning, exploration and runs all use these functions.
  *
- * The callers differ in how they handle a fact that is not known. A plan marks the line, the exploration tries both results, and a run ends the step. */
+ * The callers differ in how they handle a fact that is not known. Planning marks the line of the plan. The exploration tries both results. A run ends the
+ * step. */
 #ifndef STEPS_KEYS_H
 #define STEPS_KEYS_H
 
@@ -40,7 +41,7 @@ typedef struct evaluated eval_fn(const struct evaluator *ev, struct origin o);
 /* Call these with origin_of_fan. A step is skipped if a result is not ok. If the status is not CALL_OK, the step also blocks the steps that need it. */
 eval_fn eval_if;
 eval_fn eval_items;    /* for_each and try_each. value: the list */
-/* Call these with origin_of_item, before the first attempt. If the status is not CALL_OK, the item fails.
+/* Call these with origin_of_item, before the first attempt. If the status of a result is not CALL_OK, the item fails.
  * Otherwise the item is skipped if a result is not ok. */
 eval_fn eval_if_again; /* see step_checks_again */
 eval_fn eval_unless;
@@ -63,10 +64,10 @@ const struct val *outputs_predicted(struct arena *a, const struct item *it, cons
 /* Begins to compute the inputs of the runbook that the step uses. lenient: see bind_spec. */
 struct bind *eval_bind(struct arena *a, const struct evaluator *ev, const struct step *st, const struct val *with, bool lenient);
 
-/* Calls the function `before` of an action. Its value is an argument of `done`. */
+/* Calls the function `before` of an action. The result of `before` is an argument of `done`. */
 struct evaluated eval_before(const struct evaluator *ev, const struct def *d, const struct val *with);
-/* Asks the function `done` of an action whether the action has happened. Returns OUT_OK, OUT_FAILED, or OUT_UNKNOWN if the change is pending or
- * `done` cannot be evaluated. ret->value: the outputs that `done` has returned, or NULL. */
+/* Asks the function `done` of an action whether the action has happened. Returns OUT_OK for yes and OUT_FAILED for no. Returns OUT_UNKNOWN if the change is
+ * pending or `done` cannot be evaluated. ret->value: the outputs that `done` has returned, or NULL. */
 enum outcome eval_done(const struct evaluator *ev, const struct def *d, const struct val *with, const struct val *before, struct evaluated *ret);
 
 #endif

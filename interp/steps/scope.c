@@ -31,7 +31,7 @@ const struct item *origin_element(struct origin o) {
     return NULL;
 }
 
-/* Searches the list of a fan. The search goes backwards from this fan, because most steps read a step shortly before them. */
+/* Searches the list of a fan. The search goes backwards from this fan, because most references are to a recent step. */
 static const struct fan *find_beside(const struct fan *from, const char *id) {
     const struct fan *f = from;
     do {

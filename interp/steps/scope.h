@@ -22,12 +22,12 @@ const struct item *origin_home(struct origin o);
 /* Returns the item to which `item` and `index` refer, or NULL. */
 const struct item *origin_element(struct origin o);
 /* Returns the step to which steps.ID refers, or NULL. `verify`, `outputs`, rescue steps and undo steps read only one item of their own step.
- * *ret_item is this item, otherwise NULL. */
+ * For these references, *ret_item is that item. For other references, *ret_item is NULL. */
 const struct fan *origin_find(struct origin o, const char *id, const struct item **ret_item);
 /* Returns the value of steps.ID, or NULL. */
 const struct val *origin_step_value(struct arena *a, struct origin o, const char *id);
 
-/* The result of an item with this outcome, and the result of a step that is over, as expressions read them. */
+/* These functions return the result of an item with this outcome, or of a finished step, in the form that expressions read. */
 const struct val *item_value(struct arena *a, const struct item *it, enum outcome outcome);
 const struct val *fan_value(struct arena *a, const struct fan *f);
 /* Stores a result that expressions read in place of the item (fan.results). */

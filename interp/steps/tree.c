@@ -76,7 +76,7 @@ static const struct item *item_that(const struct fan *f, enum outcome outcome) {
     return NULL;
 }
 
-/* Whether the item was refused because of a precondition or a rule. Then quorate can try other items or alternatives. */
+/* Whether the item was refused because of a precondition or a rule. After these refusals, quorate can try other items or alternatives. */
 static bool refused_harmlessly(const struct item *it) {
     const struct item *below = item_find_refusal(it);
     return cause_is_harmless((below ? below : it)->cause);
@@ -134,7 +134,7 @@ static enum turn turn_of(const struct fan *f) {
     return turn_after(f->outcome, f->outcome == OUT_SKIPPED ? f->already : !refused || refused_harmlessly(refused));
 }
 
-/* Whether a first_of needs no other alternative, because this alternative succeeded or its `unless` was true. */
+/* Whether this alternative completes its first_of. It does so if it succeeded, or if its `unless` was true. */
 static bool alternative_well(const struct fan *f) {
     return f->status == FAN_OVER && turn_of(f) == TURN_TAKEN;
 }
@@ -253,8 +253,8 @@ static enum outcome try_each_outcome(struct fan *f) {
     return f->winner ? OUT_OK : other ? other->outcome : skipped ? OUT_SKIPPED : f->over == f->count ? OUT_FAILED : OUT_NONE;
 }
 
-/* Like try_each_outcome, for all other steps. After more than max_failures failures, the remaining items never begin, and the fan ends when no item is under
- * way. */
+/* Like try_each_outcome, for all other steps. After more than max_failures failures, the remaining items never begin. The fan then ends when no item is
+ * under way. */
 static enum outcome items_outcome(const struct fan *f) {
     if (!fan_gave_up(f) && f->over < f->count)
         return OUT_NONE;

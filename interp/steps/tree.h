@@ -54,7 +54,7 @@ struct item {
     int attempt;             /* number of the current or last attempt; 0: none yet */
     int retries;             /* number of retries; starts at 0 again if a resume resets the item to ITEM_NEW */
     bool approved, denied;   /* the operator's answer */
-    bool asked_after;        /* the question is whether the action has happened, not whether it is allowed to begin */
+    bool asked_after;        /* the question asks whether the action has happened. It is not a request for approval */
     bool orphan;             /* the action began before the run was resumed, and is not settled yet */
     bool claimed;            /* the operator named the item with --done or --skip when the run was resumed */
     const char *question;    /* the text of the question in ITEM_ASKED */
@@ -85,7 +85,7 @@ struct item {
 
 /* The fans and items that may be able to continue, in the order in which they changed. The caller handles the entries and then sets n to 0. */
 struct agenda {
-    struct arena *arena; /* holds the entries, and new fans and items */
+    struct arena *arena; /* the memory for the entries, and for new fans and items */
     struct touched {
         struct fan *fan;
         struct item *item;
@@ -98,7 +98,7 @@ void agenda_add(struct agenda *g, struct fan *f, struct item *it);
 
 /* Creates the fans inside an item: for its undo steps if it is `undoing`, for its rescue steps if it is `rescuing`, otherwise for its own steps. */
 void item_enter(struct agenda *g, struct item *it);
-/* Whether the step waits for no other step any more, and must now be opened or skipped. */
+/* Whether the step has finished waiting for other steps. The caller must then open or skip the step. */
 bool fan_is_due(const struct fan *f);
 /* list: the list of for_each or try_each, which must not be empty. room: the maximum number of items that the caller keeps at a time. */
 void fan_open(struct agenda *g, struct fan *f, const struct val *list, size_t room);
@@ -114,13 +114,13 @@ bool fan_gave_up(const struct fan *f);
 enum after { AFTER_OVER, AFTER_RETRY, AFTER_RESCUE };
 /* How an item continues after an attempt has ended with this outcome and cause. */
 enum after after_attempt(const struct item *it, enum outcome outcome, const char *cause);
-/* Ends an attempt. With AFTER_OVER, also ends the item, and its fan if the fan waited only for this item. Set it->cause before this call. */
+/* Ends an attempt. With AFTER_OVER, also ends the item. If the fan waited only for this item, the fan ends, too. Set it->cause before this call. */
 void item_end(struct agenda *g, struct item *it, enum outcome outcome, enum after after);
 /* Ends a step that has no items under way. To block the steps that need a skipped step, set f->blocked before this call. */
 void fan_end(struct agenda *g, struct fan *f, enum outcome outcome);
-/* Ends an open step if it waits for no item any more. */
+/* Ends an open step if none of its items is running or can still begin. */
 void fan_check_items(struct agenda *g, struct fan *f);
-/* Whether a fan that is over blocks the steps that need it. */
+/* Whether a finished fan blocks the steps that depend on it. */
 bool fan_blocks(const struct fan *f);
 /* The outcome of the steps inside an item, after `inside_over` was set. */
 enum outcome inside_outcome(const struct item *it);
@@ -133,13 +133,13 @@ struct fan *item_fan_of(const struct item *owner, const struct step *st);
 size_t fan_failures(const struct fan *f);
 /* Whether the fans of the item are the alternatives of a first_of. */
 bool item_has_alternatives(const struct item *it);
-/* Whether another item of a try_each, or another alternative of a first_of, has replaced this item or an item around it. */
+/* Whether this item, or an item around it, was replaced by another item of a try_each or another alternative of a first_of. */
 bool item_is_replaced(const struct item *it);
 /* If a step inside `it` was refused, returns the innermost item that caused the refusal. Otherwise returns NULL. */
 const struct item *item_find_refusal(const struct item *it);
 /* Returns the item that caused the refusal of the fan, or NULL if the fan was not refused. */
 const struct item *fan_find_refusal(const struct fan *f);
-/* Returns the alternative after which a first_of tries no other alternative, or NULL. Prefers an alternative that succeeded or whose `unless` was true.
+/* Returns the alternative that ends the attempts of a first_of, or NULL. Prefers an alternative that succeeded or whose `unless` was true.
  * Otherwise returns an alternative with an unknown outcome or a final refusal. */
 const struct fan *item_chosen_alternative(const struct item *first_of);
 /* Whether the operator skipped this step, or the last item of its list. */
