@@ -3,9 +3,9 @@ runbook: docker-enterprise/recover
 version: 1.0.0
 title: "Recover Docker Enterprise: Swarm, then UCP, then DTR"
 description: |
-  Check the layers in the order Swarm, UCP, DTR. For each layer, run the runbook that applies.
-  Each layer first gets time to recover without help. quorate changes a layer only when the layer below works.
-  If quorate cannot read the state of a layer yet, it waits until the run reaches that layer. Then it plans and explores the runbook, and asks for approval.
+  Check the layers in the order Swarm, UCP, DTR. For each layer, run the runbook that applies. Each layer first gets time to recover without help.
+  quorate changes a layer only when the layer below works. If quorate cannot read the state of a layer yet, it waits until the run reaches that layer.
+  Then it plans and explores that layer's runbook, and asks for approval.
   If UCP has lost its quorum and you have no backup, run ucp/recover-without-backup first. That runbook saves UCP's data before old managers join again.
 source: { document: disaster-recovery, section: Disaster recovery }
 
@@ -13,7 +13,7 @@ inputs:
   managers:
     type: integer
     default: ${{ odd_at_most(state.swarm.quorum.voters) }}
-    description: The number of managers of the swarm at the end; must be odd
+    description: The number of managers of the swarm at the end, which must be odd
   grace:
     type: duration
     default: 2m
@@ -70,15 +70,15 @@ inputs:
   join_on:
     type: list
     items: node
-    description: The nodes that get a new replica of DTR, in this order; by default, quorate chooses them from the site's labels and machines
+    description: The nodes that get a new replica of DTR, in this order. By default, quorate chooses the nodes from the site's labels and machines
   replicas:
     type: integer
     default: ${{ dtr.target_replica_count(state.dtr, 0) }}
-    description: The number of DTR replicas at the end; must be odd
+    description: The number of DTR replicas at the end, which must be odd
   data_path_addr:
     type: map
     default: {}
-    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A new machine does not get the address of the lost node, so name its address here"
   outside:
     type: list
     items: node
@@ -120,7 +120,7 @@ steps:
     message: Waiting until the swarm has its quorum. UCP and DTR are changed only after the swarm has its quorum.
 
   - id: ucp_heals
-    title: Wait until UCP is healthy again by itself
+    title: Wait until UCP is healthy again without help
     if: ucp.problem_summary(state.ucp) ~= ""
     wait_for: ucp.problem_summary(state.ucp) == ""
     every: 5s
@@ -168,7 +168,7 @@ steps:
     with: { grace: "${{ inputs.grace }}", replacements: "${{ inputs.replacements }}", data_path_addr: "${{ inputs.data_path_addr }}" }
 
   - id: dtr_heals
-    title: Wait until DTR is healthy again by itself
+    title: Wait until DTR is healthy again without help
     if: count(dtr.unhealthy_replicas(state.dtr)) > 0
     wait_for: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
     every: 5s

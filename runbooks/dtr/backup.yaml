@@ -5,7 +5,7 @@ title: Back up DTR
 description: |
   Write the metadata of DTR to a file on this machine. The backup is made from a healthy replica. By default, this is the first healthy replica in the order
   of the IDs. The backup does not contain the images (back up the storage separately), the users and teams (UCP has them) or the vulnerability database.
-  The file contains keys and is not encrypted, and only its owner can read it. Encrypt the file where you store it (gpg --symmetric).
+  The file contains keys and is not encrypted, and only its owner can read it. Encrypt the file before you store it (gpg --symmetric).
 source: { document: disaster-recovery, section: All replicas are unhealthy }
 routine: true
 requires: [swarm.quorum]
@@ -22,11 +22,11 @@ inputs:
   image:
     type: image
     default: ${{ dtr.default_image(state.dtr) }}
-    description: The image of DTR's tool, in the installed version; quorate does not pull it
+    description: The image of DTR's tool, in the installed version. quorate does not pull this image
   offline:
     type: boolean
     default: false
-    description: Stop the database during the backup, so that the copy is consistent; DTR is unavailable until the backup is complete
+    description: Stop the database during the backup, so that the copy is consistent. DTR is unavailable until the backup is complete
 
 state:
   swarm: { probe: swarm.cluster }

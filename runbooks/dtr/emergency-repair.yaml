@@ -5,7 +5,7 @@ title: Repair a DTR cluster that has lost its quorum
 description: |
   Use this runbook if a majority of the replicas is unhealthy, but at least one replica still has its data. The runbook makes a new cluster from this replica
   and drops all other replicas. If the repair fails, the runbook tries the next replica. Then new replicas join, one at a time. quorate cannot find out which
-  replica has the newest data. It prefers healthy replicas, and then the replica that was healthy most recently.
+  replica has the newest data. quorate prefers healthy replicas, and then the replica that was healthy most recently.
   Each replica that does not answer needs an attestation (--attest NODE). You confirm that its machine can never start again with its old state. Otherwise, the
   old majority could continue beside the new cluster. The runbook restores a backup only if no replica can be repaired, and only after an approval.
 source: { document: disaster-recovery, section: Repair a cluster }
@@ -15,13 +15,13 @@ inputs:
   image:
     type: image
     default: ${{ dtr.default_image(state.dtr) }}
-    description: The image of DTR's tool, in the installed version; quorate does not pull it
+    description: The image of DTR's tool, in the installed version. quorate does not pull this image
   replicas:
     type: integer
     default: ${{ math.max(1, dtr.target_replica_count(state.dtr, 0)) }}
     min: 1
     max: 7
-    description: The number of replicas at the end; must be odd
+    description: The number of replicas at the end, which must be odd
   join_on:
     type: list
     items: node
@@ -29,7 +29,7 @@ inputs:
     description: The nodes that get a new replica, in this order
   backup:
     type: path
-    description: The backup to restore if no replica can be repaired; without this input, no backup is restored
+    description: The backup to restore if no replica can be repaired. Without this input, quorate restores no backup
   storage:
     type: string
     default: default
@@ -38,7 +38,7 @@ inputs:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: "Only for a restore: as in dtr/restore-from-backup"
+    description: "Only for a restore: the reason why quorate may delete DTR volumes that contain images, as in dtr/restore-from-backup"
   restore_options:
     type: map
     default: {}
@@ -67,7 +67,7 @@ preconditions:
   - check: dtr.same_release(inputs.image, state.dtr.version)
     message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/emergency-repair --input image=${{ dtr.default_image(state.dtr) }}"
   - check: docker.has_image(state.docker, dtr.best_repair_candidate(state.dtr).node, inputs.image)
-    message: "${{ dtr.best_repair_candidate(state.dtr).node or 'An unknown node' }} has the best replica for the repair, but not the image ${{ inputs.image }}. quorate does not pull images. Without the image, DTR cannot be repaired from this replica, and other replicas may have older data. Load the image on that node (docker load), or name an image that is there: quorate run dtr/emergency-repair --input image=IMAGE"
+    message: "${{ dtr.best_repair_candidate(state.dtr).node or 'An unknown node' }} has the best replica for the repair, but not the image ${{ inputs.image }}. quorate does not pull images. Without the image, quorate cannot repair DTR from this replica. Other replicas may have older data. Load the image on that node (docker load), or name an image that is there: quorate run dtr/emergency-repair --input image=IMAGE"
   - check: 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/emergency-repair --input join_on=NODE,NODE"
   - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""

@@ -13,13 +13,13 @@ inputs:
   image:
     type: image
     default: ${{ dtr.default_image(state.dtr) }}
-    description: The image of DTR's tool, in the installed version; quorate does not pull it
+    description: The image of DTR's tool, in the installed version. quorate does not pull this image
   replicas:
     type: integer
     default: ${{ math.max(1, dtr.target_replica_count(state.dtr, 0)) }}
     min: 1
     max: 7
-    description: The number of replicas at the end; must be odd
+    description: The number of replicas at the end, which must be odd
   join_on:
     type: list
     items: node

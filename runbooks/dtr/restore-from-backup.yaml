@@ -6,8 +6,8 @@ description: |
   Use this runbook if all replicas or their volumes are lost. The runbook destroys the remains of the old replicas. It installs DTR from the backup, with the
   same version and storage. Then new replicas join. The ports and the external URL of DTR stay the same.
   The backup contains no images. If the backed-up replica has images in its volume dtr-registry-ID, the runbook reuses this volume. If other replicas have
-  images in their volumes, quorate refuses the restore until you have copied these images. The users come from UCP, and you must download the vulnerability
-  database again. All changes that were made after the backup are lost, so try dtr/emergency-repair first.
+  images in their volumes, quorate refuses the restore until you have copied these images. The users come from UCP. You must download the vulnerability database
+  again. All changes that were made after the backup are lost, so try dtr/emergency-repair first.
 source: { document: disaster-recovery, section: All replicas are unhealthy }
 requires: [swarm.quorum]
 
@@ -23,12 +23,12 @@ inputs:
   image:
     type: image
     default: ${{ dtr.backup_image(state.backup.version) }}
-    description: The image of DTR's tool, in the version of the backup; quorate does not pull it
+    description: The image of DTR's tool, in the version of the backup. quorate does not pull this image
   replica:
     type: string
     pattern: "^[0-9a-f]{12}$"
     default: ${{ dtr.backed_up_replica(state.dtr, state.backup.node, state.backup.replica) }}
-    description: The ID of the replica that was backed up. The restored replica gets this ID, or a new ID if this input has no value
+    description: The ID of the replica that was backed up. The restored replica gets this ID. Without a value, the replica gets a new ID
   node:
     type: node
     default: ${{ dtr.best_restore_node(state.dtr, site.nodes, inputs.replica) }}
@@ -38,7 +38,7 @@ inputs:
     default: ${{ 1 + 2 * (math.min(count(inputs.join_on), 6) // 2) }}
     min: 1
     max: 7
-    description: The number of replicas at the end; must be odd
+    description: The number of replicas at the end, which must be odd
   join_on:
     type: list
     items: node
@@ -47,11 +47,11 @@ inputs:
   max_age:
     type: number
     default: 7
-    description: The maximum age of the backup in days; a larger number allows an older backup
+    description: The maximum age of the backup in days. quorate refuses an older backup
   though_repairable:
     type: boolean
     default: false
-    description: Restore the backup even if DTR is healthy, can be repaired from a replica, or may be installed on nodes that quorate cannot see
+    description: Restore the backup even if DTR is healthy or can be repaired from a replica. Also restore it if DTR may be installed on nodes that quorate cannot see
   local_images:
     type: string
     enum: [unknown, elsewhere, copied]
@@ -66,13 +66,13 @@ inputs:
     min: 1
     max: 65535
     default: ${{ dtr.old_ports(state.dtr, state.backup).http }}
-    description: The published HTTP port of the replicas; by default, their old port if quorate knows it, otherwise 80
+    description: The published HTTP port of the replicas. The default is their old port, or 80 if quorate does not know the old port
   https_port:
     type: integer
     min: 1
     max: 65535
     default: ${{ dtr.old_ports(state.dtr, state.backup).https }}
-    description: The published HTTPS port of the replicas; by default, their old port if quorate knows it, otherwise 443
+    description: The published HTTPS port of the replicas. The default is their old port, or 443 if quorate does not know the old port
   restore_options:
     type: map
     default: {}

@@ -5,20 +5,20 @@ title: Add managers, so that the swarm tolerates more failures
 description: |
   The runbook adds managers one at a time, until their number is odd and the swarm tolerates one more failure. It promotes workers, or joins machines that are
   not in a swarm. After each new manager, it waits until all managers name the same leader.
-  A promotion fails if the worker joined through a manager that is gone (seen on Docker Engine 20.10.24). If that manager is gone or unknown, the worker leaves
-  and joins again as a manager. It keeps its labels and availability, and its tasks start on other nodes.
+  A promotion fails if the worker joined through a manager that is gone (seen on Docker Engine 20.10.24). So if that manager is gone or unknown, the worker
+  leaves and joins again as a manager. The node keeps its labels and availability, and its tasks start on other nodes.
 
 inputs:
   managers:
     type: integer
     min: 3
     default: ${{ swarm.next_manager_count(state.swarm) }}
-    description: The number of managers at the end; must be odd. By default, the swarm tolerates one more failure than now
+    description: The number of managers at the end, which must be odd. The default lets the swarm tolerate one more failure than now
   nodes:
     type: list
     items: node
     default: []
-    description: The machines to choose from. By default, quorate skips a worker if it would have to leave the swarm and its tasks use local volumes
+    description: The machines to choose from. By default, quorate does not make a worker leave the swarm if its tasks use local volumes
   spread_by:
     type: string
     default: zone

@@ -5,11 +5,11 @@ title: Back up the state of a swarm
 description: |
   Stop the engine of a manager that is not the leader, and pack its swarm folder into a file on this machine. Then start the engine, and wait until the manager
   is reachable again. The other managers keep the quorum. Stopping the only manager of a swarm causes an outage, and needs --input outage=true --accept-risk
-  swarm.held_quorum. If quorate dies or loses the connection, a timer starts the engine within two minutes. The timer runs on the node, or on this machine if
-  start_engine runs here.
+  swarm.held_quorum. If quorate dies or loses the connection, a timer starts the engine within two minutes. The timer runs on the same machine as the command
+  start_engine.
   A backup can only be restored on a machine with the same address and the same engine version, so make a backup of each manager. The file contains keys and is
-  not encrypted, so encrypt the file before you store it. The file does not contain the unlock key of an autolocked swarm. Without this key, the backup cannot
-  be used.
+  not encrypted, so encrypt the file before you store it. The file does not contain the unlock key of an autolocked swarm. Without this key, you cannot use the
+  backup.
 source: { document: disaster-recovery, section: Swarm disaster recovery }
 routine: true
 
@@ -25,17 +25,17 @@ inputs:
   outage:
     type: boolean
     default: false
-    description: Stop the engine even if this is the only manager; also needs --accept-risk swarm.held_quorum
+    description: Stop the engine even if this is the only manager. You also need --accept-risk swarm.held_quorum
   stop_engine:
     type: list
     items: string
     default: [systemctl, stop, docker.socket, docker]
-    description: The command that stops the engine. The command runs on the node, or on this machine if one of its words contains {node}
+    description: The command that stops the engine. The command runs on the node. If one of its words contains {node}, it runs on this machine instead
   start_engine:
     type: list
     items: string
     default: [systemctl, start, docker]
-    description: The command that starts the engine. The command runs on the node, or on this machine if one of its words contains {node}
+    description: The command that starts the engine. The command runs on the node. If one of its words contains {node}, it runs on this machine instead
 
 state:
   swarm: { probe: swarm.cluster }

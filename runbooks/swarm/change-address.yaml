@@ -7,8 +7,8 @@ description: |
   managers and workers do not find each other. An engine cannot change the address that it advertises. So you must first add the old addresses to the managers,
   in addition to the new ones. The run shows the commands and waits. Then one manager at a time leaves the swarm, and joins again at its new address, with the
   same labels and availability. The services, secrets and configs stay. If the swarm has only one manager, the runbook temporarily promotes a worker.
-  At the end, workers that do not find the managers join again. If other workers have new addresses, name them too (--input workers='[node4]'). Otherwise, their
-  containers cannot reach containers on other machines.
+  At the end, workers that do not find the managers join again. If other workers have new addresses, name these workers (--input workers='[node4]'). Otherwise,
+  their containers cannot reach containers on other machines.
   First write the new addresses into the site file, and make sure that no other machine has one of the old addresses. If the site file has the addresses of
   another network, such as one for administration, name the new addresses: --input addresses='{ node1: 10.0.0.1 }'.
 
@@ -16,7 +16,7 @@ inputs:
   addresses:
     type: map
     default: {}
-    description: "The new addresses, such as { node1: 10.0.0.1 }. The default is the address in the site file, for every manager"
+    description: "The new addresses, such as { node1: 10.0.0.1 }. By default, each manager gets its address from the site file"
   prefix:
     type: integer
     min: 1
@@ -26,12 +26,12 @@ inputs:
   patience:
     type: duration
     default: 1h
-    description: How long to wait for the old addresses
+    description: How long to wait for you to add the old addresses to the managers
   workers:
     type: list
     items: node
     default: []
-    description: Workers that join again even if they reach the managers, because their machines have new addresses
+    description: Workers whose machines have new addresses. They join again even if they reach the managers
   data_path_addr:
     type: map
     default: {}
@@ -182,4 +182,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.

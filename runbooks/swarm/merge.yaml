@@ -3,13 +3,13 @@ runbook: swarm/merge
 version: 1.0.0
 title: Merge two swarms into one
 description: |
-  The machines of the site are in two swarms. This happens if a new cluster was forced while old managers were still alive, or if they returned later. You
-  choose the swarm to keep. The machines of the other swarm leave it one by one and join the chosen swarm. They keep their role, labels and availability.
+  The machines of the site are in two swarms. This happens if old managers still run, or return, after a new cluster was forced. You choose the swarm to keep.
+  The machines of the other swarm leave it one by one and join the chosen swarm. They keep their role, labels and availability.
   Their tasks end, but their volumes stay. The leader of the other swarm leaves last, so you can read the state of that swarm until then. This leader joins as a
   worker if the chosen swarm already has an odd number of managers.
-  Services, secrets, configs and networks that exist only in the other swarm are lost. To keep these objects, use swarm/export-objects before, and
-  swarm/recreate-objects afterwards. The runbook skips machines that do not answer. If a skipped machine is a manager of the other swarm, it needs an
-  attestation (--attest NODE). You confirm that the machine can never start again with its old state.
+  Services, secrets, configs and networks that exist only in the other swarm are lost. To keep these objects, run swarm/export-objects before the merge and
+  swarm/recreate-objects after it. The runbook skips machines that do not answer. If a skipped machine is a manager of the other swarm, it needs an attestation
+  (--attest NODE). You confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
@@ -128,6 +128,6 @@ postconditions:
   - check: count(merge.apart(state.swarm, inputs.keep)) == 0
     message: "These machines are not in the swarm of ${{ inputs.keep }}: ${{ table.concat(merge.apart(state.swarm, inputs.keep), ', ') }}. If the state of their old swarm is not needed, run docker swarm leave --force on each of them, and let them join."
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"

@@ -3,9 +3,9 @@ runbook: swarm/rebalance
 version: 1.0.0
 title: Distribute the tasks of services evenly over the nodes
 description: |
-  A swarm does not move running tasks to balance the load, so a node that is new or was down can stay idle. With Docker 1.13 or later, this runbook restarts the
-  tasks of one service after the other, according to the update settings of the service. The swarm then starts the new tasks on the nodes with the fewest tasks.
-  Clients of the service may be disrupted.
+  A swarm does not move running tasks to balance the load, so a node that is new or was down can stay idle (see "Force the swarm to rebalance" in Docker's
+  administration guide). With Docker 1.13 or later, this runbook restarts the tasks of one service after the other, according to the update settings of the
+  service. The swarm then starts the new tasks on the nodes with the fewest tasks. Clients of the service may be disrupted.
 source: { document: disaster-recovery, section: Force the swarm to rebalance }
 routine: true
 
@@ -14,7 +14,7 @@ inputs:
     type: list
     items: string
     default: ${{ swarm.unbalanced_services(state.swarm) }}
-    description: The services to rebalance. By default, quorate chooses a replicated service if one node has at least two more of its tasks than another node. It skips services with placement constraints
+    description: The services to rebalance. By default, quorate chooses a replicated service if one node has at least two more of its tasks than another node. quorate skips services with placement constraints
 
   by:
     type: string

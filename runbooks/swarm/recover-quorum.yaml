@@ -5,7 +5,7 @@ title: Recover a swarm that has lost its quorum
 description: |
   The swarm cannot elect a leader, because too few managers are available. It is best if the missing managers come back, so the runbook first waits for
   them. If the missing managers do not come back, the runbook forces a new cluster from one survivor. The survivor's services, secrets and configs stay.
-  Changes that only the missing managers have stored are lost. The other old managers that answer leave the swarm and join again, one at a time.
+  You lose changes that reached only the missing managers. The other old managers that answer leave the swarm and join again, one at a time.
   The runbook removes the records of lost machines. Empty machines join in their place until there are enough managers.
   Old managers that are not needed as managers join as workers. Workers whose swarm data was cleared also join again.
   Each manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
@@ -21,7 +21,7 @@ inputs:
     type: integer
     min: 1
     default: ${{ odd_at_most(math.max(1, seen(state.swarm.quorum, "voters") or 1)) }}
-    description: The number of managers at the end; must be odd
+    description: The number of managers at the end, which must be odd
   grace:
     type: duration
     default: 2m
@@ -34,7 +34,7 @@ inputs:
     type: string
     enum: ["on", "off", unknown]
     default: unknown
-    description: Whether the swarm is autolocked; only needed if quorate cannot determine this
+    description: Whether the swarm is autolocked. Only needed if quorate cannot detect autolock
   copy_aside:
     type: boolean
     default: true
@@ -43,7 +43,7 @@ inputs:
     type: list
     items: node
     default: []
-    description: Additional machines that join as managers; they must not be in a swarm yet
+    description: Additional machines that join as managers. They must not be in a swarm yet
   promote:
     type: list
     items: node
@@ -56,7 +56,7 @@ inputs:
   rejoin_as_workers:
     type: boolean
     default: true
-    description: Let old managers join as workers if the swarm has enough managers. With false, they stay outside the swarm
+    description: Let old managers join as workers if the swarm has enough managers. If this input is false, they stay outside the swarm
 
 state:
   swarm: { probe: swarm.cluster }
@@ -263,7 +263,7 @@ postconditions:
   - check: swarm.problem_summary(state.swarm) == ""
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error.
+    message: Not every manager that answers names the same leader, or the leader does not reach every manager. An engine may also be pending or have an error.
   - check: state.swarm.quorum.voters >= inputs.managers
     message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until their swarm data is deleted (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
   - check: state.swarm.quorum.voters % 2 == 1

@@ -18,11 +18,11 @@ inputs:
     type: list
     items: string
     default: []
-    description: Create only these services and the objects that they use; by default, create everything
+    description: Create only these services and the objects that they use. By default, the runbook creates all objects in the file
   replace:
     type: boolean
     default: false
-    description: Update services that differ, which can restart their tasks
+    description: Update services that differ from the file. An update can restart their tasks
   secrets:
     type: path
     default: secrets

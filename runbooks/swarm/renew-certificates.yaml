@@ -3,10 +3,10 @@ runbook: swarm/renew-certificates
 version: 1.0.0
 title: Renew the certificates of the nodes
 description: |
-  Each node of a swarm renews its own certificate, which is valid for three months by default. If this renewal has failed, the runbook rotates the swarm's CA,
-  so that all nodes get new certificates. The services continue to run. The join tokens change, so scripts need the new ones (docker swarm join-token).
-  A node whose certificate has expired cannot renew it. These nodes leave the swarm and join again, one at a time. Each of them gets a new node ID. Its tasks
-  restart on the same node or on other nodes.
+  Each node of a swarm renews its own certificate, which is valid for three months by default (see Docker's page on the swarm's PKI). If this renewal has
+  failed, the runbook rotates the swarm's CA, so that all nodes get new certificates. The services continue to run. The join tokens change, so scripts need the
+  new ones (docker swarm join-token). A node cannot renew an expired certificate. So nodes with expired certificates leave the swarm and join again, one at a
+  time. Each node gets a new node ID. Its tasks restart on the same node or on other nodes.
 routine: true
 
 inputs:
@@ -97,4 +97,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.

@@ -4,8 +4,8 @@ version: 1.0.0
 title: Start the missing tasks of services
 description: |
   Use this runbook if services have too few running tasks. If tasks are stuck without a known cause, for example after a recovery, the runbook restarts the
-  tasks of the service. This may disrupt clients. If there is a cause, such as a missing image or a constraint that no node fulfils, the runbook names it and
-  the next command. The run then ends with status 11. The runbook never sets labels, loads images or changes the settings of a service.
+  tasks of the service. The restart may disrupt clients. If the cause is known, the runbook names the cause and the next command. Examples are a missing image,
+  or a constraint that no node meets. The run then ends with status 11. The runbook never sets labels, loads images or changes the settings of a service.
 
 inputs:
   services:

@@ -3,10 +3,10 @@ runbook: swarm/replace-manager
 version: 1.0.0
 title: Replace managers that are lost or broken
 description: |
-  The swarm has its quorum, but a manager is lost, or its engine cannot take part in the swarm any more. The runbook removes the manager from the swarm. Then
-  its machine, or a new machine with the same name, joins as a manager with the same labels and availability. Managers are replaced one at a time.
-  If the machine has joined again already, the runbook only deletes its old record.
-  A manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
+  Use this runbook if a manager is lost, or its engine cannot take part in the swarm any more. The swarm must have its quorum. The runbook removes the manager
+  from the swarm. Then its machine, or a new machine with the same name, joins as a manager with the same labels and availability. The runbook replaces one
+  manager at a time. If the machine has joined again already, the runbook only deletes its old record. A manager that does not answer needs an attestation
+  (--attest NODE). You confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
@@ -22,7 +22,7 @@ inputs:
   make_odd:
     type: boolean
     default: ${{ swarm.lacks_replacement(state.swarm, inputs.managers) }}
-    description: If the number of managers is even at the end, add a manager. If this is not possible, demote a manager. The default is yes if a manager is not in the site, or if its machine has joined again already
+    description: If the number of managers is even at the end, add a manager. If no manager can be added, demote one. The default is yes if a manager is not in the site, or if its machine has joined again already
   data_path_addr:
     type: map
     default: {}
@@ -121,6 +121,6 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.
   - check: state.swarm.quorum.voters % 2 == 1
     message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than ${{ state.swarm.quorum.voters - 1 }}. Add a manager: quorate run swarm/add-managers"

@@ -24,20 +24,20 @@ inputs:
   address:
     type: string
     default: ${{ state.backup.address or "" }}
-    description: The address of that machine in the swarm when the backup was made
+    description: The swarm address of the backed-up machine when the backup was made
   engine:
     type: string
     default: ${{ state.backup.engine or "" }}
-    description: The engine version of that machine when the backup was made
+    description: The engine version of the backed-up machine when the backup was made
   managers:
     type: integer
     min: 1
     default: 3
-    description: The number of managers at the end; must be odd
+    description: The number of managers at the end, which must be odd
   only_manager:
     type: boolean
     default: false
-    description: Whether this was the only manager when the backup was made. Only needed if the swarm was autolocked
+    description: Whether the backed-up machine was the only manager when the backup was made. Only needed if the swarm was autolocked
   replacements:
     type: duration
     default: 1m
@@ -46,7 +46,7 @@ inputs:
     type: list
     items: node
     default: []
-    description: Additional machines that join as managers; they must not be in a swarm yet
+    description: Additional machines that join as managers. They must not be in a swarm yet
   data_path_addr:
     type: map
     default: {}
@@ -55,12 +55,12 @@ inputs:
     type: list
     items: string
     default: [systemctl, stop, docker.socket, docker]
-    description: The command that stops the engine. The command runs on the node, or on this machine if one of its words contains {node}
+    description: The command that stops the engine. The command runs on the node. If one of its words contains {node}, it runs on this machine instead
   start_engine:
     type: list
     items: string
     default: [systemctl, start, docker]
-    description: The command that starts the engine. The command runs on the node, or on this machine if one of its words contains {node}
+    description: The command that starts the engine. The command runs on the node. If one of its words contains {node}, it runs on this machine instead
 
 state:
   swarm: { probe: swarm.cluster }
@@ -88,7 +88,7 @@ preconditions:
   - check: inputs.engine == state.swarm.engines[inputs.node].version
     message: The backup was made by engine ${{ inputs.engine }}, but ${{ inputs.node }} has engine ${{ state.swarm.engines[inputs.node].version }}. Install engine ${{ inputs.engine }} on ${{ inputs.node }}.
   - check: not state.backup.unlock_key or inputs.only_manager
-    message: "The swarm was autolocked, so the backup of one of several managers is not enough. A single manager cannot be unlocked without a leader, and forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each. If this was the only manager: quorate run swarm/restore --input only_manager=true"
+    message: "The swarm was autolocked, so one backup is not enough if the swarm had several managers. A single manager cannot be unlocked without a leader. Forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each. If this was the only manager: quorate run swarm/restore --input only_manager=true"
   - check: inputs.managers % 2 == 1
     message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/restore --input managers=${{ inputs.managers + 1 }}"
 

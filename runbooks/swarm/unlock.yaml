@@ -5,7 +5,7 @@ title: Unlock the engines of an autolocked swarm
 description: |
   In an autolocked swarm, each manager is locked after a restart of its engine. The runbook first unlocks as many managers as the swarm needs for its quorum,
   and then the others. The unlock key comes from the file `key_file`, or from a manager that is not locked. quorate never prints or stores the key.
-  A manager returns the key only while the swarm has its quorum. So store the key outside the swarm: docker swarm unlock-key prints it on a manager.
+  A manager returns the key only while the swarm has its quorum. So store the key outside the swarm. To print the key, run docker swarm unlock-key on a manager.
 
 inputs:
   key_file:

@@ -3,9 +3,9 @@ runbook: ucp/backup
 version: 1.0.0
 title: Back up UCP
 description: |
-  Write a backup of UCP to a file on this machine. Up to UCP 3.1, a backup stops UCP on its manager, but not on the other managers. Later versions keep
-  running during a backup. The backup does not contain the swarm (services, secrets, networks) or DTR.
-  The file contains keys and is not encrypted, and only its owner can read it. Encrypt the file where you store it (gpg --symmetric). quorate does not let
+  Write a backup of UCP to a file on this machine. Up to UCP 3.1, a backup stops UCP only on the manager that makes the backup. Later versions keep running
+  during a backup. The backup does not contain the swarm (services, secrets, networks) or DTR.
+  The file contains keys and is not encrypted, and only its owner can read it. Encrypt the file before you store it (gpg --symmetric). quorate does not let
   UCP's tool encrypt the file, because every user of the machine that runs the tool could read the passphrase.
 source: { document: disaster-recovery, section: Recover a UCP cluster without an existing backup (not recommended) }
 routine: true
@@ -18,7 +18,7 @@ inputs:
   node:
     type: node
     default: ${{ ucp.best_manager(state.ucp, state.swarm) }}
-    description: The manager to back up; all managers have the same data
+    description: The manager to back up. All managers have the same data
   image:
     type: image
     default: ${{ ucp.default_image(state.ucp.version) }}

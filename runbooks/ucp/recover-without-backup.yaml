@@ -6,10 +6,10 @@ description: |
   Use this runbook only if you have no backup of UCP. You lose all data that existed only on the lost managers. If you have a backup, use
   ucp/restore-from-backup. If the swarm has no quorum, the runbook forces a new cluster from the remaining manager. On this manager, it backs up UCP, uninstalls
   UCP and restores the new backup. Then other machines become managers again, and the runbook makes a second backup. Existing tasks may be stopped or suspended.
-  After a new cluster is forced, the other old managers stay outside the swarm until the backup is saved, so that they keep their copies of UCP's data. From UCP
-  3.2 on, the backup of a manager that has lost its quorum can fail. Then UCP is not changed, and only an older backup can help. Uninstalling UCP waits for
-  every node. So the runbook removes the records of dead nodes before the uninstall. Docker's instructions remove them after the restore. Each manager that does
-  not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
+  The other old managers stay outside a forced cluster until the backup is saved. So they keep their copies of UCP's data. From UCP 3.2 on, the backup of a
+  manager that has lost its quorum can fail. The runbook then does not change UCP, and only an older backup can help. Uninstalling UCP waits for every node. So
+  the runbook removes the records of dead nodes before the uninstall. Docker's instructions remove them after the restore. Each manager that does not answer
+  needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover a UCP cluster without an existing backup (not recommended) }
 
 inputs:
@@ -54,7 +54,7 @@ inputs:
     type: string
     enum: ["on", "off", unknown]
     default: unknown
-    description: Whether the swarm is autolocked; only needed if quorate cannot determine this on the survivor
+    description: Whether the swarm is autolocked. Only needed if quorate cannot detect autolock on the survivor
   copy_aside:
     type: boolean
     default: true
@@ -62,7 +62,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A machine that replaces a lost node gets this setting only from this input"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A new machine does not get the address of the lost node, so name its address here"
   outside:
     type: list
     items: node
@@ -87,7 +87,7 @@ preconditions:
   - check: ucp.has_data(state.ucp, state.swarm, inputs.survivor)
     message: "${{ inputs.survivor }} is not a manager that answers and has UCP's data (${{ ucp.picture(state.ucp) }}), so UCP cannot be recovered from it. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: state.swarm.quorum.held or swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
-    message: "The swarm has no quorum. It is also autolocked, or quorate could not check this. If the swarm is autolocked, forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker swarm unlock on each). If you know that the swarm is not autolocked: quorate run ucp/recover-without-backup --input file=FILE --input autolock=off"
+    message: "The swarm has no quorum. Autolock is on, or quorate could not check it. If the swarm is autolocked, forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker swarm unlock on each). If you know that the swarm is not autolocked: quorate run ucp/recover-without-backup --input file=FILE --input autolock=off"
   - check: ucp.version_of(inputs.image) ~= ""
     message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/recover-without-backup --input file=FILE --input image=docker/ucp:VERSION"
   - check: ucp.same_release(inputs.image, state.ucp.version)
@@ -117,7 +117,7 @@ steps:
       data_path_addr: ${{ inputs.data_path_addr }}
 
   - id: heals
-    title: Wait until UCP has its quorum again by itself
+    title: Wait until UCP has its quorum again without help
     if: state.swarm.quorum.voters > 1
     wait_for: not ucp.has_lost_quorum(state.ucp)
     every: 5s

@@ -4,10 +4,10 @@ runbook: ucp/replace-manager
 version: 1.0.0
 title: Replace a faulty manager while UCP has its quorum
 description: |
-  A manager is lost, or UCP does not work on it, but the other managers keep the quorum of the swarm and of UCP's databases. The runbook first waits, because
-  UCP can repair some faults by itself. Then the runbook demotes and removes the manager. The same machine, or a new machine with the same name, joins with
-  the same labels, and gets UCP's data from the other managers. The tasks on this manager restart. The runbook never uninstalls or restores UCP.
-  A manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
+  Use this runbook if a manager is lost, or UCP does not work on it. The other managers must keep the quorum of the swarm and of UCP's databases. The runbook
+  first waits, because UCP can repair some faults without help. Then the runbook demotes and removes the manager. The same machine, or a new machine with the
+  same name, joins with the same labels. It gets UCP's data from the other managers. The tasks on this manager restart. The runbook never uninstalls or restores
+  UCP. A manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
 
 inputs:
   managers:
@@ -26,7 +26,7 @@ inputs:
   data_path_addr:
     type: map
     default: {}
-    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, a node keeps its setting if quorate can read this setting. A machine that replaces a lost node gets this setting only from this input"
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
 
 state:
   swarm: { probe: swarm.cluster }

@@ -3,10 +3,10 @@ runbook: ucp/restore-from-backup
 version: 1.0.0
 title: Recover UCP from a backup
 description: |
-  Uninstall the existing UCP, and restore a backup on a manager of the swarm. If there is no swarm, the backup can be restored on any new machine, and the
-  restore creates a swarm. The uninstall waits for every node of the swarm, so the runbook first removes the records of dead nodes. After the restore, the other
-  managers reconfigure themselves. Users, grants and settings come from the backup. After a restore in a new swarm, download all
-  client bundles again.
+  Uninstall the existing UCP, and restore a backup on a manager of the swarm. If there is no swarm, you can restore the backup on any new machine. The
+  restore then creates a swarm. The uninstall waits for every node of the swarm, so the runbook first removes the records of dead nodes. After the restore,
+  the other managers reconfigure themselves. Users, grants and settings come from the backup. After a restore in a new swarm, download all client bundles
+  again.
 source: { document: disaster-recovery, section: Recover a UCP cluster from an existing backup }
 
 inputs:
@@ -17,7 +17,7 @@ inputs:
   node:
     type: node
     default: ${{ ucp.best_restore_node(state.swarm) }}
-    description: The machine that UCP is restored on; if there is a swarm, the machine must be one of its managers
+    description: The machine that UCP is restored on. If there is a swarm, choose one of its managers
   version:
     type: string
     default: ${{ state.backup.version or "" }}
@@ -29,7 +29,7 @@ inputs:
   uninstall_image:
     type: image
     default: ${{ ucp.image_of_version(inputs.image, state.ucp.version) }}
-    description: The bootstrap image that uninstalls UCP. It must have the installed version
+    description: The bootstrap image that uninstalls UCP. This image must have the version of the installed UCP
   unrecognised:
     type: boolean
     default: false
@@ -61,7 +61,7 @@ preconditions:
   - check: state.backup.readable
     message: "${{ inputs.file }} cannot be read to its end, so it cannot be restored: ${{ state.backup.why }}. Name another file: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: state.backup.kind == "ucp" or (state.backup.kind == "unknown" and inputs.unrecognised)
-    message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file. If the kind of this file is unknown, but you know that it is a backup of UCP: quorate run ucp/restore-from-backup --input file=${{ inputs.file }} --input unrecognised=true"
+    message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file. If quorate could not identify the file, but you know that it is a backup of UCP: quorate run ucp/restore-from-backup --input file=${{ inputs.file }} --input unrecognised=true"
   - check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
@@ -86,7 +86,7 @@ preconditions:
   - check: docker.has_image(state.docker, inputs.node, inputs.image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input image=IMAGE"
   - check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which is needed to uninstall the existing UCP, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input uninstall_image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which uninstalls the existing UCP. quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input uninstall_image=IMAGE"
   - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
     message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead: run docker swarm join-token worker on a manager, and then the printed command on each machine."
   - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
