@@ -103,7 +103,7 @@ static const struct val *yaml(struct arena *a, const char *name, const char *tex
     return v;
 }
 
-/* ---- a runner that follows the test's script; actions without a line in the script run on the simulated state ---- */
+/* ---- a runner that follows the test's script. Other actions run on the simulated state ---- */
 
 struct fake {
     struct runner runner, *world;

@@ -16,8 +16,8 @@ static const char world_add[] =
     "  done = function(state, with, before) return state.demo[with.to] == before.was + with.by and { sum = state.demo[with.to] } or false end,\n"
     "  effect = function(state, with) state.demo[with.to] = state.demo[with.to] + with.by; return { sum = state.demo[with.to] } end,\n"
     "  run = function() end }";
-/* An action with other outcomes: twice (succeeds, and has acted twice), half (fails, but changes the word), never (possible only if z is not 0). `done` cannot
- * find out whether the action has happened. */
+/* An action with three additional outcomes. `twice` succeeds, but acts twice. `half` fails, but changes the word. `never` is possible only if z is not 0.
+ * `done` cannot find out whether the action has happened. */
 static const char world_risk[] =
     "return action { summary = 'Risk', inputs = { to = { type = 'string', required = true } }, changes = { 'demo' }, membership = 'm',\n"
     "  effect = function(state, with) state.demo[with.to] = state.demo[with.to] + 1 end,\n"
@@ -26,7 +26,7 @@ static const char world_risk[] =
     "    half = function(state, with) state.demo.word = 'half' end,\n"
     "    never = function(state, with) if state.demo.z == 0 then return false end state.demo.word = 'never' end },\n"
     "  run = function() end }";
-/* An action that can succeed only if x is 0. Otherwise `effect` returns false, and the changes that it has already made must be discarded. */
+/* An action that can succeed only if x is 0. Otherwise `effect` returns false, and quorate must discard the changes of `effect`. */
 static const char world_once[] =
     "return action { summary = 'Once', changes = { 'demo' }, effect = function(state)\n"
     "  local was = state.demo.x; state.demo.x = 1; if was > 0 then state.demo.word = 'bad' return false end end,\n"

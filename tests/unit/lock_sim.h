@@ -15,7 +15,7 @@ struct sim_engine {
     int removals, removals_by_others;
     long refuses;              /* refuses all requests with this status; 0: none */
     int64_t slow;              /* additional ms for each answer */
-    bool no_leader;            /* like a manager without a leader from API 1.42 on: answers 500 instead of 404 for a missing volume (see io/cluster_lock_ask.c) */
+    bool no_leader;            /* answers 500 for a missing volume, as a manager without a leader does from API 1.42 on (see io/cluster_lock_ask.c) */
     bool plugin_hangs;         /* a request for a missing volume gets no answer, and blocks all requests except the list of volumes for a minute */
     int64_t busy_until;        /* time when the minute of `plugin_hangs` ends */
     char hangs;                /* the requests that get no answer: G for the volume by its name, L for the list of volumes; 0: none */
@@ -30,9 +30,9 @@ struct operator {
     struct cluster_lock *lock;
     int64_t starts;
     int acts;             /* number of changes that this operator will still make */
-    bool left[max_engines]; /* [0] belongs to the name "n1". The lock has reported that this engine still has its volume */
+    bool left[max_engines]; /* by node ("n1" is 0): the lock has reported that the engine still has the volume */
     bool crashes, dead, over, holds, approved, approves;
-    bool cut[max_engines]; /* [0] belongs to the name "n1". The operator cannot reach this node from cut_from to cut_to */
+    bool cut[max_engines]; /* by node ("n1" is 0): the operator cannot reach the node from cut_from to cut_to */
     int64_t cut_from, cut_to;
 };
 
@@ -43,7 +43,7 @@ struct sim {
     size_t n;
     struct sim_engine engines[max_engines];
     size_t names;                  /* number of nodes in the inventory; more than n if several names lead to the same engine */
-    size_t engine_of[max_engines]; /* engine_of[0] belongs to the name "n1". The value is an index in engines */
+    size_t engine_of[max_engines]; /* by node ("n1" is 0): the index of its engine in `engines` */
     struct operator ops[max_operators];
     size_t nops;
     bool quick; /* engines answer at once */
@@ -54,9 +54,9 @@ struct sim {
     struct message *messages;
 };
 
-extern const char *const nowhere[]; /* empty list of nodes, for a resumed run whose journal names no node with its lock */
+extern const char *const nowhere[]; /* an empty list of nodes: according to its journal, the resumed run had no lock on any node */
 
-/* Starts a simulation. The seed decides everything that happens. */
+/* Starts a simulation. The same seed always gives the same simulation. */
 void sim_begin(struct sim *s, unsigned long long seed);
 /* Runs until every operator has finished. */
 void sim_run(struct sim *s);
@@ -69,7 +69,7 @@ void add_operator(struct sim *s, const char *run, bool resume, int64_t starts);
 /* Puts the lock of a run on all engines, as if its process had died. */
 void leave_lock(struct sim *s, const char *run);
 
-/* on_done is a cluster_lock_fn that sets a bool. wait_done waits until it is set, and clears it. */
+/* on_done is a cluster_lock_fn that sets a bool. wait_done waits until the bool is set, and then clears it. */
 void on_done(void *ud);
 void wait_done(struct sim *s, bool *done);
 

@@ -1,4 +1,4 @@
-/* lua_kit.h: shared by the tests of lua/: a sandbox, and a library made from texts. */
+/* lua_kit.h: gives the tests of lua/ a sandbox, and a library whose files are strings. */
 #ifndef TESTS_LUA_KIT_H
 #define TESTS_LUA_KIT_H
 

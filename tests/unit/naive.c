@@ -13,7 +13,7 @@ static void broken(struct instances *p, enum naive_rule rule, int length) {
         *known = length;
 }
 
-/* Continues the search after a change, if it is the next change of the path. */
+/* Continues the search only if the change matches the next change of the path. */
 static bool follow_path(struct instances *p, struct now s, bool changed) {
     const struct naive_change *next = &p->path->changes[s.at];
     if (changed && (s.at == p->path->nchanges || next->step != p->by || memcmp(&next->w, &s.w, sizeof s.w) != 0))
@@ -38,7 +38,7 @@ static bool happened(struct instances *p, const struct now *from, struct now s, 
     return ++p->ret->leaves <= p->most;
 }
 
-/* Continues the search after an action or a wait has ended with `end`. ok: this is the planned end. */
+/* Continues the search after an action or a wait has ended with `end`. ok: `end` is the outcome that the plan predicts. */
 static bool ends_so(struct instances *p, const struct now *from, const struct now *s, int item, struct naive_world w, enum end end, bool ok) {
     if (p->calm && !ok)
         return true;
@@ -64,7 +64,7 @@ static bool no_answer(struct instances *p, const struct now *from, const struct 
         end = w.n[st->to] == s->item[item].was + s->item[item].by ? END_OK : END_FAILED;
     if (st->kind == NAIVE_ONCE)
         end = w.n[NAIVE_X] == 1 ? END_OK : END_FAILED;
-    /* A run can ask `done` after a parallel action has changed the same number. The exploration asks at once. */
+    /* A run can call `done` after a parallel action has changed the same number. The exploration calls `done` at once. */
     if (p->path && end != END_UNKNOWN && !ends_so(p, from, s, item, w, end == END_OK ? END_FAILED : END_OK, false))
         return false;
     return ends_so(p, from, s, item, w, end, false);

@@ -1,6 +1,6 @@
-/* naive.h: finds all possible runs of a small plan, by simple recursion. The tests compare the result with that of plan/explore.c. This code has its own
- * version of the rules for steps, and never skips a state. The plans use the state and the library of explore_kit.h.
- * Additional definitions: the action demo.join is like demo.add, but changes the membership. The event demo.drift can add 1 to x or y when z is over 1. */
+/* naive.h: finds all possible runs of a small plan, by simple recursion. The tests compare these runs with the result of plan/explore.c. This code has its own
+ * version of the rules for steps, and never skips a state. The plans use the state and the library of explore_kit.h. Additional definitions: the action
+ * demo.join is like demo.add, but changes the membership. The event demo.drift can add 1 to x or y when z is greater than 1. */
 #ifndef TESTS_NAIVE_H
 #define TESTS_NAIVE_H
 
@@ -68,7 +68,7 @@ struct naive_plan {
 
 enum naive_rule { RULE_CAP, RULE_BAD_END, RULE_EVEN };
 struct naive_result {
-    int length[NAIVE_RULES];       /* smallest number of changes that break the rule (always 1 for RULE_EVEN, which is checked at the end); 0: the rule holds */
+    int length[NAIVE_RULES];       /* fewest changes that break the rule, or 0 if the rule holds. A broken RULE_EVEN (checked at the end) has 1 */
     size_t leaves;
 };
 

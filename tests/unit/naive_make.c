@@ -47,7 +47,7 @@ static void gen_effect(struct gen *g, struct naive_step *st, bool items) {
     st->effect_value = gen_value(g, items);
 }
 
-/* The indexes of all steps that must be over before this step begins, as bits. */
+/* The indexes of all steps that must end before this step begins, as bits. */
 static unsigned ancestors(const struct naive_list *l, int place) {
     unsigned all = l->steps[place]->own_needs ? l->steps[place]->needs : place ? 1u << (place - 1) : 0;
     for (int i = 0; i < place; i++)
@@ -56,7 +56,7 @@ static unsigned ancestors(const struct naive_list *l, int place) {
     return all;
 }
 
-/* Whether a later step can always read the output of this step: the step is a command that cannot be skipped, and the run does not continue if it fails. */
+/* Whether a later step can always read the output of this step. The step must be a command that is never skipped, and its failure must stop the run. */
 static bool has_output(const struct naive_step *st) {
     return st->kind == NAIVE_COMMAND && !st->cond.test && !st->unless.test && !st->go_on && !st->nitems && !st->rescue.n;
 }

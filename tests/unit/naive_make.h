@@ -8,11 +8,11 @@
 
 #include <stdint.h>
 
-/* Returns the next random number. */
+/* Returns a pseudo-random number and advances *seed. */
 uint64_t naive_random(uint64_t *seed);
-/* Makes the plan that belongs to this seed. */
+/* The same seed always gives the same plan. */
 void naive_make(struct naive_plan *p, uint64_t seed, int events);
-/* The steps of a runbook that does the same as the plan. */
+/* Returns the plan as the steps of a runbook, in YAML. */
 const char *naive_text(struct arena *a, const struct naive_plan *p);
 
 #endif

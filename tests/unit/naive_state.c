@@ -72,7 +72,7 @@ void naive_fan_ends(struct now *s, int fan, enum end end, bool blocked) {
     s->fan[fan].blocked = blocked;
 }
 
-/* Whether a list is over: all its steps are over, or a first_of needs no further alternative. */
+/* A list has ended when all its steps have ended, or when a first_of needs no further alternative. */
 static bool list_over(const struct instances *p, const struct now *s, int list, enum end *ret) {
     const struct list *l = &p->lists[list];
     bool bad = false, unknown = false;
@@ -93,7 +93,7 @@ static bool list_over(const struct instances *p, const struct now *s, int list, 
     return true;
 }
 
-/* Whether effects predict all that the step changes. */
+/* Whether effects predict every change of the step. */
 static bool is_modelled(const struct naive_step *st) {
     bool all = st->kind != NAIVE_COMMAND || st->effect;
     for (int i = 0; i < st->inside.n; i++) {
@@ -200,7 +200,7 @@ static bool is_act(const struct naive_step *st) {
     return st->kind <= NAIVE_COMMAND;
 }
 
-/* Starts an item. An action only becomes ready. The `unless` is checked when the action begins, which can be later. */
+/* Starts an item. An action only becomes ready here, and can begin later. Its `unless` is checked when it begins. */
 static void item_turn(const struct instances *p, struct now *s, int item) {
     const struct item_of *it = &p->items[item];
     const struct fan_of *f = &p->fans[it->fan];

@@ -34,7 +34,7 @@ struct instances {
 };
 
 enum fan_status { FAN_WAITS, FAN_OPEN, FAN_OVER };
-enum item_status { ITEM_NEW, ITEM_READY, ITEM_ACTING, ITEM_WAITING, ITEM_INSIDE, ITEM_RESCUING, ITEM_OPEN /* whether `verify` holds is not known */,
+enum item_status { ITEM_NEW, ITEM_READY, ITEM_ACTING, ITEM_WAITING, ITEM_INSIDE, ITEM_RESCUING, ITEM_OPEN /* the result of `verify` is not known */,
                    ITEM_SETTLING /* only for `path`: the action has taken effect, but the item has not ended */, ITEM_OVER };
 
 struct now {
@@ -53,7 +53,8 @@ struct now {
     } item[NAIVE_ITEMS];
 };
 
-/* Makes all instances of the steps in a list. They are known before the plan runs, because all lists of items are constant. Returns the index of the list, or -1. */
+/* Makes all instances of the steps in a list. The instances are known before the plan runs, because all lists of items are constant. Returns the index of the
+ * list, or -1. */
 int naive_lists(struct instances *p, const struct naive_list *l, int owner, int value, bool first_of);
 int naive_value_of(const struct instances *p, const struct now *s, int item, struct naive_value v);
 /* Evaluates an expression that is not TEST_UNKNOWN. list: the list whose steps it can test. */
@@ -61,12 +62,13 @@ bool naive_holds(const struct instances *p, const struct now *s, int list, struc
 void naive_fan_ends(struct now *s, int fan, enum end end, bool blocked);
 /* Ends an attempt after `verify` was checked. The item can still be retried or rescued. */
 void naive_item_verified(const struct instances *p, struct now *s, int item, enum end end);
-/* Call this when the action of an item, its wait or the list inside it has ended. */
+/* Call this when an item's action, wait or inner list has ended. */
 void naive_item_done(const struct instances *p, struct now *s, int item, enum end end);
 void naive_item_ends(const struct instances *p, struct now *s, int item, enum end end);
 /* Whether another action or wait can begin or end now. */
 bool naive_has_others(const struct instances *p, const struct now *s, int item);
-/* Makes one change that needs no action, wait or event. Returns false if none is left. Sets *ret_ask to a fan whose `if` cannot be evaluated before the run. */
+/* Makes one change that needs no action, wait or event. Returns false if no change is left. Sets *ret_ask to a fan whose `if` cannot be evaluated before the
+ * run. */
 bool naive_follow(const struct instances *p, struct now *s, int *ret_ask);
 
 #endif

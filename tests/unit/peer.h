@@ -14,7 +14,8 @@ struct peer *peer_start(const char *path);
 void peer_stop(struct peer *p);
 /* Requests read so far, without those for /version. */
 int peer_requests(const struct peer *p);
-/* The first words of the last request, such as "POST /v1.41/echo", and its body. After …/count: "an archive" or "something", without the body. */
+/* The first words of the last request, such as "POST /v1.41/echo", and its body. After …/count, the body is not stored, and the text is "an archive" or
+ * "something". */
 const char *peer_last(const struct peer *p);
 const char *peer_last_body(const struct peer *p);
 

@@ -43,12 +43,12 @@ static inline struct loader *kit_loader(struct kit *k) {
     return ld;
 }
 
-/* Returns the text of a runbook x/t. The body has its steps and other keys. */
+/* Returns the text of a runbook x/t. `body` contains the steps and other keys of the runbook. */
 static inline const char *kit_runbook(struct kit *k, const char *body) {
     return arena_printf(k->a, "runbook: x/t\nversion: 1.0.0\ntitle: T\n%s", body);
 }
 
-/* Loads a runbook with this body. Returns NULL if it has errors, which are in k->err, sorted. */
+/* Loads a runbook with this body. Returns NULL if the runbook has errors. The sorted errors are in k->err. */
 static inline const struct runbook *kit_load(struct kit *k, const char *body) {
     kit_file(k, "runbooks/x/t.yaml", kit_runbook(k, body));
     struct loader *ld = kit_loader(k);
@@ -59,7 +59,7 @@ static inline const struct runbook *kit_load(struct kit *k, const char *body) {
     return ok ? rb : NULL;
 }
 
-/* How often the text has these words. */
+/* Counts the occurrences of `words` in the text. */
 static inline int kit_count(const char *text, const char *words) {
     int n = 0;
     for (const char *p = text; (p = strstr(p, words)); p += strlen(words))

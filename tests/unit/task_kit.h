@@ -1,4 +1,4 @@
-/* task_kit.h: shared by the tests of task/: a temporary folder, a test engine, and tasks made from the Lua text of their function. */
+/* task_kit.h: gives the tests of task/ a temporary folder and a test engine, and makes tasks from Lua source text. */
 #ifndef TESTS_TASK_KIT_H
 #define TESTS_TASK_KIT_H
 

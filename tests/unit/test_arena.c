@@ -1,4 +1,4 @@
-/* Arenas: memory is zeroed, aligned and never moved, and is freed all at once. */
+/* An arena returns zeroed, aligned memory at a fixed address, and frees all its memory at once. */
 #include "base/arena.h"
 
 #include <setjmp.h>

@@ -19,7 +19,7 @@ struct person {
     const char *const *answers; /* ended by NULL */
     struct loop_fd *watch;
     char text[4096];
-    size_t len, read; /* read: all questions before this index of the text are answered */
+    size_t len, read; /* read: the test has answered all questions before this offset in the text */
     bool over, yes;
     char how[64];
 };

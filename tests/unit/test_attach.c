@@ -1,4 +1,4 @@
-/* Tests the output streams of a container: both at the same time, in pieces of any size, cut off, refused, and far larger than memory. */
+/* Tests the two output streams of a container. They can arrive together, in pieces of any size. They can be cut off, refused, or far larger than memory. */
 #include "base/sha256.h"
 #include "io/attach.h"
 #include "skip_time.h"
@@ -368,8 +368,8 @@ static void a_container_that_does_not_start_is_reported_with_the_reason(void **s
     assert_false(b->started);
 }
 
-/* After the engine has reported the end of the container, the client waits for 3 s without output. Skips this time. If the client reads
- * the answer only after the skip, it waits for 3 s of real time. */
+/* After the engine has reported the end of the container, the client waits for 3 s without output. This function skips these 3 s. If the client reads the
+ * answer only after the skip, it waits for 3 s of real time. */
 static void skip_quiet_time(struct bench *b, atomic_bool *answered) {
     while (!atomic_load(answered))
         turn_briefly(b->loop);

@@ -78,7 +78,7 @@ static void text_beyond_the_limit_is_dropped(void **state) {
     buf_adds(&b, "cde");
     assert_true(b.over);
     assert_string_equal(b.data, "ab");
-    buf_addc(&b, 'x'); /* this character would fit, but earlier text is already missing */
+    buf_addc(&b, 'x'); /* this character would fit, but the buffer has already dropped earlier text */
     buf_printf(&b, "%d", 1);
     buf_addrep(&b, 'x', 1);
     assert_string_equal(b.data, "ab");

@@ -51,7 +51,7 @@ static const char *text_of(const struct changes *c, const struct val *observed) 
     return compare_text(arena, &r);
 }
 
-/* The text about a prediction (the change from `before` to `after`) and an observation. */
+/* Checks the text that compares `observed` with the predicted change from `before` to `after`. */
 static void assert_told(const char *before, const char *after, const char *observed, const char *text) {
     struct changes c = changed(NULL, before, after);
     assert_string_equal(text_of(&c, yaml(observed)), text);

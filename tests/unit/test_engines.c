@@ -216,7 +216,7 @@ static void one_answer_to_version_or_ping_is_enough(void **state) {
         {{.api_version = "1.60", .version_status = 403}, NULL, 0, "GET /v1.51/request "},
         {{.api_version = "1.60", .version_closes = true}, NULL, 0, "GET /v1.51/request "},
         {{.api_version = "1.60", .version_hangs = true}, wire_looks, 2, "GET /v1.51/request "},
-        {{.api_version = NULL}, NULL, 0, "GET /request "}, /* if the API version is unknown, the path of the request has none */
+        {{.api_version = NULL}, NULL, 0, "GET /request "}, /* if the API version is unknown, the path of the request has no version */
     };
     struct bench *b = *state;
     struct call c = {0};
@@ -386,7 +386,7 @@ static void a_lost_endpoint_is_replaced_during_the_call(void **state) {
     call(b, &c, "n", "/hello", 0);
     assert_ok(&c, "hello");
     assert_int_equal(wire_requests(b->unix_socket), 1);
-    w = wire_start(&(struct wire_spec){.path = path}); /* quorate keeps the second endpoint while it works, and does not try the first */
+    w = wire_start(&(struct wire_spec){.path = path}); /* quorate keeps the second endpoint while it works, and does not try the first endpoint */
     call(b, &c, "n", "/hello", 0);
     assert_int_equal(wire_requests(b->unix_socket), 2);
     wire_stop(w);

@@ -235,7 +235,7 @@ static void visible_text_keeps_letters_and_escapes_control_characters(void **sta
         {"a\tb", "a b"},
         {"\xc2\x85", "\\x85"},                     /* a control character of two bytes */
         {"\xe2\x80\x8b\xef\xbb\xbf", "\\u200b\\ufeff"},
-        {"\xd8\x9c\xe2\x81\xa6", "\\u061c\\u2066"}, /* change the writing direction */
+        {"\xd8\x9c\xe2\x81\xa6", "\\u061c\\u2066"}, /* characters that change the writing direction */
         {"\xc0\x80\xed\xa0\x80", "\\xc0\\x80\\xed\\xa0\\x80"}, /* overlong, surrogate */
         {"\xf5\x80\x80\x80", "\\xf5\\x80\\x80\\x80"},
         {"\xe2\x82", "\\xe2\\x82"},                 /* cut off */

@@ -414,7 +414,7 @@ static void a_member_that_does_not_answer_in_time_is_skipped(void **state) {
     const int64_t since = loop_now(lab->loop);
     append(lab, s, "frozen", "{\"n\":1}");
     assert_string_equal(lab->message, "");
-    assert_in_range(loop_now(lab->loop) - since, 0, 15000); /* a member has 2 s to answer; with 30 s, the run would lose its lease */
+    assert_in_range(loop_now(lab->loop) - since, 0, 15000); /* a member has 2 s to answer. With a timeout of 30 s, the run would lose its lease */
     assert_non_null(strstr(lab->notes, "skipped the journal's etcd member "));
     append(lab, s, "frozen", "{\"n\":2}");
     etcd_kit_freeze(kit, 0, false);

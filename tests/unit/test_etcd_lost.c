@@ -28,14 +28,14 @@ enum loss { PASS, LOSE_REQUEST, LOSE_ANSWER };
 struct proxy {
     pthread_t thread;
     int listener, port, upstream;
-    atomic_uint pattern; /* an enum loss for each of the next transactions, in two bits each */
+    atomic_uint pattern; /* two bits (an `enum loss`) for each of the next transactions */
     atomic_int changes;  /* transactions that have reached etcd */
     atomic_bool slow;    /* a long answer takes longer than the timeout of the first request */
     atomic_int paused;   /* number of long answers so far, if `slow` is set */
 };
 
 /* Sends an answer to the client. If `slow` is set, the first long answer stops in the middle until the client times out. Later long answers take 3 s more. The
- * socket buffers are smaller than the first half, so the client has already read a part of the answer. Returns false if the client has closed the
+ * socket buffers are smaller than half of the answer, so the client has read a part of it before the timeout. Returns false if the client has closed the
  * connection. */
 static bool pass_on(struct proxy *p, int client, const char *data, size_t len, size_t *sent) {
     enum { piece = 16 << 10, middle = 1 << 20 };
@@ -204,7 +204,7 @@ static void an_append_with_a_lost_answer_takes_effect_once(void **state) {
     const int before = atomic_load(&proxy.changes);
     lose(LOSE_ANSWER);
     append(lab, "answer", 1);
-    assert_int_equal(atomic_load(&proxy.changes), before + 2); /* the last append was sent twice, and the second answer showed that the first request was successful */
+    assert_int_equal(atomic_load(&proxy.changes), before + 2); /* quorate sent the last append twice. The second answer confirmed the first request */
     lose(LOSE_ANSWER | LOSE_ANSWER << 2 | LOSE_ANSWER << 4);
     append(lab, "answer", 2);
     append(lab, "answer", 3);

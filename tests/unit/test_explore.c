@@ -1,4 +1,4 @@
-/* Exploration tries the possible runs of a plan, up to its limits, and reports each broken rule with the fewest changes that break it. */
+/* Exploration tries the possible runs of a plan, up to its limits. For each broken rule, it reports the shortest sequence of changes. */
 #include "explore_kit.h"
 
 #include <stdio.h>
@@ -61,7 +61,7 @@ static void an_action_with_an_unknown_outcome_is_checked_before_a_retry(void **s
 
 static void items_that_never_begin_do_not_end_their_step_a_second_time(void **state) {
     struct kit *k = *state;
-    /* One item fails while another waits for its second attempt. The third then never begins. */
+    /* One item fails while another item waits for its second attempt. The third item then never begins. */
     assert_string_equal(verdict(k, "  - { id: a, needs: [], try_each: [x, y], uses: demo.add, with: { to: \"${{ item }}\", by: 2 } }\n"
                                    "  - { id: b, needs: [], for_each: [p, q, r], parallel: 3, retry: { attempts: 2, delay: 30s },\n"
                                    "      command: [check, \"${{ item }}\"] }\n"

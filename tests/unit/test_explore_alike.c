@@ -1,5 +1,5 @@
 /* If several choices of an event are equivalent, exploration tries only the first choice, the last choice, and the choices that the plan names. For shipped
- * runbooks, the verdict must be the same as if it tried all choices. */
+ * runbooks, the verdict must be the same as with all choices. */
 #include "explore_kit.h"
 
 #include "cmd/cmd.h"

@@ -112,7 +112,8 @@ static void watch(struct screen *s, const struct event *e, const struct run *r) 
 
 /* ---- one rehearsal ---- */
 
-/* Lets some actions fail or give no answer, some waits time out, and p->events events happen. An event that is impossible when its step begins does not happen. */
+/* Injects failures and lost answers into actions, and timeouts into waits. Also injects p->events events. An event happens only if it is possible when its step
+ * begins. */
 static struct injections *disturb(struct arena *a, const struct naive_plan *p, const struct runbook *rb, struct library *lib, uint64_t seed, struct err *err) {
     static const char *const ends[] = {"failed", "lost", "lost-before", "half", "twice", "never"};
     struct injections *l = injections_new(a);

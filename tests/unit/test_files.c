@@ -213,7 +213,7 @@ static void an_unreadable_folder_is_reported(void **state) {
     put(t, "a.lua", "x");
     struct rlimit before;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
-    const int next = dup(0); /* leave a single descriptor, for the outer folder. Permissions would not stop root from reading the inner folder */
+    const int next = dup(0); /* only the outer folder gets a descriptor. Permissions would not stop root from reading the inner folder */
     close(next);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){.rlim_cur = (rlim_t)next + 1, .rlim_max = before.rlim_max}), 0);
     const bool ok = add(t, "");

@@ -1,4 +1,4 @@
-/* Steps that try something else after a failure: first_of, try_each and rescue. The tests run in virtual time. */
+/* Steps with a fallback after a failure: first_of, try_each and rescue. The tests run in virtual time. */
 #include "bench.h"
 
 #include <setjmp.h>

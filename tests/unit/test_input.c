@@ -4,7 +4,7 @@
 #include "base/redact.h"
 #include "runbook/load.h"
 
-/* Converts a text from the command line, or, if it begins with '=', a YAML value. Returns the result as JSON, or "" with the error in k->err. */
+/* Converts a text from the command line. A text that begins with '=' is a YAML value. Returns the result as JSON, or "" with the error in k->err. */
 static const char *convert(struct kit *k, struct input in, const struct site *site, const char *text) {
     const struct val *given = val_str(k->a, text), *ret = NULL;
     if (!strcmp(text, "=null"))
@@ -56,7 +56,7 @@ static void each_type_accepts_its_own_texts(void **state) {
         const char *got = convert(k, (struct input){.type = cases[i].type}, NULL, cases[i].text);
         if (strcmp(got, cases[i].json))
             fail_msg("%s '%s': %s instead of %s\n%s", cases[i].type, cases[i].text, got, cases[i].json, kit_errors(k));
-        assert_int_equal(k->err->nerrors != 0, !*cases[i].json); /* a refused value has an error, an accepted one has none */
+        assert_int_equal(k->err->nerrors != 0, !*cases[i].json); /* there is an error exactly if the value is refused */
         k->err = err_new(k->a);
     }
 }
@@ -278,7 +278,7 @@ static void names_of_inputs_must_be_usable_in_expressions(void **state) {
     assert_has(text, "'end' cannot be the name of an input");
     assert_has(text, "it is a keyword of Lua");
     assert_null(strstr(text, "_ok' cannot"));
-    assert_null(strstr(text, "'return'")); /* an id can be a word of Lua, because a path such as return[node2].leave is not an expression */
+    assert_null(strstr(text, "'return'")); /* an ID can be a Lua keyword, because a path such as return[node2].leave is not an expression */
 }
 
 int main(void) {

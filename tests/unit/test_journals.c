@@ -1,5 +1,5 @@
-/* Reads journals of released formats and versions. Every record must be accepted, and every run must give the same facts as in the released version. The
- * runbooks are those of the release, and the library is the current one. */
+/* Reads journals of released formats and versions. Every record must be accepted, and every run must give the same facts as in the released version. The test
+ * uses the runbooks of the release with the current library. */
 #include "lua_kit.h"
 
 #include "runbook/load.h"
@@ -255,7 +255,7 @@ static void runs_of_released_versions_give_the_same_facts(void **state) {
         buf_done(&re.found);
         assert_true(re.n >= c->min_runs);
         assert_true(!re.facts || val_len(re.facts) == (size_t)re.n);
-        /* at least one run has no end, and at least one has each of the exit statuses 0, 1 and 5 */
+        /* the runs include an unfinished run, and runs with the exit statuses 0, 1 and 5 */
         assert_true(re.seen[0] && re.seen[1] && re.seen[2] && re.seen[6]);
     }
 }

@@ -346,7 +346,7 @@ static void shipped_files_use_shipped_definitions(void **state) {
                                           "stdlib/swarm/ready.lua", "return func(function() return \"site\" end)",
                                           "stdlib/swarm/split.lua", "return action { run = function() end }",
                                           "stdlib/swarm/mine.lua", "return func(function() return swarm.ready() .. \" \" .. swarm.found() .. \" \" .. swarm.ask() end)", NULL});
-    /* The runbook that names an action decides which definition the name means. */
+    /* quorate resolves the name of an action according to the runbook that uses the name. */
     const struct source *shipped = files_read(k->files, "runbooks/r.yaml", k->err), *other = source_new(k->a, "runbooks/r.yaml", "uses: swarm.leave", 17);
     const struct def *d = library_get(k->lib, "swarm.leave", DEF_ACTION, mark_at(shipped, 6, 11), k->err);
     assert_true(d && !d->own);
@@ -356,11 +356,11 @@ static void shipped_files_use_shipped_definitions(void **state) {
     assert_ptr_equal(d, library_get(k->lib, "swarm.leave", DEF_ACTION, mark_none(), k->err));
     assert_int_equal(k->err->nwarnings, 1);
     assert_has(kit_errors(k), "runbooks/r.yaml:1:7: warning: swarm/leave.lua replaces the swarm.leave that quorate contains");
-    /* The calling file decides which function a name means. An old name always means the shipped definition. */
+    /* quorate resolves the name of a function according to the calling file. An old name always means the shipped definition. */
     assert_string_equal(kit_eval(k, NULL, "swarm.mine()"), "\"site ours ours\"");
     assert_string_equal(kit_eval(k, NULL, "swarm.call_mine()"), "error");
     assert_has(kit_errors(k), "'swarm.mine' is defined in the site's library, which shipped files do not use");
-    /* In an expression, the runbook decides which function a name means. */
+    /* In an expression, quorate resolves the name according to the runbook. */
     const struct mark places[] = {mark_none(), mark_at(shipped, 6, 11), mark_at(other, 6, 11)};
     for (size_t i = 0; i < 3; i++) {
         struct expr *e;

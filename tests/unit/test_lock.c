@@ -160,7 +160,7 @@ static bool is_told_left(const struct sim *s, const struct operator *op, size_t 
     return false;
 }
 
-/* Each living operator must know which engines still have its volume. This is certain only if no request arrives after its timeout. */
+/* Each operator that has not crashed must know which engines still have its volume. The operator can know this only if no request arrives after its timeout. */
 static void all_left_is_known(struct sim *s) {
     const int64_t until = loop_now(s->loop) + 60000;
     while (loop_now(s->loop) < until && loop_once(s->loop)) {
@@ -385,7 +385,7 @@ static void over_http_one_of_two_runs_gets_the_lock_and_releases_it(void **state
         for (size_t i = 0; i < over_http; i++)
             assert_int_equal(cluster_lock_answers(look, &n)[i].seen, LOCK_FREE);
     }
-    fake_engine_stop(fakes[2]); /* one dead engine leaves a majority, and two leave a minority */
+    fake_engine_stop(fakes[2]); /* with one dead engine, a majority answers. With two, only a minority answers */
     for (int k = 0; k < 2; k++) {
         bool done = false;
         struct cluster_lock *one = http_locker(a, l, e, "a");

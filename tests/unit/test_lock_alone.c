@@ -22,7 +22,7 @@ static void run_for(struct sim *s, int64_t ms) {
     }
 }
 
-/* Adds an operator that does nothing by itself, and returns its cluster_lock. held: the operator resumes a run that had the lock on these nodes. */
+/* Adds an operator that never starts, and returns its cluster_lock for the test to use. held: the operator resumes a run that had the lock on these nodes. */
 static struct cluster_lock *add_idle(struct sim *s, const char *run, const char *const *held) {
     add_operator(s, run, held != NULL, 100 * 3600 * 1000);
     struct operator *op = &s->ops[s->nops - 1];
@@ -67,7 +67,7 @@ static void an_operator_who_reaches_a_single_engine_still_notices_that_the_lock_
         cut_off(&s, 0, 1, 3600 * 1000);
         cut_off(&s, 0, 2, 3600 * 1000);
         run_for(&s, 10000);
-        assert_null(cluster_lock_lost(first)); /* silent engines count as if they still have the lock */
+        assert_null(cluster_lock_lost(first)); /* quorate assumes that silent engines still have the lock */
         if (!resumes)
             break_now(&s, add_idle(&s, "", NULL), "a");
         struct cluster_lock *second = add_idle(&s, resumes ? "a" : "b", resumes ? nowhere : NULL);

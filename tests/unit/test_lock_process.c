@@ -1,4 +1,4 @@
-/* Tests whether a lock's process is alive. quorate may report it as dead only if this is certain, because operators then remove the lock. */
+/* Tests whether a lock's process is alive. Operators remove the lock of a dead process. So quorate must be certain before it reports a process as dead. */
 #include "cmd/lock.h"
 
 #include <setjmp.h>
@@ -15,7 +15,7 @@
 
 static const char *program; /* path of this program */
 
-/* Starts a copy of this program. The copy prints the process that its lock would name, and waits. */
+/* Starts a copy of this program. The copy prints its process identity, as a lock would store it, and waits. */
 static pid_t start_copy(struct arena *a, const char *path, const char **ret_process) {
     char text[200] = "";
     int said[2];

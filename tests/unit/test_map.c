@@ -1,4 +1,4 @@
-/* Maps keep the order of insertion, and suggest the nearest name for a misspelt one. */
+/* Maps keep the order of insertion, and suggest the nearest name for a misspelt name. */
 #include "base/map.h"
 
 #include <setjmp.h>

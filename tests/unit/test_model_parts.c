@@ -1,4 +1,4 @@
-/* Branches of states. A branch copies a table of the state only when an effect changes it, and keeps the results for parts that stay the same. */
+/* Branches of states. A branch copies a table of the state only when an effect changes the table. Results for unchanged parts are reused. */
 #include "lua_kit.h"
 
 #include "base/table.h"
@@ -82,7 +82,7 @@ static void a_branch_gives_the_same_result_as_a_clone(void **state) {
     model_free(from);
 }
 
-/* Random reads, assignments, removals and moves of tables. Each state is the original of the next branch. */
+/* Random reads, assignments, removals and moves of tables. Each new branch starts from the previous state. */
 static void random_effects_give_the_same_result_on_a_branch_and_on_a_clone(void **state) {
     struct kit *k = *state;
     kit_file(k, "stdlib/swarm/any.lua",

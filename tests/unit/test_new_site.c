@@ -72,7 +72,7 @@ static void new_endpoints_have_the_form_of_the_given_endpoint(void **state) {
     }
 }
 
-/* From this machine, loopback, unspecified and link-local addresses do not lead to the machine that has reported them. */
+/* quorate cannot reach another machine at a loopback, unspecified or link-local address. */
 static void addresses_that_other_machines_cannot_use_are_left_out(void **state) {
     struct kit *k = *state;
     static const char *const addresses[] = {"127.0.0.1", "127.0.1.1:2377", "0.0.0.0", "0.0.0.0:2377", "::1", "[::]:2377", "169.254.1.1", "fe80::1", "localhost", "", "a b", "10.0.0.2\\u001b[5m", "-oProxyCommand=x", "fe80::1%eth0"};
@@ -88,8 +88,8 @@ static void addresses_that_other_machines_cannot_use_are_left_out(void **state) 
     }
 }
 
-/* A machine that has joined again has an old record. Only the same address proves that the record belongs to this machine, because a host name can
- * wrongly lead to another machine. */
+/* A machine that has joined again has an old record. Only a matching address proves that the record belongs to this machine. A host name can resolve to the
+ * wrong machine. */
 static void only_old_records_of_the_same_machine_are_left_out(void **state) {
     struct kit *k = *state;
     struct machines *all = none(k);

@@ -120,7 +120,7 @@ static void items_that_are_known_only_during_the_run_are_marked_as_unknown(void 
     assert_string_equal(lines(k, p), "a run assumed\nb[?] maybe unknown\n");
     assert_has(p->lines[1].why, "not known yet: a.outputs.value");
     assert_true(plan_has_unknown(p->lines[1].with));
-    assert_int_equal(val_get_int(val_get(p->after, "demo"), "n", 0), 1); /* the plan predicts no change for a step that is possibly skipped */
+    assert_int_equal(val_get_int(val_get(p->after, "demo"), "n", 0), 1); /* the plan predicts no change for a step that may be skipped */
 }
 
 static void a_for_each_value_that_is_not_a_list_is_an_error(void **state) {

@@ -286,7 +286,7 @@ static void lines_are_reported_one_by_one_and_the_last_needs_no_line_end(void **
 
 /* ---- timeouts: SIGTERM, then SIGKILL after a grace period ---- */
 
-enum { long_grace = 60000 }; /* in ms. A command that ends earlier was ended by SIGTERM, not by SIGKILL */
+enum { long_grace = 60000 }; /* in ms. If a command ends within this time, SIGTERM has ended it, not SIGKILL */
 
 static void a_timeout_ends_the_command_with_its_whole_process_group(void **state) {
     struct bench *b = *state;
@@ -309,8 +309,8 @@ static void stand_still_until_it_has_ended(void *ud, bool is_err, const char *li
     skip_seconds(100);
 }
 
-/* quorate itself can be stopped, for example by Ctrl-Z, by a blocked terminal, or while the machine sleeps. When it continues, the deadline has
- * passed, but the command had ended before the deadline. */
+/* quorate itself can be stopped, for example by Ctrl-Z, by a blocked terminal, or while the machine sleeps. When quorate continues, the deadline has passed,
+ * although the command ended in time. */
 static void a_command_that_has_ended_while_quorate_was_stopped_has_not_timed_out(void **state) {
     struct bench *b = *state;
     sh(b, "echo begun; sleep 0.1; echo fine", (struct process_spec){.timeout_ms = 60000, .line = stand_still_until_it_has_ended});
@@ -377,7 +377,7 @@ static void a_background_process_does_not_block_the_end_of_the_command(void **st
     assert_int_equal(b->r.exit_status, 0);
     assert_false(b->r.timed_out);
     assert_true(b->took < long_grace);
-    assert_false(gone(b->seen)); /* a process in the background is left alone */
+    assert_false(gone(b->seen)); /* quorate does not kill a background process */
     kill(b->seen, SIGKILL);
 }
 

@@ -1,4 +1,4 @@
-/* The cluster changes while a question is open or a long step runs. */
+/* Tests changes of the cluster that happen while a question is open or a long step runs. */
 #include "bench.h"
 
 #include <setjmp.h>

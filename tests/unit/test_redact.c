@@ -79,8 +79,8 @@ static void secrets_are_found_in_every_encoding(void **state) {
         {"YWRtaW46cMOkc3Mgdyjvcmqn", "YWRtaW46cMOkc3Mgdyjvcmqn"},                          /* not the secret */
         {"Authorization: Basic YWRtaW46cMOkc3MgdyJvcmQnJDwmPlw=", "Authorization: Basic YWRtaW46***"}, /* base64 of admin:SECRET */
         {"?p=p%C3%A4ss%20w%22ord%27%24%3C%26%3E%5C&x", "?p=***&x"},                        /* URL, all special characters */
-        {"?p=p%c3%a4ss+w%22ord'$%3c&%3e%5c", "?p=***"},                                    /* HTML form, some special characters */
-        {"%70%C3%A4%73%73%20%77%22%6F%72%64%27%24%3C%26%3E%5C", "***"},                    /* URL, letters are escaped, too */
+        {"?p=p%c3%a4ss+w%22ord'$%3c&%3e%5c", "?p=***"},                                    /* HTML form with only some special characters escaped */
+        {"%70%C3%A4%73%73%20%77%22%6F%72%64%27%24%3C%26%3E%5C", "***"},                    /* URL in which even the letters are escaped */
         {"%2570%25C3%25A4ss%2520w%2522ord%2527%2524%253C%2526%253E%255C", "***"},          /* URL, encoded twice */
         {"{\"p\":\"p\xc3\xa4ss w\\\"ord'$<&>\\\\\"}", "{\"p\":\"***\"}"},                  /* JSON */
         {"{\"p\":\"p\\u00e4ss w\\\"ord'$\\u003c\\u0026\\u003e\\\\\"}", "{\"p\":\"***\"}"}, /* JSON as Go writes it */

@@ -278,7 +278,8 @@ static void a_repeated_wait_reports_only_its_own_waiting_time(void **state) {
     assert_status(&b, 1);
     assert_true(before(b.text, "step.ended w failed", "step.ended a ok")); /* step a takes longer than step w */
     assert_count(&b, "step.started w", 2);
-    assert_int_equal(count_lines(b.said, "waited 1s, but this did not become true"), 2 * 2); /* both processes report this for the wait and the step */
+    /* each process reports the timeout twice: for the wait and for the step */
+    assert_int_equal(count_lines(b.said, "waited 1s, but this did not become true"), 2 * 2);
     bench_free(&b);
 }
 
@@ -333,7 +334,7 @@ static void items_of_a_list_that_is_over_cannot_be_skipped(void **state) {
     assert_non_null(strstr(b.text, "--skip a[c]: "));
     bench_free(&b);
     b = (struct bench){.world = WORLD, .runbook = list, .script = "a[a] 1 failed\na[b] 1 unknown\n", .resumes = 1,
-                       .skip = (const char *const[]){"a[b]", "a[c]", "a[b]", NULL}}; /* after a[b] is skipped, the list is over */
+                       .skip = (const char *const[]){"a[b]", "a[c]", "a[b]", NULL}}; /* after a[b] is skipped, the list has ended */
     bench_run(&b);
     assert_status(&b, 1);
     assert_count(&b, "step.ended a[b] skipped", 1);

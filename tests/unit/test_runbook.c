@@ -171,7 +171,7 @@ static void each_error_is_reported_once(void **state) {
         "inputs: { a: { typ: string, type: string } }\nsteps: [ { command: [x, '${{ inputs.a }}'] } ]\n",
         /* an unknown action has unknown outputs */
         "steps: [ { id: a, uses: demo.jion }, { if: steps.a.outputs.id == 1, command: [x] } ]\n",
-        /* a key with a value of the wrong type is not missing */
+        /* a value of the wrong type must not also be reported as a missing key */
         "steps: [ { for_each: 5, parallel: 2, command: [x] } ]\n",
     };
     for (size_t i = 0; i < sizeof bodies / sizeof *bodies; i++) {
@@ -232,7 +232,7 @@ static void errors_in_a_used_runbook_are_reported_once_with_the_step_that_uses_i
     assert_has(text, "while loading the runbook x/leaf, which is used in runbooks/x/t.yaml:4");
 }
 
-/* Each of n files uses the next one twice, so there are 2^n ways through them. */
+/* Each of n files uses the next file twice, so there are 2^n paths through the files. */
 static void many_nested_uses_of_runbooks_are_loaded_quickly(void **state) {
     struct kit *k = *state;
     enum { rungs = 14 };

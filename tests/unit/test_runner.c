@@ -88,8 +88,8 @@ static void a_command_that_ends_by_itself_has_done_its_work_or_failed(void **sta
     }
 }
 
-/* The command may have done its work before it was stopped. If the command counted as failed, `retry` would repeat the work, and `rescue` would assume that the
- * work was not done. */
+/* The command may have done its work before it was stopped. If the command counted as failed, `retry` would repeat the work. `rescue` would wrongly assume that
+ * no work was done. */
 static void a_command_that_was_stopped_has_an_unknown_outcome(void **state) {
     struct lab *lab = *state;
     static const char *const scripts[] = {"echo begun; exec sleep 1000", "trap 'exit 0' TERM; echo begun; while :; do :; done",

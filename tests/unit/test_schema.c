@@ -1,4 +1,4 @@
-/* Tables of fields: the accepted values, and the errors for all others. */
+/* Tables of fields: the accepted values, and the errors for invalid values. */
 #include "value/json.h"
 #include "value/schema.h"
 #include "value/yaml.h"
@@ -43,7 +43,7 @@ static const struct field thing_fields[] = {
 
 static const struct field_alias aliases[] = {{"when", "if"}, {"qty", "count"}, {0}};
 
-/* All errors about the text, or "". */
+/* Returns all errors in the text, or "". */
 static char *told(const char *yaml) {
     struct arena *a = arena_new();
     struct err *err = err_new(a);

@@ -1,4 +1,4 @@
-/* After a step, a run waits for the predicted change and compares it with the observed one. The tests run in virtual time. */
+/* After a step, a run waits for the predicted change and compares it with the observed change. The tests run in virtual time. */
 #include "bench.h"
 
 #include <setjmp.h>
@@ -65,7 +65,7 @@ static void a_step_fails_after_its_settling_time_if_no_change_appears(void **sta
     bench_free(&b);
 }
 
-/* A failed step could be repeated, although its change can still appear. */
+/* If the step counted as failed, quorate could repeat it while its first change is still pending. */
 static void a_step_has_an_unknown_outcome_while_its_change_is_pending(void **state) {
     (void)state;
     static const char *const outcomes[] = {"a:silent", "a:half"};

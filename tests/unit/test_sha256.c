@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-/* Digests of the first n bytes of 0 1 2 … 249 250 0 1 …, as sha256sum prints them. The lengths are around the borders of blocks. */
+/* Digests of the first n bytes of 0 1 2 … 249 250 0 1 …, as sha256sum prints them. The lengths are near block boundaries. */
 static const struct {
     size_t n;
     const char *hex;

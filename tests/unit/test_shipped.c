@@ -31,7 +31,7 @@ static const struct runbook *load(struct shipped *s, size_t i) {
     return rb;
 }
 
-/* How often the text has inputs.NAME. */
+/* Counts the occurrences of inputs.NAME in the text. */
 static int uses_of(const char *text, const char *name) {
     static const char prefix[] = "inputs.";
     const size_t len = strlen(name);
@@ -72,7 +72,7 @@ static int handed_on(const struct runbook *rb, const char *name) {
     return n;
 }
 
-/* If a runbook only forwards an input, it must forward that input to every used runbook that declares the same name. */
+/* If a runbook only forwards an input, then every called runbook with an input of the same name must receive it. */
 static void inputs_are_passed_to_all_used_runbooks_that_have_them(void **state) {
     struct shipped s = shipped_open(*state);
     int handed = 0;

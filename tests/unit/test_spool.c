@@ -1,4 +1,4 @@
-/* The spool keeps records that could not be appended to the journal, in a file that only the owner can read. Later, each record goes to the journal once, in
+/* The spool keeps records that quorate could not append to the journal. Only the owner can read the spool file. Later, each record goes to the journal once, in
  * order. Also tests exported runs. */
 #include "store/run_transfer.h"
 #include "store/spool.h"
@@ -136,8 +136,8 @@ static void a_journal_with_other_records_is_not_changed_and_the_spool_is_kept(vo
     assert_int_equal(access(spool_path(lab->a, "r"), F_OK), 0);
 }
 
-/* While this machine could not reach the journal, another machine has resumed the run. So the journal begins with the same records as the spool, but continues
- * with others. */
+/* While this machine could not reach the journal, another machine has resumed the run. So the journal begins with the same records as the spool, but its later
+ * records differ. */
 static void a_conflict_is_found_in_any_record(void **state) {
     struct lab *lab = *state;
     static const char *const kept[] = {"{\"n\":1}", "{\"n\":2}", "{\"n\":3}"}, *const other[] = {"{\"other\":1}"};

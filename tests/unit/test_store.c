@@ -487,7 +487,7 @@ static void a_folder_that_cannot_be_created_is_reported(void **state) {
     assert_has(open_error(lab), "No such file or directory");
     if (access("/sys/kernel", F_OK))
         return;
-    snprintf(lab->path, sizeof lab->path, "/sys/nothing/journal.db"); /* the reason is the error of mkdir, not of open */
+    snprintf(lab->path, sizeof lab->path, "/sys/nothing/journal.db"); /* the message must give the error of mkdir, not the error of open */
     snprintf(lab->url, sizeof lab->url, "sqlite:%s", lab->path);
     assert_null(strstr(open_error(lab), "No such file or directory"));
 }

@@ -1,5 +1,5 @@
-/* Only one run of a site can be active at a time. The journal ensures this. Most tests run with a journal in SQLite and with one in
- * etcd. Tests of leases run only with etcd. */
+/* The journal allows only one active run of a site at a time. Most tests run with a journal in SQLite and with a journal in etcd. Tests of leases run only with
+ * etcd. */
 #include "etcd_kit.h"
 #include "store/store.h"
 

@@ -133,7 +133,7 @@ static void one_unknown_outcome_makes_the_outcome_of_ctx_all_unknown(void **stat
     assert_int_equal(lab->outcome, TASK_UNKNOWN);
 }
 
-/* The change of that function may have happened, so quorate must not retry or rescue the action as if it had failed. */
+/* A function with an unknown outcome may have made its change. So quorate must not retry or rescue the action as if it had failed. */
 static void an_unknown_outcome_is_kept_if_later_functions_of_ctx_all_succeed_or_fail(void **state) {
     struct lab *lab = *state;
     act(lab, "ctx.all{ a = function() ctx.fail('a', { unknown = true }) end, b = function() end }");
