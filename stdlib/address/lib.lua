@@ -17,8 +17,8 @@ function lib.with_port(host, port)
   return (string.find(host, ":", 1, true) and "[" .. host .. "]" or host) .. ":" .. port
 end
 
--- Splits an IPv6 address into its groups. The text can also be the part before or after "::". An IPv4 address at the end becomes two groups. → nil if a group
--- is not valid
+-- Splits an IPv6 address into its groups. The text can also be the part before or after "::". An IPv4 address at the end becomes two groups. Returns nil if a
+-- group is not valid.
 local function groups(text)
   local r = list{}
   for part in string.gmatch(text, "[^:]+") do

@@ -3,8 +3,8 @@
 --
 -- The timer is a detached shell process on the machine where the start command runs, so it needs neither quorate nor a connection. The name of a file in the
 -- timer's folder is the timer's state: `armed` (the timer runs), `renew.SECONDS` (a renewal that the timer has not seen yet), `fired` (the timer starts the
--- engine) or `removed`. After the file was created, only renames change the state. A rename is atomic, so either the timer starts the engine or quorate removes
--- the timer, but never both. A rename writes no data, so it usually works on a full disk, too.
+-- engine) or `removed`. Each change of the state is a rename of this file. A rename is atomic, so either the timer starts the engine or quorate removes the
+-- timer, but never both. A rename writes no data, so it usually works on a full disk, too.
 
 local address, docker, swarm = library "address", library "docker", library "swarm"
 local lib = {}
@@ -13,8 +13,8 @@ local lib = {}
 -- a dead connection after 15 s (see the options of ssh in interp/io/endpoint.c). So with less than 30 s, the timer could start the engine during a healthy run.
 lib.lease = 30
 -- Seconds until the timer starts the engine, counted from the end of the step that stops the engine. Until the next step, nothing renews the timer. In this
--- time quorate waits up to 60 s until the cluster reports the change (`settle` of swarm.stop_engine), and then observes the cluster again. After later steps,
--- `lib.lease` is enough, because the engine does not have to stay stopped.
+-- time quorate waits up to 60 s until the cluster reports the change (`settle` of swarm.stop_engine), and then observes the cluster again. After the later
+-- steps, the engine does not have to stay stopped, so `lib.lease` is enough.
 lib.lease_after_stop = 90
 local renew_every = 5
 
@@ -22,7 +22,7 @@ local renew_every = 5
 
 -- Arguments: FOLDER ID SECONDS RESTORED COMMAND...
 -- RESTORED is the path of an unpacked swarm folder. quorate replaces the old folder by this folder with two renames. If quorate died after the first rename,
--- the timer does the second rename. A failed start command is repeated, because the engine may still be shutting down.
+-- the timer does the second rename. The timer repeats a failed start command, because the engine may still be shutting down.
 local timer_script = [[
 trap "" HUP
 cd /
@@ -109,7 +109,8 @@ esac
 ]]
 
 -- Arguments: ROOT PID...
--- Prints the PIDs of the engine whose data folder is ROOT. The script prints each engine process that has files open in ROOT, or that is among the arguments.
+-- Prints the PIDs of the engine whose data folder is ROOT. These are the engine processes that have files open in ROOT, and the engine processes with one of
+-- the given PIDs.
 local engine_script = [[
 [ "$(id -u)" = 0 ] || { echo "quorate needs a shell of root to see the files that an engine has open" >&2; exit 1; }
 root=$(cd "$1" && pwd -P) || exit 1
@@ -130,8 +131,8 @@ end
 
 -- ---- commands of the site --------------------------------------------------------------------------------------------------------------
 
--- Replaces {node} in a site's command by the node's name. → the words of the command; true if one of the words contains {node}, because the command then runs
--- on this machine
+-- Replaces {node} in a site's command by the node's name. Returns the words of the command, and whether the command runs on this machine. A command runs on
+-- this machine if it contains {node}.
 function lib.command_words(command, node)
   local words, here = list{}, false
   for i, word in ipairs(command) do
@@ -175,7 +176,7 @@ function lib.processes(ctx, node, root, known)
   return pids
 end
 
--- Whether each URL of an engine failed because its socket refuses connections or does not exist. `why`: the errors, as "URL: error; URL: error".
+-- Whether all URLs of an engine failed because the socket refuses connections or does not exist. `why`: the errors, as "URL: error; URL: error".
 function lib.refused(why)
   local ways, refused = 0, 0
   for way in string.gmatch(string.gsub(string.lower(tostring(why or "")), "; (%l+://)", "\n%1"), "[^\n]+") do
@@ -215,7 +216,7 @@ end
 
 -- ---- effects ------------------------------------------------------------------------------------------------------------------
 
--- The ID and the record of a node, or nil. The label is compared, because the record can lack the node's name if its engine does not answer.
+-- The ID and the record of a node, or nil. The function compares labels, because the record of a node whose engine does not answer can lack the name.
 local function record_of(records, node)
   for id, r in pairs(records) do
     if swarm.label(r, id) == node then return id, r end
@@ -223,8 +224,8 @@ local function record_of(records, node)
   return nil
 end
 
--- The effect of starting an engine. With `restored`, the engine has the state of a backup, whose other managers do not answer. Otherwise, the engine has its
--- old state. `with`: the inputs node, root, locked and restored of swarm.start_engine. → false if the site does not have this engine
+-- The effect of starting an engine. With `restored`, the engine has the state of a backup, and the other managers in this state do not answer. Otherwise, the
+-- engine has its old state. `with`: the inputs node, root, locked and restored of swarm.start_engine. → false if the site does not have this engine
 function lib.started(state, with)
   local s = state.swarm
   local e = s.engines[with.node]
@@ -261,7 +262,7 @@ function lib.started(state, with)
     e.error = "The swarm does not have a leader."
     m.reachability, m.leader = "unknown", nil
     if s.cluster.autolock == "unknown" then s.cluster.autolock = "off" end
-    -- An engine that starts without a quorum is pending, and a new cluster can still be forced there (seen on Docker Engine 20.10.24).
+    -- An engine that starts without a quorum is pending, but it can still force a new cluster (seen on Docker Engine 20.10.24).
     e.key_locked, e.local_state = false, "pending"
   end
   return true
@@ -271,7 +272,7 @@ end
 
 local function safe(text) return (string.gsub(tostring(text), "[^%w._-]", "_")) end
 
--- The folder into which a run unpacks a swarm folder, beside the folder in use.
+-- The path at which a run unpacks a backup. This path is next to the current swarm folder.
 function lib.unpacked(ctx, root) return root .. "/swarm.quorate-" .. safe(ctx.run.id) end
 
 local function ask_timer(ctx, timer, what, ...)
@@ -290,12 +291,12 @@ function lib.set_timer(ctx, node, root, start)
   if timer.on then state, why = lib.renew(ctx, timer, lib.lease) end
   if state == "armed" then return timer end
   lib.remove_timer(ctx, timer)
-  return nil, state and "the timer does not run. KillUserProcesses in logind.conf can be the reason" or why
+  return nil, state and "the timer does not run. Check whether KillUserProcesses is set in logind.conf" or why
 end
 
 -- Finds and renews the timer that an earlier step has set for the node. `start`: the start command, which determines where the timer runs. Without `start`, the
--- function looks on the node and on this machine, so the node needs a shell. → the timer and its state: armed, fired (it has started the engine) or dead; nil
--- and "none" if there is no timer; nil, nil and the reason if quorate cannot find out
+-- function looks on the node and on this machine, so the node needs a shell. Returns the timer and its state: armed, fired (it has started the engine) or dead.
+-- Returns nil and "none" if there is no timer. Returns nil, nil and the reason if quorate cannot read the state.
 function lib.find_timer(ctx, node, start)
   local places = list{ "node", "here" }
   if start then
@@ -320,7 +321,7 @@ function lib.check_timer(ctx, node)
   return timer
 end
 
--- Renews the timer, which then starts the engine after `seconds`. → the state of the timer; nil and the reason if it is not known
+-- Renews the timer, which then starts the engine after `seconds`. → the timer's state; nil and the reason if the state is not known
 function lib.renew(ctx, timer, seconds) return ask_timer(ctx, timer, "renew", tostring(seconds)) end
 
 -- Removes the timer. → "none", or "fired" if the timer had started the engine already; nil and the reason if the timer's state is not known
@@ -351,7 +352,7 @@ end
 -- ---- replacing a swarm folder ------------------------------------------------------------------------------------------------------------
 
 -- Unpacks the swarm folder of a backup beside the current swarm folder. After the engine has stopped, quorate then only has to rename the folders. The new
--- folder gets its final name when it is complete. → nil, or why it failed
+-- folder gets its final name when it is complete. → nil, or an error message
 function lib.unpack(ctx, node, file, root)
   if root == "" then return node .. ": the data folder of its engine (DockerRootDir) is not known" end
   local a = docker.read_archive(ctx, file)
@@ -375,7 +376,7 @@ function lib.unpack(ctx, node, file, root)
 end
 
 -- Arguments: ROOT UNPACKED
--- Prints the new path of the old folder. The script can be repeated. If the second rename fails, the script puts the old folder back.
+-- Prints the new path of the old folder. It is safe to run the script again. If the second rename fails, the script puts the old folder back.
 local exchange_script = [[
 root=$1 new=$2 aside=$2.before
 if [ -d "$new" ]; then
@@ -424,7 +425,7 @@ function lib.attests(state, with)
   return r
 end
 
--- The effect of replacing the folder, which needs a stopped engine.
+-- The effect of replacing the swarm folder. The engine must be stopped.
 function lib.after_exchange(state, with)
   local e = state.swarm.engines[with.node]
   return e ~= nil and not e.answers and { aside = "" }

@@ -5,21 +5,21 @@ local functions = {}
 
 local names_text = library "text".names
 
--- The engine name that people use to choose the swarm of this leader. This is the leader's name in the site. If the leader is not in the site, it is the name
--- of a manager that reports this leader.
+-- The value of the input `keep` that selects the swarm of this leader. The value is the leader's name in the site. If the leader is not in the site, the value
+-- is the name of a manager that reports this leader.
 local function chosen_by(s, id)
   local _, name = swarm_lib.engine_of(s, id)
   return name or lib.named_by(s, id)[1]
 end
 
--- The other swarm of the two, as the ID of its leader; nil if there are not exactly two swarms.
+-- The ID of the other swarm's leader; nil if there are not exactly two swarms.
 local function opposite(s, id)
   local ids = lib.leaders(s)
   if #ids ~= 2 then return nil end
   return ids[1] == id and ids[2] or ids[1]
 end
 
--- The swarm to discard: the ID of its leader, and its parts. nil if it is not known.
+-- Returns the leader's ID and the state of the swarm to discard, or nil if this swarm is not known.
 local function given_up(s, keep)
   local id = keep and lib.home(s, keep)
   local other = id and opposite(s, id)
@@ -70,7 +70,7 @@ functions.other = func {
 }
 
 functions.default_keep = func {
-  summary = "default_keep(swarm) → an engine of the only swarm that has services; nil if both swarms have services, or if the services are not known. If neither has services: an engine of the swarm with more managers",
+  summary = "default_keep(swarm) → an engine of the swarm to keep. This is the swarm that has services. If neither has services, it is the swarm with more managers. The result is nil if both have services, or if the services are not known",
   call = function(s)
     local ids, busy = lib.leaders(s), list{}
     if #ids ~= 2 then return nil end
@@ -94,9 +94,9 @@ functions.choices = func {
   end,
 }
 
--- Actions without the input `via` fail if the site has several swarms (see swarm.lib.spokesman), so runbooks refuse before their first step.
+-- Actions without the input `via` fail if the site has several swarms (see swarm.lib.spokesman), so runbooks check this in a precondition.
 functions.why_first = func {
-  summary = "why_first(swarm) → the message of a runbook that needs a site with only one swarm",
+  summary = "why_first(swarm) → the error message for runbooks that cannot work in a site with several swarms",
   call = function(s)
     if s.split then return swarm.problem_summary(s) end
     return "The machines of the site are in different swarms, which " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
@@ -104,9 +104,9 @@ functions.why_first = func {
   end,
 }
 
--- Whether a broken engine belongs to the swarm of the leader `home`. An engine is broken if it is locked or has an error. It must have a record in this swarm,
--- and must not be a manager of the other swarm.
--- The merge does not change this engine. The runbooks that repair the engine need a single swarm, so the merge has to come first.
+-- Whether a broken engine belongs to the swarm of the leader `home`. An engine is broken if it is locked or has an error. The engine belongs to this swarm if
+-- it has a record there and is not a manager of the other swarm.
+-- A broken engine does not block the merge, because the runbooks that repair it only work after the merge. The merge does not change this engine.
 local function stays_broken(s, name, home)
   local state, other = s.engines[name].local_state, opposite(s, home)
   local function is_its(record) return record.name == name end
@@ -128,7 +128,7 @@ functions.obstacle = func {
   summary = "obstacle(swarm, keep) → why the other swarm cannot be merged into the swarm of this engine, and what to do; \"\" if it can",
   call = function(s, keep)
     for id, names in pairs(s.clones or {}) do
-      return names_text(names) .. " have the same node ID " .. id .. ", so they are copies of one machine. Switch off all but one"
+      return names_text(names) .. " have the same node ID " .. id .. ", so they are copies of one machine. Leave one of them on, and switch off the others"
     end
     for _, id in ipairs(lib.leaders(s)) do
       local why = unready(s, id)
@@ -151,7 +151,7 @@ functions.obstacle = func {
       local m = one.managers[id]
       local here = m and swarm_lib.is_available(m) or not m and n.state == "ready"
       if here and lib.home(s, n.name or "") ~= other then
-        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or let it leave by hand"
+        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or remove the node from that swarm manually"
       end
     end
     return ""
@@ -159,7 +159,7 @@ functions.obstacle = func {
 }
 
 functions.suggestion = func {
-  summary = "suggestion(swarm) → the advice and the fix for a finding. The advice keeps the swarm with fewer managers, and the fix keeps the other swarm. nil if swarm/merge cannot be used",
+  summary = "suggestion(swarm) → the advice and the fix for a finding. The command in the advice keeps the swarm with fewer managers. The fix keeps the other swarm. The result is nil if swarm/merge cannot be used",
   call = function(s)
     local ids = lib.leaders(s)
     local keep = #ids == 2 and chosen_by(s, s.leader)

@@ -1,7 +1,7 @@
 -- Helpers for sites whose engines are in several swarms. `quorate doc merge.lib` prints each helper with the comment above it.
 --
--- The probe describes one swarm at the top of state.swarm, and the others under state.swarm.others. Which swarm is at the top can change after each step,
--- because the probe prefers the swarm with more managers. So these helpers identify a swarm by one of its engines.
+-- The probe describes one swarm at the top of state.swarm, and the others under state.swarm.others. The probe puts the swarm with more managers at the top, so
+-- a step can change which swarm is there. For this reason, these helpers identify a swarm by one of its engines.
 
 local swarm = library "swarm"
 local lib = {}
@@ -9,12 +9,12 @@ local lib = {}
 -- The parts of the state that each swarm has.
 local parts = { "cluster", "quorum", "managers", "nodes", "services" }
 
--- The sorted names of the managers that name this leader.
+-- The sorted names of the managers that report this node as their leader.
 function lib.named_by(s, leader)
   return keys(filter(s.engines, function(e) return e.answers and e.control and e.leader == leader end))
 end
 
--- The sorted IDs of the leaders that managers name. Each swarm with a quorum has one leader.
+-- The sorted IDs of the leaders that the managers report. Each swarm with a quorum has one leader.
 function lib.leaders(s)
   local r = keys(s.others or {})
   if s.leader then r[#r + 1] = s.leader end
@@ -42,14 +42,15 @@ local function find_homes(s)
   return r
 end
 
--- The swarms of the engines: { [name] = ID of the leader }. Engines whose swarm is not known are left out. A worker does not name its leader, so it belongs to
--- the swarm that reports it as ready. Just after a worker has changed its swarm, both swarms can report it as ready. Then its swarm is not known.
+-- The swarms of the engines: { [name] = ID of the leader }. Engines whose swarm is not known are left out. A worker does not report its leader, so quorate
+-- assigns the worker to the swarm that lists it as ready. Just after a worker has changed its swarm, both swarms can list it as ready. Then the worker's swarm
+-- is not known.
 function lib.homes(s) return once(s, find_homes) end
 
 -- The ID of the leader of the swarm that an engine is in, or nil.
 function lib.home(s, name) return lib.homes(s)[name] end
 
--- The swarm of this leader in the form of state.swarm, without the engines of other swarms. A manager without a leader is in another swarm, too.
+-- The swarm of this leader in the form of state.swarm, without the engines of other swarms. Managers without a leader are also left out.
 function lib.view(s, leader)
   local _, name = swarm.engine_of(s, leader)
   local r = { leader = leader, leaders = { [leader] = { name = name, named_by = lib.named_by(s, leader) } }, split = false, gone = s.gone }
@@ -96,7 +97,7 @@ local function put_back(s, leader, view)
   s.split = any(others, function(one) return one.cluster.id == s.cluster.id end)
 end
 
--- Lets the effect or outcome of an action work in one of several swarms: the swarm of the manager `with.via`. Without `via`, nothing changes.
+-- Wraps the effect or outcome `fn` of an action, so that `fn` sees only the swarm of the manager `with.via`. Without `via`, `fn` sees the whole state.
 function lib.effect_in_one(fn)
   return function(state, with, before)
     if not with.via then return fn(state, with, before) end
@@ -113,8 +114,8 @@ function lib.effect_in_one(fn)
   end
 end
 
--- The state for the read-only functions of an action. It contains only the swarm of the manager `with.via`. Without `via`, it is the whole state. nil if this
--- swarm is not known.
+-- The state for the read-only functions of an action. The result contains only the swarm of the manager `with.via`, and is nil if this swarm is not known.
+-- Without `via`, the result is the whole state.
 function lib.state_of_one(state, with)
   if not with.via then return state end
   local leader = lib.home(state.swarm, with.via)

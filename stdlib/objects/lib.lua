@@ -3,8 +3,8 @@
 local swarm = library "swarm"
 local objects = {}
 
--- If settings in the Spec of a service are newer than the API version of the request, the engine removes them without an error (adjustForAPIVersion in
--- https://github.com/moby/moby/blob/master/daemon/server/router/swarm/helpers.go). So a Spec is read and written in the engine's newest API version.
+-- The engine silently removes service settings that are newer than the API version of the request (adjustForAPIVersion in
+-- https://github.com/moby/moby/blob/master/daemon/server/router/swarm/helpers.go). So quorate reads and writes a Spec in the engine's newest API version.
 local function newest(timeout) return { timeout = timeout, newest_api = true } end
 
 -- ---- releases of Docker Engine -----------------------------------------------------------------------------------------
@@ -18,9 +18,9 @@ local function is_older(a, b)
   return a1 < b1 or (a1 == b1 and a2 < b2)
 end
 
--- Finds a manager through which services can be read and written. The leader stores the services. Each manager converts them into its own API types
+-- Finds a manager that can read and write services without losing settings. The leader stores the services. Each manager converts them into its own API types
 -- (https://github.com/moby/moby/blob/master/daemon/cluster/convert/service.go). So a manager with an older release than the leader does not return the newer
--- settings. An update through this manager would remove them. → its name in the site, its engine, and the leader's release
+-- settings. An update through this manager would remove them. Returns the manager's name in the site, its engine, and the leader's release.
 function objects.spokesman(ctx)
   local via, engine, nodes, leader, own = swarm.spokesman(ctx)
   local releases, leader_name = {}, leader
@@ -62,8 +62,8 @@ local since = {
   ["TaskTemplate.Resources.SwapBytes"] = "29.0",
 }
 
--- The settings of a service that are newer than the leader's release, as texts. If the release is not known, the list is empty, and
--- objects.read_lost finds the lost settings after the change.
+-- The settings of a service that are newer than the leader's release, as texts. If the release is not known, the list is empty. In this case, objects.read_lost
+-- finds the lost settings after the change.
 function objects.unsupported(spec, release)
   local newer, found = filter(since, function(brought) return is_older(release, brought) == true end), {}
   for path, v in pairs(swarm.settings(spec)) do
@@ -89,7 +89,7 @@ function objects.read_lost(ctx, engine, id, sent)
   return swarm.lost(sent, got.body.Spec)
 end
 
--- Reads a service's Spec, changes it, and writes it with the version that was read. The function retries if another client has changed the service in the
+-- Reads a service's Spec, changes it, and writes it back with the same version number. The function retries if another client has changed the service in the
 -- meantime. It also retries from the beginning if the swarm has lost its leader, because the new leader may run another release. The task fails after 8
 -- attempts. → name of the manager in the site, its engine, the service's ID
 function objects.update_service(ctx, name, change)
@@ -115,14 +115,14 @@ function objects.update_service(ctx, name, change)
   end
 end
 
--- An engine keeps its copy of a removed network until the last container on this network has stopped, and GET /networks still lists the copy. Only copies
--- have `Peers`, and the engine lists a copy only if the swarm has no network with its ID (seen on Docker Engine 20.10.24 and 28.5.2).
+-- An engine keeps its copy of a removed network until the last container on this network has stopped, and GET /networks still lists the copy. Only copies have
+-- the field `Peers`. The engine lists a copy only if the swarm has no network with its ID (seen on Docker Engine 20.10.24 and 28.5.2).
 local function is_removed(network) return network.Scope == "swarm" and network.Peers ~= nil end
 
 -- The networks, configs, secrets and services of the swarm, by kind, as the engine returns them. Services can refer to the swarm's own networks `host` and
 -- `bridge` by ID, but the engine does not list these networks (filterPredefinedNetworks in
--- https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/networks.go). So they are read by name. `removed_networks` has the names of the networks
--- that only this engine still has.
+-- https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/networks.go). So the function reads them by name. `removed_networks` lists the networks that were
+-- removed from the swarm, but still exist on this engine.
 function objects.list_all(ctx, via, engine)
   local r = {}
   for _, kind in ipairs{ "networks", "configs", "secrets", "services" } do
@@ -145,8 +145,8 @@ end
 local products = { services = list{ "^ucp%-agent", "^ucp%-manager%-agent", "^ucp%-worker%-agent", "^ucp%-interlock", "^ucp%-uninstall%-agent" },
                    configs = list{ "^com%.docker%." }, secrets = list{ "^com%.docker%." }, networks = list{ "^dtr%-ol$", "^ucp%-interlock" } }
 
--- Whether UCP or DTR created an object for itself. These objects are neither exported nor created again, because installing or restoring UCP or DTR creates
--- them.
+-- Whether UCP or DTR created an object for itself. quorate neither exports nor recreates these objects, because UCP and DTR create them during an installation
+-- or a restore.
 function objects.is_of_product(kind, name, labels)
   return labels ~= nil and labels["com.docker.ucp.InstanceID"] ~= nil or any(products[kind], function(p) return string.find(name, p) ~= nil end)
 end

@@ -1,7 +1,7 @@
 -- Finds the managers whose address in the swarm has to change, for the runbook swarm/change-address.
 --
--- A manager keeps its advertised address for ever. Neither a restart nor a forced new cluster with another AdvertiseAddr changes the address in its record
--- (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again. Until then, its old address has to work.
+-- The advertised address of a manager cannot be changed. Neither a restart nor a forced new cluster with another AdvertiseAddr changes the address in its
+-- record (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again. Until then, its old address has to work.
 
 local address = library "address"
 
@@ -19,9 +19,9 @@ local function find_managers(s, addresses)
   return sorted(r, function(x) return (x.node_id == s.leader and "1 " or "0 ") .. x.name end)
 end
 
--- Finds a substitute: a worker that serves as a manager while the only manager leaves and joins again. → nil if no worker is suitable. The substitute also
--- leaves and joins again, instead of being promoted. After a promotion, the manager would connect to the address at which the worker once joined, and that
--- address can be out of date.
+-- Finds a substitute: a worker that serves as a manager while the only manager leaves and joins again. → nil if no worker is suitable. The substitute leaves
+-- and joins again as a manager, because a promotion could fail. A promoted worker connects to the address through which it once joined, and this address can be
+-- out of date.
 -- A restarted worker is `pending` while it cannot reach the managers, so this state is accepted, too.
 local function find_substitute(s)
   for name, e in pairs(s.engines) do
@@ -35,8 +35,8 @@ end
 -- `ip -o address show to ADDRESS` prints the interface that has this address.
 local function interface_of(x) return " dev $(ip -o address show to " .. x.address .. " | awk '{ print $2 }')" end
 
--- The commands that people run to add or remove the old addresses. The substitute only needs a route to the manager's old address, which is not in the new
--- network.
+-- The commands that the operator runs to add or remove the old addresses. The substitute only needs a route, because the manager's old address is not in the
+-- new network.
 local function commands(managers, substitute, verb, prefix)
   local r = list{}
   for _, x in ipairs(managers) do
@@ -78,7 +78,7 @@ local function find_obstacle(s, managers, addresses, substitute)
   for _, x in ipairs(managers) do
     for name, e in pairs(s.engines) do
       if name ~= x.name and address.same_host(addresses[name] or e.site_address, x.old) then
-        return name .. " has the address " .. x.old .. " now, but the swarm uses this address for " .. x.name .. ". Give both machines their old addresses, or other new ones"
+        return name .. " has the address " .. x.old .. " now, but the swarm uses this address for " .. x.name .. ". Give both machines their old addresses, or choose different new addresses"
       end
     end
   end

@@ -12,8 +12,8 @@ local function without_leader(s)
   return #r > 0 and table.concat(r, "; ") or "the state of the nodes is not known, because quorate found no leader"
 end
 
--- The problem of a node that is down. nil if swarm.problem_summary reports this node already. It does so if the node's engine answers without a node ID, for
--- example after an error, or if the leader cannot reach this manager.
+-- The problem of a node that is down. The result is nil if swarm.problem_summary reports this node already. This happens in two cases. The node's engine
+-- answers without this node ID, for example after an error. Or the node is a manager that answers quorate, but the leader cannot reach it.
 local function down(s, id, n)
   local e = n.name and s.engines[n.name] or {}
   local m = s.managers[id]
@@ -25,9 +25,9 @@ local function down(s, id, n)
   return text .. " according to the leader, but its engine answers quorate; repair the network between them"
 end
 
--- Describes the problem if the swarm advertises a manager at a wrong address; otherwise nil. No machine can join through this manager. The address is wrong if
--- a backup was restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a manager, the address is right, even if the
--- engine reports another address, for example behind NAT. The address is also right if the site has it.
+-- Describes the problem if the swarm advertises a manager at a wrong address; otherwise nil. No machine can join through a manager with a wrong address. For
+-- example, the address is wrong if a backup was restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a manager, the
+-- address is correct, even if the engine reports another address, for example behind NAT. The address is also correct if it equals the address in the site.
 local function moved(s, id, m)
   if id ~= s.leader and m.reachability == "reachable" then return nil end
   local e = lib.engine_of(s, id)
@@ -49,7 +49,7 @@ capabilities.healthy = capability {
     for id, n in pairs(s.nodes) do
       if (n.state == "down" or n.state == "disconnected") and not n.ghost then r[#r + 1] = down(s, id, n) end
     end
-    -- If the services could not be read, only the problems of the nodes are reported. If the nodes have no problems, the result is not known.
+    -- If quorate could not read the services, it reports only the problems of the nodes. If the nodes have no problems in this case, the result is not known.
     local short = (#r == 0 or seen(s, "services")) and swarm.underreplicated_services(s) or list{}
     if #short > 0 then r[#r + 1] = "services lack tasks: " .. table.concat(short, ", ") end
     return #r == 0, table.concat(r, "; ")

@@ -14,8 +14,8 @@ certificates.expired_nodes = func {
   end,
 }
 
--- A node with a valid certificate must not leave the swarm, because it loses its node ID. If the clock of a machine is wrong, its engine can report a valid
--- certificate as expired.
+-- With a wrong clock, an engine can report a valid certificate as expired. The node would then leave the swarm and lose its node ID unnecessarily. So the
+-- runbook checks the clocks first.
 
 -- The maximum difference between clocks, in ms. A new certificate is valid from one hour before it was issued (CertBackdate in
 -- https://github.com/moby/swarmkit/blob/master/ca/certificates.go).

@@ -10,7 +10,7 @@ end
 
 local function is_leader(s, id) return id == s.leader or (s.split and s.leaders[id] ~= nil) end
 
--- → the state of a manager, and its label if the state's own label does not fit
+-- Returns the state of a manager. The optional second result replaces the default label of this state.
 local function manager_state(s, id, m)
   local e = m.name and s.engines[m.name]
   if is_leader(s, id) then return "leader" end
@@ -24,7 +24,7 @@ local function manager_state(s, id, m)
   return "faulty", e.local_state == "inactive" and "left" or e.local_state
 end
 
--- The groups of the managers that answer, but are not members or name another leader. Adds their names to `drawn`.
+-- Groups the managers that answer but are outside this swarm: they are not members, or they report another leader. Adds their names to `drawn`.
 local function other_groups(s, drawn)
   local groups, v = {}, swarm.manager_groups(s)
   local has_majority = {}
@@ -73,7 +73,7 @@ end
 
 local worker_states = { ready = "up", down = "silent", disconnected = "silent" }
 
--- Without a leader, the swarm has no records. Then only the engines that answer are known to be workers.
+-- Without a leader, quorate cannot read the records of nodes. Then it only knows the workers whose engines answer.
 local function workers(s, drawn)
   local r = list{}
   for id, n in pairs(s.nodes) do

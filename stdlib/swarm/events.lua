@@ -1,4 +1,4 @@
--- Events that can happen to a swarm by themselves, without a step of the runbook.
+-- Events that can happen to a swarm at any time, without a step of the runbook.
 
 local events = {}
 
@@ -16,12 +16,13 @@ events.manager_lost = event {
   effect = function(state, choice) lib.vanish(state, choice) end,
 }
 
--- Lost managers can return with their old state and membership, alone or together. Managers for which a person has given an attestation do not
--- return. After a new cluster was forced, the returned managers become workers if the new cluster still has all their records. Otherwise, the returned managers
+-- Lost managers can return with their old state and membership, alone or together. A manager does not return if the operator has given an attestation for it.
+-- After a new cluster was forced, the returned managers become workers if the new cluster still has all their records. Otherwise, the returned managers
 -- continue the old swarm if they have a majority of its members. Without a majority, the returned managers are pending. All this was seen on Docker Engine
 -- 20.10.24.
 
--- Up to this number of managers, the event offers all combinations. With more managers, it offers the return of each manager alone, and of all together.
+-- Up to this number of lost managers, the event has a choice for each combination. With more lost managers, it has one choice for each manager and one for all
+-- together.
 local few = 4
 
 -- Calls fn(id, label, record) for each manager that could return.
@@ -134,7 +135,7 @@ events.managers_return = event {
 -- A worker's machine fails. Its tasks do not run until the swarm has started them on other nodes.
 --
 -- Most workers of a swarm are equivalent, so it is enough to explore the loss of a few of them (see `when` in `quorate doc event`). Two workers are equivalent
--- if their engines, records and tasks differ only in names, IDs and addresses, and in values that do not matter for workers.
+-- if their engines, records and tasks are equal. The comparison ignores the keys in the two tables below.
 
 local names = { node_id = true, host = true, address = true, addr = true, name = true }
 local told = { disk_free_percent = true, clock_offset_ms = true, cert_expires = true } -- only used in texts, and to choose a manager

@@ -1,5 +1,5 @@
--- The faults and risks that `quorate diagnose` looks for in the quorum and the nodes of a swarm. Each cause is reported once. Without a leader, swarm.no_quorum
--- describes all managers, so most other findings only apply if the swarm has its quorum.
+-- The findings of `quorate diagnose` about the quorum and the nodes of a swarm. Each cause is reported once. Without a leader, swarm.no_quorum describes all
+-- managers, so most other findings only apply if the swarm has its quorum.
 
 local address = library "address"
 local findings = {}
@@ -279,7 +279,7 @@ findings.stale_record = finding {
         r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
                       advice = not clean and by_hand or nil }
       elseif n.role == "manager" and not n.in_raft and not (e and is_broken(e)) then
-        r[#r + 1] = { what = name .. " has the role of a manager, but does not take part in decisions", evidence = list{ "node ID " .. id }, fix = clean,
+        r[#r + 1] = { what = name .. " has the role of a manager, but is not a member of Raft", evidence = list{ "node ID " .. id }, fix = clean,
                       advice = not clean and by_hand .. ". Otherwise, demote the node and promote it again" or nil }
       end
     end
@@ -287,7 +287,7 @@ findings.stale_record = finding {
   end,
 }
 
--- Whether the managers run, but have no leader, because they do not reach each other.
+-- Whether enough managers run, but have no leader because they cannot reach each other.
 local function is_cut(s)
   local names, members = lib.alive(s.engines)
   return seen(s.quorum, "held") == false and #names > 1 and #names >= quorum(count(members))
@@ -311,14 +311,14 @@ local function real_address(s, id, m, site_counts)
   local e = lib.engine_of(s, id)
   if not e or not e.control or not address.host(m.addr) or address.same_host(m.addr, e.site_address) then return nil end
   local reached, own = is_reached(s, id, m), address.host(e.address)
-  -- If the leader reaches a manager, the address is right, even if the engine reports another address, for example behind NAT.
+  -- If the leader reaches a manager, the address is correct, even if the engine reports another address, for example behind NAT.
   if own and not address.same_host(m.addr, own) and (id == s.leader or not reached) then return own end
   -- After its machine got a new address, an engine can still report the old one.
   return site_counts and reached == false and address.host(e.site_address) or nil
 end
 
--- Whether the swarm reaches a manager at an address that differs from the manager's address in the site. Then the site has the addresses of another network,
--- such as an administration network.
+-- Whether the swarm reaches a manager at an address that differs from the manager's address in the site. In this case, the site file lists the addresses of
+-- another network, such as an administration network.
 local function site_has_other_network(s)
   return any(s.managers, function(m, id)
     local e = lib.engine_of(s, id)

@@ -7,7 +7,8 @@ local findings = {}
 -- (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). So if a certificate expires soon, its renewal has failed.
 local soon = 14 * 24 * 60 * 60 * 1000 -- ms
 
--- A node that is ready still has a connection to the managers, so it does not have to leave the swarm. The certificate may be valid, and a clock wrong.
+-- A node that is ready still has a connection to the managers, so it does not have to leave the swarm. Its certificate may only seem expired because a clock is
+-- wrong.
 local function is_ready(s, name)
   return any(s.nodes, function(n) return n.name == name and not n.ghost and n.state == "ready" end)
 end
@@ -63,7 +64,7 @@ findings.clock = finding {
         local size = apart < 0 and -apart or apart
         local text = size >= 7200000 and (size + 1800000) // 3600000 .. " hours" or size // 1000 .. " s"
         r[#r + 1] = { what = "The clock of " .. o.name .. " is " .. text .. (apart < 0 and " behind" or " ahead of") .. " the others",
-                      advice = "Set the clock of " .. o.name .. ", and let it follow a time server. With a wrong clock, certificates are refused" }
+                      advice = "Set the clock of " .. o.name .. ", and let it follow a time server. An engine with a wrong clock can refuse valid certificates" }
       end
     end
     return r, #blind > 0 and list{ plural(#blind, "the clock of ", "the clocks of ") .. names_text(blind) } or nil

@@ -1,4 +1,4 @@
--- The faults and risks of services. Services can only be read while the swarm has its quorum.
+-- The faults and risks of services. quorate can only read services while the swarm has its quorum.
 
 local names_text, plural = library "text".few_names, library "text".plural
 local findings = {}

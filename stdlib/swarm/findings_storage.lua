@@ -28,7 +28,7 @@ findings.store_too_large = finding {
 
 findings.backup_missing = finding {
   summary = "The swarm has no recent backup that can be read",
-  description = "The key `backups` of the site names the folder and the number of days.",
+  description = "The key `backups` of the site sets the backup folder and the maximum age in days.",
   severity = "warning",
   needs = { "swarm", "backup_folder" },
   when = function(state, now) return library "upkeep".find_missing_backup(state, now, "swarm", "the swarm", ".tar.gz") end,

@@ -1,11 +1,10 @@
--- Functions for the expressions of runbooks. `quorate doc` lists those with `public = true`.
+-- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
 local address = library "address"
 local functions = {}
 
--- The records that have to be removed after a new cluster was forced. Their nodes are not members of Raft, and have the role of a manager or are ghosts. A
--- ghost is the record of a machine that has another node ID now, or is in no swarm. → list of { name, node_id, labels, availability, role } in the order of
--- names
+-- The records that have to be removed after a new cluster was forced. These are the records of managers and ghosts, except those of members of Raft. A ghost is
+-- the record of a machine that has another node ID now, or is in no swarm. → list of { name, node_id, labels, availability, role } in the order of names
 local function left_over(s)
   local r = list{}
   for id, n in pairs(s.nodes) do
@@ -16,11 +15,11 @@ local function left_over(s)
   return sorted(r, function(x) return x.name .. " " .. x.node_id end)
 end
 
--- Forcing a new cluster on an autolocked manager makes its engine inactive (https://github.com/moby/moby/issues/36852), and without a quorum the API does not
--- show whether autolock is on. So the function first looks for evidence that autolock is on. Then it uses the input `told`. Last, a key file that is not
--- encrypted means that autolock is off.
+-- Forcing a new cluster on an autolocked manager makes its engine inactive (https://github.com/moby/moby/issues/36852). Without a quorum, the API does not
+-- report whether autolock is on (seen on Docker Engine 20.10.24). So the function first looks for evidence that autolock is on. Without evidence, it uses the
+-- runbook's input (`told`). If this input is "unknown", an unencrypted key file means that autolock is off.
 functions.autolock_state = func {
-  summary = "autolock_state(swarm, survivor, told) → \"on\", \"off\" or \"unknown\"; told: the input, which an encrypted key overrides",
+  summary = "autolock_state(swarm, survivor, told) → \"on\", \"off\" or \"unknown\"; told: the runbook's input. If the key is encrypted, the result is always \"on\"",
   call = function(s, survivor, told)
     local e = s.engines[survivor]
     if s.cluster.autolock == "on" or (e and seen(e, "key_locked")) then return "on" end
@@ -32,7 +31,7 @@ functions.autolock_state = func {
 
 functions.best_backup_node = func {
   public = true,
-  summary = "best_backup_node(swarm) → name of a manager that answers and is not the leader; the leader if no other manager answers; any node if no manager answers",
+  summary = "best_backup_node(swarm) → name of a manager that answers, if possible not the leader. If no manager answers, the result is the name of any node",
   call = function(s)
     local leads
     for _, id in ipairs(keys(s.managers)) do
@@ -47,10 +46,10 @@ functions.best_backup_node = func {
   end,
 }
 
--- The API does not show which manager has the newest Raft log. So quorate can only estimate which survivor is best. `swarm.describe_engine` lists the known
--- facts.
+-- The API does not report which manager has the newest Raft log (https://docs.docker.com/reference/api/engine/). So quorate can only estimate which survivor is
+-- best. `swarm.describe_engine` lists the known facts.
 
--- The criteria by which two engines are compared, the most important one first. Lower numbers are better.
+-- The criteria for choosing a survivor, the most important one first. Lower numbers are better.
 local function rank(s, e)
   local disk, clock, locked = seen(e, "disk_free_percent"), seen(e, "clock_offset_ms") or 0, seen(e, "key_locked")
   if clock < 0 then clock = -clock end
@@ -88,10 +87,10 @@ functions.best_survivor = func {
   end,
 }
 
--- A manager that answers but is locked or cut off must not be replaced, because its state is intact.
+-- Locked and cut-off managers are not broken. Their state is intact, so runbooks must not replace them.
 functions.broken_managers = func {
   public = true,
-  summary = "broken_managers(swarm) → sorted names of the managers that are lost, whose engine cannot take part in the swarm any more, or whose machine was replaced",
+  summary = "broken_managers(swarm) → sorted names of the broken managers. A manager is broken if it is lost, if its engine cannot take part in the swarm any more, or if its machine was replaced",
   call = function(s)
     local names = {}
     for id, m in pairs(s.managers) do
@@ -106,7 +105,7 @@ functions.broken_managers = func {
   end,
 }
 
--- The copy needs a shell on the node. A shell can reach each folder that the probe could read.
+-- The copy needs a shell on the node. If the probe could read the folder, a shell can reach it, too.
 functions.can_copy_directory = func {
   summary = "can_copy_directory(swarm, name) → whether the swarm folder of that engine can be read and is not empty",
   call = function(s, name)
@@ -133,8 +132,8 @@ functions.has_engine = func {
   end,
 }
 
--- Use this function for actions that are only forbidden while the swarm has its quorum. If the quorum is not known, these actions are allowed. This is safe,
--- because each manager that does not answer then needs an attestation.
+-- Use this function for actions that are only forbidden while the swarm has its quorum. If the state of the quorum is not known, these actions are allowed.
+-- This is safe, because each manager that does not answer then needs an attestation.
 functions.has_quorum = func {
   public = true,
   summary = "has_quorum(swarm) → whether the swarm is known to have its quorum",
@@ -202,8 +201,8 @@ functions.leader_name = func {
   end,
 }
 
--- A forced cluster keeps the records of its former managers with their role. If a former manager answers again, the swarm promotes it by itself (seen on Docker
--- Engine 20.10.24).
+-- A forced cluster keeps the records of its former managers with their role. If a former manager answers again, the swarm promotes it automatically (seen on
+-- Docker Engine 20.10.24).
 functions.leftover_nodes = func {
   summary = "leftover_nodes(swarm[, alive]) → records to remove after a forced cluster, as a list of {name, node_id, labels, availability, role}; with `alive`, only records of nodes whose engine answers with this node ID",
   call = function(s, alive)
@@ -222,7 +221,8 @@ functions.lost_managers = func {
   end,
 }
 
--- A machine of a former manager can become a manager if its engine still has the old state, or if it is in no swarm and has no swarm state.
+-- The machine of a former manager can become a manager again in two cases: its engine still has the old state, or the engine is in no swarm and has no swarm
+-- state.
 functions.machines_back = func {
   summary = "machines_back(swarm, wanted) → whether there are at least `wanted` managers, counting machines that can become managers. Also true if there are two leaders, so that the wait ends",
   call = function(s, wanted)
@@ -236,7 +236,7 @@ functions.machines_back = func {
 }
 
 functions.spare_manager = func {
-  summary = "spare_manager(swarm) → {name, node_id} of the manager to demote if the number of managers is even: the last one by name that is not the leader; nil if " ..
+  summary = "spare_manager(swarm) → {name, node_id} of the manager to demote if the number of managers is even. This is the last manager by name, except the leader. The result is nil if " ..
     "the number is odd or not known",
   call = function(s)
     local best
@@ -274,7 +274,7 @@ functions.node_id = func {
 
 -- A backup can only be restored on a machine that has the address of the node in the backup (https://github.com/docker/docs/issues/7931).
 functions.node_of_backup = func {
-  summary = "node_of_backup(swarm, node, address) → name of the engine at that address, otherwise that node, otherwise any node",
+  summary = "node_of_backup(swarm, node, address) → name of the engine at `address`. If there is no engine at this address, the result is `node`. If `node` is not in the site, the result is any node",
   call = function(s, node, its_address)
     for name, e in pairs(s.engines) do
       if address.same_host(e.address, its_address) then return name end
@@ -313,8 +313,8 @@ functions.survivors = func {
   end,
 }
 
--- Workers are ready in a forced cluster after 5 to 10 s. Former managers are ready after 25 to 40 s, and then the swarm promotes them by itself (seen on Docker
--- Engine 20.10.24). Former managers have to leave the swarm before this promotion, so this function does not wait for them.
+-- Workers are ready in a forced cluster after 5 to 10 s. Former managers are ready after 25 to 40 s, and then the swarm promotes them automatically (seen on
+-- Docker Engine 20.10.24). Former managers have to leave the swarm before this promotion, so this function does not wait for them.
 functions.workers_ready = func {
   summary = "workers_ready(swarm) → whether every node whose engine answers is ready; former managers do not count",
   call = function(s)

@@ -4,7 +4,7 @@ local address = library "address"
 local internal = {}
 
 -- Since Docker Engine 23.0, the answer to /_ping also has the state of the swarm (https://github.com/moby/moby/pull/42064), so it can take long without a
--- leader. /version does not ask the swarm, so it is a fast check of whether an engine answers.
+-- leader. So quorate uses /version to check whether an engine answers. This request does not ask the swarm.
 
 -- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version
 -- (https://docs.docker.com/reference/api/engine/).
@@ -42,7 +42,7 @@ internal.ask_engine = func {
     for _, m in ipairs(its.RemoteManagers or {}) do e.members[m.NodeID] = m.Addr end
     e.address = address.host(its.NodeAddr) or node.address
     e.host, e.version, e.root_dir = info.Name, info.ServerVersion, info.DockerRootDir
-    -- The engine can have read its clock at any time between the request and the answer, so the clocks are only compared after a fast answer.
+    -- The engine may read its clock at any time between the request and the answer. So quorate compares the clocks only if the answer came quickly.
     local theirs, took = swarm.parse_time(info.SystemTime), answered - sent
     e.clock_offset_ms = theirs and took <= 2000 and theirs - (sent + answered) // 2 or
       unobserved(name .. ": " .. (theirs and "GET /info took " .. took .. " ms, which is too long to compare its clock" or "GET /info has no time that quorate can read"))
@@ -53,10 +53,11 @@ internal.ask_engine = func {
 -- Sends GET /nodes to all managers that answer, at the same time. Each manager asks the leader for this list (localProxyControlAPI in
 -- https://github.com/moby/swarmkit/blob/master/manager/manager.go).
 --
--- The quorum is only reported as lost if a manager says that there is no leader, or that no leader has answered it in time. These failures do not prove a loss
--- of the quorum: a refusal (403), an answer that is too large, a TLS error, or no answer.
+-- quorate reports the quorum as lost only if a manager says that there is no leader, or that its request to the leader timed out. These failures do not prove a
+-- loss of the quorum: a refusal (403), an answer that is too large, a TLS error, or no answer.
 
--- In seconds. Just after the loss of the leader, an engine can take 20 s to answer (seen on Docker Engine 20.10.24), so quorate has to wait longer.
+-- The timeout of GET /nodes, in seconds. Just after the loss of the leader, an engine can take 20 s to answer (seen on Docker Engine 20.10.24), so quorate has
+-- to wait longer.
 local timeout = 22
 
 local function is_loss(text) return lib.no_leader(text) or lib.deadline(text) end
@@ -75,7 +76,7 @@ local function report(ctx, name, e)
 end
 
 internal.ask_managers = func {
-  summary = "ask_managers(ctx, engines) → by name { leader, nodes } or { lost, why }; engines: by name { answers, control, error }; for probes and runs",
+  summary = "ask_managers(ctx, engines) → a map from each manager's name to { leader, nodes } or { lost, why }. `engines` maps names to { answers, control, error }. For probes and runs",
   call = function(ctx, engines)
     return ctx.all(map(filter(engines, function(e) return e.answers and e.control end), function(e, name)
       return function() return report(ctx, name, e) end
@@ -83,7 +84,7 @@ internal.ask_managers = func {
   end,
 }
 
--- A manager is not lost if it answers quorate but is cut off from the leader. Only the connection between the manager and the leader is broken.
+-- A manager that answers quorate is not lost, even if the leader cannot reach it. Only the connection between these two is broken.
 internal.broken_links = func {
   summary = "broken_links(swarm) → one line for each manager that answers quorate, but is cut off from the leader",
   call = function(s)
@@ -117,8 +118,8 @@ internal.certificate_expiry = func {
 }
 
 -- Before a new cluster is forced, all managers that answer must report the loss of the quorum for `steady` seconds without interruption. The managers start the
--- election of a new leader up to 20 s after the loss of the old one (see `election`), and engines can return old answers for about 17 s (seen on Docker Engine
--- 20.10.24). If the loss is still not certain after `patience` seconds, no new cluster is forced.
+-- election of a new leader up to 20 s after the loss of the old one (see `election`). Also, engines can return outdated answers for about 17 s (seen on Docker
+-- Engine 20.10.24). If the loss is still not certain after `patience` seconds, quorate does not force a new cluster.
 
 local steady, patience, every = 30, 180, 3
 
@@ -139,7 +140,7 @@ internal.confirm_quorum_loss = func {
       end
       local names, members = lib.alive(seen_alive)
       if #names > 1 and #names >= quorum(count(members)) then
-        return ctx.fail(table.concat(names, ", ") .. " answer and would have the quorum if they reached each other; no new cluster is forced. Repair the network between them")
+        return ctx.fail(table.concat(names, ", ") .. " answer and would have the quorum if they reached each other. So no new cluster is forced. Repair the network between them")
       end
       local open = find(views, function(v) return not v.lost end)
       local silent, its_name = find(engines, function(e)
@@ -156,10 +157,10 @@ internal.confirm_quorum_loss = func {
   end,
 }
 
--- Finds the groups of managers that can have a quorum. Two managers are in one group if each counts the other as a member. A group has a quorum if it has the
--- majority of the members that its managers know. A group is stored as the bits of an integer, which is fast. Plans compute the groups for each explored state.
--- In the result, `ids` and `names` list the node IDs and names of the managers. `mates` lists the group of each manager, and `deciding` lists whether this
--- group has a quorum.
+-- Finds the groups of managers that can have a quorum. Two managers are in one group if each counts the other as a member. A group has a quorum if it contains
+-- a majority of the members that its managers know. The planner computes the groups for each explored state, so a group is stored as a bit mask for speed. In
+-- the result, `ids` and `names` list the node IDs and names of the managers. `mates` lists the group of each manager, and `deciding` lists whether this group
+-- has a quorum.
 
 local most = 60 -- further managers are ignored, because an integer has only 64 bits
 
@@ -203,15 +204,15 @@ local function work_out(s)
 end
 
 internal.manager_groups = func {
-  summary = "manager_groups(swarm) → {n, ids, names, mates, deciding, one, other} of the managers that answer; one and other: indices of two managers whose groups both have a quorum and have no common member",
+  summary = "manager_groups(swarm) → {n, ids, names, mates, deciding, one, other} of the managers that answer. If two separate groups both have a quorum, `one` and `other` are the indices of a manager in each group",
   call = function(s) return once(s, work_out) end, -- later calls return the same table, so callers must not change it
 }
 
--- Finds out whether the swarm has a leader with a majority now. The managers are asked until the answer is certain, but at most for about two minutes.
+-- Finds out whether the swarm has a leader with a majority now. The function asks the managers until the answer is certain, for at most about two minutes.
 --
--- A single answer does not prove that a leader has a majority now. After the loss of the quorum, engines can return an old answer to GET /nodes for about 17 s
--- (seen on Docker Engine 20.10.24). After the loss of the leader alone, the managers report that there is no leader until they have elected a new one. The
--- swarm has its quorum in these cases:
+-- A single answer does not prove that a leader has a majority now. After the loss of the quorum, engines can return an outdated answer to GET /nodes for about
+-- 17 s (seen on Docker Engine 20.10.24). If only the leader is lost, the managers report that there is no leader until they have elected a new one. The swarm
+-- has its quorum in these cases:
 -- - A majority of the members answers GET /nodes and names the same leader. The leader itself answers this request, so it has a majority now.
 -- - Fewer managers answer, but the leader's list shows for `reach` seconds that the leader reaches a majority. The leader reports a lost manager as unreachable
 --   after 1 to 4 s (seen on Docker Engine 20.10.24 and 28.5.2).
@@ -234,7 +235,7 @@ local function members_in(nodes)
   return r
 end
 
--- The leaders that the managers name: { [node ID] = leader }. Fields of a leader:
+-- The leaders that the managers report: { [node ID] = leader }. Fields of a leader:
 -- - named_by: names of the managers that name this leader
 -- - nodes: answer to GET /nodes, from the leader itself if it has answered
 -- - members: the members of Raft in `nodes`, by node ID
@@ -265,7 +266,7 @@ end
 
 local function join(names) return table.concat(sorted(names), ", ") end
 
--- The result if no manager answers. → false if no engine of the site is in a swarm, otherwise nil (not known); and the reason
+-- Returns the values of `held` and `why` if no manager answers. `held` is false if no engine of the site is in a swarm, otherwise nil (not known).
 local function without_managers(engines)
   local locked, broken, silent, managers = list{}, list{}, list{}, {}
   for name, e in pairs(engines) do
@@ -288,7 +289,7 @@ local function without_managers(engines)
 end
 
 internal.observe_leadership = func {
-  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why}; held is nil if the quorum cannot be determined; for probes",
+  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why}. `held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
     local start, named_since, reached_since, lost_since, losses, unclear, said = ctx.now(), nil, nil, nil, 0, 0, nil
     local function since(t) return (ctx.now() - t) / 1000 end
@@ -303,8 +304,8 @@ internal.observe_leadership = func {
       local proved, doubted = count(leaders, "proved"), count(leaders, function(l) return not l.proved end)
       local open = find(views, function(v) return not v.leader and not v.lost end)
       r.why = (open or find(views, function(v) return not v.leader end) or {}).why
-      -- One leader has a proved majority, but a manager names a different leader. Either this answer is old, or there is a second swarm. Engines return old
-      -- answers for less than `election` seconds, so wait that long.
+      -- One leader has a proved majority, but a manager names a different leader. Either this answer is outdated, or there is a second swarm. Engines return
+      -- outdated answers for less than `election` seconds, so wait that long.
       if proved > 0 and (doubted == 0 or since(start) >= election) then
         r.held, r.why = true, nil
         return r
@@ -314,7 +315,7 @@ internal.observe_leadership = func {
         local _, only = next(leaders)
         reached_since = doubted == 1 and only.reaches and (reached_since or ctx.now()) or nil
         if since(named_since) >= proof or (reached_since and since(reached_since) >= reach) then
-          r.held, r.why = true, "managers name a leader, but too few managers are in the site, or answer, to prove its majority"
+          r.held, r.why = true, "managers name a leader, but quorate reaches too few managers to prove its majority"
           return r
         end
       elseif proved == 0 and open then
@@ -359,7 +360,8 @@ internal.parse_time = func {
 -- and the free disk space.
 --
 -- quorate reads the files on this machine if the engine's URL is unix://…, and over ssh if it is ssh://…. But the socket may belong to another machine: ssh -L
--- can forward it, or quorate can run in a container with the socket of the host. So a folder is only used if its content proves that it belongs to the engine.
+-- can forward it, or quorate can run in a container with the socket of the host. So quorate uses a folder only if the content proves that the folder belongs to
+-- the engine.
 
 local function der(pem)
   local body = string.match(pem, "BEGIN CERTIFICATE%-%-%-%-%-(.-)%-%-%-%-%-END")

@@ -27,8 +27,8 @@ function lib.says(answer, words)
   return string.find(string.lower(tostring(answer.message or "")), string.lower(words), 1, true) ~= nil
 end
 
--- Shortens the error text of an engine. The prefix of gRPC is removed. If the swarm has no leader, the engine's advice is removed, too, because quorate gives
--- its own advice.
+-- Shortens the error text of an engine. The function removes the prefix of gRPC. If the swarm has no leader, it also removes the engine's advice, because
+-- quorate gives its own advice.
 function lib.own_words(text)
   text = string.gsub(text, "^rpc error: code = %S+ desc = ", "")
   return lib.no_leader(text) and string.match(text, "^[^.]+") or text
@@ -58,8 +58,8 @@ end
 
 -- ---- reading a state -------------------------------------------------------------------------------------------------
 
--- The name of a node or member that quorate shows, and that --attest accepts: the name in the site, otherwise the host name. If the host name is not known, or
--- several machines have it, the name is the node ID.
+-- The label of a node or member. quorate prints this label, and --attest accepts it. The label is the name in the site, otherwise the host name. If the host
+-- name is not known or not unique, the label is the node ID.
 function lib.label(record, id)
   return record.name or (not record.shared_host and record.host) or id
 end
@@ -99,10 +99,10 @@ function lib.believed(engines)
   return best
 end
 
--- Finds the members of a swarm without a leader. → list of the names of the members that answer; all members, as { [node ID] = address }. An engine with two
--- names in the site counts once. The managers can have different lists of members. A manager that was away can have an old list, and a manager that has just
--- started can have an incomplete list (https://github.com/moby/moby/issues/38124). So this function uses a list if a majority of the members in that list
--- reports it. Otherwise, it uses the list of lib.believed.
+-- Finds the members of a swarm without a leader. Returns the names of the members that answer, and all members as { [node ID] = address }. An engine with two
+-- names in the site counts once. The managers can have different lists of members. A manager that was offline can have an outdated list, and a manager that has
+-- just started can have an incomplete list (https://github.com/moby/moby/issues/38124). So this function prefers a list on which a majority of the listed
+-- members agree. Otherwise, it uses the list of lib.believed.
 function lib.alive(engines)
   local managers, ids = filter(engines, function(e) return e.answers and e.control and e.node_id end), {}
   local function of(members)
@@ -123,8 +123,8 @@ end
 -- The advice for locked managers. `names` is a list. `docker swarm unlock` does not return until a majority of the managers is unlocked (seen for 7 minutes on
 -- Docker Engine 20.10.24).
 function lib.unlock_advice(names)
-  return table.concat(names, ", ") .. (#names == 1 and " is locked: run `docker swarm unlock` there" or " are locked: run `docker swarm unlock` on each") ..
-    " with the unlock key; the command waits until a majority of the managers is unlocked"
+  return table.concat(names, ", ") .. (#names == 1 and " is locked. Run `docker swarm unlock` there" or " are locked. Run `docker swarm unlock` on each") ..
+    " with the unlock key. The command waits until a majority of the managers is unlocked"
 end
 
 -- Whether the old state of a member is certainly gone: the engine of its machine has another node ID, or an empty swarm folder.
@@ -133,7 +133,7 @@ function lib.is_replaced(s, id, record)
   return e ~= nil and e.answers and e.node_id ~= id and (e.node_id ~= nil or e.swarm_dir == "empty")
 end
 
--- A text for people about a machine that may still have its old state: its address, and whether its engine answered.
+-- Describes a machine that may still have its old state. The text gives the machine's address, and says whether its engine answered.
 function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]
   local where = record.addr and record.addr ~= "" and "at " .. record.addr or "at an unknown address"
@@ -259,7 +259,7 @@ end
 -- Whether the swarm can be changed: it has a quorum and only one leader.
 function lib.decides(s) return s.quorum.held and not s.split end
 
--- The reason why an effect refuses an action. `missing`: why the action cannot change its object, such as "the service does not exist", or a false value.
+-- The reason why an effect refuses an action. `missing` is an optional reason that has priority, such as "the service does not exist".
 function lib.refusal(s, missing) return missing or s.split and "there are two swarms with one ID" or "the swarm has no quorum" end
 
 -- A new record of a node, without labels and availability, because only the leader knows them.
@@ -267,8 +267,8 @@ function lib.new_record(name, e, role, in_raft, state)
   return { name = name, host = e.host, shared_host = e.shared_host, role = role, in_raft = in_raft, state = state, addr = e.address }
 end
 
--- Adds a removed member to `gone`, because it may return with its old state. A member that answers or was attested is not added. `members`: the IDs of the
--- members that the removed member knew.
+-- Adds a removed member to `gone`, because it may return with its old state. The function skips a member that answers or has an attestation. `members`: the IDs
+-- of the members that the removed member knew.
 function lib.leave_behind(state, id, m, members)
   local s, attested = state.swarm, state.attested
   local e = m.name and s.engines[m.name]
@@ -342,9 +342,10 @@ function lib.leader_in(nodes)
   return nil
 end
 
--- Finds a manager that can change the swarm, if possible the leader. → its name in the site, its engine, the answer of GET /nodes, the ID of the leader, its
--- own ID. The task fails if managers still name different leaders after 25 s. `besides`: a node that must not be used. `soft`: if no manager can change the
--- swarm, the function returns nil and the reason, and the task does not fail. `since`: the time of the first attempt; only the function itself sets it.
+-- Finds a manager that can change the swarm, if possible the leader. Returns the manager's name in the site, its engine, the answer of GET /nodes, the leader's
+-- node ID, and the manager's node ID. The task fails if managers still name different leaders after 25 s. `besides`: a node that must not be used. `soft`: if
+-- no manager can change the swarm, the function returns nil and the reason, and the task does not fail. `since`: the time of the first attempt; only the
+-- function itself sets it.
 function lib.spokesman(ctx, besides, soft, since)
   since = since or ctx.now()
   local asks = {}
@@ -390,7 +391,7 @@ end
 -- (https://docs.docker.com/reference/api/engine/).
 lib.meaningful = { Global = true, GlobalJob = true, Runtime = true }
 
--- Whether a setting with this value is equal to a missing setting.
+-- Whether this value means the same as a missing setting.
 function lib.is_blank(v) return v == nil or v == false or v == 0 or v == "" end
 
 local function add_settings(r, v, path, key)
@@ -413,9 +414,9 @@ function lib.lost(sent, kept)
   return keys(filter(lib.settings(sent), function(v, path) return v ~= now[path] and not (lib.is_blank(v) and lib.is_blank(now[path])) end))
 end
 
--- Changes the Spec of a node. `change(spec, node)` changes the Spec, or returns false if no change is needed. If another client has changed the node in the
--- meantime ("update out of sequence"), or if the swarm has no leader at the moment, the Spec is read and changed again. The task fails after 8 attempts. → the
--- record of the node before the change
+-- Changes the Spec of a node. `change(spec, node)` changes the Spec, or returns false if no change is needed. The function retries if another client has
+-- changed the node in the meantime ("update out of sequence"), or if the swarm has no leader at the moment. The task fails after 8 attempts. → the record of
+-- the node before the change
 function lib.update_node(ctx, via, engine, id, change)
   local path = "/nodes/" .. id
   for attempt = 1, 8 do

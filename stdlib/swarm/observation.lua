@@ -23,7 +23,7 @@ observation.describe_engine = func {
       if other ~= name and o.answers and o.version and e.version and o.version ~= e.version then others = others + 1 end
     end
     parts[#parts + 1] = known(e.address, "address %s") or "address not known"
-    parts[#parts + 1] = (known(e.version, "engine %s") or "engine version not known") .. (others > 0 and " (others differ)" or "")
+    parts[#parts + 1] = (known(e.version, "engine %s") or "engine version not known") .. (others > 0 and " (other engines differ)" or "")
     parts[#parts + 1] = known(seen(e, "disk_free_percent"), "%s %% of the disk free") or "free disk space not known"
     parts[#parts + 1] = known(seen(e, "clock_offset_ms"), "clock differs from this machine's by %s ms") or "clock not known"
     parts[#parts + 1] = known(seen(e, "cert_expires"), "certificate until %s") or "certificate not known"
@@ -35,7 +35,7 @@ observation.describe_engine = func {
 -- A manager that answers is not lost, even if the swarm has no leader. For example, managers whose addresses have changed do not find each other
 -- (https://github.com/moby/moby/issues/33769).
 
--- Returns a text for each manager that the other managers know under a different address.
+-- Returns a text for each manager whose address in the site differs from its address in the swarm.
 local function moved(s, names)
   local r = list{}
   for _, name in ipairs(names) do
@@ -60,10 +60,10 @@ local function cut(s, names)
 end
 
 observation.obstacle_to_forcing = func {
-  summary = "obstacle_to_forcing(swarm) → what has to be repaired instead of forcing a new cluster, or \"\" if a new cluster can be forced",
+  summary = "obstacle_to_forcing(swarm) → the problem to repair instead of forcing a new cluster, or \"\" if a new cluster can be forced",
   call = function(s)
     for id, names in pairs(s.clones or {}) do
-      return text.names(names) .. " seem to be clones: they have the same node ID " .. id .. ". Switch off all but the right one"
+      return text.names(names) .. " seem to be clones, because they have the same node ID " .. id .. ". Switch off the copies, and leave the original on"
     end
     local locked = keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #locked > 0 then return lib.unlock_advice(locked) end
@@ -78,8 +78,8 @@ observation.obstacle_to_forcing = func {
   end,
 }
 
--- The line of `picture` has these parts: the available managers, the unavailable managers with the reason, the managers that the swarm does not count as
--- members, and the quorum.
+-- The line of `picture` lists the available managers, the unavailable managers, the managers that are not members, and the quorum. This function returns the
+-- reason why a manager is unavailable.
 
 local function why_not(s, id, m)
   local e = m.name and s.engines[m.name]
@@ -111,15 +111,15 @@ observation.picture = func {
   end,
 }
 
--- An engine that must listen at an address that its machine does not have reports this error (seen on Docker Engine 20.10.24).
+-- An engine reports this error if its machine does not have the engine's listen address (seen on Docker Engine 20.10.24).
 observation.missing_address = func {
   summary = "missing_address(error) → the address that the machine lacks according to this error of its engine, or nil",
   call = function(message) return address.host(string.match(message or "", "listen tcp (%S+): bind: cannot assign requested address")) end,
 }
 
--- quorate knows the address in a backup for certain only after an engine has started with this backup. A locked engine reports no address.
+-- quorate can only be sure about the address in a backup after an engine has started with this backup. A locked engine reports no address.
 observation.restored_address_problem = func {
-  summary = "restored_address_problem(swarm, name) → what to do if the restored manager has another address than its machine, or \"\"",
+  summary = "restored_address_problem(swarm, name) → what to do if the address in the backup differs from the address of the machine, or \"\"",
   call = function(s, name)
     local e = s.engines[name]
     local missing, m = swarm.missing_address(e.error), e.node_id and s.managers[e.node_id]
@@ -218,7 +218,7 @@ observation.quorum_problem = func {
 }
 
 observation.why_not_force = func {
-  summary = "why_not_force(swarm) → one line that says why no new cluster is forced while the swarm has its quorum, and what to do instead",
+  summary = "why_not_force(swarm) → the message for a swarm that has its quorum. It says why quorate does not force a new cluster, and what to do instead",
   call = function(s)
     if not swarm.has_quorum(s) then return swarm.quorum_problem(s) .. "." end
     local q, lost, broken = s.quorum, swarm.lost_managers(s), swarm.broken_links(s)

@@ -1,4 +1,4 @@
--- Functions that predict the state after a wait of a runbook has succeeded.
+-- Functions that predict the state at the end of a runbook's successful `wait` step.
 
 local predictions = {}
 
@@ -49,7 +49,7 @@ predictions.after_node_down = func {
   end,
 }
 
--- A node whose state is unknown becomes ready if its engine answers, otherwise down. The swarm starts the missing tasks.
+-- A node in the state `unknown` becomes ready if its engine answers. Otherwise, the node becomes down. The swarm starts the missing tasks.
 predictions.after_node_states_known = func {
   summary = "after_node_states_known(swarm) → the predicted state after a forced cluster has determined the state of each node",
   call = function(s)
@@ -64,7 +64,7 @@ predictions.after_node_states_known = func {
 }
 
 -- The managers whose engines answer reach each other again. The worker `name` reaches them, too. The state of the other workers stays unknown, because it
--- depends on the network. Without a quorum, the labels and the availability of the nodes were not known.
+-- depends on the network. quorate could not read the labels and the availability without a quorum, so new records get the defaults.
 predictions.after_old_addresses_added = func {
   summary = "after_old_addresses_added(swarm, name) → the predicted state after people have given the managers their old addresses again, and the worker `name` reaches them",
   call = function(s, ready)

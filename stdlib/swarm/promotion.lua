@@ -24,8 +24,8 @@ promotion.manager_address = func {
 -- Chooses the machines that become managers.
 --
 -- After its promotion, a worker connects to the address through which it joined the swarm. If no manager has this address any more, the promotion fails, and the
--- engine cannot take part in the swarm (seen on Docker Engine 20.10.24). Then the worker has to leave and join again. This also applies if the address is not
--- known.
+-- engine cannot take part in the swarm (seen on Docker Engine 20.10.24). So this worker has to leave and join again instead. quorate also chooses this way if
+-- it does not know the address.
 
 -- The ways to become a manager, in the order of preference. If quorate cannot read the swarm folder of a machine, the machine needs an attestation before it
 -- joins.
@@ -35,12 +35,12 @@ local function joined_through_manager(s, e)
   return any(s.managers, function(m) return m.reachability == "reachable" and address.same_host(m.addr, e.joined_through) end)
 end
 
--- Tasks with a local volume lose their data if they move to another node.
+-- A task that starts on another node cannot use the data in its old local volume.
 local function may_keep_data(s, id)
   return not seen(s, "services") or any(s.services, function(service) return service.local_volume and (service.spread[id] or 0) > 0 end)
 end
 
--- `named`: whether a person has chosen this machine. → nil if the machine cannot become a manager
+-- `named`: whether the operator has chosen this machine. → nil if the machine cannot become a manager
 local function candidate(s, name, named)
   local e = s.engines[name]
   if swarm.can_join(s, name) then
@@ -57,7 +57,7 @@ end
 
 promotion.new_managers = func {
   public = true,
-  summary = "new_managers(swarm, wanted, names, label) → the machines to add so that the swarm has `wanted` managers, as a list of {name, node_id, labels, availability, way}; way: promote, join or rejoin. names: the machines to choose from, or an empty list. label: a node label whose value should differ between the managers",
+  summary = "new_managers(swarm, wanted, names, label) → the machines to add so that the swarm has `wanted` managers, as a list of {name, node_id, labels, availability, way}. way: promote, join or rejoin. names: the machines to choose from, or an empty list. label: a node label whose value should differ between the managers",
   call = function(s, wanted, names, label)
     local left, used, r = {}, {}, list{}
     for _, name in ipairs(#names > 0 and names or keys(s.engines)) do left[name] = s.engines[name] and candidate(s, name, #names > 0) end

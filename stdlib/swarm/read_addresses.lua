@@ -1,8 +1,8 @@
 -- An engine that forces a new cluster or joins a swarm uses only the addresses in the request, not its old ones (Init and Join in
--- https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). The API has no field for the listen address and the data path address. They are in
--- docker-state.json. If quorate cannot read this file, it takes the port from the engine's own entry in RemoteManagers, and the data path address from the
--- engine's endpoint in the network `ingress`. Docker Engine 20.10.24 returns this address as "Host IP", also without a quorum, but 28.5.2 does not. The data path
--- port is part of the swarm's state and survives a forced new cluster (seen on both versions).
+-- https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). The API has no field for the listen address and the data path address. Both are in
+-- docker-state.json. If quorate cannot read this file, it takes the port from the engine's own entry in RemoteManagers. It then takes the data path address
+-- from the engine's endpoint in the network `ingress`. Docker Engine 20.10.24 returns this address as "Host IP", also without a quorum, but 28.5.2 does not.
+-- The data path port is part of the swarm's state and survives a forced new cluster (seen on both versions).
 
 local address = library "address"
 
@@ -19,7 +19,7 @@ local function tunnel_address(ctx, node)
 end
 
 return func {
-  summary = "read_addresses(ctx, node, info, files) → {listen_addr, data_path_addr} of an engine, from its GET /info and read_engine_files; unknown and default addresses are left out; for runs",
+  summary = "read_addresses(ctx, node, info, files) → {listen_addr, data_path_addr} of an engine, from its GET /info and read_engine_files. Unknown and default addresses are left out. For runs",
   call = function(ctx, node, info, files)
     local its = info.Swarm or {}
     if files.addresses then return files.addresses end

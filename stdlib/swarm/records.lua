@@ -37,16 +37,16 @@ records.stranded_workers = func {
   end,
 }
 
--- A record can only be deleted without an attestation if its node certainly does not exist any more. For this, the machine of the record must answer with the
--- same host name. It must also have another node ID now, or an empty swarm folder. Several machines can share one address behind NAT, so the address alone is
--- not enough.
+-- Whether the node of a record certainly does not exist any more. Only then can quorate delete the record without an attestation. The record's machine must
+-- answer with the same host name. This machine must also have another node ID now, or an empty swarm folder. Several machines can share one address behind NAT,
+-- so the address alone is not enough.
 
 local function is_certain(s, id, n)
   local e = n.name and s.engines[n.name]
   return lib.is_replaced(s, id, n) and n.host ~= nil and e.host == n.host
 end
 
--- The information that is deleted with the record, as " (labels: zone=b; tasks ran there: web)", or "".
+-- The information that is lost when the record is deleted, as " (labels: zone=b; tasks ran there: web)", or "".
 local function contents(n)
   local parts, labels = list{}, list{}
   for k, v in pairs(n.labels or {}) do labels[#labels + 1] = v == "" and k or k .. "=" .. v end
@@ -58,7 +58,7 @@ end
 
 records.old_records = func {
   public = true,
-  summary = "old_records(swarm[, attested[, named]]) → the records of down nodes that can be deleted, as a list of {name, node_id, contents, certain}. A record is included if its node certainly does not exist any more, or is in one of the two lists. Without `attested`, the result has all records that can be deleted with an attestation. Members of Raft are never included",
+  summary = "old_records(swarm[, attested[, named]]) → the records of down nodes that can be deleted, as a list of {name, node_id, contents, certain}. A record is included if its node certainly does not exist any more, or if its name is in `attested` or `named`. Without `attested`, the result has all records that can be deleted with an attestation. Members of Raft are never included",
   call = function(s, attested, named)
     local r, names = list{}, lib.engine_names(s)
     for id, n in pairs(s.nodes) do
@@ -112,7 +112,7 @@ records.manager_records = func {
 }
 
 records.can_take_place = func {
-  summary = "can_take_place(swarm, item) → whether the site has a machine for this item of manager_records, and the machine has not joined again already",
+  summary = "can_take_place(swarm, item) → whether the site has a machine for this item of manager_records, and this machine has not joined again yet",
   call = function(s, item)
     local id = swarm.node_id(s, item.name)
     return s.engines[item.name] ~= nil and (id == "" or id == item.node_id)
@@ -120,7 +120,7 @@ records.can_take_place = func {
 }
 
 records.lacks_replacement = func {
-  summary = "lacks_replacement(swarm, names) → whether these managers have more records than machines that can take their place",
+  summary = "lacks_replacement(swarm, names) → whether the site has too few machines to replace all records of these managers",
   call = function(s, names)
     local items, machines = swarm.manager_records(s, names), {}
     for _, x in ipairs(items) do machines[x.name] = swarm.can_take_place(s, x) or nil end

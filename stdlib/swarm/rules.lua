@@ -53,7 +53,7 @@ rules.last_manager = rule {
 
 -- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs there.
 
--- Finds a node on which tasks may run unseen by quorate. → its record and its ID, or nil
+-- Finds a node that may still run tasks, although it is not ready and does not answer. → its record and its ID, or nil
 local function hidden(state)
   local s, attested = state.swarm, state.attested
   local names = lib.engine_names(s)
@@ -63,7 +63,7 @@ local function hidden(state)
   return nil
 end
 
--- Whether a service has a local volume, or whether this could not be observed.
+-- Returns true if a service has a local volume, or if quorate could not observe the services.
 local function may_have_volumes(s)
   local services = seen(s, "services")
   if not services then return true end
@@ -151,7 +151,7 @@ rules.split_brain = rule {
   summary = "There are never two groups of managers that each have a quorum",
   harm = "two swarms",
   needs = { "swarm" },
-  why = "both groups accept changes and run the services on different data; to merge them, all managers of one group have to leave",
+  why = "both groups accept changes and run the services on different data. To merge them, all managers of one group have to leave",
   never = function(state, before)
     local s = state.swarm
     local v = swarm.manager_groups(s)

@@ -42,7 +42,7 @@ services.rebalance_method = func {
   end,
 }
 
--- New tasks go to the nodes with the fewest tasks. So a service is scaled up a few times by small numbers, and then back to its original number
+-- New tasks go to the nodes with the fewest tasks. So quorate scales a service up in a few small steps, and then back to its original number
 -- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 services.scale_steps = func {
   summary = "scale_steps(swarm, services) → list of {name, service, to, back}: each replicated service is scaled up in at most three steps, and back to its original number in one step. A step up adds one replica for each node that lacks tasks, but at least one",
@@ -126,7 +126,7 @@ services.stuck_services = func {
 }
 
 services.can_restart = func {
-  summary = "can_restart(swarm, name) → whether a restart can help this service: its tasks are stuck, or have ended and its restart policy does not start them again",
+  summary = "can_restart(swarm, name) → whether a restart can help this service. A restart can help if the tasks are stuck, or if they have ended and the restart policy does not start them again",
   call = function(s, name)
     return s.services[name] ~= nil and has_problem(s.services[name], { stuck = true, ended = true })
   end,
@@ -153,7 +153,7 @@ services.missing_tasks = func {
 }
 
 services.after_tasks_restarted = func {
-  summary = "after_tasks_restarted(swarm, name) → the predicted state after the restarted tasks of this service run",
+  summary = "after_tasks_restarted(swarm, name) → the predicted state after the new tasks of this service have started",
   call = function(s, name)
     s = copy(s)
     local service = s.services[name]
@@ -163,15 +163,15 @@ services.after_tasks_restarted = func {
 }
 
 services.unknown_services = func {
-  summary = "unknown_services(swarm, names) → the names that no service of the swarm has",
+  summary = "unknown_services(swarm, names) → the names in `names` that are not services of the swarm",
   call = function(s, names)
     return filter(names, function(name) return s.services[name] == nil end)
   end,
 }
 
--- Compares the objects of a file with the objects of a swarm, and lists the changes in the order of their dependencies. Missing objects are created. A secret
--- is left out if its content is not given, and so are the services that use this secret. Services that differ are updated if `replace` is set. Other objects
--- that differ are only reported. The API cannot change networks, and can only change the labels of configs and secrets
+-- Compares the objects of a file with the objects of a swarm, and lists the changes in the order of their dependencies. The plan creates the missing objects.
+-- If the content of a secret is not given, the plan leaves out this secret and the services that use it. With `replace`, the plan updates services that differ.
+-- It only reports other objects that differ. The API cannot change networks, and can only change the labels of configs and secrets
 -- (https://docs.docker.com/reference/api/engine/).
 
 -- The names of the networks, configs and secrets that the services use, by kind.
@@ -254,8 +254,7 @@ local function network(n)
   local options = filter(n.Options or {}, function(_, k) return k ~= "com.docker.network.driver.overlay.vxlanid_list" end)
   local ipam = n.IPAM or {}
   local from = n.ConfigFrom and n.ConfigFrom.Network or ""
-  -- An overlay network is a network of the swarm by default. A network with another driver needs the scope `swarm` for this
-  -- (https://github.com/moby/moby/pull/32981).
+  -- An overlay network has the scope `swarm` by default. For other drivers, the request has to set this scope (https://github.com/moby/moby/pull/32981).
   return plain{ Driver = n.Driver, Scope = n.Driver ~= "overlay" and n.Scope or nil, ConfigFrom = from ~= "" and n.ConfigFrom or nil, Internal = n.Internal, Attachable = n.Attachable, EnableIPv6 = n.EnableIPv6, Labels = n.Labels, Options = options,
                 IPAM = { Driver = ipam.Driver, Config = ipam.Config, Options = ipam.Options } }
 end

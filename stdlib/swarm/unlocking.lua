@@ -24,7 +24,7 @@ unlocking.engines_to_unlock = func {
   end,
 }
 
--- An engine that is unlocked without a majority stays pending, and then it can neither leave the swarm nor force a new cluster (seen on Docker Engine
+-- An unlocked engine stays pending while the swarm has no quorum. In this state, it can neither leave the swarm nor force a new cluster (seen on Docker Engine
 -- 20.10.24).
 unlocking.obstacle_to_unlocking = func {
   summary = "obstacle_to_unlocking(swarm) → why the unlocked managers would have no quorum, and what to do; \"\" if quorate knows no reason",

@@ -27,8 +27,8 @@ local function host_ports(service)
   return r
 end
 
--- Sums up the resources that the tasks use. For each node, these are CPUs, memory, host ports and the number of tasks of each service. For each network, these
--- are addresses.
+-- Adds the resources of one task to the totals. The totals of a node are its CPUs, memory, host ports and number of tasks per service. The total of a network
+-- is the set of used addresses.
 local function add_use(view, t)
   local s, reserved = view.services[t.ServiceID], (t.Spec.Resources or {}).Reservations or {}
   local n = t.NodeID and view.use[t.NodeID]
@@ -82,7 +82,8 @@ local function node_name(nodes)
   return host and host == nodes[1].name and host or nodes[1].ID
 end
 
--- The values that a constraint compares (https://github.com/moby/swarmkit/blob/master/manager/constraint/constraint.go). nil if this cannot be determined.
+-- The node's value for the key of a constraint (https://github.com/moby/swarmkit/blob/master/manager/constraint/constraint.go). nil if this cannot be
+-- determined.
 local function constrained_value(key, n)
   local about, lower = n.Description or {}, string.lower(key)
   local label = string.match(key, "^[Nn][Oo][Dd][Ee]%.[Ll][Aa][Bb][Ee][Ll][Ss]%.(.+)$")
@@ -193,7 +194,8 @@ local function conditions(view, service)
   return r
 end
 
--- Returns a problem for the first condition that no node fulfils. If there is no problem, returns nil and whether a node certainly fulfils all conditions.
+-- Returns a problem for the first condition that no node fulfils. Otherwise, returns nil and a flag. The flag is true if a node certainly fulfils all
+-- conditions.
 local function unfulfilled(view, service)
   local left, narrowed, certain = view.nodes, list{}, true
   for _, c in ipairs(conditions(view, service)) do
@@ -227,7 +229,7 @@ local function capacity(ipam)
   return n > 0 and n or nil
 end
 
--- The networks of a service that have no free address. Each node with tasks in a network needs an address, too, since Docker 18.09
+-- The networks of a service that have no free address. Since Docker 18.09, each node with tasks in a network also needs an address
 -- (https://github.com/moby/moby/issues/40989).
 local function full_networks(view, service)
   local r = list{}
@@ -295,7 +297,7 @@ local function slot_problem(view, service, tasks)
   return nil
 end
 
--- The tasks of each slot that has no running task, the newest task first. A global service has a slot for each node.
+-- Finds the slots without a running task, and returns their tasks, the newest task first. A global service has a slot for each node.
 local function idle_slots(view, service)
   local slots, global, image = {}, (service.Spec.Mode or {}).Global ~= nil, ((service.Spec.TaskTemplate or {}).ContainerSpec or {}).Image
   for _, t in ipairs(sorted(view.tasks[service.ID] or list{}, function(t) return tostring(t.CreatedAt) end)) do
@@ -321,7 +323,7 @@ local updates = {
 -- Tasks in the state `new` wait for the allocator (https://github.com/moby/moby/issues/37073). Each new leader starts a new allocator
 -- (becomeLeader in https://github.com/moby/swarmkit/blob/master/manager/manager.go).
 local function still_stuck(name)
-  return "Restart them: docker service update --force " .. name .. ". If this does not help, restart the engine of the leader, so that another manager leads"
+  return "Restart them: docker service update --force " .. name .. ". If this does not help, restart the engine of the leader, so that another manager becomes the leader"
 end
 
 -- Why a service lacks tasks: a list of { kind, tasks, what, next }. `tasks` is the number of tasks with this problem, `what` the cause, and `next` what a

@@ -1,7 +1,7 @@
 -- Pack the swarm folder of a node into a tar.gz on this machine. The node's engine must be stopped.
 -- swarm/restore needs a machine with the address and the engine version of the node, so the manifest FILE.json records both. The backup does not contain the
--- unlock key of an autolocked swarm. Store this key separately (docker swarm unlock-key -q). The old backup is replaced after the new archive was read to its
--- end.
+-- unlock key of an autolocked swarm. Store this key separately (docker swarm unlock-key -q). quorate reads the whole new archive before it replaces the old
+-- backup.
 
 local docker, control = library "docker", library "engine_control"
 

@@ -14,12 +14,12 @@ return action {
   run = function(ctx, with)
     local used = ctx.exec{ argv = { "du", "-sk", with.root .. "/swarm" }, on = with.node, timeout = 120 }
     local need = used.ok and tonumber(string.match(used.stdout, "^(%d+)"))
-    if not need then return ctx.fail(with.node .. ": the size of " .. with.root .. "/swarm could not be read: " .. tostring(used.message or used.stderr)) end
+    if not need then return ctx.fail(with.node .. ": quorate could not read the size of " .. with.root .. "/swarm: " .. tostring(used.message or used.stderr)) end
     local folder = string.match(with.file, "^(.*)/[^/]*$")
     if folder == "" then folder = "/" end
     local here = ctx.exec{ argv = { "df", "-Pk", folder or "." }, timeout = 60 }
     local free = here.ok and tonumber(string.match(here.stdout, "\n%S+%s+%d+%s+%d+%s+(%d+)"))
-    if not free then return ctx.fail("the free space in " .. (folder or "the working directory") .. " could not be read: " .. tostring(here.message or here.stdout)) end
+    if not free then return ctx.fail("quorate could not read the free disk space in " .. (folder or "the working directory") .. ": " .. tostring(here.message or here.stdout)) end
     if free < need + need // 10 + 1024 then
       return ctx.fail((folder or "the working directory") .. " has " .. free .. " KiB free. The swarm folder of " .. with.node .. " needs " .. need .. " KiB, plus a reserve of 10 % and 1 MiB")
     end

@@ -1,5 +1,5 @@
--- Copy a node's swarm folder, by default to a folder beside it. The action runs `cp -a` on the node through a shell.
--- The engine is not stopped, so the copy may be inconsistent. The copy is a last resort and does not replace a backup.
+-- Copy a node's swarm folder, by default to a folder next to it. The action runs `cp -a` on the node through a shell.
+-- The engine continues to run, so the copy may be inconsistent. The copy is a last resort and does not replace a backup.
 
 return action {
   summary  = "Copy a node's swarm folder to another folder on the node",

@@ -5,7 +5,7 @@
 local objects = library "objects"
 
 return action {
-  summary  = "Write the networks, configs, services and the names of the secrets of a swarm to a file for git",
+  summary  = "Write a swarm's networks, configs, services and secret names to a file that you can keep in git",
   describe = "export the swarm's objects to ${file}",
   inputs   = { file = { type = "path", required = true, description = "JSON with sorted keys, on this machine" } },
   outputs  = { services = { type = "integer", description = "number of services" }, secrets = { type = "integer", description = "number of secrets; the file does not have their contents" } },

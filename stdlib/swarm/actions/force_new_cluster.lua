@@ -1,8 +1,8 @@
 -- Rebuild the swarm from one manager: POST /swarm/init with ForceNewCluster.
 -- See https://docs.docker.com/engine/swarm/admin_guide/#recover-from-losing-the-quorum.
 --
--- The request is never repeated, and the engine is checked first. On an engine in no swarm, the request creates a new, empty swarm (seen on Docker Engine
--- 20.10.24). On an autolocked manager, the request makes the engine inactive, and the state of the swarm stays on its disk
+-- The request can do harm, so quorate checks the engine first, and never repeats the request. On an engine in no swarm, the request creates a new, empty swarm
+-- (seen on Docker Engine 20.10.24). On an autolocked manager, the request makes the engine inactive, and the state of the swarm stays on its disk
 -- (https://github.com/moby/moby/issues/36852). On a worker, the engine may hang (https://github.com/moby/moby/pull/34881).
 -- The engine removes the containers of its own tasks, and the swarm then starts new tasks (seen on Docker Engine 20.10.24).
 
@@ -31,7 +31,8 @@ local function forced(state, with)
       nodes[engine.node_id] = lib.new_record(name, engine, "worker", false, "unknown")
     end
   end
-  -- Keep the other records, too, such as those of nodes that report no node ID. A probe cannot read records without a quorum, but a world file can have them.
+  -- Keep the other records, too, for example of nodes that report no node ID. A probe cannot read records without a quorum, but a file with a test state
+  -- (--world) can contain them.
   for other, n in pairs(s.nodes) do nodes[other] = nodes[other] or copy(n) end
   -- If the other managers have a majority without the survivor, they continue as a second swarm.
   local others, second, names = 0, nil, list{}
@@ -54,8 +55,8 @@ local function forced(state, with)
   return { node_id = id }
 end
 
--- The request that forces the new cluster. The other nodes cannot reach a manager whose addresses have changed. So the request has the present addresses of the
--- survivor, unless an input gives another address. If only `advertise_addr` is given, the survivor listens on all its addresses, with its present port.
+-- The request that forces the new cluster. The other nodes cannot reach a manager whose addresses have changed. So the request has the current addresses of the
+-- survivor, unless an input gives another address. If only `advertise_addr` is given, the survivor listens on all its addresses, with its current port.
 local function addresses(ctx, node, info, files, with)
   local now, its = swarm.read_addresses(ctx, node, info, files), info.Swarm
   local own = find(its.RemoteManagers or {}, function(m) return m.NodeID == its.NodeID end)
@@ -69,9 +70,9 @@ return action {
   summary  = "Rebuild the swarm from one manager, and drop all other managers",
   describe = "force a new cluster on ${node}",
   inputs   = { node = { type = "node", required = true, description = "manager to rebuild from" },
-               advertise_addr = { type = "address", description = "address of the node in the swarm; default: its present address" },
-               listen_addr = { type = "address", description = "address and port at which the node listens for other nodes; default: its present ones" },
-               data_path_addr = { type = "address", description = "address of the node for the traffic of containers; default: its present address, if quorate can read it" },
+               advertise_addr = { type = "address", description = "address of the node in the swarm; default: its current address" },
+               listen_addr = { type = "address", description = "address and port at which the node listens for other nodes; default: its current address and port" },
+               data_path_addr = { type = "address", description = "address of the node for the traffic of containers; default: its current address, if quorate can read it" },
                autolock = { type = "string", enum = { "on", "off", "unknown" }, default = "unknown", description = "whether the swarm is autolocked; needed if quorate cannot determine this" } },
   outputs  = { node_id = { type = "string", description = "the survivor's node ID" } },
   changes  = { "swarm" },
@@ -143,12 +144,12 @@ return action {
     if not its.ControlAvailable then return ctx.fail(node .. ": its engine does not report that it is a manager, so no new cluster is forced there") end
     local files = swarm.read_engine_files(ctx, node, answer.body)
     local locked = seen(files, "key_locked")
-    if locked then return ctx.fail(node .. ": its swarm key is encrypted (autolock), so forcing would turn the engine inactive. " .. unlock) end
+    if locked then return ctx.fail(node .. ": its swarm key is encrypted (autolock), so forcing would make the engine inactive. " .. unlock) end
     if locked == nil and with.autolock ~= "off" then
       return ctx.fail(node .. ": quorate cannot see whether the swarm is autolocked. Forcing would make the engine of an autolocked swarm inactive. If you know that autolock is off, set autolock: \"off\"")
     end
     local place = addresses(ctx, node, answer.body, files, with)
-    if not place.AdvertiseAddr then return ctx.fail(node .. ": its address in the swarm is not known; set `advertise_addr`") end
+    if not place.AdvertiseAddr then return ctx.fail(node .. ": its address in the swarm is not known. Set the input `advertise_addr`") end
     swarm.confirm_quorum_loss(ctx, node)
     ctx.progress("forcing")
     local engine = ctx.docker(node)

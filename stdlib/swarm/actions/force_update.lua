@@ -65,7 +65,7 @@ return action {
   run = function(ctx, with)
     local replicas
     local via, engine, id = objects.update_service(ctx, with.service, function(spec)
-      if spec.Mode.ReplicatedJob or spec.Mode.GlobalJob then return ctx.fail("service " .. with.service .. " is a job: a forced update would run it again") end
+      if spec.Mode.ReplicatedJob or spec.Mode.GlobalJob then return ctx.fail("service " .. with.service .. " is a job, so a forced update would run it again") end
       spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate or 0) + 1
       replicas = spec.Mode.Replicated and spec.Mode.Replicated.Replicas
     end)
@@ -82,7 +82,7 @@ return action {
     if state ~= "completed" then
       local problem = state and "the update of service " .. with.service .. " is '" .. state .. "'" or
         "quorate could not read the state of the update of service " .. with.service
-      return ctx.fail(via .. ": " .. problem .. (message and " (" .. message .. ")" or "") .. "; `docker service ps " .. with.service .. "` shows its tasks and their errors", { unknown = state == "updating" or state == nil })
+      return ctx.fail(via .. ": " .. problem .. (message and " (" .. message .. ")" or "") .. ". To see its tasks and their errors, run: docker service ps " .. with.service, { unknown = state == "updating" or state == nil })
     end
     return {}
   end,

@@ -15,8 +15,8 @@ local function possible(s, e)
 end
 
 -- Whether the address in the leader's record differs from the address that the leader's engine reports. These addresses differ after a restore on another
--- machine (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. The address in the record is right if the site has the same
--- address, because an engine can also report a second address of its machine.
+-- machine (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. An engine can also report a second address of its machine.
+-- So the address in the record counts as correct if the site has the same address.
 local function elsewhere(s)
   local m = s.leader and s.managers[s.leader]
   local e = m and m.name and s.engines[m.name]
@@ -51,7 +51,7 @@ local function at_home(s, with)
   return nil
 end
 
--- Whether a record is known to lack the labels or the availability of the step. Without a leader, records do not have these fields.
+-- Whether a record certainly lacks the labels or the availability of the step. Without a leader, records do not have these fields.
 local function bare(n, with) return n.labels ~= nil and n.availability ~= nil and lacks(with, n.labels, n.availability) end
 
 local function set_labels(ctx, via, engine, id, with)
@@ -63,7 +63,8 @@ local function set_labels(ctx, via, engine, id, with)
 end
 
 -- Sets the missing labels and availability of a node. The node must have joined already, with the role that the step asks for. `swarm`: the field Swarm in the
--- node's GET /info. → true if they were set, false if the node has them already, and nil if the node is not known to be ready with this role
+-- node's GET /info. Returns true if the function has set them, and false if the node has them already. Returns nil if quorate cannot confirm that the node is
+-- ready and has this role.
 local function complete_join(ctx, with, swarm)
   if swarm.LocalNodeState ~= "active" or (swarm.NodeID or "") == "" then return nil end
   local via, engine = lib.spokesman(ctx, with.node, true)
@@ -75,7 +76,7 @@ local function complete_join(ctx, with, swarm)
   return true
 end
 
--- quorate joins through the advertised address of the leader. If this address is wrong, the join ends before the swarm knows the new node, so the quorum is
+-- A new node joins through the advertised address of the leader. If this address is wrong, the join ends before the swarm knows the new node, so the quorum is
 -- safe (seen on Docker Engine 20.10.24). → the advice for this error, otherwise nil
 local function advice_for_connection(message, leader_addr)
   return lib.says({ message = message }, "while dialing") and "The node cannot reach the leader at " .. leader_addr ..
@@ -93,7 +94,7 @@ return action {
                advertise_addr = { type = "address", description = "address of the node in the swarm; default: its address in the site" },
                listen_addr = { type = "address", description = "address and port at which the node listens for other nodes; default: all addresses, with the port of the leader" },
                data_path_addr = { type = "address", description = "address or network interface of the node for the traffic of containers; default: its address in the swarm" },
-               old_addresses = { type = "boolean", default = false, description = "the managers answer at their advertised addresses, even if their engines report others" },
+               old_addresses = { type = "boolean", default = false, description = "the managers answer at their advertised addresses, even if their engines report different addresses" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "new node ID" } },
   changes  = { "swarm" },
@@ -244,8 +245,8 @@ return action {
       local told, has = n.ManagerStatus and address.host(n.ManagerStatus.Addr), address.host(theirs.NodeAddr)
       if role ~= "worker" and not with.old_addresses and n.ID == theirs.NodeID and told and has and not address.same_host(told, has) and
           not address.same_host(told, ctx.nodes[via].address) then
-        return ctx.fail(node .. ": it does not join, because the swarm advertises " .. via .. " at " .. told .. ", but " .. via .. " is at " .. has ..
-          ". The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told .. " (the state was restored on another machine, or its address has changed)")
+        return ctx.fail(node .. ": it must not join, because the swarm advertises " .. via .. " at " .. told .. ", but " .. via .. " is at " .. has ..
+          ". Its address has changed, or its state was restored from another machine. The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told)
       end
     end
     local tokens = engine:get("/swarm", { timeout = 20 })
@@ -256,7 +257,7 @@ return action {
       RemoteAddrs = remotes, Availability = with.availability or "active",
       JoinToken = role == "worker" and tokens.body.JoinTokens.Worker or tokens.body.JoinTokens.Manager }, { timeout = 60 })
     if not joined.ok and not lib.says(joined, "attempt to join the swarm will continue") then
-      local advice = lib.says(joined, "valid join token") and "The token was rotated while it was used; try again." or
+      local advice = lib.says(joined, "valid join token") and "The join token was rotated during the join. Try again." or
         advice_for_connection(joined.message, remotes[1])
       return lib.fail(ctx, node, "POST /swarm/join", joined, advice)
     end
@@ -274,7 +275,7 @@ return action {
       return role == "worker" or (record.ManagerStatus ~= nil and record.ManagerStatus.Reachability == "reachable" and now.ControlAvailable)
     end)
     if not member then
-      return ctx.fail(node .. ": it was asked to join, but quorate could not confirm within 90 s that it is ready as a " .. role, { unknown = true })
+      return ctx.fail(node .. ": quorate sent the join request, but could not confirm within 90 s that the node is ready as a " .. role, { unknown = true })
     end
     if next(with.labels or {}) ~= nil or (with.availability or "active") ~= "active" then set_labels(ctx, via, engine, id, with) end
     return { node_id = id }

@@ -1,10 +1,11 @@
--- Take an engine out of its swarm by POST /swarm/leave?force=true. A member of Raft is demoted first.
+-- Take an engine out of its swarm by POST /swarm/leave?force=true. If the node is a member of Raft, quorate demotes it first.
 -- The swarm keeps the record of the node (see remove_node).
 
 local merge = library "merge"
 
 -- Whether the engine can leave in this state. The engine must answer, and must not be locked. If it is in a swarm, it must have the expected node ID. If it is
--- a manager, other managers must name a leader, and must not name different leaders. With `replaced_by`, the engine must be the only member.
+-- a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must instead be the only
+-- member.
 local function possible(s, e, with)
   if not e or not e.answers or e.local_state == "locked" then return false end
   if e.local_state == "inactive" then return true end
@@ -54,9 +55,9 @@ local leave = merge.effect_in_one(function(state, with)
   return { node_id = id or "", addresses = {} }
 end)
 
--- An engine waits 15 s for its swarm component to stop, and then answers "context deadline exceeded". The engine has then not left, but cannot take part in the
--- swarm either (seen on a busy machine with Docker Engine 20.10.24; Stop in https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go). So
--- quorate retries.
+-- An engine waits 15 s for its swarm component to stop, and then answers "context deadline exceeded". After this error, the engine is still in the swarm, but
+-- cannot take part in it (seen on a busy machine with Docker Engine 20.10.24; Stop in
+-- https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go). So quorate retries.
 local attempts = 4
 
 return action {
@@ -129,7 +130,7 @@ return action {
       if not nodes.ok then return lib.fail(ctx, node, "GET /nodes", nodes) end
       if not theirs.ok then return lib.fail(ctx, with.replaced_by, "GET /nodes", theirs, node .. " does not leave, because it may have the last usable state") end
       local managers, leader = count(nodes.body, function(n) return n.ManagerStatus ~= nil end), lib.leader_in(theirs.body)
-      if managers ~= 1 then return ctx.fail(node .. ": its swarm still has " .. managers .. " managers, so " .. node .. " is not the last one and does not leave") end
+      if managers ~= 1 then return ctx.fail(node .. ": its swarm still has " .. managers .. " managers, so " .. node .. " is not the last manager and does not leave") end
       if not leader or leader == id then return ctx.fail(node .. ": " .. with.replaced_by .. " is not in another swarm with a leader, so " .. node .. " does not leave") end
     elseif its.ControlAvailable or hides_id then
       local via, engine, _, leader = lib.spokesman(ctx, node, true)
@@ -149,7 +150,7 @@ return action {
         end)
       end
     end
-    -- A later join needs the engine's addresses, but leaving deletes the file that has them (see read_addresses.lua).
+    -- A later join needs the engine's addresses, but the engine deletes the file with these addresses when it leaves (see read_addresses.lua).
     local addresses = swarm.read_addresses(ctx, node, answer.body, swarm.read_engine_files(ctx, node, answer.body))
     ctx.progress("leaving")
     local left
@@ -165,7 +166,7 @@ return action {
       local _, now = lib.info(ctx, node, 20)
       return now.LocalNodeState == "inactive"
     end)
-    if not gone then return ctx.fail(node .. ": it was asked to leave, but quorate could not confirm within 30 s that it has left", { unknown = true }) end
+    if not gone then return ctx.fail(node .. ": quorate sent the leave request, but could not confirm within 30 s that the node has left", { unknown = true }) end
     return { node_id = id, addresses = addresses }
   end,
 }

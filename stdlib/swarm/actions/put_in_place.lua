@@ -1,4 +1,5 @@
--- Replace the swarm folder of a node by the folder that swarm.unpack has unpacked. The node's engine must be stopped. The old folder is renamed, never deleted.
+-- Replace the swarm folder of a node by the folder that swarm.unpack has unpacked. The node's engine must be stopped. quorate renames the old folder, and never
+-- deletes it.
 
 local control = library "engine_control"
 

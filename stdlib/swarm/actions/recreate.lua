@@ -1,12 +1,12 @@
--- Create the missing objects from a file that `swarm.export` wrote, in the order of their dependencies. With `replace`, services that differ are updated. The
--- action can be repeated, because equal objects are not changed. The content of a secret is read from the file with the secret's name in the folder `secrets`,
--- and is sent to the engine only.
+-- Create the missing objects from a file that `swarm.export` wrote, in the order of their dependencies. With `replace`, the action also updates services that
+-- differ. It is safe to repeat the action, because it does not change equal objects. quorate reads the content of a secret from SECRETS/NAME, where SECRETS is
+-- the input `secrets`. It sends this content only to the engine.
 
 local objects = library "objects"
 
 local path_of = { networks = "/networks/create", configs = "/configs/create", secrets = "/secrets/create", services = "/services/create" }
 
--- A service of the file, with the IDs of the objects that it uses; nil and the name of a config or secret that does not exist.
+-- Returns the Spec of a service, with the IDs of the objects that the service uses. If a config or secret does not exist, returns nil and its name.
 local function with_ids(spec, name, ids)
   local r = copy(spec)
   r.Name = name
@@ -26,13 +26,13 @@ local function with_ids(spec, name, ids)
   return r
 end
 
--- The request body that creates a service; nil and why it cannot be created.
+-- The request body that creates a service, or nil and the reason why the service cannot be created.
 local function body_of(wanted, name, ids)
   local body, lacks = with_ids(wanted.services[name], name, ids)
   return body, lacks and "service " .. name .. " needs " .. lacks .. ", which does not exist"
 end
 
--- Ends the task before anything is changed if the leader would ignore settings of these services.
+-- Fails the task if the leader would ignore settings of these services. Call this function before the first change.
 local function refuse_unsupported(ctx, via, release, services)
   local texts = list{}
   for name, spec in pairs(services) do
@@ -45,8 +45,8 @@ local function refuse_unsupported(ctx, via, release, services)
   end
 end
 
--- Waits until the engine has deleted its copies of removed networks with the names in `wanted`, and then lists the objects of the swarm. While a copy exists,
--- the engine refuses to create a network with the same name (seen on Docker Engine 20.10.24 and 28.5.2).
+-- Lists the objects of the swarm. The engine may still have a copy of a removed network that is in `wanted`. Then the function first waits until this copy is
+-- gone. While a copy exists, the engine refuses to create a network with the same name (seen on Docker Engine 20.10.24 and 28.5.2).
 local function list_without_copies(ctx, via, engine, wanted)
   local copies
   local raw = lib.poll(ctx, 120, 2, function()
@@ -97,11 +97,11 @@ return action {
   run = function(ctx, with)
     local text, why = ctx.text(with.file, 16 << 20)
     if not text then return ctx.fail(tostring(why)) end
-    if not string.find(text, '"kind":%s*"swarm%-objects"') then return ctx.fail(with.file .. " was not written by swarm.export") end
+    if not string.find(text, '"kind":%s*"swarm%-objects"') then return ctx.fail(with.file .. " was not written by swarm.export. Use a file from the runbook swarm/export-objects") end
     local wanted = json.decode(text)
     if wanted.version ~= 1 then return ctx.fail(with.file .. ": its format has version " .. tostring(wanted.version) .. ", and quorate can only read version 1") end
     for _, name in ipairs(with.only or {}) do
-      if not wanted.services[name] then return ctx.fail(with.file .. ": it has no service '" .. name .. "'") end
+      if not wanted.services[name] then return ctx.fail(with.file .. ": it has no service '" .. name .. "'. Correct the input `only`") end
     end
     local via, engine, release = objects.spokesman(ctx)
     local raw = list_without_copies(ctx, via, engine, wanted)

@@ -1,12 +1,12 @@
 -- Give every node a new certificate by a rotation of the swarm's CA: POST /swarm/update with a higher ForceRotate, like `docker swarm ca --rotate`.
 --
--- The engine has no request that renews the certificate of one node. During a rotation, the swarm asks the nodes to renew their certificates, and the rotation
--- ends when every node has a certificate of the new CA (rootRotationReconciler in https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). Then the join
+-- The engine has no request that renews the certificate of one node. During a rotation, the swarm asks the nodes to renew their certificates. The rotation ends
+-- when every node has a certificate of the new CA (rootRotationReconciler in https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). Then the join
 -- tokens change.
 
 local patience = 240 -- seconds
 
--- Writes the new expiry times into the log of the run, as far as quorate can read the certificates. → the outputs of the action
+-- Logs the new expiry time of each certificate that quorate can read. → the outputs of the action
 local function log_expiry(ctx)
   ctx.all(map(ctx.nodes, function(_, name)
     return function()
@@ -18,13 +18,13 @@ local function log_expiry(ctx)
   return {}
 end
 
--- Whether the swarm has generated its CA. The API does not return a CA that a person has given to the swarm, but the subject of a generated CA is CN=swarm-ca
--- (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
+-- Whether the swarm has generated its own CA. The API does not return a custom CA in the Spec. So the function checks the subject, which is CN=swarm-ca for a
+-- generated CA (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
 local function is_generated(tls)
   return string.find(base64.decode(tls and tls.CertIssuerSubject or ""), "swarm-ca", 1, true) ~= nil
 end
 
--- The nodes whose certificate does not come from the CA with this public key; nil if no manager lists the nodes.
+-- The nodes whose certificate does not come from the CA with this public key; nil if GET /nodes fails.
 local function waiting(engine, key)
   local nodes = engine:get("/nodes", { timeout = 20 })
   if not nodes.ok then return nil end

@@ -1,6 +1,6 @@
 -- Stop the engine of a node with the site's command. Wait until the engine's process has ended and its socket refuses connections.
--- The containers of the node stop, too. The default command also stops docker.socket, because otherwise the next request would start the engine again. The
--- outputs are for the manifest of a backup, and are read before the engine stops. A timer starts the engine again if quorate dies (engine_control).
+-- The containers of the node stop, too. The default command also stops docker.socket, because otherwise the next request would start the engine again. Before
+-- the engine stops, quorate reads the outputs, which the manifest of a backup needs. A timer starts the engine again if quorate dies (engine_control).
 
 local address = library "address"
 local control = library "engine_control"
@@ -12,14 +12,14 @@ local function known_of(s, node)
            autolock = s.cluster.autolock == "on" or seen(e, "key_locked") == true }
 end
 
--- Why the swarm might lose its quorum if this engine stops now; nil if the swarm keeps its quorum, or if `only_manager` allows stopping the only manager.
--- `own`: the field Swarm in the engine's GET /info.
+-- Returns the reason why the swarm might lose its quorum if this engine stops now. Returns nil if the swarm keeps its quorum, or if `only_manager` allows
+-- stopping the only manager. `own`: the field Swarm in the engine's GET /info.
 local function risk(ctx, own, only_manager)
   if own.ControlAvailable == nil or not own.LocalNodeState then return "its engine does not report whether it is a manager" end
-  -- A worker takes no part in Raft. A manager that is "pending" can take part, even if its ControlAvailable is false.
+  -- A worker takes no part in Raft. quorate assumes that a "pending" engine may take part, even if its ControlAvailable is false.
   if not own.ControlAvailable and own.LocalNodeState ~= "pending" then return nil end
-  -- Managers forward GET /nodes to the leader (see swarm.ask_managers), so the answer is the leader's view. A manager that reports the loss of the quorum does
-  -- not reach the leader.
+  -- Managers forward GET /nodes to the leader (see swarm.ask_managers), so the answer is the leader's view. If a manager reports that the quorum is lost, this
+  -- manager cannot reach the leader.
   local engines = ctx.all(map(ctx.nodes, function(_, name)
     return function() return (swarm.ask_engine(ctx, name)) end
   end))
@@ -42,7 +42,7 @@ local function risk(ctx, own, only_manager)
   end
   if not counts then return "the leader does not count it as a manager, but its engine may still be a manager" end
   if #left >= quorum(voters) or (voters == 1 and only_manager) then return nil end
-  return "without it the leader reaches " .. #left .. " of " .. voters .. " managers" .. (#left > 0 and " (" .. table.concat(sorted(left), ", ") .. ")" or "") ..
+  return "without this manager, the leader reaches " .. #left .. " of " .. voters .. " managers" .. (#left > 0 and " (" .. table.concat(sorted(left), ", ") .. ")" or "") ..
     ", and " .. quorum(voters) .. " are needed"
 end
 
@@ -68,7 +68,7 @@ return action {
                command = { type = "list", items = "string", default = { "systemctl", "stop", "docker.socket", "docker" },
                            description = "command that stops the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },
                start_command = { type = "list", items = "string",
-                                 description = "command that starts the engine again. A timer runs it if quorate does not renew the timer within 90 s. Without this input, the timer waits for an hour, and then runs the stop command with 'start' instead of 'stop'" },
+                                 description = "command that starts the engine again. A timer runs this command if quorate does not renew the timer within 90 s. Without this input, the timer waits for an hour, and then runs the stop command with 'start' instead of 'stop'" },
                only_manager = { type = "boolean", default = true, description = "allow stopping the only manager of a swarm, although this causes an outage" } },
   outputs  = { root = { type = "string", description = "DockerRootDir of the engine" }, engine = { type = "string", description = "version of the engine" },
                address = { type = "string", description = "address of the node in the swarm" }, cluster_id = { type = "string", description = "ID of the swarm" },
@@ -94,7 +94,7 @@ return action {
     return known
   end,
 
-  -- An engine that does not answer, but does not refuse connections either, may still run.
+  -- The engine counts as stopped only if its socket refuses connections. After other errors, the engine may still run.
   done = function(state, with, before)
     local e = state.swarm.engines[with.node]
     if not e or e.answers then return false end

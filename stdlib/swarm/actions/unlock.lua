@@ -1,7 +1,7 @@
 -- Unlock the engine of an autolocked swarm: POST /swarm/unlock.
 --
--- The request does not return before the swarm has a leader, but the engine is unlocked even if the client does not wait for the answer. Until then, its state
--- is "pending" (seen on Docker Engine 20.10.24). So the request has a short timeout, and GET /info shows the result.
+-- The request does not return before the swarm has a leader, but the engine is unlocked even if the client does not wait for the answer. Until the swarm has a
+-- leader, the engine is "pending" (seen on Docker Engine 20.10.24). So the request has a short timeout, and quorate reads the result from GET /info.
 
 local patience = 10 -- seconds to wait for the answer
 
@@ -22,7 +22,7 @@ local function assume_managers(s)
   end
 end
 
--- The keys to try, as functions that return a key, or nil and the reason. The swarm's present key does not unlock an engine that was off when the key was
+-- The keys to try, as functions that return a key, or nil and the reason. The swarm's current key does not unlock an engine that was off when the key was
 -- changed (https://docs.docker.com/engine/swarm/swarm_manager_locking/#rotate-the-unlock-key).
 local function find_keys(ctx, with)
   return {

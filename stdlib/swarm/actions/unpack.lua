@@ -1,5 +1,5 @@
--- Unpack the swarm folder of a backup beside the swarm folder of a node. The engine can run meanwhile, and swarm.put_in_place needs only two renames
--- afterwards.
+-- Unpack the swarm folder of a backup beside the swarm folder of a node. The engine can continue to run during this step. Afterwards, swarm.put_in_place only
+-- has to rename two folders.
 -- This step also asks for the approval and the attestations of a restore, before the engine is stopped.
 
 local control = library "engine_control"

@@ -14,8 +14,8 @@ local function read_engine(ctx, name)
   return e
 end
 
--- The size of a manager's newest Raft snapshot; 0 before the first snapshot. The names have the term and the index with fixed widths, so the last name is
--- the newest one (https://github.com/moby/swarmkit/issues/3113).
+-- The size of a manager's newest Raft snapshot; 0 before the first snapshot. A file name consists of the Raft term and index, both with a fixed width. So the
+-- last name belongs to the newest snapshot (https://github.com/moby/swarmkit/issues/3113).
 local function read_snapshot_size(ctx, name, e)
   if e.swarm_dir ~= "present" then return unobserved("quorate cannot read files on the leader " .. name) end
   local folder = e.root_dir .. "/swarm/raft/snap-v3-encrypted"
@@ -53,7 +53,7 @@ end
 
 -- Two maps to find the name of a node in the site:
 -- - ids: by the node ID that its engine reports
--- - hosts: by each address that the site or the URL of its engine has; false for an address that several nodes have
+-- - hosts: by its address in the site and by the hosts in its engine's URLs; false if several nodes share the address
 local function read_names(ctx, engines)
   local r = { ids = lib.engine_names{ engines = engines }, hosts = {} }
   local function add(addr, name)
@@ -67,9 +67,9 @@ local function read_names(ctx, engines)
   return r
 end
 
--- The name of a record in the site, or nil. If an engine reports the ID of the record, the name of this engine is used. Otherwise, the function looks up the
--- record's address. It ignores the result if that engine belongs to a record with another address. Host names are not used, because machines can share them.
--- `addresses`: the addresses of all records, by ID.
+-- The name of a record in the site, or nil. If an engine reports the ID of the record, the result is the name of this engine. Otherwise, the function looks for
+-- an engine at the record's address. It ignores this engine if the engine's own record has another address. The function does not use host names, because
+-- machines can share them. `addresses`: the addresses of all records, by ID.
 local function name_of(names, engines, id, addresses)
   if names.ids[id] then return names.ids[id] end
   local host = address.host_key(addresses[id])
@@ -133,7 +133,7 @@ local function why_waiting(task)
   return text or status.State == "new" and "waiting for resources such as a network address" or "in the state " .. tostring(status.State)
 end
 
--- Lists the reasons why tasks of a service do not run: first the reasons of tasks that should run, otherwise the newest failure.
+-- Lists the reasons why the wanted tasks of a service do not run. If these tasks give no reason, the list has the error of the newest failed task.
 local function reasons(tasks)
   local counts, newest = {}, nil
   for _, t in ipairs(tasks) do
@@ -253,7 +253,7 @@ local function choose_leader(leaders)
   return best
 end
 
--- Sets `leaders`, and sets `split` if two leaders have the same cluster ID, or if neither ID is known.
+-- Sets `leaders`. Also sets `split` if the swarms of two leaders have the same cluster ID, or if neither cluster ID is known.
 local function read_leaders(names, s, leaders, main_id)
   local ours = main_id and s.engines[leaders[main_id].named_by[1]].cluster_id
   for id, l in pairs(leaders) do
@@ -341,7 +341,7 @@ local function text(description) return { type = "string", description = descrip
 local function flag(description) return { type = "boolean", description = description } end
 local function number(description) return { type = "integer", description = description } end
 local function evidence(entry) entry.evidence = true return entry end -- quorate shows this value, but does not compare it with predictions
-local function moving(entry) entry.moves = true return entry end -- the swarm changes this value by itself
+local function moving(entry) entry.moves = true return entry end -- the swarm can change this value at any time
 local function map_of(keys, description) return { type = "map", of = { type = "map", keys = keys }, description = description } end
 
 -- The keys that describe one swarm.
@@ -351,8 +351,8 @@ local one_swarm = {
     autolock = { type = "string", enum = { "on", "off", "unknown" }, description = "whether the managers' keys are encrypted on disk" } } },
   quorum = { type = "map", keys = {
     held = flag("whether there is a leader with a majority; not observed if this cannot be determined"), voters = number("number of members of Raft"),
-    needed = number("number of members that are a majority"),
-    answering = number("number of available members: the leader reaches them or, without a leader, they answer"),
+    needed = number("smallest number of members that is a majority"),
+    answering = number("number of members that the leader reaches; without a leader, number of members that answer"),
     why = evidence(text("the reason for the value of `held`, in one line")) } },
   managers = map_of({
     name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),
@@ -375,7 +375,7 @@ local one_swarm = {
     running = moving(number("number of tasks that run on ready nodes")),
     local_volume = flag("the tasks keep data on their node"), constrained = flag("the service has placement constraints"),
     waiting = evidence{ type = "list", of = text("reason"), description = "why tasks do not run, if the service lacks tasks" },
-    problems = evidence{ type = "list", description = "the causes, if the service lacks tasks", of = { type = "map", keys = {
+    problems = evidence{ type = "list", description = "the causes of missing tasks", of = { type = "map", keys = {
       kind = { type = "string", enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended" },
                description = "stuck: the tasks wait although nothing is missing, so a restart can help" },
       tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do") } } },
@@ -404,7 +404,7 @@ return probe {
       swarm_dir = { type = "string", enum = { "empty", "present", "unknown" }, description = "content of the swarm folder" },
       disk_free_percent = evidence(number("free disk space of the root folder, in percent")),
       clock_offset_ms = evidence(number("clock of the engine minus the clock of this machine, in ms")),
-      snapshot_bytes = evidence(number("size of the newest Raft snapshot; only of the leader")),
+      snapshot_bytes = evidence(number("size of the newest Raft snapshot; only set for the leader")),
       cert_expires = evidence(text("time when the node certificate expires")),
       key_locked = flag("the key of the node is encrypted, because the swarm is autolocked"),
       joined_through = evidence(text("address of the manager through which the engine joined the swarm")),
@@ -414,7 +414,7 @@ return probe {
     gone = evidence(map_of({
       name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),
       members = { type = "list", of = text("node ID"), description = "the members that the manager knew" } },
-      "by ID: managers that do not answer and were removed from the swarm; only in predictions, because no engine reports them")),
+      "removed managers that do not answer, by ID. Only predictions have this key, because no engine reports these managers")),
   } },
   run = run,
 }
