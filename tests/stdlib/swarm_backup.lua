@@ -363,6 +363,10 @@ test("an engine's copy of a removed network does not count as a network of the s
   local got = recreate()
   has(got.failed, "node1 still uses these networks, which were removed from the swarm: back. Nothing was changed.")
   same(0, #got.asked)
+  objects.services.web = { TaskTemplate = {} }
+  got = act("recreate", { file = "/o.json", only = list{ "web" } }, { node1 = one }, { files = { ["/o.json"] = '{"kind": "swarm-objects"}' } })
+  same("node1 POST /services/create", table.concat(got.asked, " "))
+  objects.services.web = nil
   one["GET /networks"] = function() lists = lists + 1 return lists < 3 and copy or list{} end
   same("node1 POST /networks/create", table.concat(recreate().asked, " "))
 end)

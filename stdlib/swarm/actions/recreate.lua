@@ -45,13 +45,15 @@ local function refuse_unsupported(ctx, via, release, services)
   end
 end
 
--- Lists the objects of the swarm. The engine may still have a copy of a removed network that is in `wanted`. Then the function first waits until this copy is
--- gone. While a copy exists, the engine refuses to create a network with the same name (seen on Docker Engine 20.10.24 and 28.5.2).
-local function list_without_copies(ctx, via, engine, wanted)
+-- Lists the objects of the swarm. The engine may still have a copy of a removed network that this action must create. Then the function first waits until
+-- this copy is gone. While a copy exists, the engine refuses to create a network with the same name (seen on Docker Engine 20.10.24 and 28.5.2).
+local function list_without_copies(ctx, via, engine, wanted, only)
   local copies
   local raw = lib.poll(ctx, 120, 2, function()
     local listed = objects.list_all(ctx, via, engine)
-    copies = table.concat(filter(listed.removed_networks, function(name) return wanted.networks[name] ~= nil end), ", ")
+    local missing = swarm.plan_recreation(wanted, swarm.portable_objects(listed), { only = only }).create
+    local blocked = filter(missing, function(x) return x.kind == "networks" and contains(listed.removed_networks, x.name) end)
+    copies = table.concat(map(blocked, function(x) return x.name end), ", ")
     if copies == "" then return listed end
     ctx.progress("waiting until " .. via .. " has released these removed networks: " .. copies)
   end)
@@ -104,7 +106,7 @@ return action {
       if not wanted.services[name] then return ctx.fail(with.file .. ": it has no service '" .. name .. "'. Correct the input `only`") end
     end
     local via, engine, release = objects.spokesman(ctx)
-    local raw = list_without_copies(ctx, via, engine, wanted)
+    local raw = list_without_copies(ctx, via, engine, wanted, with.only)
     local ids, given = ids_in(raw), {}
     for name in pairs(wanted.secrets) do
       local st = with.secrets and not ids.secrets[name] and ctx.stat(with.secrets .. "/" .. name)
