@@ -247,7 +247,7 @@ const struct command_info *command_named(const char *name) {
         names[n++] = i->name;
     }
     const char *near = nearest_name(name, names, n);
-    out_printf(stderr, "quorate: unknown command '%s'%s%s%s; see quorate --help\n", name, near ? ", did you mean '" : "", near ? near : "", near ? "'?" : "");
+    out_printf(stderr, "quorate: unknown command '%s'.%s%s%s See quorate --help\n", name, near ? " Did you mean '" : "", near ? near : "", near ? "'?" : "");
     return NULL;
 }
 

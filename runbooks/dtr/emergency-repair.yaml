@@ -57,7 +57,7 @@ preconditions:
   - check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: not state.dtr.quorum.held
-    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy). An emergency repair would keep only one replica. If some replicas are unhealthy, replace only these: quorate run dtr/repair-replicas"
+    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy). An emergency repair would remove all replicas except one. If some replicas are unhealthy, replace only these: quorate run dtr/repair-replicas"
   - check: count(dtr.repair_candidates(state.dtr)) > 0
     message: "No replica that answers has usable volumes (${{ dtr.picture(state.dtr) }}), so DTR cannot be repaired. Start the node of a replica again, or restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
   - check: inputs.replicas % 2 == 1

@@ -182,4 +182,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.
+    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.

@@ -128,6 +128,6 @@ postconditions:
   - check: count(merge.apart(state.swarm, inputs.keep)) == 0
     message: "These machines are not in the swarm of ${{ inputs.keep }}: ${{ table.concat(merge.apart(state.swarm, inputs.keep), ', ') }}. If the state of their old swarm is not needed, run docker swarm leave --force on each of them, and let them join."
   - check: swarm.managers_agree(state.swarm)
-    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.
+    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"

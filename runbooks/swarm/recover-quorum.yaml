@@ -263,7 +263,7 @@ postconditions:
   - check: swarm.problem_summary(state.swarm) == ""
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, or the leader does not reach every manager. An engine may also be pending or have an error.
+    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error.
   - check: state.swarm.quorum.voters >= inputs.managers
     message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until their swarm data is deleted (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
   - check: state.swarm.quorum.voters % 2 == 1

@@ -121,6 +121,6 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: The managers that answer do not agree on a leader, or the leader does not reach every manager. An engine may also be pending or have an error. quorate diagnose shows the cause.
+    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
   - check: state.swarm.quorum.voters % 2 == 1
     message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than ${{ state.swarm.quorum.voters - 1 }}. Add a manager: quorate run swarm/add-managers"

@@ -151,7 +151,7 @@ functions.obstacle = func {
       local m = one.managers[id]
       local here = m and swarm_lib.is_available(m) or not m and n.state == "ready"
       if here and lib.home(s, n.name or "") ~= other then
-        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or remove the node from that swarm manually"
+        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or run `docker swarm leave --force` on that machine"
       end
     end
     return ""

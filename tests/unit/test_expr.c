@@ -117,7 +117,7 @@ static void an_expression_sees_only_the_values_of_its_scope(void **state) {
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
         assert_string_equal(kit_eval(k, &s, cases[i][0]), cases[i][1]);
     assert_string_equal(kit_eval(k, &(struct scope){0}, "item"), "error");
-    assert_has(kit_errors(k), "only steps with for_each");
+    assert_has(kit_errors(k), "only inside a step with for_each");
     model_free(m);
 }
 

@@ -175,7 +175,7 @@ static void a_wait_without_an_effect_cannot_be_injected_as_successful(void **sta
     (void)state;
     RUN(.runbook = HEAD "steps:\n  - { id: w, wait_for: state.demo.n == 2 }\n", .fail = LIST("w:holds"));
     assert_status(&b, -2);
-    HAS("'w' cannot end with 'holds': it has no `effect:`");
+    HAS("'w' cannot end with 'holds': the step has no `effect:`");
     bench_free(&b);
 }
 

@@ -245,8 +245,8 @@ return action {
       local told, has = n.ManagerStatus and address.host(n.ManagerStatus.Addr), address.host(theirs.NodeAddr)
       if role ~= "worker" and not with.old_addresses and n.ID == theirs.NodeID and told and has and not address.same_host(told, has) and
           not address.same_host(told, ctx.nodes[via].address) then
-        return ctx.fail(node .. ": it must not join, because the swarm advertises " .. via .. " at " .. told .. ", but " .. via .. " is at " .. has ..
-          ". Its address has changed, or its state was restored from another machine. The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told)
+        return ctx.fail(node .. ": quorate did not join this node, because the swarm advertises " .. via .. " at " .. told .. ", but " .. via .. " is at " .. has ..
+          ". The manager's address has changed, or its state was restored from another machine. The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told)
       end
     end
     local tokens = engine:get("/swarm", { timeout = 20 })
