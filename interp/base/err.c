@@ -97,7 +97,7 @@ static void note_lookalike(struct err *e, struct diag *d) {
         if (!name)
             continue;
         if (!strstr(d->message, name))
-            diag_note(e, d, "column %zu has %s: use %s instead", m.col + i - from, name, use);
+            diag_note(e, d, "column %zu has %s. Use %s instead", m.col + i - from, name, use);
         return;
     }
 }

@@ -251,7 +251,7 @@ static bool keep_lines(const char *s, size_t len) {
 
 bool redact_add(const char *secret, size_t len, const char **ret_why) {
     trim(&secret, &len); /* programs can remove the spaces around a value */
-    *ret_why = len < REDACT_MIN   ? "a secret must have at least 4 bytes, because hiding a shorter one would hide much of the log"
+    *ret_why = len < REDACT_MIN   ? "a secret must have at least 4 bytes, because hiding a shorter secret would hide much of the log"
                : len > REDACT_MAX ? "a secret can have at most 32 KiB"
                                   : NULL;
     if (!*ret_why && (!keep(secret, len, false) || (memchr(secret, '\n', len) && !keep_lines(secret, len))))
@@ -262,7 +262,7 @@ bool redact_add(const char *secret, size_t len, const char **ret_why) {
 bool redact_add_limited(const char *secret, size_t len, const char **ret_why) {
     const size_t n = all.n, used = all.used;
     trim(&secret, &len);
-    *ret_why = len < limited_min ? "a hook's secret must have at least 8 bytes, because a shorter one could be an ordinary word of the log"
+    *ret_why = len < limited_min ? "a hook's secret must have at least 8 bytes, because a shorter secret could be an ordinary word in the log"
                : all.nlimited >= limited_secrets || (memchr(secret, '\n', len) ? 2 : 1) * len > limited_bytes - all.limited_used
                    ? "hooks can hide at most 1024 secrets, with 32 KiB in total. If a secret has several lines, each line counts, too"
                    : NULL;

@@ -84,7 +84,7 @@ bool expr_parse(struct sandbox *sandbox, struct arena *a, const char *text, stru
     e->mark = at;
     struct tok *toks = scan_all(a, text, strlen(text), &n);
     if (!n) {
-        diag_hint(err, err_add(err, at, "expr-syntax", "an expression is missing"), "such as state.swarm.quorum.held");
+        diag_hint(err, err_add(err, at, "expr-syntax", "an expression is missing"), "write an expression such as state.swarm.quorum.held");
         return false;
     }
     if (scan_hints(e, toks, err))
@@ -229,7 +229,7 @@ enum call_result expr_test(struct sandbox *sandbox, const struct expr *e, const 
     struct diag *d = err_add(err, e->mark, "not-boolean", "the expression must be true or false, not %s",
                              val_is_null(v) ? "nil" : val_kind_name(v->kind));
     if (val_is(v, VAL_INT) && v->integer == 0)
-        diag_hint(err, d, "in Lua, 0 counts as true: compare it, such as … > 0");
+        diag_hint(err, d, "in Lua, 0 counts as true. Write a comparison such as … > 0");
     else if (val_is_null(v))
         diag_hint(err, d, "check the name, or test the value with … ~= nil");
     else

@@ -36,7 +36,7 @@ static void unknown(struct library *lib, const char *name, enum def_kind kind, s
     else if (n)
         diag_accepted(err, d, name, names, n);
     else
-        diag_note(err, d, "the library has no definitions: is --library or QUORATE_LIBRARY set to the right folder?");
+        diag_note(err, d, "the library has no definitions. Check that --library or QUORATE_LIBRARY names the right folder");
 }
 
 enum reader reader_at(const struct library *lib, struct mark at) {
@@ -52,7 +52,7 @@ static void warn(struct entry *e, struct mark at, struct err *err) {
     tell_again(e->why, err);
     if (!e->own || !e->shipped)
         return;
-    struct diag *d = err_warn(err, at, "replaces-shipped", "%s replaces the %s that quorate contains, but only in your own files and on the command line",
+    struct diag *d = err_warn(err, at, "replaces-shipped", "%s replaces quorate's definition of %s, but only in your own files and on the command line",
                               e->file + strlen("stdlib/"), e->name);
     diag_note(err, d, "the runbooks and library files of quorate still use quorate's definition. To use quorate's definition in your files, too, rename your definition");
 }

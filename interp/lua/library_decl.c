@@ -12,9 +12,9 @@ static const char *const words_on_unknown[] = {"check", "again", "ask", NULL};
     X("integer", "a whole number")                                                  \
     X("number", "a number")                                                         \
     X("boolean", "true or false")                                                   \
-    X("list", "a list; on the command line as a,b")                                 \
-    X("map", "a map; on the command line as JSON or YAML")                          \
-    X("duration", "a time such as 30s, 5m or 1h30m")                                \
+    X("list", "a list. On the command line, write a,b")                                 \
+    X("map", "a map. On the command line, write JSON or YAML")                          \
+    X("duration", "a duration such as 30s, 5m or 1h30m")                                \
     X("bytes", "a size such as 512MiB or 10GiB. Lua gets the number of bytes")      \
     X("node", "the name of a node of the site")                                     \
     X("address", "an address such as 10.0.0.1 or host:2377")                        \
@@ -34,10 +34,11 @@ const struct field declared_input_fields[] = {
     {"default", F_ANY, false, "the value if the input is not given", NULL, NULL},
     {"enum", F_LIST, false, "the accepted values", NULL, NULL},
     {"pattern", F_STRING, false, "a POSIX extended regular expression that the whole value must match", NULL, NULL},
-    {"min", F_NUMBER, false, "the smallest number, or the smallest length of a string or list. For a duration, the unit is milliseconds", NULL, NULL},
+    {"min", F_NUMBER, false, "the smallest number, or the minimum length of a string or list. For a duration, the unit is milliseconds", NULL, NULL},
     {"max", F_NUMBER, false, "the largest number or length", NULL, NULL},
     {"items", F_ANY, false, "the type of the items of a list, such as \"string\"", NULL, NULL},
-    {"exists", F_BOOL, false, "true: the input is the path of a file that the action reads on the operator's machine. A plan checks that the file can be read", NULL, NULL},
+    {"exists", F_BOOL, false, "true: the action reads the file at this path on the operator's machine. "
+     "quorate checks during planning that it can read the file", NULL, NULL},
     {"description", F_STRING, false, "the purpose of the input", NULL, NULL},
     {"unit", F_STRING, false, "the unit of a number. Only for `quorate doc`", NULL, NULL},
     {"keys", F_MAP, false, "the keys of a map, each declared like an input. Only for `quorate doc`", NULL, NULL},
@@ -90,11 +91,11 @@ static const struct field action_fields[] = {
     {"outcome_texts", F_MAP, false, "a description of each outcome, such as \"joins the minority side\"", NULL, NULL},
     {"planned", F_BOOL, false, "true: the action can be planned and rehearsed, but has no `run` yet", NULL, NULL},
     {"before", F_ANY, false, "function(state, with): returns a value for `done`. quorate records this value before the action", NULL, NULL},
-    {"done", F_ANY, false, "function(state, with, before): checks whether the action took effect, for example if no answer came. "
+    {"done", F_ANY, false, "function(state, with, before): checks whether the action took effect. quorate needs this, for example, after an answer was lost. "
      "Returns the outputs (a table), false, or \"pending\"", NULL, NULL},
     {"attests", F_ANY, false, "function(state, with): returns the members that must be attested before the action, as { MEMBER = REASON }", NULL, NULL},
-    {"follow", F_ANY, false, "function(ctx, with): waits for the work that the action had started, or completes this work. It must not start the action again. "
-     "`quorate resume` calls it before `done`, if quorate had stopped during the action", NULL, NULL},
+    {"follow", F_ANY, false, "function(ctx, with): waits for the work that the action started, or completes this work. It must not start the action again. "
+     "If quorate stopped during the action, `quorate resume` calls `follow` before `done`", NULL, NULL},
     {"images", F_ANY, false, "function(state, with): returns the images from which the action starts containers, as { NODE = IMAGE or a list }", NULL, NULL},
     {"run", F_ANY, false, "function(ctx, with): carries out the action. Required, unless `planned` is true", NULL, NULL},
     {0},
@@ -111,10 +112,10 @@ static const struct field probe_fields[] = {
 
 static const struct field rule_fields[] = {
     COMMON,
-    {"needs", F_LIST, false, "the parts of the state that the rule reads. If a runbook does not probe all these parts, the rule is not checked", NULL, NULL},
+    {"needs", F_LIST, false, "the parts of the state that the rule reads. quorate checks the rule only if the runbook probes all these parts", NULL, NULL},
     {"never", F_ANY, false, "function(state, before, by): returns the problem with the change from `before` to `state`, or nothing. "
      "`by` is \"step\" or \"event\"", NULL, NULL},
-    {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two swarms\". If no explored path leads to this harm, the plan says so", NULL, NULL},
+    {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two swarms\". The plan reports if no explored path leads to this harm", NULL, NULL},
     {"finally", F_ANY, false, "function(state): returns the problem that is left at the end of a run, or nothing", NULL, NULL},
     {0},
 };
@@ -124,7 +125,7 @@ static const struct field event_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the event reads", NULL, NULL},
     {"when", F_ANY, true, "function(state): returns whether the event can happen, or a list of the ways in which it can happen. "
      "state.attested has the members that cannot return. An optional second result has one list for each way. "
-     "The first item of this list is a kind. Ways of the same kind differ only in their names, so quorate explores only a few of them. "
+     "The first item of each list names the kind of the way. Ways of the same kind differ only in their names, so quorate explores only a few of them. "
      "The other items are further names of the changed objects", NULL, NULL},
     {"effect", F_ANY, true, "function(state, way, before): changes `state`, which is a copy. `before` is the state before the change", NULL, NULL},
     {0},
@@ -134,7 +135,7 @@ static const struct field capability_fields[] = {
     COMMON,
     {"needs", F_LIST, false, "the parts of the state that the capability reads", NULL, NULL},
     {"holds", F_ANY, true, "function(state): returns true, or false and the reason. "
-     "Returns nil and the reason if the capability belongs to a product that the cluster neither has nor needs", NULL, NULL},
+     "Returns nil and the reason if the cluster does not have the capability's product and does not need it", NULL, NULL},
     {0},
 };
 
@@ -148,7 +149,7 @@ static const struct field finding_fields[] = {
      "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do), "
      "`fix` = { runbook = NAME, inputs = { … } } and `severity` (default: the severity of the finding). "
      "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "
-     "texts about facts that could not be checked", NULL, NULL},
+     "texts about facts that the finding could not check", NULL, NULL},
     {0},
 };
 
@@ -307,7 +308,8 @@ static void check_describe(struct decl *d, const struct val *decl) {
         else if (dollar && !known)
             diag_keys(d->err, err_advise(d->err, at, "bad-describe", "'describe' contains ${%s}, which is not an input", name), name, names, val_len(inputs));
         else if (!dollar && known)
-            diag_hint(d->err, err_advise(d->err, at, "bad-describe", "'describe' does not replace {%s} by the input's value", name), "write ${%s}", name);
+            diag_hint(d->err, err_advise(d->err, at, "bad-describe", "quorate does not replace {%s} in 'describe' with the input's value", name),
+                      "write ${%s}", name);
     }
 }
 

@@ -92,7 +92,7 @@ static int family_index(lua_State *L) {
     const char *name = lua_pushfstring(L, "%s.%s", family, member);
     struct entry *e = library_entry(lib, name, reader);
     if (!e && library_has(lib, name))
-        return luaL_error(L, "'%s' is defined in the site's library, which shipped files do not use", name);
+        return luaL_error(L, "'%s' is defined in the site's library, but quorate's own files cannot use that library", name);
     if (!e)
         return no_member(L, lib, family, name);
     const struct def *d = entry_find(lib, L, e);
@@ -211,7 +211,7 @@ static bool push_scope_name(lua_State *L, const char *name) {
         (s->lasting ? push_lasting_value : lval_push)(L, v[i]);
         view_read(L);
     } else
-        luaL_error(L, i == 4 || i == 5 ? "'%s' does not exist here: it exists only inside a step with for_each or try_each"
+        luaL_error(L, i == 4 || i == 5 ? "'%s' exists only inside a step with for_each or try_each"
                                        : "'%s' cannot be read here", name);
     lua_pushvalue(L, -1);
     lua_setfield(L, -3, name);
@@ -298,7 +298,7 @@ static int env_index(lua_State *L) {
 }
 
 static int env_newindex(lua_State *L) {
-    return luaL_error(L, "'%s' is not a local name: write 'local %s = …'", lval_text(L, 2), lval_text(L, 2));
+    return luaL_error(L, "a script cannot set the global variable '%s'. Write 'local %s = …'", lval_text(L, 2), lval_text(L, 2));
 }
 
 static void push_env(lua_State *L, const char *family, bool library, enum reader reader) {

@@ -157,11 +157,11 @@ static void take(struct load *ld, lua_State *L) {
         ld->ok = false;
     }
     if (d->kind == DEF_ACTION && !d->fn[FN_RUN] && !val_get(checked, "run") && !val_get_bool(data, "planned", false)) {
-        err_add(ld->err, mark_whole(ld->src), "missing-key", "an action needs 'run', or 'planned = true' if it cannot act yet");
+        err_add(ld->err, mark_whole(ld->src), "missing-key", "an action needs 'run'. If the action is not implemented yet, set 'planned = true'");
         ld->ok = false;
     }
     if (val_get_bool(data, "no_return", false) && !val_get(data, "destroys")) {
-        err_add(ld->err, mark_whole(ld->src), "missing-key", "'no_return' needs 'destroys' with the data that cannot be restored");
+        err_add(ld->err, mark_whole(ld->src), "missing-key", "an action with 'no_return' needs 'destroys', which describes the data that cannot be restored");
         ld->ok = false;
     }
 }
@@ -231,7 +231,7 @@ static int run_module(lua_State *L) {
 static bool module_load(struct library *lib, lua_State *L, const struct entry *e, struct err *err) {
     struct module *m = e->module;
     if (m->state == LOAD_RUNNING) {
-        err_add(err, mark_none(), "circular-definition", "%s needs '%s' while it is being loaded", m->file, e->name);
+        err_add(err, mark_none(), "circular-definition", "%s cannot use '%s' while quorate is still loading this file", m->file, e->name);
         return false;
     }
     if (m->state == LOAD_NEW) {
@@ -295,7 +295,7 @@ const struct def *entry_load(struct library *lib, lua_State *L, struct entry *e,
     if (e->state == LOAD_READY)
         return e->def;
     if (e->state == LOAD_RUNNING) {
-        err_add(err, mark_none(), "circular-definition", "'%s' needs itself while it is being loaded", e->name);
+        err_add(err, mark_none(), "circular-definition", "'%s' cannot be loaded, because it depends on itself", e->name);
         return NULL;
     }
     if (e->state == LOAD_NEW) {
@@ -345,7 +345,7 @@ bool library_push_lib(struct library *lib, lua_State *L, const char *family, enu
         return false;
     if (!h->ref) {
         if (h->loading) /* after an error during loading, `loading` stays set */
-            luaL_error(L, "%s could not be loaded, or needs itself while it is being loaded", files_path(h->file));
+            luaL_error(L, "%s cannot be loaded, because an earlier attempt failed or the file depends on itself", files_path(h->file));
         struct scratch *x = scratch_push(L);
         const struct source *src = read_file(lib, h->file, x->err);
         if (!src)

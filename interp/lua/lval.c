@@ -107,7 +107,7 @@ static bool read_list(struct reader *r, int idx, size_t n, int depth, const stru
         lua_rawgeti(r->L, idx, (lua_Integer)i);
         if (lua_isnil(r->L, -1)) {
             lua_pop(r->L, 1);
-            return refuse(r, depth, arena_printf(r->a, "is a list with a hole at [%zu]", i));
+            return refuse(r, depth, arena_printf(r->a, "is a list that has no item at [%zu]", i));
         }
         if (!read_value(r, lua_gettop(r->L), depth + 1, &v)) {
             lua_pop(r->L, 1);
@@ -173,7 +173,7 @@ static bool read_table(struct reader *r, int idx, int depth, const struct val **
         else {
             const char *type = luaL_typename(r->L, -2);
             lua_pop(r->L, 2);
-            return refuse(r, depth, arena_printf(r->a, "has a key of type %s", type));
+            return refuse(r, depth, arena_printf(r->a, "has a key of type %s, but keys must be strings or list positions", type));
         }
     }
     bool marked = sandbox_has_mt(r->L, idx, sandbox_of(r->L)->mt_list);
@@ -182,7 +182,7 @@ static bool read_table(struct reader *r, int idx, int depth, const struct val **
     if (strings || (!n && !marked))
         return read_map(r, idx, n, depth, ret);
     if ((size_t)top != n)
-        return refuse(r, depth, "is a list with holes");
+        return refuse(r, depth, "is a list with missing items (nil)");
     return read_list(r, idx, n, depth, ret);
 }
 

@@ -218,7 +218,7 @@ static enum call_result call(struct sandbox *b, const struct model *m, lua_CFunc
     sandbox_count(b, true);
     b->model = outer;
     if (err->nerrors > before && since != err->last)
-        err_while(err, since, "while calling %s %s", j->def->name, j->part ? j->part : def_fn_key(j->fn));
+        err_while(err, since, "while calling the %s%s of %s", j->part ? "" : "function ", j->part ? j->part : def_fn_key(j->fn), j->def->name);
     return err->nerrors > before ? CALL_ERROR : r;
 }
 
@@ -324,8 +324,8 @@ static bool apply_outcome(struct model *m, const struct def *d, const char *outc
         break;
     case CALL_UNKNOWN:
     case CALL_UNOBSERVED: {
-        struct diag *x = err_add(err, mark_whole(d->src), "unpredictable", "%s %s computes with a value that is not known: %s", d->name,
-                                 j.part ? j.part : "effect", sig.text);
+        struct diag *x = err_add(err, mark_whole(d->src), "unpredictable", "the %s of %s computes with a value that is not known: %s",
+                                 j.part ? j.part : "effect", d->name, sig.text);
         diag_note(err, x, "an effect can store and compare a value that is not known, but cannot compute with it");
         return false;
     }

@@ -268,7 +268,7 @@ static struct walk_hash check_table(lua_State *L, struct check *c, int depth) {
         const int key = lua_type(L, -2);
         const bool can_change = lua_type(L, -1) >= LUA_TTABLE;
         if (key != LUA_TSTRING && !lua_isinteger(L, -2) && !opaque_text(L, -2, NULL))
-            luaL_error(L, "the state has a key of type %s", view_type(L, -2));
+            luaL_error(L, "the state has a key of type %s, but keys must be strings or integers", view_type(L, -2));
         if (!check_value(L, c, depth + 1, &value))
             value = walk_hash(L, -1, c->known);
         add_entry(&sum, 1, hash_scalar(L, -2, key), value);

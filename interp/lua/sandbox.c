@@ -379,7 +379,7 @@ static const char *error_text(lua_State *L, int idx) {
         if (s)
             return s;
     }
-    return "the script raised an error without a text";
+    return "the script raised an error without a message";
 }
 
 static enum call_result failed(struct sandbox *b, lua_State *L, int rc, struct arena *a, struct call_signal *sig, struct err *err) {
@@ -393,10 +393,11 @@ static enum call_result failed(struct sandbox *b, lua_State *L, int rc, struct a
         return unobserved ? CALL_UNOBSERVED : CALL_UNKNOWN;
     }
     if (b->over)
-        report(b, "instruction-limit", arena_printf(a, "stopped: one evaluation can take at most %lld instructions and 30 s", (long long)b->budget), err);
+        report(b, "instruction-limit",
+               arena_printf(a, "quorate stopped the script, because one evaluation can take at most %lld instructions and 30s", (long long)b->budget), err);
     else if (rc == LUA_ERRMEM) {
         b->fault.n = 0;
-        report(b, "memory-limit", arena_printf(a, "stopped: scripts can use at most %zu MiB of memory", b->max >> 20), err);
+        report(b, "memory-limit", arena_printf(a, "quorate stopped the script, because scripts can use at most %zu MiB of memory", b->max >> 20), err);
     } else
         report(b, "lua-error", error_text(L, lua_gettop(L)), err);
     return CALL_ERROR;

@@ -30,7 +30,7 @@ static int f_json_encode(lua_State *L) {
         return luaL_error(L, "json.encode: %s", x->err->first->message);
     json_print(v, JSON_COMPACT | JSON_SORTED, &x->buf);
     if (x->buf.over)
-        return luaL_error(L, "json.encode: the text is too long");
+        return luaL_error(L, "json.encode: the result is larger than 64 MiB");
     sandbox_charge(L, x->buf.len, 0);
     lua_pushlstring(L, x->buf.data, x->buf.len);
     scratch_done(x);

@@ -68,7 +68,7 @@ static int f_random(lua_State *L) {
     }
     lua_Integer lo = lua_gettop(L) > 1 ? luaL_checkinteger(L, 1) : 1, hi = luaL_checkinteger(L, lua_gettop(L) > 1 ? 2 : 1);
     if (lo > hi)
-        return luaL_error(L, "interval is empty");
+        return luaL_error(L, "math.random: the interval is empty");
     uint64_t span = (uint64_t)hi - (uint64_t)lo + 1;
     lua_pushinteger(L, (lua_Integer)((uint64_t)lo + (span ? r % span : r)));
     return 1;
@@ -87,7 +87,7 @@ static int call_own(lua_State *L) {
 static int f_table_move(lua_State *L) {
     lua_Integer from = luaL_checkinteger(L, 2), to = luaL_checkinteger(L, 3);
     if (to >= from && (lua_Unsigned)to - (lua_Unsigned)from > 1000000)
-        return luaL_error(L, "too many values to move");
+        return luaL_error(L, "table.move: the range is too large. The limit is about 1,000,000 values");
     return call_own(L);
 }
 

@@ -47,7 +47,7 @@ static void read_key(lua_State *L, int idx, struct sort_key *k) {
         k->rank = 3;
         k->s = opaque_text(L, idx, NULL);
         if (!k->s)
-            luaL_error(L, "this table has a key of type %s: use numbers, strings or booleans", view_type(L, idx));
+            luaL_error(L, "this table has a key of type %s, but keys must be numbers, strings or booleans", view_type(L, idx));
         k->len = strlen(k->s);
     }
 }
@@ -141,7 +141,7 @@ static int rank_of(int type) {
 static bool comes_before(lua_State *L, lua_Integer a, lua_Integer b) {
     const int first = rank_of(lua_rawgeti(L, 2, a)), second = rank_of(lua_rawgeti(L, 2, b));
     if ((!first || !second) && !lua_compare(L, -2, -1, LUA_OPEQ)) {
-        lua_pushliteral(L, "sorted: can sort only numbers, strings and booleans");
+        lua_pushliteral(L, "sorted() can sort only numbers, strings and booleans");
         lua_error(L);
     }
     sandbox_charge(L, ordered_key, first == 2 ? lua_rawlen(L, -2) : 0);
@@ -302,7 +302,7 @@ static int f_list(lua_State *L) {
     lua_settop(L, 1);
     draft_expand(L, 1);
     if (lua_getmetatable(L, 1) && lua_topointer(L, -1) != sandbox_of(L)->mt_list) /* other metatables protect a library, ctx or an environment */
-        return luaL_error(L, "list: this table cannot be made a list");
+        return luaL_error(L, "list: this table is protected, so it cannot become a list");
     lua_settop(L, 1);
     lval_mark_list(L, 1);
     return 1;

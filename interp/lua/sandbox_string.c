@@ -13,7 +13,7 @@ static int f_rep(lua_State *L) {
         return 1;
     }
     if (n > (lua_Integer)(sandbox_of(L)->max / (len + nsep)))
-        return luaL_error(L, "the resulting text is too long");
+        return luaL_error(L, "string.rep: the result would exceed the memory limit of scripts");
     luaL_Buffer b;
     luaL_buffinit(L, &b);
     for (lua_Integer i = 0; i < n; i++) {
@@ -33,7 +33,7 @@ static int f_format(lua_State *L) {
         if (p[1] == '%')
             p++;
         else if (p[1 + strspn(p + 1, "0123456789.-+ #")] == 'p')
-            return luaL_error(L, "'%%p' is not supported: addresses differ from run to run");
+            return luaL_error(L, "'%%p' is not supported, because addresses differ from run to run");
     }
     for (int i = 2; i <= lua_gettop(L); i++)
         switch (lua_type(L, i)) {

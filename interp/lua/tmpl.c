@@ -65,13 +65,13 @@ static bool parse_string(struct sandbox *sandbox, struct arena *a, const struct 
     for (const char *p = strstr(s, "${{"); p; p = strstr(s + from, "${{")) {
         size_t open = (size_t)(p - s), start = open + 3, end = expr_end(s, len, start);
         if (!end) {
-            struct diag *d = err_add(err, scan_mark(v->mark, s, open, 3), "template-open", "this ${{ has no }}");
-            diag_hint(err, d, "in YAML, a space and # start a comment: put the whole string in quotes");
+            struct diag *d = err_add(err, scan_mark(v->mark, s, open, 3), "template-open", "this ${{ has no closing }}");
+            diag_hint(err, d, "in YAML, a space and # start a comment. Put the whole string in quotes");
             return false;
         }
         if (++n > max_exprs) {
             struct diag *d = err_add(err, scan_mark(v->mark, s, open, 3), "too-large", "a string can have at most %d expressions", max_exprs);
-            diag_hint(err, d, "build the text in one ${{ … }}, such as with table.concat");
+            diag_hint(err, d, "build the text in one ${{ … }}, for example with table.concat");
             return false;
         }
         if (open > from)

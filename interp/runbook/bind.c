@@ -166,11 +166,12 @@ static void bind_given(struct bind *b, struct err *err) {
 static void hint_input(const struct bind *b, struct diag *d, const char *name, bool untold, struct err *err) {
     const struct site *site = b->spec.ld->site;
     if (untold && site && site->is_world)
-        diag_hint(err, d, "use a world file that has this fact (quorate doc worlds)%s", b->spec.inner ? "" : arena_printf(b->arena, ", or give --input %s=…", name));
+        diag_hint(err, d, "use a world file that has this fact (see quorate doc worlds)%s",
+                  b->spec.inner ? "" : arena_printf(b->arena, ", or give --input %s=…", name));
     else if (b->spec.inner)
-        diag_hint(err, d, "set the input in the step that uses %s: with: { %s: … }", b->spec.rb->name, name);
+        diag_hint(err, d, "in the step that uses %s, add `with: { %s: … }`", b->spec.rb->name, name);
     else
-        diag_hint(err, d, "give it with --input %s=…", name);
+        diag_hint(err, d, "set the input with --input %s=…", name);
 }
 
 /* Computes an input from its default. If the default cannot be evaluated yet, returns false, and the input stays UNBOUND. */
@@ -214,7 +215,7 @@ static bool bind_default(struct bind *b, struct bound_input *in, struct err *err
         break;
     case CALL_UNKNOWN:
     case CALL_UNOBSERVED: {
-        const char *const what = r == CALL_UNKNOWN ? "value that is only known during the run" : "fact that could not be observed";
+        const char *const what = r == CALL_UNKNOWN ? "value that is only known during the run" : "fact that quorate could not observe";
         struct diag *d = err_add(err, def->mark, "unobserved", "the default of the input '%s' reads a %s: %s", def->name, what, sig.text ? sig.text : "?");
         hint_input(b, d, def->name, r == CALL_UNOBSERVED, err);
         why = sig.text;
@@ -242,7 +243,7 @@ static bool bind_part(struct bind *b, struct bound_part *p, size_t *n, struct er
         if (r != CALL_OK) {
             if (r != CALL_ERROR)
                 err_add(err, p->part->mark, "unobserved", "the inputs of the probe for state.%s read a %s: %s", p->part->name,
-                        r == CALL_UNKNOWN ? "value that is only known during the run" : "fact that could not be observed", sig.text ? sig.text : "?");
+                        r == CALL_UNKNOWN ? "value that is only known during the run" : "fact that quorate could not observe", sig.text ? sig.text : "?");
             err_while(err, before, "while computing the inputs of the probe for state.%s", p->part->name);
             b->failed = p->wanted = true; /* `wanted` prevents a second report of the same error */
             return false;

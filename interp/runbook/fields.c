@@ -11,7 +11,7 @@ const struct field source_fields[] = {
 
 const struct field hook_fields[] = {
     {"file", F_STRING, true, "a Lua file in the site's library folders", NULL, NULL},
-    {"allow", F_LIST, false, "the permissions that the file needs; see quorate doc permissions", NULL, NULL},
+    {"allow", F_LIST, false, "the permissions that the file needs. See quorate doc permissions", NULL, NULL},
     {0},
 };
 
@@ -37,11 +37,11 @@ const struct field retry_fields[] = {
 
 const struct field input_fields[] = {
     {"type", F_STRING, true, "the type of the value", NULL, value_type_names},
-    {"default", F_ANY, false, "the value if none is given; can use the state", NULL, NULL},
+    {"default", F_ANY, false, "the value if the input is not given. The default can read the state", NULL, NULL},
     {"required", F_BOOL, false, "whether the input must be given", NULL, NULL},
     {"enum", F_LIST, false, "the accepted values", NULL, NULL},
     {"pattern", F_STRING, false, "a POSIX extended regular expression that the whole value must match", NULL, NULL},
-    {"min", F_NUMBER | F_STRING, false, "the smallest value (a number, a duration or a size), or the shortest length of a string or list",
+    {"min", F_NUMBER | F_STRING, false, "the smallest value (a number, a duration or a size), or the minimum length of a string or list",
      NULL, NULL},
     {"max", F_NUMBER | F_STRING, false, "the largest value or length", NULL, NULL},
     {"items", F_STRING, false, "the type of the items of a list", NULL, value_type_names},
@@ -63,7 +63,7 @@ const struct field step_fields[] = {
     {"on", F_STRING | F_TEMPLATE, false, "the node that the command runs on (default: this machine)", NULL, NULL},
     {"with", F_MAP, false, "the inputs of the action, probe or runbook", NULL, NULL},
     {"if", F_EXPR, false, "runs the step only if this condition is true", NULL, NULL},
-    {"needs", F_LIST | F_STRING, false, "the steps that must end first (default: the step before)", NULL, NULL},
+    {"needs", F_LIST | F_STRING, false, "the steps that must end first (default: the previous step)", NULL, NULL},
     {"for_each", F_LIST | F_TEMPLATE, false, "runs the step once for each item of the list", NULL, NULL},
     {"try_each", F_LIST | F_TEMPLATE, false, "tries the items in order until one succeeds", NULL, NULL},
     {"parallel", F_INT, false, "how many items run at the same time (default 1)", NULL, NULL},
@@ -71,7 +71,7 @@ const struct field step_fields[] = {
     {"retry", F_MAP, false, "repeats the step if it fails", retry_fields, NULL},
     {"timeout", F_DURATION | F_TEMPLATE, false, "the time limit of one attempt (default: the `timeout` of the action or probe), or of the wait (default 5m)", NULL, NULL},
     {"unless", F_EXPR, false, "skips the step if this condition is true already", NULL, NULL},
-    {"approve", F_STRING | F_TEMPLATE, false, "asks this question, and runs the step only after a yes", NULL, NULL},
+    {"approve", F_STRING | F_TEMPLATE, false, "asks this question, and runs the step only if the operator approves", NULL, NULL},
     {"on_failure", F_STRING, false, "whether the run stops (default) or continues after a failure", NULL, on_failure_words},
     {"rescue", F_LIST | F_LATER, false, "steps that run if this step fails", step_fields, NULL},
     {"undo", F_LIST | F_LATER, false, "steps that undo this step, for quorate undo", step_fields, NULL},
@@ -87,7 +87,7 @@ const struct field runbook_fields[] = {
     {"title", F_STRING, true, "one line that says what the runbook does", NULL, NULL},
     {"description", F_STRING, false, "when to use the runbook, and what it does", NULL, NULL},
     {"source", F_MAP, false, "the document that the runbook implements", source_fields, NULL},
-    {"routine", F_BOOL, false, "true for backups and similar work: diagnose does not suggest the runbook as a repair", NULL, NULL},
+    {"routine", F_BOOL, false, "true for backups and similar work. diagnose does not suggest routine runbooks as repairs", NULL, NULL},
     {"requires", F_LIST | F_STRING, false, "capabilities that must work, such as swarm.quorum", NULL, NULL},
     {"inputs", F_MAP, false, "the inputs, as NAME: {type, default, …}", NULL, NULL},
     {"hooks", F_LIST, false, "the site's own Lua files that the runbook uses", hook_fields, NULL},

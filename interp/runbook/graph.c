@@ -18,7 +18,7 @@ static void unknown_need(struct loading *ld, const struct list *l, const struct 
         if (l->steps[i] != st)
             names[n++] = l->steps[i]->id;
     const char *id = val_cstr(need);
-    struct diag *d = err_add(ld->err, need->mark, "unknown-step", "'%s' cannot need '%s': a step can only need other steps of the same list",
+    struct diag *d = err_add(ld->err, need->mark, "unknown-step", "'%s' cannot need '%s'. 'needs' accepts only other steps of the same list",
                              st->id, id ? id : "?");
     diag_accepted(ld->err, d, id ? id : "", names, n);
 }

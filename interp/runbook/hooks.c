@@ -61,11 +61,11 @@ static void tell_how_to_grant(struct loading *ld, struct diag *d, const char *fi
     struct buf b = BUF_INIT;
     add_permissions(&b, val_get(site->hooks, file), allow);
     if (!site->hooks)
-        diag_note(ld->err, d, "to grant it, add this to %s: hooks: { %s: %s }", name, file, b.data);
+        diag_note(ld->err, d, "to grant the permission, add this to %s: `hooks: { %s: %s }`", name, file, b.data);
     else if (val_get(site->hooks, file))
-        diag_note(ld->err, d, "to grant it, change the entry in %s:%u to: %s: %s", name, val_pair(site->hooks, file)->mark.line, file, b.data);
+        diag_note(ld->err, d, "to grant the permission, change the entry in %s:%u to `%s: %s`", name, val_pair(site->hooks, file)->mark.line, file, b.data);
     else
-        diag_note(ld->err, d, "to grant it, add this under `hooks:` in %s: %s: %s", name, file, b.data);
+        diag_note(ld->err, d, "to grant the permission, add this under 'hooks' in %s: `%s: %s`", name, file, b.data);
     buf_done(&b);
 }
 
@@ -128,9 +128,9 @@ static void check_use(struct loading *ld, const struct def *d, struct mark at) {
         val_list_add(ld->arena, form, val_str(ld->arena, word));
         add_permissions(&b, right_kind_in(granted, word) ? granted : form, NULL);
         if (allow)
-            diag_note(ld->err, x, "to ask for it, add this to the permissions of %s in line %u: %s", d->file, allow->mark.line, b.data);
+            diag_note(ld->err, x, "to ask for the permission, add this to 'allow' of %s in line %u: %s", d->file, allow->mark.line, b.data);
         else
-            diag_note(ld->err, x, "to ask for it, add this to the runbook: hooks: [ { file: %s, allow: %s } ]", d->file, b.data);
+            diag_note(ld->err, x, "to ask for the permission, add `hooks: [ { file: %s, allow: %s } ]` to the runbook", d->file, b.data);
         buf_done(&b);
     }
 }

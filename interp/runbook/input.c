@@ -51,7 +51,7 @@ static bool as_integer(const struct conversion *c, const struct val *v, const st
     errno = 0;
     const long long n = s && strspn(s, "+-0123456789") == strlen(s) && *s ? strtoll(s, &end, 10) : 0;
     if (!end || *end || errno)
-        return wrong(c, v, errno == ERANGE ? "an integer of 64 bits" : "an integer");
+        return wrong(c, v, errno == ERANGE ? "a 64-bit integer" : "an integer");
     *ret = val_int(c->a, n);
     return true;
 }
@@ -148,7 +148,7 @@ static bool as_node(const struct conversion *c, const struct val *v, const struc
     struct buf b = BUF_INIT;
     val_show(v, &b, 60);
     struct diag *d =
-        err_add(c->err, c->at, "unknown-node", "the input '%s' is the node '%s', which is not in the site", c->in->name, b.data);
+        err_add(c->err, c->at, "unknown-node", "the input '%s' names the node '%s', which is not in the site", c->in->name, b.data);
     diag_accepted(c->err, d, b.data, names, c->site->nnodes);
     if (!c->site->src && !c->site->is_world)
         diag_note(c->err, d, "quorate found no site file. Name one with --site FILE");

@@ -92,7 +92,7 @@ static void read_pattern(struct loading *ld, struct input *in, const struct val 
     if (!traits_of(in->type)->text)
         needless(ld, decl, "pattern", in->type);
     else if (regcomp(&re, val_cstr(v), REG_EXTENDED | REG_NOSUB))
-        err_add(ld->err, v->mark, "bad-pattern", "this is not a POSIX extended regular expression");
+        err_add(ld->err, v->mark, "bad-pattern", "'pattern' is not a valid POSIX extended regular expression");
     else {
         regfree(&re);
         in->pattern = val_cstr(v);
@@ -115,7 +115,7 @@ static void read_default(struct loading *ld, struct input *in, const struct val 
     if (!def)
         return;
     if (input_is_secret(in))
-        err_add(ld->err, def->mark, "secret-default", "a secret cannot have a default, because this file must not contain secrets: use 'from'");
+        err_add(ld->err, def->mark, "secret-default", "a secret cannot have a default, because this file must not contain secrets. Use 'from' instead");
     if (in->required) {
         struct diag *d =
             err_add(ld->err, val_pair(decl, "required")->mark, "needless-key", "'required' has no effect on an input with a default");
@@ -156,7 +156,7 @@ bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret)
     read_bound(ld, v, "min", &in, &in.has_min, &in.min);
     read_bound(ld, v, "max", &in, &in.has_max, &in.max);
     if (in.has_min && in.has_max && in.min > in.max)
-        err_add(ld->err, val_get(v, "min")->mark, "empty-range", "no value is accepted, because 'min' is greater than 'max'");
+        err_add(ld->err, val_get(v, "min")->mark, "empty-range", "the input '%s' accepts no value, because 'min' is greater than 'max'", in.name);
     read_from(ld, &in, val_get(v, "from"));
     read_pattern(ld, &in, v);
     if (in.items && strcmp(in.type, "list"))

@@ -35,7 +35,7 @@ static bool fits(struct arena *a, const struct val *schema, const struct val *v,
         return true;
     const char *type = val_get_str(schema, "type", "any");
     if (depth > max_depth) {
-        *why = arena_printf(a, "%s: nested too deeply", *path ? path : "the value");
+        *why = arena_printf(a, "%s is nested deeper than %d levels", *path ? path : "the value", max_depth);
         return false;
     }
     /* an empty Lua table can be a list or a map */

@@ -52,7 +52,7 @@ static const struct part *part_known(struct loading *ld, const char *name, struc
     struct diag *d = err_add(ld->err, at, "unknown-state", "the runbook does not probe state.%s", name);
     diag_accepted(ld->err, d, name, part_names(ld), rb->nparts);
     if (!d->hint)
-        diag_hint(ld->err, d, "declare this part: state: { %s: { probe: … } }", name);
+        diag_hint(ld->err, d, "declare this part with `state: { %s: { probe: … } }`", name);
     return NULL;
 }
 
@@ -66,8 +66,8 @@ static void advise_required(struct loading *ld, const struct def *probe, const s
     if (map_get(ld->advised, key))
         return;
     map_put(ld->advised, key, ld);
-    struct diag *d = err_advise(ld->err, at, "optional-key", "%s can leave out '%s', and this condition then reads nil", probe->name, name);
-    diag_note(ld->err, d, "declare '%s' in %s with required = true. If it can be missing, write required = false", name, probe->src->name);
+    struct diag *d = err_advise(ld->err, at, "optional-key", "the probe %s can omit '%s', and this condition then reads nil", probe->name, name);
+    diag_note(ld->err, d, "declare '%s' in %s with required = true. If the key can be missing, write required = false", name, probe->src->name);
 }
 
 /* Checks a path below `state`. names[0] is the part. If the probe of the part has a schema, the schema must have the other names.
@@ -104,7 +104,7 @@ static void check_state(const struct place *p, const struct expr_ref *r) {
 static void check_word(const struct place *p, const struct expr_ref *r, size_t i, const char *const *names, size_t n) {
     if (r->n <= i || is_one(r->names[i], names, n))
         return;
-    struct diag *d = err_add(p->ld->err, r->marks[i], "unknown-field", "'%s' has no '%s'", r->names[i - 1], r->names[i]);
+    struct diag *d = err_add(p->ld->err, r->marks[i], "unknown-field", "'%s' has no field '%s'", r->names[i - 1], r->names[i]);
     diag_accepted(p->ld->err, d, r->names[i], names, n);
 }
 
@@ -249,7 +249,7 @@ static void argv_see(void *ud, const struct expr *e) {
         for (size_t k = 0; r->n > 1 && !strcmp(r->names[0], "inputs") && k < rb->ninputs; k++)
             if (!strcmp(rb->inputs[k].name, r->names[1]) && input_tells(s, k)) {
                 struct diag *d = err_add(s->ld->err, r->mark, "secret-in-argv",
-                                         "all users could see the secret '%s' in the list of processes", r->names[1]);
+                                         "all users of the machine could see the secret '%s' in the list of processes", r->names[1]);
                 diag_hint(s->ld->err, d, "%s", s->hint);
             }
     }

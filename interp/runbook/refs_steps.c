@@ -81,9 +81,9 @@ static void unknown_step(const struct place *p, const struct expr_ref *r) {
         if (p->st != st && refs_resolve(p, st->id, NULL) == st && waits_for(ld, p->st, st))
             names[n++] = st->id;
     }
-    struct diag *d = err_add(ld->err, r->marks[1], "unknown-step", "there is no step '%s' that can be read here", r->names[1]);
+    struct diag *d = err_add(ld->err, r->marks[1], "unknown-step", "this expression cannot read a step named '%s'", r->names[1]);
     if (elsewhere && elsewhere->parent)
-        diag_hint(ld->err, d, "the step is inside '%s', and can only be read there. Add 'outputs' to '%s' to read the values from outside",
+        diag_hint(ld->err, d, "the step is visible only inside '%s'. To read its values from outside, add 'outputs' to '%s'",
                   elsewhere->parent->id, elsewhere->parent->id);
     else
         diag_accepted(ld->err, d, r->names[1], names, n);
@@ -188,7 +188,7 @@ static bool in_loop(const struct place *p) {
 void refs_check_item(const struct place *p, const struct expr_ref *r) {
     if (!in_loop(p)) {
         struct diag *d = err_add(p->ld->err, r->marks[0], "no-item", "'%s' cannot be read here", r->names[0]);
-        diag_hint(p->ld->err, d, p->st && p->st->for_each ? "this expression is evaluated before the items of the step"
+        diag_hint(p->ld->err, d, p->st && p->st->for_each ? "quorate evaluates this expression for the whole step, not for each item"
                                                           : "item and index exist only inside a step with for_each or try_each");
     }
 }

@@ -22,11 +22,11 @@ static const char *beside(const char *name) {
     const size_t n = strlen(name);
     for (size_t i = 0; i < sizeof tests / sizeof *tests; i++)
         if (n > strlen(tests[i]) && !strcmp(name + n - strlen(tests[i]), tests[i]))
-            return "quorate reads files with this name as test files: use quorate test";
+            return "quorate reads files with this name as test files. Use quorate test";
     const char *slash = strrchr(name, '/');
     const size_t dir = slash ? (size_t)(slash - name) : 0;
     const bool world = dir >= 6 && !memcmp(slash - 6, "worlds", 6) && (dir == 6 || slash[-7] == '/');
-    return world ? "quorate reads the files in a folder 'worlds' as world files: use quorate rehearse --world" : NULL;
+    return world ? "quorate reads the files in a folder named 'worlds' as world files. Use quorate rehearse --world" : NULL;
 }
 
 size_t runbook_names(struct loader *ld, const char *const **ret) {
@@ -61,7 +61,7 @@ static const struct source *find_text(struct loading *ld, struct mark at) {
     const size_t n = runbook_names(ld->ld, &names);
     struct diag *d = err_add(ld->err, at, "unknown-runbook", "there is no runbook '%s'", ld->name);
     diag_accepted(ld->err, d, ld->name, names, n);
-    diag_note(ld->err, d, "the name of a runbook is its path below runbooks/; to use another file, give a path that ends in .yaml");
+    diag_note(ld->err, d, "the name of a runbook is its path below runbooks/. To use another file, give a path that ends in .yaml");
     return NULL;
 }
 
@@ -422,7 +422,7 @@ const char *command_tells(const struct val *with) {
     for (size_t i = 0; i < val_len(words); i++) {
         const struct val *v = val_at(words, i);
         if (v->secret || (v->kind == VAL_STRING && redact_found(v->string.s, v->string.len)))
-            return "its command line contains a secret that all users of the machine could read, so the command is not started. Use an action, and "
+            return "the command line contains a secret, which all users of the machine could read. quorate does not start the command. Use an action, and "
                    "pass the secret in 'env' or 'stdin'";
     }
     return NULL;

@@ -41,7 +41,7 @@ static const struct field password_fields[] = {
 
 static const struct field ucp_fields[] = {
     {"url", F_STRING, true, "the address, as https://host[:port]", NULL, NULL},
-    {"username", F_STRING, false, "the account", NULL, NULL},
+    {"username", F_STRING, false, "the name of the UCP account", NULL, NULL},
     {"password", F_MAP, false, "where to look for the password", password_fields, NULL},
     {"ca", F_STRING, false, "file with the certificates that are trusted", NULL, NULL},
     {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be UCP", NULL, NULL},
@@ -73,8 +73,8 @@ static const struct field require_fields[] = {
 };
 
 static const struct field backups_fields[] = {
-    {"folder", F_STRING, true, "the folder on this machine; quorate also searches its direct subfolders", NULL, NULL},
-    {"days", F_INT, false, "the maximum age of a backup in days (default: 7). diagnose warns if a layer has no newer readable backup", NULL, NULL},
+    {"folder", F_STRING, true, "the folder with the backups, on this machine. quorate also searches its direct subfolders", NULL, NULL},
+    {"days", F_INT, false, "the maximum age of a backup in days (default: 7). diagnose warns if a layer has no readable backup within this age", NULL, NULL},
     {0},
 };
 
@@ -140,7 +140,7 @@ static void read_node(struct reading *r, const struct val_pair *p, struct site_n
     *n = (struct site_node){.name = p->key, .mark = p->mark, .labels = val_map_new(r->arena), .hosts = val_list_new(r->arena)};
     n->engines = arena_array(r->arena, const char *, 1);
     if (!*p->key || p->key[strcspn(p->key, " ,[]#/\t\n")])
-        err_add(r->err, p->mark, "bad-name", "'%s' cannot be the name of a node: it must be one word without , [ ] # and /", p->key);
+        err_add(r->err, p->mark, "bad-name", "'%s' cannot be the name of a node: it must be one word without the characters , [ ] # /", p->key);
     if (!schema_check(p->val, node_fields, NULL, arena_printf(r->arena, "the node '%s'", p->key), r->err))
         return;
     const struct val *v = p->val, *engine = val_get(v, "engine"), *tls = val_get(v, "tls");
@@ -320,7 +320,7 @@ static void read_backups(struct reading *r, const struct val *v) {
     if (days < 1 || days > most_days)
         err_add(r->err, val_get(v, "days")->mark, "bad-value", "'days' must be from 1 to %d, not %lld", most_days, days);
     if (!*val_get_str(v, "folder", ""))
-        err_add(r->err, v->mark, "bad-value", "'folder' must be the path of the folder with the backups, not an empty text");
+        err_add(r->err, v->mark, "bad-value", "'folder' must be the path of the folder with the backups, not an empty string");
     r->site->backups = val_map_with(r->arena, val_map_with(r->arena, v, "days", val_int(r->arena, days)), "folder", val_str(r->arena, path_in(r, v, "folder")));
 }
 
@@ -342,13 +342,13 @@ bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *
     for (size_t i = 0; i < val_len(nodes); i++)
         read_node(&r, &nodes->map.pairs[i], &s->nodes[s->nnodes++]);
     if (!s->nnodes)
-        err_add(err, val_pair(v, "nodes")->mark, "no-nodes", "the site has no nodes: add at least one under 'nodes'");
+        err_add(err, val_pair(v, "nodes")->mark, "no-nodes", "the site has no nodes. Add at least one node under 'nodes'");
     read_store(&r, val_get(v, "store"));
     read_library(&r, val_get(v, "library"));
     s->inputs = val_get(v, "inputs");
     for (size_t i = 0; i < val_len(s->inputs); i++)
         if (!val_is(s->inputs->map.pairs[i].val, VAL_MAP))
-            err_add(err, s->inputs->map.pairs[i].mark, "wrong-type", "the inputs of a runbook must be a map");
+            err_add(err, s->inputs->map.pairs[i].mark, "wrong-type", "the inputs of the runbook '%s' must be a map", s->inputs->map.pairs[i].key);
     read_hooks(&r, val_get(v, "hooks"));
     read_enterprise(&r, v);
     read_backups(&r, val_get(v, "backups"));

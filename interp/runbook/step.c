@@ -193,7 +193,7 @@ static void check_keys(struct loading *ld, const struct val *v, const struct ste
     const bool hook = st->def && (st->def->own || !strcmp(st->def->family, "hooks"));
     if (e && st->kind != STEP_COMMAND && st->kind != STEP_WAIT && !hook)
         err_add(ld->err, e->mark, "misplaced-key",
-                "'effect' can only be used with a command, a wait or a hook: actions of the library declare their own effect");
+                "'effect' can only be used with a command, a wait or a hook. Actions of the library declare their own effect");
     if (val_get(v, "for_each") && val_get(v, "try_each"))
         err_add(ld->err, val_pair(v, "try_each")->mark, "misplaced-key", "a step cannot have both 'for_each' and 'try_each'");
 }
@@ -204,7 +204,7 @@ static void check_keys(struct loading *ld, const struct val *v, const struct ste
 static const char *id_of(struct loading *ld, const struct val *v, const struct step *parent, const char *role, size_t position) {
     const struct val *id = val_get(v, "id");
     if (id) {
-        id_check(ld, id->mark, val_cstr(id), "the id of a step");
+        id_check(ld, id->mark, val_cstr(id), "the ID of a step");
         return val_cstr(id);
     }
     return arena_printf(ld->arena, "%s-%s%zu", parent ? parent->id : "step", role, position);
@@ -314,7 +314,7 @@ static void tell_same_id(struct loading *ld, const struct val *v, const struct s
     const struct val *id = val_get(v, "id");
     const struct mark at = id ? id->mark : st->mark;
     if (other->in != ld->rb) {
-        struct diag *d = err_add(ld->err, at, "duplicate-id", "the ID '%s' is used already, in the runbook %s of the step '%s'", st->id,
+        struct diag *d = err_add(ld->err, at, "duplicate-id", "the ID '%s' is used already in the runbook %s, which the step '%s' runs", st->id,
                                  other->in->name, st->parent->id);
         diag_hint(ld->err, d, "use another ID, because both steps would have the path %s.%s", st->parent->id, st->id);
         return;
@@ -377,7 +377,7 @@ void steps_load(struct loading *ld, const struct val *list, struct step *parent,
         if (ld->rb->nall == max_steps) {
             ld->too_many = true;
             err_add(ld->err, val_at(list, i)->mark, "too-many-steps",
-                    "a runbook can have at most %d steps: use for_each, or several runbooks", max_steps);
+                    "a runbook can have at most %d steps. Use for_each, or split the runbook", max_steps);
             break;
         }
         struct step *st = step_load(ld, val_at(list, i), parent, role, i + 1);

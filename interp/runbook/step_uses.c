@@ -36,7 +36,7 @@ static void check_constant(struct loading *ld, const struct declared *d, const s
     if (input_is_secret(in) && !val_is_null(p->val)) {
         struct diag *diag = tell(ld->err, p->mark, "secret-literal", "the input '%s' of %s is a secret, so its value must not be in this file",
                                     in->name, d->what);
-        diag_hint(ld->err, diag, "declare an input of the type secret with 'from', and use this input here");
+        diag_hint(ld->err, diag, "declare a runbook input that has the type 'secret' and the key 'from'. Then use that input here");
     } else if (d->state) {
         (void)input_adapt(ld->arena, in, ld->ld->site, p->val, p->val->mark, &ignored, ld->err);
     } else if (d->converts) {

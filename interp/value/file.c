@@ -82,7 +82,7 @@ bool file_read(struct arena *a, const char *path, const char *name, size_t max, 
     if (n < 0) {
         ok = cannot(err, "read", path, error);
     } else if (b.over) {
-        err_add(err, mark_none(), "too-large", "'%s' is larger than %zu bytes", path, max);
+        err_add(err, mark_none(), "too-large", "'%s' is larger than the limit of %zu bytes", path, max);
         ok = false;
     } else {
         *ret = source_decoded(a, name ? name : standard ? "standard input" : path, b.data, b.len);
@@ -141,7 +141,7 @@ bool file_write(const char *path, unsigned mode, const char *data, size_t len, s
 bool file_write_there(const char *path, unsigned mode, const char *data, size_t len, struct err *err) {
     struct stat st;
     if (!lstat(path, &st) && !S_ISREG(st.st_mode)) {
-        err_add(err, mark_none(), "write", "it is not a regular file");
+        err_add(err, mark_none(), "write", "'%s' is not a regular file", path);
         return false;
     }
     return replace(path, path, mode, data, len, err);

@@ -87,7 +87,7 @@ static bool scan(struct walk *w, const char *dir, const char *name, int depth) {
             continue;
         if (++w->looked_at > max_names) {
             struct diag *g = err_add(w->err, w->at, "too-large", "the folder '%s' has more than %d files and folders", w->layer->dir, max_names);
-            diag_hint(w->err, g, "use the folder with the runbooks or the library, not a folder above it");
+            diag_hint(w->err, g, "use the folder that contains the runbooks or the library, not one of its parent folders");
             ok = false;
             break;
         }

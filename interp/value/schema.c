@@ -98,7 +98,7 @@ static bool is_duration(const struct field *f, const struct val *v, struct err *
         duration_parse(v->string.s, &ms))
         return true;
     struct diag *d = err_add(err, v->mark, "bad-duration", "'%s' is not a duration", v->string.s);
-    diag_hint(err, d, "write it as in 500ms, 30s, 5m or 1h30m");
+    diag_hint(err, d, "write a duration such as 500ms, 30s, 5m or 1h30m");
     return false;
 }
 
@@ -111,7 +111,7 @@ static bool check_value(const struct field *f, const struct val *v, const char *
         if (f->kind & F_DURATION && v->kind == VAL_INT)
             diag_hint(err, d, "add a unit, such as %llds", (long long)v->integer);
         else if (f->kind & F_BOOL && v->kind == VAL_STRING && strspn(v->string.s, "yesnofYESNOF") == v->string.len)
-            diag_hint(err, d, "write true or false: in YAML 1.2, yes, no, on and off are strings");
+            diag_hint(err, d, "write true or false. YAML 1.2 reads yes, no, on and off as strings");
         return false;
     }
     if (!one_of(f, v, err) || !is_duration(f, v, err))

@@ -105,7 +105,7 @@ static bool bad_utf8(struct reader *r, size_t i) {
     const unsigned char c = (unsigned char)r->src->text[i], next = (unsigned char)r->src->text[i + 1];
     struct diag *d = err_add(r->err, mark_at(r->src, i, 1), "invalid-utf8", "this byte (\\x%02x) is not valid UTF-8", c);
     if (!i && ((c == 0xff && next == 0xfe) || (c == 0xfe && next == 0xff)))
-        diag_hint(r->err, d, "the file looks like damaged UTF-16: save it again as UTF-8");
+        diag_hint(r->err, d, "the file looks like damaged UTF-16. Save it again as UTF-8");
     else
         diag_hint(r->err, d, "save the file as UTF-8");
     return false;
@@ -126,7 +126,7 @@ static bool bytes_fine(struct reader *r) {
             continue;
         const bool lone_cr = c == '\r' && text[i + 1] != '\n';
         if (separates(c)) {
-            err_add(r->err, mark_at(r->src, i, n), "yaml-syntax", "there is an invisible line separator or byte order mark here: remove it");
+            err_add(r->err, mark_at(r->src, i, n), "yaml-syntax", "there is an invisible line separator or byte order mark here. Remove it");
             return false;
         }
         if ((c < 0xa0 && c != '\t' && c != '\n' && c != '\r') || lone_cr) {
@@ -166,13 +166,13 @@ static bool count(struct reader *r, size_t nodes, size_t depth, struct mark at) 
     r->nodes += nodes;
     if (r->nodes > r->limits->max_nodes) {
         if (r->expanded)
-            fail(r, at, "alias-limit", "the document has too many values after its aliases are expanded");
+            fail(r, at, "alias-limit", arena_printf(r->err->arena, "the aliases expand the document to more than %zu values", r->limits->max_nodes));
         else
-            fail(r, at, "too-large", "the document has too many values");
+            fail(r, at, "too-large", arena_printf(r->err->arena, "the document has more than %zu values", r->limits->max_nodes));
         return false;
     }
     if (r->depth + depth > r->limits->max_depth) {
-        fail(r, at, "too-deep", "the document is nested too deeply");
+        fail(r, at, "too-deep", arena_printf(r->err->arena, "the document is nested deeper than %zu levels", r->limits->max_depth));
         return false;
     }
     return true;
@@ -186,10 +186,10 @@ static void merge_later(struct reader *r, struct frame *f, const struct val *v) 
     if (f->merged) {
         struct diag *d = err_add(r->err, f->key_mark, "duplicate-key", "the key '<<' appears twice");
         diag_hint(r->err, d, "merge several maps with one key, as in <<: [*a, *b]");
-        diag_note(r->err, d, "first in line %u", f->merged_mark.line);
+        diag_note(r->err, d, "the key first appears in line %u", f->merged_mark.line);
     } else if (!fits) {
         struct diag *d = err_add(r->err, f->key_mark, "merge", "the key '<<' needs a map or a list of maps, not %s", val_kind_name(v->kind));
-        diag_hint(r->err, d, "write it as in <<: *anchor, or put << in quotes if it is a normal key");
+        diag_hint(r->err, d, "write `<<: *anchor`. If << is a normal key, put it in quotes");
     }
     f->merged = v;
     f->merged_at = f->container->map.n;
@@ -240,7 +240,7 @@ static void place(struct reader *r, const struct val *v, size_t nodes, size_t de
         merge_later(r, f, v);
     } else if (before) {
         struct diag *d = err_add(r->err, f->key_mark, "duplicate-key", "the key '%s' appears twice", f->key);
-        diag_note(r->err, d, "first in line %u", before->mark.line);
+        diag_note(r->err, d, "the key first appears in line %u", before->mark.line);
     } else {
         val_map_set_marked(r->arena, f->container, f->key, f->key_mark, v);
     }
@@ -299,7 +299,7 @@ static void on_alias(struct reader *r, const yaml_event_t *e, struct mark at) {
         not_a_key(r, at);
     } else if (!an) {
         struct diag *d = err_add(r->err, at, "unknown-anchor", "the anchor '&%s' does not exist before this alias", name);
-        diag_hint(r->err, d, "if it is not an alias, put the text in quotes");
+        diag_hint(r->err, d, "if the text is not an alias, put it in quotes");
         place(r, val_null(), 1, 1);
     } else if (!an->val) {
         fail(r, at, "alias-limit", "this alias is inside its own anchor, so the value would contain itself");
@@ -361,7 +361,7 @@ static void syntax_error(struct reader *r, const yaml_parser_t *p) {
         return;
     }
     if (p->context && !strcmp(p->context, "while scanning a quoted scalar") && strstr(problem, "end of stream")) {
-        struct diag *d = err_add(r->err, mark_of(r, p->context_mark, p->context_mark), "yaml-syntax", "the quoted text that begins here has no end");
+        struct diag *d = err_add(r->err, mark_of(r, p->context_mark, p->context_mark), "yaml-syntax", "the quoted text that begins here has no closing quote");
         diag_hint(r->err, d, "add the closing quote");
         return;
     }
@@ -381,13 +381,13 @@ static void syntax_error(struct reader *r, const yaml_parser_t *p) {
     static const struct {
         const char *part, *hint;
     } hints[] = {
-        {"mapping values are not allowed", "a colon with a space begins a value: put the text in quotes"},
+        {"mapping values are not allowed", "in YAML, a colon and a space begin a value. Put the text in quotes"},
         {"could not find expected ':'", "is a colon or a quote missing?"},
         {"did not find expected key", "is the indentation right, and is every quote closed?"},
         {"did not find expected '-' indicator", "is the indentation right?"},
         {"cannot start any token", "put the text in quotes"},
         {"unexpected end of stream", "is a bracket still open?"},
-        {"expected alphabetic or numeric character", "a * or & begins an alias or an anchor: put the text in quotes"},
+        {"expected alphabetic or numeric character", "a * or & begins an alias or an anchor. Put the text in quotes"},
         {"found undefined tag", "put the text in quotes"},
         {"did not find expected ',' or", "is a comma or a closing bracket missing?"},
     };
@@ -455,7 +455,7 @@ bool yaml_parse(struct arena *a, const struct source *src, const struct yaml_lim
     struct reader r = {.arena = a, .src = src, .err = err, .limits = limits ? limits : &yaml_default_limits, .anchors = map_new(a)};
     const size_t errors = err->nerrors;
     if (src->len > r.limits->max_bytes) {
-        err_add(err, mark_whole(src), "too-large", "the file has %zu bytes, but at most %zu are accepted", src->len, r.limits->max_bytes);
+        err_add(err, mark_whole(src), "too-large", "the file has %zu bytes, but quorate accepts at most %zu", src->len, r.limits->max_bytes);
         return false;
     }
     if (!bytes_fine(&r))

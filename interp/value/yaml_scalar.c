@@ -39,7 +39,7 @@ static bool is_float(const char *s) {
 
 static const struct val *out_of_range(const char *s, struct mark at, struct err *err) {
     struct diag *d = err_add(err, at, "number-range", "the number %s does not fit into 64 bits", s);
-    diag_hint(err, d, "if it is not a number, put it in quotes");
+    diag_hint(err, d, "if the value is text, put it in quotes");
     return val_null();
 }
 
@@ -109,7 +109,7 @@ const struct val *yaml_scalar(struct arena *a, const struct yaml_text *t, struct
         if (!strncmp(t->tag, core, sizeof core - 1) && !strcmp(t->tag + sizeof core - 1, tags[i].name)) {
             const struct val *v = plain(a, t->s, t->len, t->mark, err);
             if (!(tags[i].kinds & 1u << v->kind))
-                err_add(err, t->mark, "unknown-tag", "'%s' does not have the type that its YAML tag requires", t->s);
+                err_add(err, t->mark, "unknown-tag", "'%s' is not a valid value for the YAML tag !!%s", t->s, tags[i].name);
             else if (v->kind == VAL_INT && tags[i].kinds & 1u << VAL_DOUBLE)
                 v = val_double(a, (double)v->integer);
             return v;
