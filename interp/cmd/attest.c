@@ -166,7 +166,7 @@ static void refuse(struct app *c, const struct names *all, const char *word, con
 }
 
 static void once(struct app *c, const char *label) {
-    struct diag *d = err_warn(c->err, mark_none(), "attest-once", "--attest %s does not count yet, because %s", label, attest_untried_text(c->arena, c->site, label));
+    struct diag *d = err_warn(c->err, mark_none(), "attest-once", "--attest %s does not count yet. %s", label, attest_untried_text(c->arena, c->site, label));
     diag_hint(c->err, d, "add the engine to the site file, or give the name twice: --attest %s,%s", label, label);
 }
 

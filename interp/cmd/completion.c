@@ -159,6 +159,6 @@ int cmd_completion(struct app *c) {
             buf_done(&b);
             return EXIT_DONE;
         }
-    out_printf(stderr, "quorate: unknown shell '%s'; accepted: bash, zsh, fish\n", c->argv[0]);
+    out_printf(stderr, "quorate: unknown shell '%s'. Accepted: bash, zsh, fish\n", c->argv[0]);
     return EXIT_USAGE;
 }

@@ -146,7 +146,7 @@ static void print_layer(struct app *c, const struct diagnosis *d, const struct s
         style_add(b, c->style, LOOK_PLAIN, arena_printf(c->arena, "  %s", text), 0);
     else
         style_add(b, c->style, s->how == SEEN_UNOBSERVED ? LOOK_BAD : LOOK_DIM,
-                  arena_printf(c->arena, "  %s%s: %s", how[s->how], s->how != SEEN_ABSENT ? "" : c->world ? "world" : "site", text), 0);
+                  arena_printf(c->arena, "  %s%s: %s", how[s->how], s->how != SEEN_ABSENT ? "" : c->world ? "simulated cluster" : "site", text), 0);
     buf_addc(b, '\n');
     for (size_t i = 0; i < d->found.nconditions; i++) {
         const struct condition *f = &d->found.conditions[i];
@@ -319,7 +319,7 @@ int cmd_diagnose(struct app *c) {
     if (d.seen.skipped)
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, d.seen.skipped));
     else if (c->site->src && !c->site->backups && !val_len(d.wrong) && model_has(d.seen.state, "swarm"))
-        val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "the backups, because the site has no 'backups: { folder: DIR }'"));
+        val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "to check the backups, add 'backups: { folder: DIR }' to the site"));
     if (prints_json(c)) {
         json_version(stdout);
         print_json(c, &d);

@@ -282,7 +282,7 @@ int cmd_doc(struct app *c) {
 int cmd_schema(struct app *c) {
     const bool tests = c->argc && !strcmp(c->argv[0], "test");
     if (c->argc && !tests && strcmp(c->argv[0], "runbook") != 0) {
-        out_printf(stderr, "quorate: unknown schema '%s'; accepted: runbook, test\n", c->argv[0]);
+        out_printf(stderr, "quorate: unknown schema '%s'. Accepted: runbook, test\n", c->argv[0]);
         return EXIT_USAGE;
     }
     out_json(stdout, schema_json(c->arena, tests ? test_fields : runbook_fields), JSON_INDENT);

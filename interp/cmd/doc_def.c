@@ -90,7 +90,7 @@ void doc_def(struct arena *a, const struct def *d) {
     out_printf(stdout, "%-*s%s\n", beside, "from", d->src->name);
     value("changes", val_get(v, "changes"), "");
     value("reads", val_get(v, "needs"), "");
-    value("destroys", val_get(v, "destroys"), val_get_bool(v, "no_return", false) ? ", for ever" : "");
+    value("destroys", val_get(v, "destroys"), val_get_bool(v, "no_return", false) ? ", permanently" : "");
     for (size_t i = 0; i < sizeof unknown / sizeof *unknown; i++)
         if (!strcmp(if_unknown, unknown[i].word))
             doc_beside(beside, "no answer", unknown[i].text);

@@ -19,13 +19,15 @@ static const struct {
     {"FAMILY.NAME(…)", "a function or a capability of the library, such as swarm.quorum(). `quorate doc swarm` lists the functions of this family"},
 };
 
-#define EACH "fn(value, key) or the name of a key"
+#define EACH "a function(value, key) or the name of a key"
 
 const struct doc_function doc_functions[] = {
-    {"count", "(t[, fn])", "the number of items in t, or the number of items for which fn is true. fn: " EACH, "count({4, 5, 6}, function(v) return v > 4 end) == 2"},
+    {"count", "(t[, fn])", "the number of items in t, or the number of items for which fn is true. fn can be " EACH,
+     "count({4, 5, 6}, function(v) return v > 4 end) == 2"},
     {"any", "(t, fn)", "whether fn is true for at least one item", "any({{ok = false}, {ok = true}}, \"ok\")"},
     {"all", "(t, fn)", "whether fn is true for every item", "not all({{ok = false}, {ok = true}}, \"ok\")"},
-    {"find", "(t, fn)", "the first item for which fn is true, and its key; or nil", "find({4, 5, 6}, function(v) return v > 4 end) == 5"},
+    {"find", "(t, fn)", "the first item for which fn is true, and its key. Without a match, the result is nil",
+     "find({4, 5, 6}, function(v) return v > 4 end) == 5"},
     {"filter", "(t, fn)", "the items for which fn is true", "count(filter({a = 1, b = 2}, function(v) return v > 1 end)) == 1"},
     {"map", "(t, fn)", "the result of fn for each item, under the same keys", "map({{id = \"x\"}}, \"id\")[1] == \"x\""},
     {"sorted", "(t[, by])", "a sorted list of the items. `by` selects the value to sort by: fn(value) or the name of a key", "sorted({3, 1, 2})[1] == 1"},

@@ -95,9 +95,9 @@ void doc_test_keys(void) {
     doc_fields(2, test_fields);
     doc_heading("outcomes for `fail`");
     doc_entry(2, "failed", "", "the step fails, and has changed nothing");
-    doc_entry(2, "lost", "", "the step was done, but no answer came");
-    doc_entry(2, "lost-before", "", "the step was not done, and no answer came");
-    doc_entry(2, "timeout, holds", "", "for a wait: the time runs out, or the condition becomes true");
+    doc_entry(2, "lost", "", "the step was done, but quorate got no answer");
+    doc_entry(2, "lost-before", "", "the step was not done, and quorate got no answer");
+    doc_entry(2, "timeout, holds", "", "for a wait: the timeout expires, or the condition becomes true");
     doc_entry(2, "others", "", "outcomes that the action declares, as in quorate doc swarm.force_new_cluster");
     doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new.test.yaml");
 }

@@ -2,7 +2,7 @@ runbook: example/steps
 version: 1.0.0
 title: Each form of a step
 inputs:
-  services: { type: list, items: string, default: [web], description: Which services }
+  services: { type: list, items: string, default: [web], description: The names of the services }
 state: { swarm: { probe: swarm.cluster } }
 steps:
   # An action of the library, once for each service, with up to three attempts.

@@ -254,7 +254,8 @@ const struct val *git_of(struct app *c, const struct runbook *rb) {
 /* ---- requirements of the site ---- */
 
 static bool refuse(struct app *c, const char *path, bool clean, const char *why) {
-    struct diag *d = err_add(c->err, c->site->require_mark, "git-required", "refused, nothing was changed: the site requires %s, but '%s' %s",
+    struct diag *d = err_add(c->err, c->site->require_mark, "git-required",
+                             "the command is refused, and nothing was changed. The site requires %s, but '%s' %s",
                              clean ? "a clean work tree (clean: true)" : "a signed commit (signed: true)", path, why);
     if (!strncmp(why, git_failed, strlen(git_failed)))
         diag_hint(c->err, d, "correct the problem that git names, then repeat the command");
@@ -272,8 +273,8 @@ static bool is_signed(struct app *c, const char *path, const char *dir, const ch
     const char *trust = arena_printf(c->arena, "gpg.minTrustLevel=%.*s", level ? (int)strcspn(level, "\n") : 8, level ? level : "marginal");
     const char *const verify[] = {"git", "-C", dir, "-c", trust, "verify-commit", commit, NULL};
     const struct answer w = ask_with(c->arena, verify, NULL, 0);
-    return w.text || refuse(c, path, false, arena_printf(c->arena, "is at %.12s, which git verify-commit did not accept: %s", commit,
-                                                         *w.said ? w.said : "it has no signature"));
+    return w.text || refuse(c, path, false, arena_printf(c->arena, "comes from the commit %.12s, which git verify-commit did not accept: %s", commit,
+                                                         *w.said ? w.said : "the commit has no signature"));
 }
 
 static bool file_required(struct app *c, const struct source *src) {
@@ -317,7 +318,8 @@ static bool resolve(struct app *c, const char *dir, struct mark at) {
     }
     const char *commit = arena_strndup(c->arena, w.text, strcspn(w.text, "\n"));
     if (c->commit && strcmp(c->commit, commit)) {
-        const char *why = arena_printf(c->arena, "the name means the commit %.12s there, but the commit %.12s in the folder '%s'", commit, c->commit,
+        const char *why = arena_printf(c->arena, "in this folder, the name means the commit %.12s. It means the commit %.12s in the folder '%s'", commit,
+                                       c->commit,
                                        c->commit_dir);
         diag_hint(c->err, failed(c, at, dir, why), "use a tag or a branch that is the same commit in all folders");
         return false;

@@ -48,7 +48,7 @@ static bool read_argument(struct app *c, const struct input *in, const char *pat
     if (s)
         *ret = val_secret(c->arena, val_str(c->arena, s));
     else
-        err_add(c->err, mark_none(), "file", "the input '%s' cannot be read (%s)", in->name, val_cstr(val_at(tried, 0)));
+        err_add(c->err, mark_none(), "file", "quorate cannot read the input '%s' (%s)", in->name, val_cstr(val_at(tried, 0)));
     return s != NULL;
 }
 
@@ -59,7 +59,7 @@ static bool take_word(struct app *c, const struct runbook *rb, const struct foun
     const struct source *src = source_new(c->arena, "--input", word, strlen(word));
     if (!eq || eq == word) {
         struct diag *d = err_add(c->err, mark_at(src, 0, strlen(word)), "usage", "--input needs NAME=VALUE");
-        diag_hint(c->err, d, "such as --input managers=3");
+        diag_hint(c->err, d, "for example: --input managers=3");
         return false;
     }
     const char *name = arena_strndup(c->arena, word, (size_t)(eq - word));
@@ -206,7 +206,7 @@ bool inputs_saved(struct app *c, const struct runbook *rb, const struct val **re
         const struct val *v = val_with_texts(c->arena, val_get(p->val, "value"), val_get(p->val, "texts"));
         const bool secret = in && input_is_secret(in);
         if (secret && v) {
-            err_add(c->err, mark_none(), "secret-literal", "the plan contains a value for the secret '%s', which is not allowed", p->key);
+            err_add(c->err, mark_none(), "secret-literal", "a saved plan must not contain the value of the secret '%s'. Make a new plan", p->key);
             v = NULL;
             ok = false;
         } else if (secret) {

@@ -93,12 +93,12 @@ static const struct val *told(struct app *c, const struct cluster_lock *k, const
     for (size_t i = 0; i < val_len(on); i++)
         lock_add_name(&b, val_cstr(val_at(on, i)), !i);
     for (size_t i = 0; i < val_len(silent); i++) {
-        buf_adds(&b, i ? ", " : val_len(on) ? "; no answer from " : "no answer from ");
+        buf_adds(&b, i ? ", " : val_len(on) ? ". quorate got no answer from " : "quorate got no answer from ");
         lock_visible(&b, silent->map.pairs[i].key);
     }
     lock_add_same(answers, n, &b);
     if (how)
-        buf_printf(&b, "; lock.minority approved by %s", how);
+        buf_printf(&b, ". lock.minority was approved by %s", how);
     val_map_set(c->arena, m, "what", val_str(c->arena, how ? "minority" : "held"));
     val_map_set(c->arena, m, "fence", val_int(c->arena, cluster_lock_holder(k)->fence));
     val_map_set(c->arena, m, "on", on);
@@ -131,12 +131,13 @@ static int refused(struct app *c, const struct cluster_lock *k) {
     const struct lock_answer *answers = cluster_lock_answers(k, &n);
     struct buf b = BUF_INIT;
     if (c->interrupted) {
-        buf_adds(&b, "quorate: interrupted while taking the lock; nothing was changed\n");
+        buf_adds(&b, "quorate: the command was interrupted while it was taking the lock. Nothing was changed\n");
     } else {
         bool known = false; /* whether any of the volumes has the labels of a run */
         for (size_t i = 0; i < n; i++)
             known |= answers[i].seen == LOCK_OTHERS && *answers[i].holder.run;
-        buf_printf(&b, "quorate: refused, nothing was changed: %s\n", known ? "another run holds the lock of this cluster" : "the lock of this cluster is not free");
+        buf_printf(&b, "quorate: the command is refused, because %s. Nothing was changed\n",
+                   known ? "another run holds the lock of this cluster" : "the lock of this cluster is not free");
         lock_show_holders(c, answers, n, &b);
         lock_show_way(answers, n, &b);
     }
@@ -168,9 +169,9 @@ bool lock_approved(struct app *c, const char *name, const struct buf *text, bool
     struct buf b = BUF_INIT;
     if (!isatty(STDIN_FILENO))
         buf_printf(&b, "%s\n", q.text);
-    buf_printf(&b, "quorate: refused, nothing was changed: %s was not approved (%s). --yes approves it", name, w->how ? w->how : "interrupted");
+    buf_printf(&b, "quorate: %s was not approved (%s), so nothing was changed. To approve it, add --yes", name, w->how ? w->how : "interrupted");
     if (resume)
-        buf_printf(&b, ", or --approve %s", name);
+        buf_printf(&b, " or --approve %s", name);
     buf_addc(&b, '\n');
     lock_say(&b);
     buf_done(&b);
@@ -182,11 +183,12 @@ static bool minority(struct app *c, const struct cluster_lock *k, bool resume, s
     size_t n;
     const struct lock_answer *answers = cluster_lock_answers(k, &n);
     struct buf b = BUF_INIT;
-    buf_printf(&b, "Another run could change the cluster at the same time: the lock is held on %zu of %zu engines of site ", val_len(names_of(c, answers, n, LOCK_OURS)),
+    buf_printf(&b, "Another run could change the cluster at the same time. The lock is held on %zu of %zu engines of site ",
+               val_len(names_of(c, answers, n, LOCK_OURS)),
                lock_engines(answers, n));
     lock_visible(&b, c->site->name);
     lock_add_same(answers, n, &b);
-    buf_printf(&b, ", and %zu would be a majority.\n", lock_majority(lock_engines(answers, n)));
+    buf_printf(&b, ", but a majority needs %zu.\n", lock_majority(lock_engines(answers, n)));
     lock_show_silent(answers, n, &b);
     buf_adds(&b, "Continue without a majority?");
     const bool yes = lock_approved(c, "lock.minority", &b, resume, asker, w);
@@ -226,8 +228,8 @@ static bool has_ended(struct app *c, const struct lock_holder *h, struct asker *
     buf_done(&b);
     ask(c, asker, &q, w);
     if (!w->yes)
-        out_printf(stderr, "quorate: refused, nothing was changed: you did not confirm that the process has ended (%s). If it has ended, remove its lock: "
-                           "quorate unlock %s\n",
+        out_printf(stderr, "quorate: you did not confirm that the process has ended (%s). Because the command was refused, nothing was changed. "
+                           "If the process has ended, remove its lock: quorate unlock %s\n",
                    w->how ? w->how : "interrupted", h->run);
     return w->yes;
 }
@@ -245,7 +247,7 @@ static int goes_on(struct app *c, struct cluster_lock *k, const struct lock_befo
             continue;
         const enum owner_life p = lock_process(h);
         if (p == OWNER_ALIVE) {
-            out_printf(stderr, "quorate: refused, nothing was changed: the run %s is in use by process %lld on this machine\n", h->run, (long long)h->pid);
+            out_printf(stderr, "quorate: the run %s is in use by process %lld on this machine, so nothing was changed\n", h->run, (long long)h->pid);
             return EXIT_LOCKED;
         }
         if (p == OWNER_ELSEWHERE && !before->alone && strcmp(asked, h->token) != 0) {

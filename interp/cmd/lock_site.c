@@ -31,11 +31,11 @@ static void add_broken_off(const struct store_owner *by, struct buf *b) {
 static int refused(struct app *c, const struct store *s, const struct store_owner *by) {
     const struct lock_holder h = holder_of(by);
     struct buf b = BUF_INIT;
-    buf_adds(&b, "quorate: refused, nothing was changed: another run holds the lock of ");
+    buf_adds(&b, "quorate: the command is refused, because another run holds the lock of ");
     add_site(c, &b);
-    buf_addc(&b, '\n');
+    buf_adds(&b, ". Nothing was changed\n");
     lock_show_holder(c, &h, &b);
-    buf_printf(&b, "; in the journal %s\nWait until this run has ended. To see what it does: quorate show ", s->url);
+    buf_printf(&b, ". The lock is in the journal %s\nWait until this run has ended. To see what it does: quorate show ", s->url);
     lock_visible(&b, h.run);
     buf_addc(&b, '\n');
     lock_say(&b);
@@ -54,14 +54,14 @@ static const struct val *locked(struct app *c, const char *what, const char *tex
 
 static int without_lock(struct app *c, bool resume, struct lock_waiting *w, struct execution *e) {
     struct buf b = BUF_INIT;
-    buf_adds(&b, "Another run could change the cluster at the same time: no node of ");
+    buf_adds(&b, "Another run could change the cluster at the same time. No node of ");
     add_site(c, &b);
     buf_printf(&b, " has an engine, and no other process sees the journal %s.\nContinue without a lock?", e->store->url);
     const bool yes = lock_approved(c, "lock.none", &b, resume, e->asker, w);
     buf_done(&b);
     if (!yes)
         return c->interrupted ? EXIT_INTERRUPTED : EXIT_APPROVAL;
-    e->locked = locked(c, "none", arena_printf(c->arena, "no lock; lock.none approved by %s", w->how), w->how);
+    e->locked = locked(c, "none", arena_printf(c->arena, "the run has no lock. lock.none was approved by %s", w->how), w->how);
     return 0;
 }
 
@@ -88,7 +88,7 @@ int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct executi
         warn_of(c, last.owner);
     e->site = site;
     e->broke_off = own; /* the warning about the earlier part of this run stays valid until the run has ended */
-    e->locked = locked(c, "held", arena_printf(c->arena, "held in the journal %s; runs with another journal do not see this lock", s->url), NULL);
+    e->locked = locked(c, "held", arena_printf(c->arena, "held in the journal %s. Runs with another journal do not see this lock", s->url), NULL);
     return 0;
 }
 
@@ -120,7 +120,7 @@ static void show(struct app *c, const struct store *s, const struct site_taker *
 static int free_site(struct app *c, struct store *s, const char *site, const struct site_taker *by, const char *run_id) {
     if (!by->owner || strcmp(by->owner->run, run_id) != 0) {
         struct buf b = BUF_INIT;
-        buf_adds(&b, "quorate: nothing was changed: the lock is not held by the run ");
+        buf_adds(&b, "quorate: nothing was changed, because the lock is not held by the run ");
         lock_visible(&b, run_id);
         buf_addc(&b, '\n');
         lock_say(&b);
@@ -128,7 +128,7 @@ static int free_site(struct app *c, struct store *s, const char *site, const str
         return EXIT_INVALID;
     }
     if (!by->broke_off) {
-        out_printf(stderr, "quorate: refused, nothing was changed: process %lld still works on that run. End the process first\n", (long long)by->owner->pid);
+        out_printf(stderr, "quorate: process %lld still works on that run, so nothing was changed. End the process first\n", (long long)by->owner->pid);
         return EXIT_LOCKED;
     }
     const struct lock_holder h = holder_of(by->owner);

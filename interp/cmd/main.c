@@ -55,43 +55,45 @@ const struct command_info command_infos[] = {
 };
 
 const struct option_info option_infos[] = {
-    {"site", 's', "FILE", OPT_SITE, KIND_TEXT, offsetof(struct options, site), "the site file; default: $QUORATE_SITE, or ./site.yaml"},
+    {"site", 's', "FILE", OPT_SITE, KIND_TEXT, offsetof(struct options, site), "the site file (default: $QUORATE_SITE, or ./site.yaml)"},
     {"library", 'L', "DIR", OPT_LIBRARY, KIND_WORDS, offsetof(struct options, library),
-     "a folder with stdlib/ and runbooks/, used before the built-in ones; default: $QUORATE_LIBRARY"},
+     "a folder with stdlib/ and runbooks/. Its files override the built-in files (default: $QUORATE_LIBRARY)"},
     {"rev", 0, "COMMIT", OPT_REV, KIND_TEXT, offsetof(struct options, rev), "read the library's folders from this git commit, not from the work tree"},
     {"input", 'i', "NAME=VALUE", OPT_INPUT, KIND_WORDS, offsetof(struct options, inputs),
-     "an input; NAME=@FILE reads the value from a YAML file, or a secret from a text file"},
+     "set an input. NAME=@FILE reads the value from a YAML file, or a secret from a text file"},
     {"inputs", 'I', "FILE", OPT_INPUT, KIND_TEXT, offsetof(struct options, inputs_file), "a YAML file with inputs"},
     {"attest", 'A', "NODE,...", OPT_ATTEST, KIND_WORDS, offsetof(struct options, attest),
-     "you have checked that these machines cannot come back with their old state. --yes does not confirm this. Name a machine twice if "
+     "confirm that these machines cannot come back with their old state. --yes does not confirm this. Name a machine twice if "
      "quorate has not tried to reach it"},
-    {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (journaled)"},
-    {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (journaled)"},
+    {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (recorded in the journal)"},
+    {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (recorded in the journal)"},
     {"retry", 0, NULL, OPT_RESUME, KIND_FLAG, offsetof(struct options, retry), "repeat the steps that made the run fail"},
     {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. The observed state must confirm this"},
-    {"skip", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, skip), "do not carry out this step; needs --because"},
-    {"because", 0, "WHY", OPT_RESUME, KIND_TEXT, offsetof(struct options, because), "the reason for --skip (journaled)"},
+    {"skip", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, skip), "do not carry out this step. This option needs --because"},
+    {"because", 0, "WHY", OPT_RESUME, KIND_TEXT, offsetof(struct options, because), "the reason for --skip (recorded in the journal)"},
     {"world", 'w', "FILE", OPT_WORLD, KIND_TEXT, offsetof(struct options, world), "a world file: use this simulated cluster instead of the real one"},
     {"store", 'S', "URL", OPT_STORE, KIND_TEXT, offsetof(struct options, store),
      "the journal (sqlite:PATH or etcd://HOST:PORT,...). The default is the site's journal, or a file below $XDG_STATE_HOME"},
     {"parallel", 'j', "N", OPT_PARALLEL, KIND_TEXT, offsetof(struct options, parallel), "maximum number of actions at the same time (default 4)"},
-    {"events", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, events), "unexpected events of the cluster in each explored sequence (default 1)"},
+    {"events", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, events),
+     "maximum number of unexpected cluster events in each explored sequence (default 1)"},
     {"max-states", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, max_states), "maximum number of states to explore (default 200000)"},
     {"max-seconds", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, max_seconds),
      "maximum time for the exploration, in seconds on a machine of average speed (default 10)"},
-    {"accept-risk", 0, "RULE", OPT_EXPLORE, KIND_WORDS, offsetof(struct options, accept_risk), "accept a plan that can break this rule (journaled)"},
+    {"accept-risk", 0, "RULE", OPT_EXPLORE, KIND_WORDS, offsetof(struct options, accept_risk),
+     "accept a plan that can break this rule (recorded in the journal)"},
     {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed), "the seed for the random numbers of a rehearsal"},
     {"save-world", 0, "FILE", OPT_SEED, KIND_TEXT, offsetof(struct options, save_world), "after the rehearsal, write the simulated cluster to this world file"},
     {"fail", 0, "STEP[#N][:HOW]", OPT_INJECT, KIND_WORDS, offsetof(struct options, fail),
      "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
     {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},
     {"out", 'O', "FILE", OPT_SAVE, KIND_TEXT, offsetof(struct options, out), "save the plan to a file, for quorate run FILE"},
-    {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit status 10 if the plan changes something"},
+    {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit with status 10 if the plan changes something"},
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
      "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
     {"source", 0, NULL, OPT_SOURCE, KIND_FLAG, offsetof(struct options, source), "print the Lua or YAML text"},
-    {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format; the first format is the default"},
+    {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format. The first format is the default"},
     {"verbose", 'v', NULL, OPT_VERBOSE, KIND_FLAG, offsetof(struct options, verbose), "show more details"},
     {"color", 0, "WHEN", 0, KIND_TEXT, offsetof(struct options, color), "use colors: auto (default), always or never"},
     {"help", 'h', NULL, 0, KIND_FLAG, offsetof(struct options, help), "show this help"},
@@ -256,7 +258,7 @@ static bool word_known(const char *what, const char *word, const char *const *ac
     for (const char *const *w = accepted; *w; w++)
         if (!word || !strcmp(word, *w))
             return true;
-    out_printf(stderr, "quorate: unknown %s '%s'; accepted: ", what, word);
+    out_printf(stderr, "quorate: unknown %s '%s'. Accepted: ", what, word);
     for (const char *const *w = accepted; *w; w++)
         out_printf(stderr, "%s%s", *w, w[1] ? ", " : "");
     out_adds(stderr, "\n");

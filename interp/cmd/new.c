@@ -17,8 +17,9 @@ static const char *stem_of(struct app *c, const char *file) {
     const size_t len = strlen(file), n = sizeof yaml - 1, t = sizeof tests - 1;
     if (len > n && !strcmp(file + len - n, yaml) && file[len - n - 1] != '/' && !(len > n + t && !strncmp(file + len - n - t, tests, t)))
         return arena_strndup(c->arena, file, len - n);
-    struct diag *d = err_add(c->err, mark_none(), "usage", "'%s' is not a valid name for a runbook file: it must end in .yaml, but not in .test.yaml", file);
-    diag_hint(c->err, d, "such as runbooks/restart-web.yaml");
+    struct diag *d = err_add(c->err, mark_none(), "usage", "'%s' is not a valid name for a runbook file. The name must end in .yaml, but not in .test.yaml",
+                             file);
+    diag_hint(c->err, d, "for example: runbooks/restart-web.yaml");
     return NULL;
 }
 
@@ -32,7 +33,7 @@ static const char *name_of(struct app *c, const char *stem) {
             name = in + sizeof folder - 1;
     if (*name && *name != '/' && !strstr(name, "//") && !name[strspn(name, letters)])
         return name;
-    err_add(c->err, mark_none(), "usage", "'%s' cannot be the name of a runbook: use letters, digits, '-' and '_', with '/' between folders", name);
+    err_add(c->err, mark_none(), "usage", "'%s' cannot be the name of a runbook. Use letters, digits, '-' and '_', with '/' between folders", name);
     return NULL;
 }
 
@@ -61,8 +62,9 @@ int cmd_new(struct app *c) {
     if (!strcmp(c->argv[0], "site"))
         return new_site(c);
     if (c->opt.from || c->argc > 1) {
-        struct diag *d = err_add(c->err, mark_none(), "usage", "%s", c->opt.from ? "--from only works with 'new site'" : "only one runbook can be created at a time");
-        diag_hint(c->err, d, "quorate new site --from ENGINE, or quorate new FILE.yaml");
+        struct diag *d = err_add(c->err, mark_none(), "usage", "%s",
+                                 c->opt.from ? "--from only works with 'new site'" : "'new' creates only one runbook at a time");
+        diag_hint(c->err, d, "use quorate new site --from ENGINE, or quorate new FILE.yaml");
         return app_report(c);
     }
     const char *file = c->argv[0], *stem = stem_of(c, file), *name = stem ? name_of(c, stem) : NULL;
@@ -70,7 +72,7 @@ int cmd_new(struct app *c) {
     struct stat st;
     for (size_t i = 0; name && i < 2; i++)
         if (!lstat(both[i], &st))
-            err_add(c->err, mark_none(), "file", "'%s' exists already", both[i]);
+            err_add(c->err, mark_none(), "file", "'%s' exists already. Choose another name", both[i]);
     if (c->err->nerrors || !write_from(c, "interp/cmd/new.yaml", name, file))
         return app_report(c);
     if (!write_from(c, "interp/cmd/new.test.yaml", name, tests)) {
@@ -78,7 +80,7 @@ int cmd_new(struct app *c) {
         return app_report(c);
     }
     const char *word = arena_shell_word(c->arena, file);
-    out_printf(stdout, "%s and %s are an example. Change them, then run:\n", file, tests);
+    out_printf(stdout, "quorate created the examples %s and %s. Change them, then run:\n", file, tests);
     out_printf(stdout, "  quorate check %s\n", word);
     out_printf(stdout, "  quorate test %s\n", word);
     out_printf(stdout, "  quorate plan %s\n", word);

@@ -8,7 +8,7 @@ description: |
   When to use this runbook, what it changes, and who can notice it.
 
 inputs:
-  service: { type: string, default: web, description: Which service }
+  service: { type: string, default: web, description: The name of the service }
 
 state:                         # the results of probes; state.swarm reads them
   swarm: { probe: swarm.cluster }
@@ -34,4 +34,4 @@ steps:                         # the steps run one after the other, unless `need
 
 postconditions:
   - check: swarm.has_all_tasks(state.swarm, inputs.service)
-    message: ${{ inputs.service }} lacks tasks.
+    message: ${{ inputs.service }} does not run all of its tasks.

@@ -45,9 +45,9 @@ static void on_answer(void *ud, const struct http_result *r) {
     if (r->failure != HTTP_OK) {
         an->why = arena_strdup(a, r->message);
     } else if (!json_parse(a, "the engine's answer", r->body, r->len, &v, err_new(a))) {
-        an->why = arena_printf(a, "GET %s answered %ld, but not with JSON", an->path, r->status);
+        an->why = arena_printf(a, "the answer to GET %s has the HTTP status %ld, but is not JSON", an->path, r->status);
     } else if (r->status != 200) {
-        an->why = arena_printf(a, "GET %s answered %ld: %s", an->path, r->status, val_get_str(v, "message", ""));
+        an->why = arena_printf(a, "the answer to GET %s has the HTTP status %ld: %s", an->path, r->status, val_get_str(v, "message", ""));
     } else {
         an->body = v;
     }
@@ -254,7 +254,7 @@ static int write_site(struct search *s, const char *target) {
         if (is_folder) {
             repository_finish(c, target);
         } else if (!piped) {
-            out_printf(to, "%s was created. If an engine does not answer, correct its URL in this file. Then run:\n", file);
+            out_printf(to, "quorate created %s. If an engine does not answer, correct its URL in this file. Then run:\n", file);
             out_printf(to, "  quorate diagnose --site %s\n", arena_shell_word(c->arena, file));
         }
     }

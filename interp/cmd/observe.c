@@ -145,7 +145,7 @@ static void observe_backups(struct app *c, struct observed *o) {
     if (model_has(o->state, p.name) || !(c->world ? val_get(val_get(c->world, "state"), p.name) : c->site->backups))
         return;
     if (is_emergency(o)) {
-        o->skipped = "the backups, because quorate reads them only while each layer has its quorum";
+        o->skipped = "quorate checks the backups only while each layer has its quorum";
         return;
     }
     p.probe = library_get(c->lib, "docker.backup_folder", DEF_PROBE, mark_none(), c->err);

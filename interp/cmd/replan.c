@@ -101,7 +101,7 @@ static int approve(struct app *c, const char *word, const struct prepared *then,
     if (q.fact)
         buf_printf(&b, "\nThese risks are new%s:\n%s", c->opt.yes ? ", so --yes does not approve the new plan" : "", risks.data);
     else
-        buf_adds(&b, "\nThe new plan destroys nothing more and needs no new attestation.\n");
+        buf_adds(&b, "\nThe new plan destroys no more than the old plan, and needs no new attestation.\n");
     if (*ret_waited && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)) /* in this case, the asker does not print the question */
         buf_printf(&b, "%s\n", q.text);
     lock_say(&b);
@@ -111,10 +111,11 @@ static int approve(struct app *c, const char *word, const struct prepared *then,
     if (c->interrupted)
         return interrupted_before(c);
     if (!w->yes) {
-        out_printf(stderr, "quorate: refused, nothing was changed: the new plan was not approved (%s). To plan again: %s\n", w->how, typed_as(c, "plan", word, NULL));
+        out_printf(stderr, "quorate: the new plan was not approved (%s), so nothing was changed. To plan again: %s\n", w->how, typed_as(c, "plan", word, NULL));
         return EXIT_APPROVAL;
     }
-    e->locked = val_map_with(c->arena, e->locked, "text", val_printf(c->arena, "%s; %s approved by %s", val_get_str(e->locked, "text", ""), q.path, w->how));
+    e->locked = val_map_with(c->arena, e->locked, "text", val_printf(c->arena, "%s. %s was approved by %s", val_get_str(e->locked, "text", ""), q.path,
+                                                                     w->how));
     return 0;
 }
 

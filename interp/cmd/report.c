@@ -88,7 +88,7 @@ static void add_head(struct app *c, struct event *const *events, size_t n, struc
                    exits_text(status) ? exits_text(status) : "?");
         add_entry(b, "message", val_get_str(last->data, "message", NULL));
     } else {
-        buf_adds(b, "- outcome: **none recorded**: the run is still in progress, or its process died\n");
+        buf_adds(b, "- outcome: **none recorded**. The run is still in progress, or its process died\n");
     }
     add_entry(b, "run", val_get_str(d, "run", NULL));
     buf_printf(b, "- began: %s\n- %s: %s", time_of(c->arena, events[0]->at), ended ? "ended" : "last record", time_of(c->arena, last->at));

@@ -42,7 +42,8 @@ static bool can_go_on(struct app *c, const struct taken *t) {
     const int64_t status = val_get_int(last->data, "exit", EXIT_JOURNAL);
     if (run_can_go_on((int)status) || (c->opt.retry && status != EXIT_DONE))
         return true;
-    struct diag *d = err_add(c->err, mark_none(), "run-ended", "the run %s has ended with exit %lld: %s", t->id, (long long)status, val_get_str(last->data, "message", ""));
+    struct diag *d = err_add(c->err, mark_none(), "run-ended", "the run %s has ended with exit status %lld: %s", t->id, (long long)status,
+                             val_get_str(last->data, "message", ""));
     if (status == EXIT_DONE)
         diag_hint(c->err, d, outcome_of(val_get_str(last->data, "outcome", NULL)) == OUT_UNDONE ? "the run was rolled back, so it has no more steps to do"
                                  : "the run has no more steps to do. quorate undo %s rolls it back, if its runbook has 'undo' steps", t->id);
@@ -73,7 +74,8 @@ static bool read_run(struct app *c, struct store *s, struct taken *t) {
     if (!find_run(c, s, c->argv[0], &t->id) || !s->ops->own(s, t->id, c->err) || !spool_reconcile(s, t->id, &kept, c->err))
         return false;
     if (kept)
-        out_printf(stderr, "quorate: %zu record%s that this machine had kept %s now in the journal\n", kept, kept == 1 ? "" : "s", kept == 1 ? "is" : "are");
+        out_printf(stderr, "quorate: this machine had kept %zu record%s of the run. %s now in the journal\n", kept, kept == 1 ? "" : "s",
+                   kept == 1 ? "It is" : "They are");
     if (!read_events(c, s, t->id, &t->events, &t->n))
         return false;
     if (!t->n) {
@@ -81,7 +83,7 @@ static bool read_run(struct app *c, struct store *s, struct taken *t) {
         return false;
     }
     if (t->events[0]->type != EV_RUN_STARTED) {
-        err_add(c->err, mark_none(), "journal-misfit", "the first record of the run %s is not run.started", t->id);
+        err_add(c->err, mark_none(), "journal-misfit", "quorate cannot continue the run %s, because its first record is not run.started", t->id);
         return false;
     }
     t->first = t->events[0]->data;
@@ -167,12 +169,13 @@ static bool same_runbook(struct app *c, struct taken *t) {
         return true;
     if (same) {
         struct diag *d = err_add(c->err, mark_none(), "runbook-changed", "a runbook that %s uses has changed since the run began%s%s%s", name,
-                                 which ? ": the step '" : "", which ? which : "", which ? "' has changed after it began" : "");
+                                 which ? ". The step '" : "", which ? which : "", which ? "' has already begun, but is now different or missing" : "");
         diag_hint(c->err, d, "restore the old runbook (--rev COMMIT reads it from git), or make a new plan");
         return false;
     }
-    struct diag *d = err_add(c->err, mark_none(), "runbook-changed", "the runbook %s has changed since the run began: %s%s%s", name,
-                             which ? "its step '" : "its steps are different", which ? which : "", which ? "' has changed after it began" : "");
+    struct diag *d = err_add(c->err, mark_none(), "runbook-changed", "the runbook %s has changed since the run began. %s%s%s", name,
+                             which ? "Its step '" : "Its steps are different", which ? which : "",
+                             which ? "' has already begun, but is now different or missing" : "");
     diag_note(c->err, d, "SHA-256 then: %s", was);
     diag_note(c->err, d, "SHA-256 now:  %s", t->rb->digest);
     diag_hint(c->err, d, "restore the old runbook (--rev COMMIT reads it from git), or make a new plan");

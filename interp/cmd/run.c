@@ -54,13 +54,13 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
     const char *why = plan_refusal(c->arena, p);
     const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
     if (!why && planned)
-        why = arena_printf(c->arena, "%s cannot be carried out yet, only planned and rehearsed", planned->name);
+        why = arena_printf(c->arena, "quorate can plan and rehearse %s, but cannot carry it out yet", planned->name);
     struct suggestion s;
     if (p->refused && suggestion_parse(c, p->rb, why, c->world ? "rehearse" : "run", &s))
         why = arena_printf(c->arena, "%s %s %s", s.reason, s.condition, s.command);
     if (why) {
         struct buf b = BUF_INIT;
-        buf_adds(&b, "quorate: refused, nothing was changed: ");
+        buf_adds(&b, "quorate: the run is refused, and nothing was changed.\n  ");
         buf_add_lines(&b, why, strlen(why), 2);
         buf_addc(&b, '\n');
         out_buf(stderr, &b);
@@ -84,7 +84,7 @@ struct asker *asker_of(struct app *c) {
 int interrupted_before(struct app *c) {
     c->err->first = c->err->last = NULL; /* do not report errors that the interrupt has caused */
     c->err->nerrors = c->err->nwarnings = 0;
-    out_printf(stderr, "quorate: interrupted; nothing was changed\n");
+    out_printf(stderr, "quorate: the command was interrupted. Nothing was changed\n");
     return EXIT_INTERRUPTED;
 }
 

@@ -71,7 +71,7 @@ static int compare(struct app *c, struct store *s, const struct moved *m) {
     struct diag *d = err_add(c->err, mark_none(), "run-differs", "the journal %s has the run %s with different records", s->url, m->run_id);
     diag_note(c->err, d, "SHA-256 of the journal's %zu record%s: %s", n, n == 1 ? "" : "s", digest);
     diag_note(c->err, d, "SHA-256 of the file's records (%zu): %s", m->n, m->digest);
-    diag_hint(c->err, d, "nothing was changed. If the run continued after the export, the longer copy is complete");
+    diag_hint(c->err, d, "nothing was changed. If the run continued after the export, use the copy that has more records");
     return -1;
 }
 
@@ -92,7 +92,7 @@ static bool import_run(struct app *c, struct store *s, const struct moved *m) {
         return false;
     const int same = there ? compare(c, s, m) : 0;
     if (same > 0)
-        out_printf(stdout, "the run %s is in %s already, with the same %zu record%s; nothing was changed\n", m->run_id, s->url, m->n, m->n == 1 ? "" : "s");
+        out_printf(stdout, "the run %s is in %s already, with the same %zu record%s. Nothing was changed\n", m->run_id, s->url, m->n, m->n == 1 ? "" : "s");
     if (same)
         return same > 0;
     if (!s->ops->own(s, m->run_id, c->err) || (!there && !s->ops->create(s, m->run_id, c->err)))

@@ -143,7 +143,7 @@ static void show_open(struct app *c, struct store *s, const char *id, const stru
                    s->shared ? " or cannot reach the journal" : "", id);
     for (struct map_iter it = map_iter(open); map_next(&it);)
         if (*(bool *)it.value)
-            out_printf(stdout, "  started, but did not end%s: %s\n", by ? "" : ", so its outcome is unknown", it.key);
+            out_printf(stdout, "  the step %s started, but did not end%s\n", it.key, by ? "" : ", so its outcome is unknown");
 }
 
 static void show_next(const struct run *r) {
@@ -236,7 +236,8 @@ bool read_records(struct app *c, struct store *s, const char *id, bool whole, st
         all[*ret_n + i] = (struct store_record){.seq = (int64_t)(*ret_n + i + 1), .json = kept[i], .len = strlen(kept[i])};
     *ret = all;
     *ret_n += n;
-    out_printf(stderr, "quorate: the last %zu record%s not in the journal yet, but in %s; quorate resume %s adds %s to the journal\n", n, n == 1 ? " is" : "s are",
+    out_printf(stderr, "quorate: the last %zu record%s not in the journal yet, but in %s. quorate resume %s adds %s to the journal\n", n,
+               n == 1 ? " is" : "s are",
                spool_path(c->arena, id), id, n == 1 ? "it" : "them");
     return true;
 }

@@ -24,7 +24,8 @@ static bool ends_with(const char *s, const char *end) {
 }
 
 static struct diag *stale(struct app *c, const char *what) {
-    struct diag *d = err_add(c->err, mark_none(), "plan-stale", "refused, %s since the plan %s was made; nothing was changed", what, c->saved->id);
+    struct diag *d = err_add(c->err, mark_none(), "plan-stale", "%s since the plan %s was made. The plan is refused, and nothing was changed", what,
+                             c->saved->id);
     diag_hint(c->err, d, "make a new plan: quorate plan RUNBOOK --out FILE");
     return d;
 }
@@ -101,7 +102,7 @@ static bool take_plan(struct app *c) {
     struct saved *s = arena_new_of(c->arena, struct saved);
     const char *path = c->argv[0];
     if (c->opt.inputs.n || c->opt.inputs_file) {
-        struct diag *d = err_add(c->err, mark_none(), "usage", "a saved plan contains its inputs: use --input and --inputs when you make the plan");
+        struct diag *d = err_add(c->err, mark_none(), "usage", "a saved plan contains its inputs. Use --input and --inputs when you make the plan");
         diag_hint(c->err, d, "quorate plan RUNBOOK --input NAME=VALUE --out %s", path);
         return false;
     }
@@ -143,7 +144,7 @@ static bool site_same(struct app *c) {
     if (then ? !strcmp(then, now) : !*now)
         return true;
     if (then && c->site_text && strcmp(c->site_text->name, val_get_str(s->site, "file", ""))) {
-        struct diag *d = err_add(c->err, mark_none(), "plan-stale", "refused, the plan %s was made with the site %s, and %s has a different text; nothing was changed",
+        struct diag *d = err_add(c->err, mark_none(), "plan-stale", "the plan %s was made with the site %s, but %s has a different text. Nothing was changed",
                                  s->id, val_get_str(s->site, "file", "?"), c->site_text->name);
         digests(c, d, then, now);
         return false;
@@ -152,7 +153,7 @@ static bool site_same(struct app *c) {
         digests(c, stale(c, arena_printf(c->arena, "the site %s has changed", val_get_str(s->site, "file", "?"))), then, *now ? now : NULL);
         return false;
     }
-    struct diag *d = err_add(c->err, mark_none(), "plan-stale", "refused, the plan %s was made without a site, but this command uses %s; nothing was changed",
+    struct diag *d = err_add(c->err, mark_none(), "plan-stale", "the plan %s was made without a site, but this command uses %s. Nothing was changed",
                              s->id, c->site_text->name);
     diag_hint(c->err, d, "run the plan without a site file, for example in the folder where it was made (%s), or make a new plan", s->folder);
     return false;
@@ -171,8 +172,8 @@ static bool still_free(struct app *c) {
     store->ops->close(store);
     if (!run)
         return ok;
-    struct diag *d = err_add(c->err, mark_none(), "plan-used", "refused, nothing was changed: the plan %s was used by the run %s", c->saved->id, run);
-    diag_hint(c->err, d, "a plan can be used for one run only: make a new plan with quorate plan");
+    struct diag *d = err_add(c->err, mark_none(), "plan-used", "the plan %s was used by the run %s already, so nothing was changed", c->saved->id, run);
+    diag_hint(c->err, d, "a plan can be used for one run only. Make a new plan with quorate plan");
     return false;
 }
 
@@ -201,7 +202,7 @@ static void library_same(struct app *c) {
         if (src)
             sha256_hex(src->text, src->len, now);
         if (strcmp(val_cstr(p->val), now))
-            digests(c, stale(c, arena_printf(c->arena, "the library's %s %s", p->key, src ? "has changed" : "was removed or became unreadable")),
+            digests(c, stale(c, arena_printf(c->arena, "the library file %s %s", p->key, src ? "has changed" : "was removed or became unreadable")),
                     val_cstr(p->val), *now ? now : NULL);
     }
 }
@@ -331,11 +332,11 @@ static int moved(struct app *c, const struct saved *then, const struct prepared 
     if (prints_json(c))
         print_json(c, then->id, changes, nchanges, facts, nfacts);
     struct buf b = BUF_INIT;
-    buf_adds(&b, "quorate: refused, a new plan would be different; nothing was changed\nthe plan ");
+    buf_adds(&b, "quorate: the plan is refused, because a new plan would be different. Nothing was changed\ndifferences between the plan ");
     visible(&b, then->id ? then->id : "from");
     buf_adds(&b, then->id ? " of " : " ");
     visible(&b, then->id ? then->made : "before the lock was taken");
-    buf_adds(&b, " (-), and a new plan (+):\n");
+    buf_adds(&b, " (-) and a new plan (+):\n");
     for (size_t i = 0; i < nchanges && i < max_told; i++) {
         tell_line(&b, '-', changes[i].path, changes[i].then);
         tell_line(&b, '+', changes[i].path, changes[i].now);
@@ -379,13 +380,13 @@ bool saved_writable(struct app *c) {
         return false;
     }
     if (is_plan(runbook)) {
-        err_add(c->err, mark_none(), "usage", "quorate reads '%s' as a saved plan; to save a new plan, use a runbook", runbook);
+        err_add(c->err, mark_none(), "usage", "quorate reads '%s' as a saved plan. To save a new plan, use a runbook", runbook);
         return false;
     }
     if (!*out || !strcmp(out, "-") || ends_with(out, ".yaml") || ends_with(out, ".yml")) {
         struct diag *d = err_add(c->err, mark_none(), "usage", "--out needs the name of a plan file, but '%s' %s", out,
-                                 !*out || !strcmp(out, "-") ? "is not a file name" : "ends like a runbook");
-        diag_hint(c->err, d, "such as recovery.plan");
+                                 !*out || !strcmp(out, "-") ? "is not a file name" : "has the extension of a runbook");
+        diag_hint(c->err, d, "for example: --out recovery.plan");
         return false;
     }
     struct stat st;

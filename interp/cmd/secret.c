@@ -27,7 +27,7 @@ struct looking {
 };
 
 static bool unusable(const struct looking *l, const char *why) {
-    struct diag *d = err_add(l->c->err, mark_none(), "secret-source", "%s cannot be read from %s: %s", l->what, l->from, why);
+    struct diag *d = err_add(l->c->err, mark_none(), "secret-source", "quorate cannot read %s from %s: %s", l->what, l->from, why);
     diag_hint(l->c->err, d, "correct this source, or use another source");
     return false;
 }
@@ -124,12 +124,14 @@ static void command_over(void *ud, const struct process_result *r) {
     if (r->error)
         w->ok = strstr(r->error, "no such command") ? absent(w->l, r->error) : unusable(w->l, r->error);
     else if (r->timed_out)
-        w->ok = unusable(w->l, "it took more than a minute");
+        w->ok = unusable(w->l, "the command took more than a minute");
     else if (r->signal || r->exit_status)
-        w->ok = unusable(w->l, r->signal ? arena_printf(a, "it was ended by signal %d", r->signal)
-                                         : arena_printf(a, "it ended with status %d%s%.*s", r->exit_status, *said ? ": " : "", (int)strcspn(said, "\n"), said));
+        w->ok = unusable(w->l, r->signal ? arena_printf(a, "signal %d ended the command", r->signal)
+                                         : arena_printf(a, "the command ended with exit status %d%s%.*s", r->exit_status, *said ? ". It printed: " : "",
+                                                        (int)strcspn(said, "\n"), said));
     else
-        w->ok = r->out.over ? unusable(w->l, "quorate did not get its complete output, which can have at most 32 KiB") : take(w->l, r->out.data, r->out.len, w->ret);
+        w->ok = r->out.over ? unusable(w->l, "quorate did not get the complete output, which can have at most 32 KiB")
+                            : take(w->l, r->out.data, r->out.len, w->ret);
     if (r->out.len)
         explicit_bzero(r->out.data, r->out.len);
 }
@@ -146,7 +148,7 @@ static bool from_command(const struct looking *l, const char *text, const char *
         s += len;
     }
     if (!n || n == max_words)
-        return unusable(l, n ? "it has more than 31 words" : "it has no program");
+        return unusable(l, n ? "the command has more than 31 words" : "the command is empty");
     struct answer w = {.l = l, .ret = ret};
     struct loop *loop = loop_new(clock_system());
     const struct process_spec spec = {.argv = argv, .cwd = l->c->site ? l->c->site->dir : NULL, .max_output = REDACT_MAX, .timeout_ms = patience_ms,

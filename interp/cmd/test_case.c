@@ -276,7 +276,7 @@ void test_run(struct tester *t, const struct test_file *f, const struct val *kas
     const size_t errors = t->c->err->nerrors;
     *ret = (struct test_result){.file = f->name, .runbook = f->rb->name, .name = val_get_str(kase, "name", "?"), .line = kase->mark.line};
     if (!set_up(&x)) {
-        test_fault(&x, "the case cannot be run; see the error%s", t->c->err->nerrors == errors + 1 ? "" : "s");
+        test_fault(&x, "quorate cannot run the case. See the error%s", t->c->err->nerrors == errors + 1 ? "" : "s");
     } else {
         const int64_t began = loop_now(x.loop);
         if (run_it(&x))

@@ -28,9 +28,9 @@ static const struct field expect_fields[] = {
         {"set", F_MAP, false, "Changes of the state before the test starts: path → value.", NULL, NULL},                           \
         {"inputs", F_MAP, false, "Inputs of the runbook.", NULL, NULL},                                                                \
         {"attest", F_LIST, false, "Members that cannot come back with their old state.", NULL, NULL},                                  \
-        {"approve", F_BOOL, false, "Whether approvals are given; default true.", NULL, NULL},                                          \
-        {"events", F_INT, false, "Unexpected events of the cluster in each explored sequence; default 1.", NULL, NULL},                  \
-    {"accept", F_LIST, false, "Rules that may be broken.", NULL, NULL}
+        {"approve", F_BOOL, false, "Whether the case gives the approvals. Default: true.", NULL, NULL},                                          \
+        {"events", F_INT, false, "The maximum number of unexpected cluster events in each explored sequence. Default: 1.", NULL, NULL},                  \
+    {"accept", F_LIST, false, "Rules that the plan is allowed to break.", NULL, NULL}
 
 static const struct field case_fields[] = {
     {"name", F_STRING, true, "A description of the behavior that the case tests.", NULL, NULL},
@@ -38,12 +38,12 @@ static const struct field case_fields[] = {
     {"fail", F_MAP, false, "Outcomes of steps: STEP[#ATTEMPT] → outcome.", NULL, NULL},
     {"happen", F_MAP, false, "Changes of the cluster when a step begins: STEP → EVENT, EVENT=CHOICE, a list of events, or a map from paths in the state to "
                              "values.", NULL, NULL},
-    {"expect", F_MAP, false, "The expected result; default: the run succeeds.", expect_fields, NULL},
+    {"expect", F_MAP, false, "The expected result. Default: the run succeeds.", expect_fields, NULL},
     {0},
 };
 
 const struct field test_fields[] = {
-    {"runbook", F_STRING, false, "The runbook; default: the name of this file without .test.yaml.", NULL, NULL},
+    {"runbook", F_STRING, false, "The runbook. Default: the name of this file without .test.yaml.", NULL, NULL},
     {"description", F_STRING, false, "A description for people.", NULL, NULL},
     COMMON,
     {"unreachable", F_MAP, false, "Branches that no case can reach, each with the reason.", NULL, NULL},

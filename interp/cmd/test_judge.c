@@ -75,7 +75,7 @@ void test_judge_error(struct trial *x, const struct err *err) {
     if (val_get_int(x->expect, "exit", refused ? EXIT_INVALID : EXIT_DONE) != EXIT_INVALID)
         test_faults_of(x, err);
     else if (!strstr(first->message, message))
-        test_fault(x, "expected a message with: %s; seen: %s", message, first->message);
+        test_fault(x, "expected a message that contains \"%s\", but got: %s", message, first->message);
 }
 
 /* ---- checks after the run ---- */
@@ -141,10 +141,10 @@ static void judge_exit(struct trial *x) {
     const char *verdict = val_get_str(x->expect, "verdict", "safe");
     const int64_t wanted = val_get_int(x->expect, "exit", strcmp(verdict, "refused") ? EXIT_DONE : EXIT_REFUSED);
     if (wanted != x->status)
-        test_fault(x, "expected exit %lld, seen %d: %s", (long long)wanted, x->status, x->message);
+        test_fault(x, "expected exit status %lld, but got %d: %s", (long long)wanted, x->status, x->message);
     const char *message = val_get_str(x->expect, "message", NULL);
     if (message && !strstr(x->message, message))
-        test_fault(x, "expected a message with: %s; seen: %s", message, x->message);
+        test_fault(x, "expected a message that contains \"%s\", but got: %s", message, x->message);
 }
 
 static void judge_order(struct trial *x) {
@@ -161,8 +161,8 @@ static void judge_order(struct trial *x) {
         for (size_t k = from; k < x->nbegun; k++)
             buf_printf(&b, "%s%s", k > from ? ", " : "", x->begun[k]);
         const char *before = i ? val_cstr(val_at(order, i - 1)) : NULL;
-        test_fault(x, "expected that '%s' begins%s%s%s; started%s: %s", name, before ? " after '" : "", before ? before : "", before ? "'" : "",
-              before ? " after that" : "", b.len ? b.data : "nothing");
+        test_fault(x, "expected that '%s' begins%s%s%s. Steps that began%s: %s", name, before ? " after '" : "", before ? before : "", before ? "'" : "",
+              before ? " after that" : "", b.len ? b.data : "none");
         buf_done(&b);
         break;
     }
@@ -197,11 +197,11 @@ static void judge_expr(struct trial *x, const struct val *v) {
     bool holds = false;
     const enum call_result r = expr_test(c->sandbox, e, &sc, a, &holds, &sig, err);
     if (r == CALL_OK && !holds)
-        test_fault(x, "expected at the end: %s", text);
+        test_fault(x, "expected this to be true at the end: %s", text);
     else if (r == CALL_ERROR)
         test_faults_of(x, err);
     else if (r != CALL_OK)
-        test_fault(x, "expected at the end: %s. The value of this expression is unknown: %s", text, sig.text);
+        test_fault(x, "expected this to be true at the end: %s. The value of this expression is unknown: %s", text, sig.text);
 }
 
 static void judge_state(struct trial *x) {

@@ -127,7 +127,7 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
         buf_printf(&b, "  %s  comes first, because its undo %s\n", under_way->path, r->undo_now ? "has already begun" : "has failed");
     if (!list_undone(r, events, n, &b) && !under_way) {
         buf_done(&b);
-        out_printf(stderr, "quorate: refused, nothing was changed: the run %s has completed no step that has 'undo'\n", id);
+        out_printf(stderr, "quorate: nothing was changed, because the run %s has completed no step that has 'undo'\n", id);
         return EXIT_REFUSED;
     }
     buf_adds(&b, "All other changes of the run stay. Roll back the run?");
@@ -147,9 +147,9 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
     if (w->yes)
         return EXIT_DONE;
     if (c->interrupted) {
-        out_printf(stderr, "\nquorate: interrupted; nothing was changed\n");
+        out_printf(stderr, "\nquorate: the command was interrupted. Nothing was changed\n");
         return EXIT_INTERRUPTED;
     }
-    out_printf(stderr, "quorate: refused, nothing was changed: the rollback was not approved (%s). --yes approves it\n", w->how ? w->how : "no answer");
+    out_printf(stderr, "quorate: the rollback was not approved (%s), so nothing was changed. To approve it, add --yes\n", w->how ? w->how : "no answer");
     return EXIT_APPROVAL;
 }

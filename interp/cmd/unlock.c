@@ -53,7 +53,7 @@ static int none_of(const struct lock_answer *answers, size_t n, const char *run)
     struct buf b = BUF_INIT;
     buf_adds(&b, "quorate: no engine that answers has a lock of the run ");
     lock_visible(&b, run);
-    buf_adds(&b, "; nothing was changed\n");
+    buf_adds(&b, ". Nothing was changed\n");
     lock_show_way(answers, n, &b);
     lock_say(&b);
     buf_done(&b);
@@ -72,7 +72,7 @@ static int ask(struct app *c, const struct lock_answer *answers, size_t n, const
 int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiting *w) {
     struct buf b = BUF_INIT;
     if (lock_process(h) == OWNER_ALIVE) {
-        buf_printf(&b, "quorate: refused, nothing was changed: process %lld on this machine still works on that run. End the process first\n",
+        buf_printf(&b, "quorate: process %lld on this machine still works on that run, so nothing was changed. End the process first\n",
                    (long long)h->pid);
         lock_say(&b);
         buf_done(&b);
@@ -80,7 +80,7 @@ int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiti
     }
     buf_adds(&b, "Remove the lock of ");
     lock_describe(h, &b);
-    buf_adds(&b, "? Do this only if that run will certainly never continue: two runs at the same time can destroy the cluster.");
+    buf_adds(&b, "? Do this only if that run will certainly never continue. Two runs at the same time can destroy the cluster.");
     const struct question q = {.path = "unlock", .text = arena_strdup(c->arena, b.data)};
     buf_done(&b);
     if (!c->opt.yes && (isatty(STDOUT_FILENO) || !isatty(STDIN_FILENO))) /* in all other cases, the asker shows the text */
@@ -91,7 +91,8 @@ int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiti
     lock_wait(c, w);
     if (w->yes)
         return 0;
-    out_printf(stderr, "quorate: nothing was changed, because you did not confirm the removal (%s)%s\n", w->how, strstr(w->how, "no terminal") ? "; --yes confirms it" : "");
+    out_printf(stderr, "quorate: nothing was changed, because you did not confirm the removal (%s)%s\n", w->how,
+               strstr(w->how, "no terminal") ? ". To confirm it, add --yes" : "");
     return EXIT_APPROVAL;
 }
 
