@@ -259,7 +259,7 @@ static bool tar_ends_well(struct reading *r) {
     if (n < 0)
         r->report->why = arena_printf(r->arena, "%s cannot be read: %s", r->path, strerror(errno));
     else if (!fine)
-        r->report->why = arena_printf(r->arena, "%s is damaged: a checksum is wrong, or it has extra data at the end", r->path);
+        r->report->why = arena_printf(r->arena, "%s is damaged: a checksum is wrong, or the file has extra data at the end", r->path);
     else if ((gzip && !t.between) || t.size < r->end + tar_end)
         r->report->why = arena_printf(r->arena, "%s is incomplete: the end of the archive is missing", r->path);
     else if (t.used > r->end)

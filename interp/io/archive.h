@@ -28,7 +28,7 @@ struct archive_report {
  * archive. This function blocks, so do not call it on the thread of the event loop. */
 void archive_read(struct arena *a, const char *path, struct archive_member *members, size_t n, struct archive_report *ret);
 
-#define ARCHIVE_LIBRARY_MISSING "install the package libarchive13: quorate cannot load libarchive.so.13"
+#define ARCHIVE_LIBRARY_MISSING "quorate cannot load libarchive.so.13: install the package libarchive13"
 /* Returns the versions of libarchive and zlib, or NULL if libarchive cannot be loaded. */
 const char *archive_library_version(struct arena *a);
 

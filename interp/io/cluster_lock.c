@@ -226,14 +226,15 @@ static void tell(void *ud) {
 static const char *lost_text(struct cluster_lock *k) {
     struct buf b = BUF_INIT;
     buf_adds(&b, "this run has lost the lock:");
+    const size_t intro_len = b.len;
     for (size_t i = 0; i < k->n; i++) {
         const struct lock_answer *ans = &k->answers[i];
         if (ans->seen == LOCK_OTHERS) {
             buf_printf(&b, " %s has the lock of ", ans->node);
             lock_describe(&ans->holder, &b);
-            buf_addc(&b, ';');
+            buf_addc(&b, '.');
         } else if (k->had[i] && ans->seen == LOCK_FREE) {
-            buf_printf(&b, " the lock is gone from %s;", ans->node);
+            buf_printf(&b, " %s lock is gone from %s.", b.len == intro_len ? "the" : "The", ans->node);
         }
     }
     const char *s = arena_strndup(k->arena, b.data, b.len - 1);

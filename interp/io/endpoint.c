@@ -86,7 +86,7 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
             return false;
         e.path = arena_strndup(a, rest + n, end - n);
         if (!e.port) {
-            *why = "it has no port (2376 with TLS, 2375 without)";
+            *why = "it has no port (usually 2376 with TLS, or 2375 without TLS)";
             return false;
         }
     } else if (!strncmp(url, "ssh://", 6)) {

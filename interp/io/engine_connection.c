@@ -252,7 +252,7 @@ static const char *new_socket(struct connection *w) {
 static void no_folder(void *ud) {
     struct connection *w = ud;
     char why[600];
-    snprintf(why, sizeof why, "quorate cannot create the folder %s for its socket: %s", w->folder->path, w->endpoints[w->trying].why);
+    snprintf(why, sizeof why, "quorate cannot create the folder %s for the ssh socket: %s", w->folder->path, w->endpoints[w->trying].why);
     w->next = 0;
     try_next(w, HTTP_CONNECT, why);
 }

@@ -159,8 +159,8 @@ static void message_of(const struct http_request *r, CURLcode code, char *text, 
         *text = (char)tolower((unsigned char)*text);
     }
     if (code == CURLE_COULDNT_CONNECT && r->kept_off)
-        snprintf(text, size, "the host name resolves to an internal address, such as a loopback or private address. The site must allow it as http:ADDRESS "
-                             "[right-not-granted]");
+        snprintf(text, size, "the host name resolves to an internal address, such as a loopback or private address. The site must allow this address as "
+                             "http:ADDRESS [right-not-granted]");
     if (code == CURLE_OPERATION_TIMEDOUT) /* `connected` is 0 for a reused connection (Curl_conn_connect in libcurl 7.88), so also check `sent` */
         snprintf(text, size, status                      ? "the answer did not end within %.1f s"
                              : connected > 0 || r->sent ? "connected, but no answer within %.1f s"

@@ -64,7 +64,7 @@ struct http_spec {
     void *ud;
 };
 
-#define HTTP_LIBRARY_MISSING "install the package libcurl4: quorate cannot load libcurl.so.4"
+#define HTTP_LIBRARY_MISSING "quorate cannot load libcurl.so.4: install the package libcurl4"
 struct arena;
 /* Returns the versions of libcurl and of its TLS library, or NULL if libcurl cannot be loaded. */
 const char *http_library_version(struct arena *a);

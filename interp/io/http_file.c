@@ -68,7 +68,7 @@ size_t http_file_write(struct http_file *f, const char *data, size_t len) {
         if (n < 0 && errno == EINTR)
             continue;
         if (n <= 0) {
-            failed(f, n < 0 ? strerror(errno) : "nothing more can be written");
+            failed(f, n < 0 ? strerror(errno) : "quorate cannot write more data to this file");
             return 0;
         }
         done += (size_t)n;

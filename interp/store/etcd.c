@@ -46,7 +46,7 @@ const char *etcd_advice(const struct etcd *s, struct arena *a, const char *why) 
     if (strstr(why, "permission denied"))
         return arena_printf(a, "the user needs a role with readwrite on the keys that begin with %s/", s->prefix);
     if (strstr(why, "authentication failed"))
-        return "check `username` and `password` of the store in the site file";
+        return "in the site file, check `username` and `password` of the store";
     if (strstr(why, "database space exceeded"))
         return "compact and defragment etcd, then run: etcdctl alarm disarm";
     return NULL;
@@ -143,7 +143,7 @@ static bool make(struct etcd *s, struct arena *a, const char *run_id, const char
     const struct etcd_kv taker = plan ? txn_found(a, &res, 1) : (struct etcd_kv){0};
     if (taker.key) {
         struct diag *d = err_add(err, mark_none(), "plan-used", "the plan %s was used by the run %s", plan_id, taker.value);
-        diag_hint(err, d, "a plan can be used for one run only: make a new one with quorate plan");
+        diag_hint(err, d, "a plan can be used for one run only. Make a new plan with quorate plan");
     } else {
         err_add(err, mark_none(), "run-exists", "the journal %s has a run '%s' already", s->store.url, run_id);
     }
@@ -198,7 +198,7 @@ static const struct store_ops ops = {.create = create, .create_from = create_fro
 static bool bad_url(const struct store_spec *spec, struct err *err, const char *why) {
     redact_url(spec->url);
     struct diag *d = err_add(err, spec->at, "bad-url", "quorate cannot use the journal '%s': %s", spec->url, why);
-    diag_hint(err, d, "the form of the URL is etcd://host:2379,host:2379/prefix; the prefix is optional");
+    diag_hint(err, d, "the form of the URL is etcd://host:2379,host:2379/prefix. The prefix is optional");
     return false;
 }
 

@@ -1,5 +1,6 @@
 #include "store/etcd_priv.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -49,11 +50,12 @@ static size_t fitting(const struct put *puts, size_t n) {
 static bool moved(struct etcd *s, struct arena *a, const char *run_id, const struct etcd_kv *owner, bool head_stands, const char **ret_why) {
     struct store_owner by;
     if (owner->key && owner_parse(a, owner->value, owner->len, &by))
-        *ret_why = arena_printf(a, "the run %s is in use by %s now, so this process can no longer write to it (%s)", run_id, owner_text(a, &by), s->store.url);
+        *ret_why = arena_printf(a, "this process can no longer write to the run %s in the journal %s. The run is in use by %s", run_id, s->store.url,
+                                owner_text(a, &by));
     else if (head_stands)
-        *ret_why = arena_printf(a, "this process no longer holds the run %s (%s)", run_id, s->store.url);
+        *ret_why = arena_printf(a, "this process no longer has the lock of the run %s in the journal %s", run_id, s->store.url);
     else
-        *ret_why = arena_printf(a, "the run %s was changed in the journal, so this process cannot continue it (%s)", run_id, s->store.url);
+        *ret_why = arena_printf(a, "the run %s has changed in the journal %s, so this process cannot continue the run", run_id, s->store.url);
     return false;
 }
 
@@ -61,24 +63,24 @@ static bool moved(struct etcd *s, struct arena *a, const char *run_id, const str
  * the lock. Returns false. */
 static bool lost_site(struct etcd *s, struct arena *a, const char *run_id, const struct etcd_kv *taken, const char **ret_why) {
     struct store_owner by;
-    const char *now = "the lock was removed";
+    const char *now = "The lock is gone";
     if (taken->key && owner_parse(a, taken->value, taken->len, &by))
-        now = arena_printf(a, "the run %s of %s has the lock now", by.run, owner_text(a, &by));
-    *ret_why = arena_printf(a, "the run %s has lost the lock of its site: %s (%s)", run_id, now, s->store.url);
+        now = arena_printf(a, "The run %s has the lock now (%s)", by.run, owner_text(a, &by));
+    *ret_why = arena_printf(a, "the run %s has lost the lock of its site in the journal %s. %s", run_id, s->store.url, now);
     return false;
 }
 
 /* records: how many records this process has sent. etcd may or may not have received them. Returns false. */
 static bool cannot(struct etcd *s, struct arena *a, enum etcd_end end, const char *why, size_t records, const char **ret_why) {
-    static const char *const hints[] = {
-        [ETCD_REFUSED] = "",
-        [ETCD_LARGE] = ": the request is too large for etcd (do not set --max-request-bytes or --max-txn-ops below the default)",
-        [ETCD_NOBODY] = ": no member has answered successfully",
-    };
-    const char *more = etcd_advice(s, a, why);
+    const char *advice = etcd_advice(s, a, why), *more = "";
     if (end == ETCD_NOBODY && records)
-        more = arena_printf(a, "it is not known yet whether the last %zu record%s arrived", records, records == 1 ? "" : "s");
-    *ret_why = arena_printf(a, "cannot write the journal %s%s: %s%s%s", s->store.url, hints[end], why, more ? "; " : "", more ? more : "");
+        more = arena_printf(a, ". quorate does not know yet whether etcd received the last %zu record%s", records, records == 1 ? "" : "s");
+    else if (end == ETCD_LARGE)
+        more = ". The request is too large for etcd. Do not set --max-request-bytes or --max-txn-ops of etcd below the default";
+    else if (advice)
+        more = arena_printf(a, ". %c%s", toupper((unsigned char)*advice), advice + 1);
+    *ret_why = arena_printf(a, "cannot write the journal %s: %s%s%s", s->store.url, end == ETCD_NOBODY ? "no member has answered successfully: " : "", why,
+                            more);
     return false;
 }
 

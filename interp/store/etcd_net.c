@@ -130,7 +130,8 @@ static enum verdict refused(const struct val *v, long status, const char **ret_w
     static const enum verdict codes[max_code + 1] = {[4] = NEXT, [14] = NEXT, [16] = SIGN_IN};
     const char *why = val_get_str(v, "message", val_get_str(v, "error", NULL));
     if (!why) {
-        *ret_why = status == 404 ? "the server has no JSON gateway under /v3: use etcd 3.4 or later, without --enable-grpc-gateway=false" : "the answer is not from etcd";
+        *ret_why = status == 404 ? "the server has no JSON gateway under /v3. Use etcd 3.4 or later, without --enable-grpc-gateway=false"
+                                 : "the answer is not from etcd";
         return FINAL;
     }
     *ret_why = why;
@@ -242,7 +243,8 @@ static void note_silent(struct etcd_net *n) {
         if (!m->silent || m->told || (gone && m->slow))
             continue;
         m->told = true;
-        buf_printf(&n->notes, "%sskipped the journal's etcd member %s: %s; using %s", n->notes.len ? "\n" : "", m->name, m->why, n->members[n->current].name);
+        buf_printf(&n->notes, "%sskipped the journal's etcd member %s (%s). quorate uses %s instead", n->notes.len ? "\n" : "", m->name, m->why,
+                   n->members[n->current].name);
     }
 }
 
@@ -265,7 +267,7 @@ static bool is_login_slow(const struct etcd_net *n) {
 static const char *all_why(const struct etcd_net *n, struct arena *a) {
     struct buf b = BUF_INIT;
     for (size_t i = 0; i < n->n; i++)
-        buf_printf(&b, "%s%s: %s", i ? "; " : "", n->members[i].name, *n->members[i].why ? n->members[i].why : "not asked");
+        buf_printf(&b, "%s%s (%s)", i ? ", " : "", n->members[i].name, *n->members[i].why ? n->members[i].why : "not asked");
     const char *s = arena_strdup(a, b.data);
     buf_done(&b);
     return s;

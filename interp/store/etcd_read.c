@@ -42,7 +42,7 @@ static enum etcd_end whole(struct etcd *s, struct arena *a, const char *run_id, 
 }
 
 static bool hole(struct etcd *s, struct err *err, const char *run_id, int64_t seq) {
-    struct diag *d = err_add(err, mark_none(), "journal", "the journal %s lacks record %" PRId64 " of the run %s", s->store.url, seq, run_id);
+    struct diag *d = err_add(err, mark_none(), "journal", "the journal %s does not have record %" PRId64 " of the run %s", s->store.url, seq, run_id);
     diag_hint(err, d, "check whether keys that begin with %s/ were deleted, or whether etcd was restored from an old backup", s->prefix);
     return false;
 }

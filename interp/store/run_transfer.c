@@ -58,10 +58,10 @@ static bool read_head(struct arena *a, const struct source *src, size_t *at, str
     const char *line;
     const struct val *v = NULL;
     if (!next_line(a, src, at, &line, &v) || !is_type(v, "export"))
-        return refuse(err, src, src->len ? 1 : 0, "not-an-export", "create one with: quorate export RUN > FILE", "this is not an exported run");
+        return refuse(err, src, src->len ? 1 : 0, "not-an-export", "create one with: quorate export RUN > FILE", "this file is not an exported run");
     const char *format = val_get_str(v, "format", "?");
     if (strncmp(format, MOVE_FORMAT, strcspn(MOVE_FORMAT, ".") + 1) != 0)
-        return refuse(err, src, 1, "export-format", "use the quorate version that wrote it, or a newer one",
+        return refuse(err, src, 1, "export-format", "use the quorate version that wrote the file, or a newer one",
                       arena_printf(err->arena, "the file has the format %s, but this quorate supports " MOVE_FORMAT, format));
     const int64_t n = val_get_int(v, "records", -1);
     ret->run_id = val_get_str(v, "run", "");
@@ -90,7 +90,7 @@ bool transfer_parse(struct arena *a, const struct source *src, struct moved *ret
     if (!next_line(a, src, &at, &line, &v))
         return refuse(err, src, 0, "export-truncated", again, "the last line with the checksum is missing");
     if (!is_type(v, "end"))
-        return refuse(err, src, m.n + 2, "export-damaged", again, "this line must have the checksum, but does not");
+        return refuse(err, src, m.n + 2, "export-damaged", again, "quorate expected the checksum in this line");
     const char *said = val_get_str(v, "sha256", "");
     if (strcmp(said, hex)) {
         refuse(err, src, m.n + 2, "export-damaged", again, "the file was changed after the export");

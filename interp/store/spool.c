@@ -42,7 +42,7 @@ static bool line_of(struct arena *a, const char *line, size_t len, int64_t *ret_
 
 static bool bad(const char *path, struct err *err, const char *what) {
     struct diag *d = err_add(err, mark_none(), "spool", "%s %s", path, what);
-    diag_hint(err, d, "this file has events that quorate could not write to the journal. Move the file away only if the journal has the same events");
+    diag_hint(err, d, "this file has records that quorate could not write to the journal. Move the file away only if the journal has the same records");
     return false;
 }
 
@@ -74,8 +74,8 @@ static bool load(struct arena *a, const char *path, struct spooled *ret, struct 
 static bool conflict(const struct store *s, const char *run_id, const char *path, struct err *err, const char *how) {
     struct diag *d = err_add(err, mark_none(), "spool-conflict", "the run %s %s", run_id, how);
     diag_note(err, d, "the journal is %s", s->url);
-    diag_note(err, d, "the events that quorate could not write to the journal are in %s", path);
-    diag_hint(err, d, "compare the journal with the file below. If the journal has all important events, move the file away");
+    diag_note(err, d, "the records that quorate could not write to the journal are in %s", path);
+    diag_hint(err, d, "compare the journal with the file below. If the journal has all important records, move the file away");
     return false;
 }
 
@@ -91,11 +91,12 @@ bool spool_missing(const struct store *s, const char *run_id, struct arena *a, c
     if (!k.n)
         return true;
     if ((int64_t)n < k.after)
-        return conflict(s, run_id, path, err, "has fewer records in the journal than before quorate failed to write to it");
+        return conflict(s, run_id, path, err, "has fewer records in the journal now than it had when a write to the journal failed");
     const size_t there = n - (size_t)k.after;
     for (size_t i = 0; i < there; i++)
         if (i >= k.n || strcmp(records[(size_t)k.after + i].json, k.records[i]) != 0)
-            return conflict(s, run_id, path, err, arena_printf(a, "has %s events in the journal than on this machine", i >= k.n ? "newer" : "other"));
+            return conflict(s, run_id, path, err, i >= k.n ? "has newer records in the journal than on this machine"
+                                                           : "has different records in the journal and on this machine");
     *ret = k.records + there;
     *ret_n = k.n - there;
     return true;

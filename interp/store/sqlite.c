@@ -123,7 +123,7 @@ static bool create_and_take(struct sqlite *s, const char *run_id, const char *pl
     if (!other)
         return create(s, run_id, err) && (take_plan(s, run_id, plan_id) || db_fail(s->db, err, "cannot write the journal"));
     struct diag *d = err_add(err, mark_none(), "plan-used", "the plan %s was used by the run %s", plan_id, other);
-    diag_hint(err, d, "a plan can be used for one run only: make a new one with quorate plan");
+    diag_hint(err, d, "a plan can be used for one run only. Make a new plan with quorate plan");
     return false;
 }
 

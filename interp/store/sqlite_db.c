@@ -27,16 +27,16 @@ static const char *advice(const struct db *db) {
     switch (sqlite3_errcode(db->sqlite) & 0xff) {
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
-        return "the file is not a journal, or it is damaged: move it away, or choose another one with --store";
+        return "the file is not a journal, or it is damaged. Move it away, or choose another journal with --store";
     case SQLITE_FULL:
     case SQLITE_IOERR:
-        return "is the disk full? free some space, then check what has happened: quorate runs";
+        return "the disk may be full. Free some space, then check the status of the runs: quorate runs";
     case SQLITE_READONLY:
     case SQLITE_CANTOPEN:
     case SQLITE_PERM:
-        return "quorate cannot open or change this journal: choose another journal with --store";
+        return "this process cannot open or change the journal. Choose another journal with --store";
     case SQLITE_BUSY:
-        return "another process uses this journal: wait until the process has ended, or choose another journal with --store";
+        return "another process uses this journal. Wait until that process has ended, or choose another journal with --store";
     default:
         return NULL;
     }
@@ -52,7 +52,10 @@ bool db_fail(struct db *db, struct err *err, const char *what) {
 
 void db_failure(struct db *db, const char *what, char *text, size_t size) {
     const char *hint = advice(db);
-    snprintf(text, size, "%s %s: %s%s%s", what, db->spec.url, sqlite3_errmsg(db->sqlite), hint ? "; " : "", hint ? hint : "");
+    if (hint)
+        snprintf(text, size, "%s %s: %s. %c%s", what, db->spec.url, sqlite3_errmsg(db->sqlite), toupper((unsigned char)*hint), hint + 1);
+    else
+        snprintf(text, size, "%s %s: %s", what, db->spec.url, sqlite3_errmsg(db->sqlite));
 }
 
 bool db_was_double(struct db *db) {
@@ -156,8 +159,8 @@ static bool set_up(struct db *db, bool *ret_empty, struct err *err) {
         return db_fail(db, err, db->spec.read_only ? "cannot read the journal" : "cannot open the journal");
     if (version > db->spec.version) {
         char what[80];
-        snprintf(what, sizeof what, "has the format %lld, but this quorate supports up to %d", (long long)version, db->spec.version);
-        return refuse(db, err, what, "use the quorate version that wrote it, or a newer one");
+        snprintf(what, sizeof what, "has the format %lld, but this quorate supports formats up to %d", (long long)version, db->spec.version);
+        return refuse(db, err, what, "use the quorate version that wrote the journal, or a newer one");
     }
     if (version == 0 && tables > 0)
         return refuse(db, err, "is a database of another program", "choose another file with --store");
@@ -173,7 +176,7 @@ static bool set_up(struct db *db, bool *ret_empty, struct err *err) {
 
 static void on_bus_error(int signo) {
     (void)signo;
-    mem_die("quorate cannot read or write the index of the journal: is the disk full or broken?\n"
+    mem_die("quorate cannot read or write the index of the journal. The disk may be full or broken\n"
             "      = free some space, or repair the disk. To continue a run: quorate runs, then quorate resume RUN");
 }
 

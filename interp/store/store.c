@@ -32,7 +32,7 @@ bool store_open_spec(struct arena *a, const struct store_spec *spec, struct stor
     }
     struct diag *d = err_add(err, spec->at, "unknown-store", "'%s' is not a journal URL", url);
     diag_accepted(err, d, arena_strndup(err->arena, url, strcspn(url, ":") + 1), names, nschemes);
-    diag_hint(err, d, "write it like sqlite:journal.db or etcd://host:2379,host:2379");
+    diag_hint(err, d, "write the URL like sqlite:journal.db or etcd://host:2379,host:2379");
     return false;
 }
 

@@ -42,7 +42,7 @@ void *op_new(lua_State *L, const struct op_kind *kind, size_t size) {
  * outcome is unknown. */
 static int op_refuse(lua_State *L, const struct op *op, const char *lost) {
     const struct task *t = op->co->task;
-    return co_fail(L, arena_printf(t->arena, "%s was not started: %s", op->label ? op->label : "a change", lost), t->touched != NULL);
+    return co_fail(L, arena_printf(t->arena, "%s was not started, because %s", op->label ? op->label : "a change", lost), t->touched != NULL);
 }
 
 static int op_continue(lua_State *L, int status, lua_KContext k) {
@@ -187,7 +187,7 @@ static int describe(lua_State *L) {
     if (lua_istable(L, 2) && lua_getfield(L, 2, "message") != LUA_TSTRING)
         lua_rawgeti(L, 2, 1);
     if (lua_istable(L, 2) && lua_type(L, -1) != LUA_TSTRING)
-        lua_pushliteral(L, "the script raised an error without a text");
+        lua_pushliteral(L, "the script raised an error without a message");
     d->text = arena_strdup(d->arena, lval_text(L, -1));
     return 0;
 }
@@ -217,9 +217,11 @@ static void co_fault(struct co *co, int rc) {
     const char *limit = sandbox_limit_hit(sandbox);
     struct description d = {.arena = a, .text = "out of memory"};
     if (limit && !strcmp(limit, "instruction-limit")) {
-        d.text = arena_printf(a, "stopped: a script can take at most %lld Lua instructions and 30 s between two waits [instruction-limit]", (long long)max_instructions);
+        d.text = arena_printf(a, "quorate stopped the script. A script can use at most %lld Lua instructions and 30 s between two waits [instruction-limit]",
+                              (long long)max_instructions);
     } else if (rc == LUA_ERRMEM) {
-        d.text = limit ? "stopped: the script needs more memory than scripts can have [memory-limit]" : "stopped: the machine has no memory left [out-of-memory]";
+        d.text = limit ? "quorate stopped the script, because it reached the memory limit for scripts [memory-limit]"
+                       : "quorate stopped the script, because the machine has no memory left [out-of-memory]";
     } else {
         lua_pushcfunction(main, describe);
         lua_pushlightuserdata(main, &d);

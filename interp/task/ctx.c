@@ -22,7 +22,7 @@ static const struct host {
       "connects to the input and output of a container until the container ends. `start` also starts the container. The input is the file `stdin` or the text "
       "`stdin_text`. `stdout` writes the output to a file. The default timeout is 1 hour. "
       "Returns {ok, status, stdout, stderr, bytes, sha256, message, failure}. For the container's exit status, use POST …/wait. "
-      "`stdout` is unobserved if it is longer than 1 MiB. `stderr` has at most the last 256 KiB",
+      "A script cannot use `stdout` if it is longer than 1 MiB, because quorate then marks it as unobserved. `stderr` has at most the last 256 KiB",
       TASK_CHANGE}, host_engine_attach},
     {{"ctx.http", "{url, method, headers, body, timeout, ca, insecure, user, password, certificate, connect = \"HOST:PORT\"}",
       "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. If the body is a table, it is sent as JSON. "
@@ -36,7 +36,7 @@ static const struct host {
     {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, timeout}",
       "runs a command on the operator's machine, or on the node `on`. The input is the text `stdin` or the file `stdin_file`. `env` adds variables to the "
       "environment, but not over ssh. The default timeout is 600 seconds. Returns {ok, status, stdout, stderr, message, failure}. If stdout goes to a file, the "
-      "result has {bytes, sha256} instead of the text. An output of more than 4 MiB is unobserved, so a script cannot use it",
+      "result has {bytes, sha256} instead of the text. A script cannot use an output of more than 4 MiB, because quorate marks it as unobserved",
       TASK_CHANGE}, host_exec},
     {{"ctx.read", "(node, path[, max])",
       "returns the text of a file on a node, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_read},
@@ -53,7 +53,7 @@ static const struct host {
       "the texts of the files that the option `members` names",
       TASK_READ}, host_archive},
     {{"ctx.write", "(path, text)",
-      "writes a file on the operator's machine atomically: other programs never see a partial file. Returns true, or nil and the reason",
+      "writes a file on the operator's machine atomically, so other programs never see a partial file. Returns true, or nil and the reason",
       TASK_CHANGE}, host_write},
     {{"ctx.rename", "(from, to)", "renames a file on the operator's machine and syncs its folder", TASK_CHANGE}, host_rename},
     {{"ctx.remove", "(path)", "removes a file on the operator's machine, if it exists", TASK_CHANGE}, host_remove},
@@ -62,7 +62,8 @@ static const struct host {
     {{"ctx.now", "()", "returns the time in milliseconds since 1970", TASK_READ}, host_now},
     {{"ctx.log", "(text)", "writes a line to the log of the run", TASK_READ}, host_log},
     {{"ctx.secret", "(text)",
-      "returns the text as a secret: from now on, quorate prints the text as ***. Returns nil and the reason if quorate cannot hide the text", TASK_READ}, host_secret},
+      "returns the text as a secret. From now on, quorate prints the text as ***. Returns nil and the reason if quorate cannot hide the text",
+      TASK_READ}, host_secret},
     {{"ctx.progress", "(text)", "shows the progress of the script", TASK_READ}, host_progress},
     {{"ctx.all", "{name = function, …}",
       "runs all functions at the same time, waits for all of them, and returns {name = result, …}. Fails if one of them fails", TASK_READ}, host_all},
@@ -93,7 +94,7 @@ static int unknown_member(lua_State *L) {
 }
 
 static int read_only(lua_State *L) {
-    return luaL_error(L, "ctx cannot be changed");
+    return luaL_error(L, "a script cannot change ctx");
 }
 
 static void push_data(lua_State *L, const struct val *v) {

@@ -47,10 +47,10 @@ static void know_tokens(lua_State *L, const struct val *body) {
 
 static const struct task_help fields[] = {
     {"ok", "", "true if the status is 2xx", TASK_READ},
-    {"status", "", "the HTTP status; nil without a complete answer", TASK_READ},
-    {"body", "", "the decoded value if the answer is JSON, even with another Content-Type; otherwise the text", TASK_READ},
+    {"status", "", "the HTTP status, or nil if the answer is missing or incomplete", TASK_READ},
+    {"body", "", "the decoded value if the answer is JSON, even with another Content-Type. Otherwise, the body as text", TASK_READ},
     {"message", "", "if ok is false: the error of the server or of the connection", TASK_READ},
-    {"failure", "", "the kind of the error if the answer is missing or incomplete, such as timeout; otherwise nil", TASK_READ},
+    {"failure", "", "the kind of error, such as timeout, if the answer is missing or incomplete. Otherwise, nil", TASK_READ},
     {"unknown", "", "true if a failed request may have changed something: its answer is missing or incomplete, or its status is not 4xx", TASK_READ},
     {"sent", "", "false if no part of the request was sent", TASK_READ},
     {"date", "", "the Date header, or nil", TASK_READ},

@@ -94,7 +94,7 @@ void arg_options(lua_State *L, int idx, const char *what, const char *const *nam
             known |= !strcmp(names[i], key);
         if (!known) {
             const char *list = push_names(L, names, n);
-            luaL_error(L, "%s: unknown option '%s'%s (accepted: %s)", what, key, push_near(L, key, names, n), list);
+            luaL_error(L, "%s: unknown option '%s'%s (the options are %s)", what, key, push_near(L, key, names, n), list);
         }
     }
 }
@@ -121,6 +121,6 @@ const char *arg_node(lua_State *L, int idx, struct arena *a, const char *what) {
     for (size_t i = 0; i < n; i++)
         names[i] = w->nodes->map.pairs[i].key;
     const char *list = push_names(L, names, n);
-    luaL_error(L, "%s: unknown node '%s'%s (the site has: %s)", what, name, push_near(L, name, names, n), list);
+    luaL_error(L, "%s: unknown node '%s'%s (the site has %s)", what, name, push_near(L, name, names, n), list);
     return NULL;
 }

@@ -89,13 +89,14 @@ static int call_engine(lua_State *L, const char *name, const char *method, int b
     c->spec.node = arena_strdup(a, node);
     const struct text path = arg_text(L, 2, a, "the path");
     if (path.s[0] != '/' || strpbrk(path.s, " \r\n\t"))
-        return luaL_error(L, "%s: the path must begin with '/' and must not contain spaces: '%s'", name, path.secret ? "***" : path.s);
+        return luaL_error(L, "%s: the path '%s' must begin with '/' and must not contain spaces", name, path.secret ? "***" : path.s);
     c->spec.method = method;
     c->spec.path = path.s;
     if (body && lua_istable(L, body) && !strncmp(path.s, "/containers/create", 18)) { /* all users of the machine can see the command in the list of processes (ps(1)) */
         const struct val *v = arg_val(L, body, a, "the body");
         if (arg_tells(val_get(v, "Cmd")) || arg_tells(val_get(v, "Entrypoint")))
-            return luaL_error(L, "%s: the container's command contains a secret, which every user of the machine could read: pass it in Env or stdin", name);
+            return luaL_error(L, "%s: the container's command contains a secret, which every user of the machine could read. Pass the secret in Env or stdin",
+                              name);
     }
     c->spec.body = body ? arg_body(L, body, a, "the body").s : NULL;
     lua_settop(L, options);
@@ -106,7 +107,7 @@ static int call_engine(lua_State *L, const char *name, const char *method, int b
         co_may_change(L, lua_pushfstring(L, "%s with '%s'", name, file));
         c->spec.to_file = file_path;
     } else if (file_path && c->spec.body) {
-        return luaL_error(L, "%s: '%s' is the body, so the body argument must be nil", name, file);
+        return luaL_error(L, "%s: the option '%s' provides the body, so the body argument must be nil", name, file);
     } else {
         c->spec.body_file = file_path;
     }
@@ -131,7 +132,7 @@ int host_engine_delete(lua_State *L) {
 static int no_method(lua_State *L) {
     static const char *const names[] = {"get", "post", "delete", "attach"};
     const char *name = lval_text(L, 2);
-    return luaL_error(L, "an engine has no '%s'%s (it has: get, post, delete, attach)", name, push_near(L, name, names, 4));
+    return luaL_error(L, "an engine has no '%s'%s (its functions are get, post, delete and attach)", name, push_near(L, name, names, 4));
 }
 
 static void push_metatable(lua_State *L) {

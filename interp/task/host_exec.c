@@ -149,7 +149,7 @@ static const char *const *words(lua_State *L, struct arena *a) {
         const char *what = lua_pushfstring(L, "ctx.exec: argv[%d]", (int)i + 1);
         const struct text t = arg_text(L, 3, a, what);
         if (t.secret || redact_found(t.s, t.len))
-            luaL_error(L, "%s contains a secret, which every user of the machine could read: pass it in env or stdin", what);
+            luaL_error(L, "%s contains a secret, which every user of the machine could read. Pass the secret in env or stdin", what);
         argv[i] = t.s;
         lua_settop(L, 2);
     }
@@ -209,7 +209,7 @@ int host_exec(lua_State *L) {
         c->over_ssh = engines_shell(w->engines, node) == SHELL_SSH;
         argv = engines_argv(w->engines, node, argv, a);
         if (!argv)
-            return luaL_error(L, "ctx.exec: quorate cannot run commands on %s: the site has no ssh:// or unix:// endpoint for it", node);
+            return luaL_error(L, "ctx.exec: quorate cannot run commands on %s, because the site has no ssh:// or unix:// endpoint for this node", node);
     }
     c->spec.argv = argv;
     c->spec.env = environment(L, a, c->over_ssh);

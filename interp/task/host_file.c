@@ -85,7 +85,7 @@ static int push_df(lua_State *L, struct file *f, const char *text, size_t len) {
     const char *line = strchr(text, '\n');
     long long total, used, available;
     if (!line || sscanf(line + 1, "%*s %lld %lld %lld", &total, &used, &available) != 3)
-        return push_why(L, arena_printf(f->op.arena, "df did not show the disk space of %s", f->path));
+        return push_why(L, arena_printf(f->op.arena, "the output of df does not contain the disk space of %s", f->path));
     return push_space(L, total * 1024, available * 1024);
 }
 
@@ -93,7 +93,7 @@ static int push_size(lua_State *L, struct file *f, const char *text, size_t len)
     char *end;
     const long long size = strtoll(text, &end, 10);
     if (!len || end == text || *end != '\n')
-        return push_why(L, arena_printf(f->op.arena, "stat did not show the size of %s", f->path));
+        return push_why(L, arena_printf(f->op.arena, "the output of stat does not contain the size of %s", f->path));
     lua_pushinteger(L, size);
     return 1;
 }
@@ -113,7 +113,8 @@ static void on_end(void *ud, const struct process_result *r) {
     else if (r->exit_status)
         f->why = r->err.len ? arena_strndup(a, r->err.data, strcspn(r->err.data, "\r\n")) : arena_printf(a, "ssh ended with status %d", r->exit_status);
     else if (r->out.over)
-        f->why = arena_printf(a, "%s is too large", f->path);
+        f->why = f->max ? arena_printf(a, "%s is larger than %zu bytes", f->path, f->max)
+                        : arena_printf(a, "the answer of ssh for %s is longer than %zu bytes", f->path, f->spec.max_output);
     f->text = arena_strndup(a, r->out.data, r->out.len);
     f->len = r->out.len;
     op_finished(&f->op);
@@ -149,7 +150,7 @@ static struct file *file_new(lua_State *L, const char *name, enum engine_shell *
     if (path.secret)
         luaL_error(L, "%s: the path must not be a secret", name);
     if (path.s[0] != '/')
-        luaL_error(L, "%s: the path must begin with '/': '%s'", name, path.s);
+        luaL_error(L, "%s: the path '%s' must begin with '/'", name, path.s);
     f->op.label = arena_printf(a, "%s: %s", f->node, f->path);
     f->name = name;
     *ret_shell = engines_shell(w->engines, f->node);
@@ -159,7 +160,7 @@ static struct file *file_new(lua_State *L, const char *name, enum engine_shell *
 }
 
 static int no_way(lua_State *L, struct file *f) {
-    const char *why = arena_printf(f->op.arena, "quorate cannot read files of %s: the site has no ssh:// or unix:// endpoint for it", f->node);
+    const char *why = arena_printf(f->op.arena, "quorate cannot read files on %s, because the site has no ssh:// or unix:// endpoint for this node", f->node);
     const int n = push_why(L, why);
     op_free(&f->op);
     return n;

@@ -56,7 +56,7 @@ static void header_lines(lua_State *L, struct request *r) {
     const bool given = !lua_isnil(L, -1);
     const struct val *h = given ? arg_val(L, lua_gettop(L), a, "ctx.http: headers") : NULL;
     if (given && h->kind != VAL_MAP)
-        luaL_error(L, "ctx.http: headers must be a map from names to texts");
+        luaL_error(L, "ctx.http: headers must be a map from names to strings");
     const size_t n = val_len(h);
     const char **lines = arena_array(a, const char *, n + 2);
     bool typed = false;
@@ -65,7 +65,7 @@ static void header_lines(lua_State *L, struct request *r) {
         const struct val_pair *p = &h->map.pairs[i];
         const char *s = val_cstr(p->val);
         if (!s || strpbrk(s, "\r\n") || strpbrk(p->key, ":\r\n "))
-            luaL_error(L, "ctx.http: the header '%s' must be a text on one line, and its name must not contain spaces or colons", p->key);
+            luaL_error(L, "ctx.http: the header '%s' must be a string with one line, and its name must not contain spaces or colons", p->key);
         lines[k++] = arena_printf(a, "%s: %s", p->key, s);
         typed |= !strcasecmp(p->key, "Content-Type");
     }
@@ -138,7 +138,7 @@ static int login_push(lua_State *L, struct op *op) {
     lua_setfield(L, -2, "ok");
     const char *why;
     if (token && !redact_add(token, strlen(token), &why))
-        return luaL_error(L, "ctx.login: the token cannot be used: %s", why);
+        return luaL_error(L, "ctx.login: quorate cannot use the token: %s", why);
     if (token) {
         lval_push(L, val_secret(op->arena, val_str(op->arena, token)));
         lua_setfield(L, -2, "token");
@@ -166,7 +166,7 @@ int host_login(lua_State *L) {
     if (!url.s || strncmp(url.s, "https://", 8) || strpbrk(url.s, " \r\n\t"))
         return luaL_error(L, "ctx.login: url must begin with https:// and must not contain spaces");
     if (!user.s || !password.s)
-        return luaL_error(L, "ctx.login: username and password are needed");
+        return luaL_error(L, "ctx.login: the options username and password are required");
     struct val *body = val_map_new(a);
     val_map_set(a, body, "username", val_strn(a, user.s, user.len));
     val_map_set(a, body, "password", val_strn(a, password.s, password.len));

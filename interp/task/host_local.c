@@ -263,7 +263,7 @@ static struct local *local_new(lua_State *L, const char *name, const struct loca
     struct local *l = op_new(L, &local_kind, sizeof *l);
     const struct text path = arg_text(L, 1, l->op.arena, "the path");
     if (!*path.s || path.secret)
-        luaL_error(L, "%s: the path is %s", name, path.secret ? "a secret" : "empty");
+        luaL_error(L, "%s: the path must not be %s", name, path.secret ? "a secret" : "empty");
     l->fn = fn;
     l->path = path.s;
     l->real = right_path(L, name, &l->op, l->path, use, &l->why);
@@ -332,7 +332,7 @@ int host_rename(lua_State *L) {
     struct local *l = local_new(L, "ctx.rename", &fn, RIGHT_WRITE);
     const struct text to = arg_text(L, 2, l->op.arena, "the new path");
     if (!*to.s || to.secret)
-        return luaL_error(L, "ctx.rename: the new path is %s", to.secret ? "a secret" : "empty");
+        return luaL_error(L, "ctx.rename: the new path must not be %s", to.secret ? "a secret" : "empty");
     l->to = to.s;
     if (l->real)
         l->to_real = right_path(L, "ctx.rename", &l->op, l->to, RIGHT_WRITE, &l->why);

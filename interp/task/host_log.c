@@ -51,5 +51,5 @@ int host_fail(lua_State *L) {
         lua_getfield(L, 2, "unknown");
         unknown = lua_toboolean(L, -1);
     }
-    return co_fail(L, lua_isnil(L, 1) ? "failed: the script gave no reason" : words(L), unknown);
+    return co_fail(L, lua_isnil(L, 1) ? "the script failed and gave no reason" : words(L), unknown);
 }

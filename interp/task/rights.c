@@ -33,10 +33,10 @@ static struct lists lists_of(const struct task *t) {
 }
 
 static void missing(lua_State *L, const struct task *t, const char *name, const char *word, bool runbook, bool site) {
-    luaL_error(L, "%s: the hook %s does not have the permission '%s': %s [right-not-granted]", name, t->spec.def->file, word,
-               !runbook && !site ? "add it to the runbook (hooks, allow) and to the site (hooks)"
-               : runbook         ? "the runbook asks for it, but the site does not grant it. Add it to the site (hooks)"
-                                 : "the site grants it, but the runbook does not ask for it. Add it to the runbook (hooks, allow)");
+    luaL_error(L, "%s: the hook %s does not have the permission '%s'. %s [right-not-granted]", name, t->spec.def->file, word,
+               !runbook && !site ? "Add it to the runbook (hooks, allow) and to the site (hooks)"
+               : runbook         ? "The runbook asks for it, but the site does not grant it. Add it to the site (hooks)"
+                                 : "The site grants it, but the runbook does not ask for it. Add it to the runbook (hooks, allow)");
 }
 
 void right_need(lua_State *L, const char *name, const char *word) {
@@ -120,7 +120,7 @@ static const char *word_of(lua_State *L, const char *name, const char *s, size_t
     const size_t n = colon ? (size_t)(colon - s) : len;
     const char *port = colon && n + 1 < len ? lua_pushlstring(L, colon + 1, len - n - 1) : lua_pushstring(L, default_port);
     if (port[strspn(port, "0123456789")] || *port == '0' || strlen(port) > 5 || !right_host(s, n, host))
-        luaL_error(L, "%s: '%s' is not a valid host for a hook: use a name, an IPv4 address with four decimal numbers, or an IPv6 address in [] "
+        luaL_error(L, "%s: '%s' is not a valid host for a hook. Use a name, an IPv4 address with four decimal numbers, or an IPv6 address in [] "
                       "[right-not-granted]", name, lua_pushlstring(L, s, len));
     return lua_pushfstring(L, strchr(host, ':') ? "http:[%s]:%s" : "http:%s:%s", host, port);
 }

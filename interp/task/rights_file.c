@@ -96,8 +96,8 @@ const char *right_shown(const struct op *op, const char *why) {
 }
 
 static void refuse(lua_State *L, const char *name, const struct task *t, const char *path, const char *kind) {
-    luaL_error(L, "%s: the hook %s does not have permission for '%s': the runbook (hooks, allow) and the site (hooks) must both allow its folder as %sDIR, "
-                  "and no link may lead out of that folder [right-not-granted]", name, t->spec.def->file, path, kind);
+    luaL_error(L, "%s: the hook %s does not have permission for '%s'. The runbook (hooks, allow) and the site (hooks) must both allow its folder as %sDIR. "
+                  "No link may lead out of that folder [right-not-granted]", name, t->spec.def->file, path, kind);
 }
 
 /* Opens the path twice: once with the runbook's permissions, and once with the site's permissions. Both descriptors must lead to the same

@@ -37,7 +37,7 @@ static bool root_value(struct task *t, const struct val **ret, const char **mess
 static void end_message(struct task *t, struct task_result *r) {
     struct buf b = BUF_INIT;
     if (t->timed_out) {
-        buf_adds(&b, "not finished within ");
+        buf_adds(&b, "the script did not finish within ");
         duration_print(&b, t->spec.timeout_ms);
     } else {
         buf_adds(&b, "cancelled");
