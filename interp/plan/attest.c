@@ -49,7 +49,7 @@ const char *attest_text(struct arena *a, const struct site *s, const char *membe
     const bool address = n && n->address && strcmp(n->address, member) != 0 && !names_address(text.data, n->address);
     buf_printf(&all, "%s%s%s%s: %s", member, address ? " (" : "", address ? n->address : "", address ? ")" : "", text.data);
     if (n && n->unreached && !names_engine(text.data, n))
-        buf_printf(&all, "; tried %s", n->unreached);
+        buf_printf(&all, "%s quorate tried %s", all.data[all.len - 1] == '.' ? "" : ".", n->unreached);
     const char *ret = arena_strdup(a, all.data);
     buf_done(&text);
     buf_done(&all);

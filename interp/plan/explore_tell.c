@@ -61,7 +61,7 @@ const char *tell_path(const struct search *s, uint32_t at, const struct note *la
     struct buf b = BUF_INIT;
     (void)path_lines(s, at, last, nlast, &l);
     for (size_t i = 0; i < l.n; i++)
-        buf_printf(&b, "%s%s", i ? "; " : "", l.list[i]);
+        buf_printf(&b, "%s%s", i ? ", then " : "", l.list[i]);
     const char *text = l.n ? arena_strdup(s->arena, b.data) : "";
     buf_done(&b);
     return text;

@@ -126,7 +126,7 @@ const char *plan_image_missing(struct arena *a, const struct plan *p) {
         const struct plan_image *im = &p->images[i];
         if (im->there != IMAGE_MISSING || !im->needed)
             continue;
-        buf_printf(&b, "%s%s does not have the image %s, which the step '%s' needs", b.len ? "; " : "", im->node, im->image, im->path);
+        buf_printf(&b, "%s%s does not have the image %s, which the step '%s' needs", b.len ? ". " : "", im->node, im->image, im->path);
     }
     const char *why = b.len ? arena_printf(a, "%s. quorate does not pull images during a recovery. On a machine that has the image, run "
                                               "'docker save IMAGE > image.tar'. Then run 'docker load < image.tar' on the node, or add an "

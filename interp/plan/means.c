@@ -96,7 +96,7 @@ void plan_means(struct arena *a, const struct here *here, const struct val *site
             continue;
         const char *why = kind == STEP_COMMAND ? of_command(&q, i, &made) : kind == STEP_ACTION ? of_action(&q, i, &made) : NULL;
         if (why && !made && plan_is_needed(p, &p->lines[i])) {
-            p->means_missing = p->means_missing ? arena_printf(a, "%s; '%s': %s", p->means_missing, l->path, why)
+            p->means_missing = p->means_missing ? arena_printf(a, "%s. '%s': %s", p->means_missing, l->path, why)
                                                 : arena_printf(a, "'%s': %s", l->path, why);
         } else if (why) {
             l->why = arena_printf(a, "the step will fail unless this changes first: %s", why);

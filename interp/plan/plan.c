@@ -197,7 +197,7 @@ const struct val *plan_attests_all(struct arena *a, const struct plan *p) {
 
 /* The message for a check that reads a missing fact. The check's own message would be wrong, because it says that the condition is false. */
 static const char *not_determined(struct arena *a, const char *what, enum call_result r, const char *why) {
-    return arena_printf(a, "%s cannot be determined%s: %s", what, r == CALL_UNKNOWN ? " before the run" : "", why);
+    return arena_printf(a, "quorate cannot determine%s whether %s holds: %s", r == CALL_UNKNOWN ? " before the run" : "", what, why);
 }
 
 static bool check_capability(struct arena *a, const struct check *c, const struct scope *scope, struct plan_check *out, struct err *err) {
@@ -210,7 +210,7 @@ static bool check_capability(struct arena *a, const struct check *c, const struc
     out->held = r == CALL_OK && val_is(holds, VAL_BOOL) && holds->boolean;
     out->untold = r == CALL_OK ? NULL : sig.text ? sig.text : "?";
     const char *reason = val_cstr(why);
-    out->message = out->untold ? not_determined(a, arena_printf(a, "%s is required, but", c->capability->name), r, out->untold)
+    out->message = out->untold ? arena_printf(a, "%s is required, but %s", c->capability->name, not_determined(a, "it", r, out->untold))
                                : arena_printf(a, "%s is required, but does not hold%s%s", c->capability->name, reason ? ": " : "",
                                               reason ? reason : "");
     return true;
@@ -246,7 +246,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
             if (r != CALL_OK) {
                 o->held = false;
                 o->untold = sig.text ? sig.text : "?";
-                o->message = not_determined(a, arena_printf(a, "whether '%s' holds", c->expr->text), r, o->untold);
+                o->message = not_determined(a, arena_printf(a, "'%s'", c->expr->text), r, o->untold);
             }
             failed |= !post && !o->held;
         }

@@ -208,7 +208,7 @@ static enum known predict_step(struct prediction *w, struct frame f, struct fan 
         return KNOWN_UNKNOWN;
     if (r.status != CALL_OK)
         return predict_undecided(w, f, fan, arena_printf(w->arena, "%s on a fact that is not known yet: %s",
-                                                         cond.ok ? "the items depend" : "whether the step runs depends", r.detail));
+                                                         cond.ok ? "its items depend" : "its 'if' depends", r.detail));
     if (cond.ok)
         f.known = known_worst(f.known, known_tmpl(w, &f, fan->step->for_each));
     if (!r.ok)

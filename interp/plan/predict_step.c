@@ -51,7 +51,7 @@ static struct result predict_wait(struct prediction *w, const struct frame *f, s
     if (r.status == CALL_ERROR)
         return result_open;
     if (r.ok) {
-        l->why = "the condition is true already at this point";
+        l->why = "the condition is already true at this point";
         l->holds = true;
         return predict_success(w, f, it, at, known);
     }
@@ -60,7 +60,7 @@ static struct result predict_wait(struct prediction *w, const struct frame *f, s
         l->known = KNOWN_UNKNOWN;
         l->why = r.status == CALL_UNKNOWN      ? arena_printf(w->arena, "the condition depends on %s, which is only known during the run", r.detail)
                  : r.status == CALL_UNOBSERVED ? arena_printf(w->arena, "the condition reads a fact that could not be observed: %s", r.detail)
-                                               : "whether the condition is true is only known during the run";
+                                               : "the value of the condition is only known during the run";
         return result_open;
     }
     l->known = f->maybe ? KNOWN_UNKNOWN : KNOWN_ASSUMED;

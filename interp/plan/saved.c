@@ -50,14 +50,14 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {0}};
 static const struct field saved_in[] = {
     {"quorate-plan", F_STRING, true, "the version of the format", NULL, NULL},
-    {"id", F_STRING, true, "the ID of the plan; a journal accepts each ID only once", NULL, NULL},
+    {"id", F_STRING, true, "the ID of the plan. A journal accepts each ID only once", NULL, NULL},
     {"quorate", F_STRING, true, "the version of quorate that made the plan", NULL, NULL},
     {"made", F_STRING, true, "when the plan was made", NULL, NULL},
     {"folder", F_STRING, true, "the working directory in which the plan was made", NULL, NULL},
     {"runbook", F_MAP, true, "the runbook", runbook_in, NULL},
     {"library", F_MAP, true, "the library", library_in, NULL},
     {"site", F_MAP, false, "the site", site_in, NULL},
-    {"world", F_STRING, false, "the world file; the plan can only be rehearsed", NULL, NULL},
+    {"world", F_STRING, false, "the world file. With this key, the plan can only be rehearsed", NULL, NULL},
     {"git", F_MAP, false, "the commit of the runbook", git_in, NULL},
     {"inputs", F_MAP, true, "name → {value}, or {from} for a secret", NULL, NULL},
     {"attested", F_LIST, true, "the members that the operator has attested", NULL, NULL},

@@ -115,7 +115,7 @@ void begin_attempt(struct live *l) {
  * determined it. */
 static void followed(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
     (void)outcome, (void)outputs;
-    acted(ud, OUT_UNKNOWN, NULL, message ? message : "quorate ended while the step was under way");
+    acted(ud, OUT_UNKNOWN, NULL, message ? message : "quorate ended while the step was running");
 }
 
 void follow_act(struct live *l) {

@@ -11,7 +11,7 @@ const struct event_info event_infos[EV_COUNT] = {
     [EV_RUN_STARTED] = {"run.started", "A run began.",
                         {{"run", "ID of the run"},
                          {"runbook", "name"},
-                         {"version", "of the runbook"},
+                         {"version", "version of the runbook"},
                          {"file", "the runbook's file"},
                          {"digest", "SHA-256 of the runbook's text"},
                          {"library", "digest of the library files in use"},
@@ -48,7 +48,7 @@ const struct event_info event_infos[EV_COUNT] = {
                       {"attest", "as in approval.asked"},
                       {"no", "present only if quorate asked whether an action has happened, and the answer was not yes. true: the operator answered no. "
                              "false: there was no clear answer"}}},
-    [EV_BOUND] = {"runbook.bound", "The inputs of a runbook step are now fixed.", {{"inputs", "after binding"}}},
+    [EV_BOUND] = {"runbook.bound", "The inputs of a runbook step are now fixed.", {{"inputs", "the values after binding"}}},
     [EV_STARTED] = {"step.started", "An attempt begins. The journal stores this event before the action begins.",
                     {{"title", "the title of the step, for people"},
                      {"with", "the values that the action gets"},
@@ -83,7 +83,7 @@ const struct event_info event_infos[EV_COUNT] = {
                   {"on", "nodes whose engines have the lock"},
                   {"silent", "nodes that did not answer: {node: why}"},
                   {"how", "if the operator approved a minority or no lock: the source of the approval, terminal or --yes"},
-                  {"text", "for people"}}},
+                  {"text", "a description for people"}}},
     [EV_RESUMED] = {"run.resumed", "The run was continued, or its rollback began.",
                     {{"about", "as in run.started"},
                      {"attested", "all members that were attested so far"},
@@ -187,7 +187,7 @@ bool event_parse(struct arena *a, const char *json, size_t len, struct event **r
     const char *name = val_get_str(v, "type", ""), *format = val_get_str(v, "format", "");
     if (strncmp(format, "1.", 2)) {
         struct diag *d =
-            err_add(err, mark_none(), "record-format", "a journal record has the format '%s', and this program reads 1.x", format);
+            err_add(err, mark_none(), "record-format", "a journal record has the format '%s', but quorate reads only 1.x", format);
         diag_hint(err, d, "use the version of quorate that wrote the record");
         return false;
     }

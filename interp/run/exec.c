@@ -192,7 +192,7 @@ static void committed(void *ud, bool ok, const char *message) {
     /* The actions, probes and timers of this turn do not begin. Actions that are already under way continue, and their results go into the spool. */
     x->broken = true;
     struct diag *d = err_add(x->err, mark_none(), "journal", "%s", message);
-    diag_note(x->err, d, "after this error, no step began, and quorate waited for the actions that were under way");
+    diag_note(x->err, d, "after this error, no step began, and quorate waited for the running actions");
     keep_unrecorded(x, c->events, c->nevents);
     never_begun(x, c->events, c->nevents);
     cancel_unrecorded(x);
@@ -282,7 +282,7 @@ static void interrupt_handle(struct exec *x, struct pending_event *h) {
     (void)h;
     if (x->run->ended)
         return;
-    run_stop(x, "interrupted. Actions that are under way continue. Interrupt again to cancel them");
+    run_stop(x, "interrupted. The running actions continue. Interrupt again to cancel them");
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
         struct live *l = it.value;
         const bool settling = l->item->status == ITEM_ACTED && l->outcome == OUT_UNKNOWN;

@@ -60,7 +60,7 @@ static bool cut_short(struct exec *x, struct verdict *ret) {
     const struct item *unknown = r->unknown ? first_unknown(x) : NULL;
     const char *cause = r->stopping && r->cause ? r->cause : "";
     struct verdict v = unknown ? due_to(x, OUT_UNKNOWN, EXIT_UNKNOWN, item_blame(unknown)) : (struct verdict){.outcome = OUT_FAILED, .status = EXIT_LOCKED};
-    const char *open = unknown ? arena_printf(x->scratch, "; the outcome of %zu step%s is unknown. %s", r->unknown, r->unknown == 1 ? "" : "s", v.message) : "";
+    const char *open = unknown ? arena_printf(x->scratch, ". The outcome of %zu step%s is unknown. %s", r->unknown, r->unknown == 1 ? "" : "s", v.message) : "";
     if (!strcmp(cause, "prediction")) {
         v = due_to(x, OUT_FAILED, EXIT_MOVED, rule_breaker(r));
         v.message = arena_printf(x->scratch, "%s%s", v.message, open);
@@ -117,8 +117,8 @@ static const char *complete(struct exec *x, const char *more) {
         const struct fan *f = i.value;
         skipped += f->outcome == OUT_SKIPPED && f->why && !strncmp(f->why, skipped_by_hand, strlen(skipped_by_hand));
     }
-    const char *without = skipped ? arena_printf(x->scratch, ", but without %zu step%s that you skipped", skipped, skipped == 1 ? "" : "s") : "";
-    return arena_printf(x->scratch, "the run is complete%s%s", without, more);
+    const char *without = skipped ? arena_printf(x->scratch, ". You skipped %zu step%s", skipped, skipped == 1 ? "" : "s") : "";
+    return arena_printf(x->scratch, "the run is complete%s%s", more, without);
 }
 
 /* Returns the verdict about the steps. The postconditions are checked later. */

@@ -120,7 +120,7 @@ static bool outcome_check(struct injection *in, const struct step *st, const cha
 static bool step_check(struct injection *in, const struct named_step *named, struct err *err) {
     if (!step_holds_others(named->step))
         return in->is_event || outcome_check(in, named->step, named->path, err);
-    struct diag *d = err_add(err, in->mark, "injection", "'%s' only contains other steps; name one of them", named->path);
+    struct diag *d = err_add(err, in->mark, "injection", "'%s' only contains other steps. Name one of them", named->path);
     diag_note(err, d, "given: '%s'", in->text);
     return false;
 }

@@ -37,10 +37,12 @@ bool plan_late(struct live *l) {
         for (size_t i = 0; i < plan->nlines; i++)
             if (!plan->lines[i].late)
                 map_put(x->lines, plan->lines[i].path, &plan->lines[i]);
-        const char *limit = e->limit ? arena_printf(x->scratch, ". quorate did not try everything that can go wrong: it reached the limit of %s", e->limit) : "";
-        live_note(l, arena_printf(x->scratch, "planned when the run reached this step: %zu step%s can change something. quorate tried %zu situations: %s%s",
-                                  plan->changes, plan->changes == 1 ? "" : "s", e->states,
-                                  e->nbreaches ? "only rules whose risk you accepted can be broken" : "no rule is broken", limit));
+        const char *limit = e->limit
+            ? arena_printf(x->scratch, ". quorate did not explore everything that can go wrong. It reached the limit of %s", e->limit) : "";
+        live_note(l, arena_printf(x->scratch, "quorate has now planned this step. %zu step%s in it can change something. "
+                                              "quorate explored %zu state%s: %s%s",
+                                  plan->changes, plan->changes == 1 ? "" : "s", e->states, e->states == 1 ? "" : "s",
+                                  e->nbreaches ? "the plan can break only rules whose risk you accepted" : "no rule is broken", limit));
     }
     explored_free(e);
     return !why;

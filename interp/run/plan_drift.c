@@ -36,7 +36,7 @@ const char *plan_drift(struct exec *x, const struct item *it, const struct val *
         const struct val_pair *p = &line->with->map.pairs[i];
         const struct val *now = val_get(with, p->key);
         if (!plan_has_unknown(p->val) && !is_as_planned(x, p->val, now))
-            return arena_printf(x->scratch, "%s of '%s' was planned as %s and is now %s", p->key, it->path, shown(x->scratch, p->val),
+            return arena_printf(x->scratch, "the input %s of '%s' was planned as %s and is now %s", p->key, it->path, shown(x->scratch, p->val),
                                 shown(x->scratch, now));
     }
     return NULL;

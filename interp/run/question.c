@@ -106,8 +106,8 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
             const char *what = attest_text(x->scratch, x->spec->ld->site, member, missing->map.pairs[0].val);
             const char *text = arena_printf(
                 x->scratch,
-                attest_is_used(with, member) ? "%s needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
-                                             : "%s needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
+                attest_is_used(with, member) ? "%s. This step needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
+                                             : "%s. This step needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
                 title, what, member);
             ask(l, text, with, missing, NULL, false);
             return true;

@@ -58,7 +58,7 @@ static const char *on_unknown(const struct live *l) {
 static void broke_off(struct live *l) {
     struct val *d = event_data(l->x);
     field_str(l->x, d, "outcome", outcome_name(OUT_UNKNOWN));
-    field_str(l->x, d, "message", "quorate ended while the step was under way");
+    field_str(l->x, d, "message", "quorate ended while the step was running");
     record_event(l->x, EV_ACTED, l->item->path, l->item->attempt, d);
 }
 
@@ -112,7 +112,7 @@ bool orphan_begin(struct live *l) {
     const bool can_tell = it->fan->step->def && it->fan->step->def->fn[FN_DONE];
     if (it->claimed && !can_tell && (it->fan->step->verify || it->fan->step->wait)) {
         l->outcome = OUT_OK; /* settling still checks `verify` or the wait's condition */
-        l->message = "done by hand; the state confirms this";
+        l->message = "done by hand, and the state confirms the result";
         return false;
     }
     if (it->claimed) {
@@ -131,7 +131,7 @@ bool orphan_begin(struct live *l) {
     }
     if (!l->asked && can_tell && strcmp(how, "ask") != 0)
         return false;
-    orphan_end(l, false, l->message ? l->message : "quorate ended while the step was under way");
+    orphan_end(l, false, l->message ? l->message : "quorate ended while the step was running");
     return true;
 }
 

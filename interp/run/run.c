@@ -70,7 +70,7 @@ static bool on_observed(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_opened(struct run *r, const struct event *e, struct err *err) {
     struct fan *f = run_fan(r, e->path);
-    EXPECT(f && fan_is_due(f), "the step is not waiting for its turn");
+    EXPECT(f && fan_is_due(f), "the step is not waiting to start");
     const struct val *items = val_get(e->data, "items");
     EXPECT(!f->step->for_each || (val_is(items, VAL_LIST) && val_len(items)), "the items are missing");
     fan_open(&r->agenda, f, items, SIZE_MAX);
@@ -84,7 +84,7 @@ static bool on_opened(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_skipped(struct run *r, const struct event *e, struct err *err) {
     struct fan *f = run_fan(r, e->path);
-    EXPECT(f && f->status == FAN_WAITING, "the step is not waiting for its turn");
+    EXPECT(f && f->status == FAN_WAITING, "the step is not waiting to start");
     f->blocked = val_get_bool(e->data, "blocked", false);
     f->why = val_get_str(e->data, "why", NULL);
     fan_end(&r->agenda, f, OUT_SKIPPED);
@@ -93,7 +93,7 @@ static bool on_skipped(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_asked(struct run *r, const struct event *e, struct err *err) {
     struct item *it = run_item(r, e->path);
-    EXPECT(it && (it->status == ITEM_NEW || it->status == ITEM_ACTED), "the step is not about to start");
+    EXPECT(it && (it->status == ITEM_NEW || it->status == ITEM_ACTED), "the step cannot ask a question now");
     it->asked_after = it->status == ITEM_ACTED;
     it->status = ITEM_ASKED;
     it->question = val_get_str(e->data, "question", "");
@@ -133,7 +133,7 @@ static bool on_answered(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_bound(struct run *r, const struct event *e, struct err *err) {
     struct item *it = run_item(r, e->path);
-    EXPECT(it && it->rb && it->status == ITEM_NEW, "the step is not a runbook step that is about to start");
+    EXPECT(it && it->rb && it->status == ITEM_NEW, "the step is not a runbook step, or it cannot start now");
     it->inputs = it->inputs_recorded = val_get(e->data, "inputs");
     it->masked |= e->masked;
     agenda_add(&r->agenda, NULL, it);
@@ -142,7 +142,7 @@ static bool on_bound(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_started(struct run *r, const struct event *e, struct err *err) {
     struct item *it = run_item(r, e->path);
-    EXPECT(it && it->fan && (it->status == ITEM_NEW || it->status == ITEM_RETRYING), "the step is not about to start");
+    EXPECT(it && it->fan && (it->status == ITEM_NEW || it->status == ITEM_RETRYING), "the step cannot start now");
     const struct step *st = it->fan->step;
     it->attempt = e->attempt;
     if (!it->started_at)
@@ -165,7 +165,7 @@ static bool on_started(struct run *r, const struct event *e, struct err *err) {
 
 static bool on_acted(struct run *r, const struct event *e, struct err *err) {
     struct item *it = run_item(r, e->path);
-    EXPECT(it && it->status == ITEM_ACTING && e->attempt == it->attempt, "no action of this attempt is under way");
+    EXPECT(it && it->status == ITEM_ACTING && e->attempt == it->attempt, "no action of this attempt is running");
     it->status = ITEM_ACTED;
     it->outcome = outcome_of(val_get_str(e->data, "outcome", NULL));
     EXPECT(it->outcome != OUT_NONE && it->outcome != OUT_UNDONE, "the outcome is missing or invalid");

@@ -111,7 +111,7 @@ static const struct val *cut_output(struct act *act, struct arena *a, const char
     if (!b->over)
         return NULL;
     const char *cause = read_errno ? arena_printf(a, "quorate could not read all of it (%s)", strerror(read_errno))
-                                   : "quorate keeps at most 1 MiB of it. Write it to a file, or let the command print less";
+                                   : "quorate keeps at most 1 MiB of it. Write it to a file, or make the command print less";
     const char *why = arena_printf(a, "the %s of %s is incomplete: %s", what, program, cause);
     act->call.log(act->call.ud, why);
     return val_unobserved(a, why);
@@ -141,7 +141,7 @@ static void command_done(void *ud, const struct process_result *r) {
         message = arena_printf(a, "%s could not be started: %s", program, r->error);
     } else if (r->timed_out || r->cancelled) {
         outcome = OUT_UNKNOWN;
-        message = arena_printf(a, r->timed_out ? "%s was ended after its timeout" : "%s was cancelled", program);
+        message = arena_printf(a, r->timed_out ? "%s timed out, so quorate ended it" : "%s was cancelled", program);
     } else if (act->over_ssh && r->exit_status == 255) {
         outcome = OUT_UNKNOWN; /* ssh ends with 255 if the connection failed, but also if the command itself ended with 255 (ssh(1), EXIT STATUS) */
         message =

@@ -58,7 +58,7 @@ static void probe_due(void *ud) {
     const struct val *v = NULL;
     const char *quoted;
     if (p->fails)
-        p->call.done(p->call.ud, false, NULL, "rehearsed: it fails");
+        p->call.done(p->call.ud, false, NULL, "rehearsed: the probe fails");
     else if (!model_get(p->world->model, part, a, &v, errs))
         p->call.done(p->call.ud, false, NULL, first_error(errs));
     else if (!v)
@@ -133,7 +133,7 @@ static struct end go_well(struct world *w, const struct act_call *c, struct aren
         ok = model_effect(m, c->def, c->with, a, &predicted, &refusal, errs);
         model_free(refusal ? m : w->model);
         if (refusal)
-            return (struct end){.outcome = OUT_FAILED, .message = arena_printf(a, "rehearsed: %s, and nothing was changed", refusal)};
+            return (struct end){.outcome = OUT_FAILED, .message = arena_printf(a, "rehearsed: %s. The step changed nothing", refusal)};
         w->model = m;
     }
     if (!ok || !effects(w, c->effect, errs))
@@ -164,13 +164,13 @@ static struct end go_otherwise(struct world *w, const struct act_call *c, struct
 static struct end go_injected(struct world *w, const struct act_call *c, struct injection *in, struct arena *a) {
     in->done = true;
     if (!strcmp(in->outcome, "failed"))
-        return (struct end){.outcome = OUT_FAILED, .message = "rehearsed: it fails, and nothing was changed"};
+        return (struct end){.outcome = OUT_FAILED, .message = "rehearsed: the step fails and changes nothing"};
     if (!strcmp(in->outcome, "lost-before"))
-        return (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: no answer came"};
+        return (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: the step gives no answer"};
     if (strcmp(in->outcome, "lost"))
         return go_otherwise(w, c, in, a);
     struct end e = go_well(w, c, a);
-    return e.outcome == OUT_OK ? (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: no answer came"} : e;
+    return e.outcome == OUT_OK ? (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: the step gives no answer"} : e;
 }
 
 /* In a rehearsal, an action of an earlier process is always over. The outcome is not known, so the executor settles the action (orphan_begin). */
@@ -246,7 +246,7 @@ static const struct val *choose(struct arena *a, const struct injection *in, con
         }
         buf_printf(&b, "%s'%s'", i ? ", " : "", text);
     }
-    *ret_why = arena_printf(a, "the event does not have this choice in this state; accepted: %s", b.data);
+    *ret_why = arena_printf(a, "the event does not have this choice in this state. Accepted: %s", b.data);
     buf_done(&b);
     return NULL;
 }

@@ -28,7 +28,7 @@ static void settle(struct live *l);
 
 static void tell_of_looking(struct live *l, int64_t left) {
     struct buf b = BUF_INIT;
-    buf_adds(&b, "its result is not confirmed yet; quorate keeps checking for up to ");
+    buf_adds(&b, "its result is not confirmed yet. quorate keeps checking for up to ");
     duration_print(&b, left / 1000 * 1000);
     live_note(l, b.data);
     buf_done(&b);

@@ -113,7 +113,7 @@ struct evaluated eval_if_again(const struct evaluator *ev, struct origin o) {
 }
 
 struct evaluated eval_unless(const struct evaluator *ev, struct origin o) {
-    return require(ev, o, "unless", o.fan->step->unless, false, "already so");
+    return require(ev, o, "unless", o.fan->step->unless, false, "its 'unless' is true");
 }
 
 struct evaluated eval_wait(const struct evaluator *ev, struct origin o) {

@@ -119,9 +119,10 @@ static void add_checks(const struct plan_page *p, const char *harms) {
         is_late |= p->steps[i].late;
     }
     if (e && e->limit)
-        add_check(p, arena_printf(a, "quorate did not try everything that can go wrong: it reached the limit of %s", e->limit));
+        add_check(p, arena_printf(a, "quorate did not explore everything that can go wrong. It reached the limit of %s", e->limit));
     else if (e && !e->nbreaches)
-        add_check(p, arena_printf(a, "quorate tried %zu situations: %s%s", e->states, harms ? "none leads to " : "no rule is broken", harms ? harms : ""));
+        add_check(p, arena_printf(a, "quorate explored %zu state%s: %s%s", e->states, e->states == 1 ? "" : "s",
+                                  harms ? "none leads to " : "no rule is broken", harms ? harms : ""));
     if (plan->modelled < plan->acts)
         add_check(p, "quorate cannot predict the changes of some steps");
     if (is_late)
@@ -132,7 +133,7 @@ static void add_checks(const struct plan_page *p, const char *harms) {
     for (size_t i = 0; i < plan->nimages; i++) {
         const struct plan_image *im = &plan->images[i];
         if (im->there == IMAGE_MISSING)
-            add_check(p, arena_printf(a, "%s does not have the image %s. Load it first: quorate pulls no images", im->node, im->image));
+            add_check(p, arena_printf(a, "%s does not have the image %s. Load it first. quorate does not pull images", im->node, im->image));
         else if (im->there == IMAGE_UNTOLD && !im->maybe)
             add_check(p, arena_printf(a, "quorate does not know whether %s has the image %s", im->node, im->image));
     }

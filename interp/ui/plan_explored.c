@@ -14,11 +14,13 @@ static void line(struct buf *out, struct style s, unsigned indent, enum look loo
 
 static void print_breach(const struct explore_breach *b, struct style s, struct buf *out) {
     struct buf t = BUF_INIT;
-    buf_printf(&t, "%s %s: %s", b->accepted ? "Accepted risk" : b->finally ? "Broken at the end:" : "Broken:", b->rule->name, b->message);
+    buf_printf(&t, "%s %s: %s",
+               b->accepted ? "Accepted risk" : b->finally ? "At the end, the plan can break the rule" : "The plan can break the rule",
+               b->rule->name, b->message);
     line(out, s, 2, b->accepted ? LOOK_WARN : LOOK_BAD, t.data);
     buf_clear(&t);
     for (size_t i = 0; i < b->npath && !b->finally; i++)
-        buf_printf(&t, "%s%s", i ? "; then " : "when ", b->path[i]);
+        buf_printf(&t, "%s%s", i ? ", then " : "when ", b->path[i]);
     if (t.len)
         line(out, s, 4, LOOK_BOLD, t.data);
     buf_clear(&t);
@@ -69,7 +71,8 @@ static void print_hows(const struct explored *e, size_t at, struct style s, stru
 static void print_fails(const struct explored *e, struct style s, struct buf *out) {
     struct buf t = BUF_INIT;
     if (e->nfails) {
-        line(out, s, 2, LOOK_PLAIN, "If a step fails, remove the cause and continue with: quorate resume last --retry. If its outcome is unknown: quorate resume last.");
+        line(out, s, 2, LOOK_PLAIN, "If a step fails, remove the cause and run `quorate resume last --retry`. "
+                                    "If its outcome is unknown, run `quorate resume last`.");
         line(out, s, 2, LOOK_PLAIN, "A failure can leave the cluster like this:");
     }
     for (size_t at = 0; at < e->nfails; at++) {
@@ -101,7 +104,7 @@ static void print_number(struct buf *b, size_t n) {
 static void print_verdict(const struct explored *e, struct style s, struct buf *out) {
     struct buf t = BUF_INIT;
     if (e->limit) {
-        buf_printf(&t, "incomplete: exploring stopped at the limit of %s, so not all possible failures were checked", e->limit);
+        buf_printf(&t, "incomplete: quorate reached the limit of %s, so it did not explore all possible failures", e->limit);
         line(out, s, 2, LOOK_WARN, t.data);
         buf_clear(&t);
     }
@@ -111,7 +114,7 @@ static void print_verdict(const struct explored *e, struct style s, struct buf *
                e->safe && e->nbreaches ? ", except for the accepted risks" : "");
     line(out, s, 2, e->safe ? e->limit ? LOOK_WARN : LOOK_GOOD : LOOK_BAD, t.data);
     if (e->bounded)
-        line(out, s, 2, LOOK_WARN, "bounded: lists that are only known during the run were tried with 0, 1 and 2 items");
+        line(out, s, 2, LOOK_WARN, "bounded: some lists are only known during the run. quorate explored them with 0, 1 and 2 items");
     for (size_t i = 0; i < e->nleft_out; i++) {
         buf_clear(&t);
         buf_printf(&t, "left out: the effects of %s, which are only known during the run", e->left_out[i]);

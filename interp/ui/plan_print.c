@@ -92,9 +92,9 @@ static void print_no_return(const struct plan *p, const struct plan_line *l, str
         }
     struct buf b = BUF_INIT;
     if (p->exit)
-        buf_printf(&b, "; the last safe place to stop is after '%s'", p->exit->path);
+        buf_printf(&b, ". The last safe place to stop is after '%s'", p->exit->path);
     else
-        buf_adds(&b, "; the steps before this point change nothing, so you can stop before it");
+        buf_adds(&b, ". The earlier steps change nothing, so you can stop before this step");
     below(out, s, l->depth, LOOK_BAD, "point of no return", b.data);
     buf_done(&b);
 }
@@ -142,8 +142,8 @@ static void print_images(const struct plan *p, struct style s, struct buf *out) 
         enum look look;
         const char *advice;
     } words[] = {[IMAGE_THERE] = {"there", LOOK_DIM, NULL},
-                 [IMAGE_MISSING] = {"MISSING", LOOK_BAD, "quorate pulls no images, so load this image first (docker load, or the action docker.load)"},
-                 [IMAGE_LOADED] = {"loaded", LOOK_DIM, "not there yet; an earlier step loads the image"},
+                 [IMAGE_MISSING] = {"MISSING", LOOK_BAD, "quorate does not pull images, so load this image first (docker load, or the action docker.load)"},
+                 [IMAGE_LOADED] = {"loaded", LOOK_DIM, "an earlier step of the plan loads the image"},
                  [IMAGE_UNTOLD] = {"unknown", LOOK_WARN, "quorate does not know whether the engine has the image"}};
     if (!p->nimages)
         return;
@@ -187,7 +187,8 @@ static void print_untried(const struct val *members, const struct site *site, st
         style_add(out, s, LOOK_WARN, names.data, 0);
         buf_adds(out, " in ");
         style_add(out, s, LOOK_PLAIN, site->src ? site->src->name : "a site file (quorate new site writes one)", 0);
-        buf_printf(out, ", so that quorate can try to reach %s, and plan again.\nIf that is not possible, give the name%s twice.\n", n == 1 ? "it" : "them", n == 1 ? "" : "s");
+        buf_printf(out, ", so that quorate can try to reach %s. Then plan again.\nIf that is not possible, give the name%s twice in --attest.\n",
+                   n == 1 ? "it" : "them", n == 1 ? "" : "s");
     }
     buf_done(&names);
 }
@@ -213,11 +214,11 @@ static void print_missing_attests(struct arena *a, const struct plan *p, const s
     const char *who = val_len(disks) ? names_text(a, off) : one ? "this machine" : "these machines";
     const char *gone = arena_printf(a, "%s cannot come back with %s old state", who, one ? "its" : "their");
     const char *unneeded = arena_printf(a, "nothing needs the old data of %s", names_text(a, disks));
-    buf_adds(out, "If, and only if, ");
+    buf_adds(out, "Only if ");
     style_add(out, s, LOOK_PLAIN, val_len(off) ? gone : unneeded, 0);
     if (val_len(off) && val_len(disks))
         style_add(out, s, LOOK_PLAIN, arena_printf(a, ", and %s", unneeded), 0);
-    buf_adds(out, ", say so: --attest ");
+    buf_adds(out, ", add --attest ");
     style_add(out, s, LOOK_BOLD, attest_names(a, site, p->attests), 0);
     buf_addc(out, '\n');
 }
@@ -269,7 +270,7 @@ void plan_print_text(const struct plan *p, const struct site *site, struct style
         buf_printf(out, " quorate %s predict its effect.", p->modelled ? "can" : "cannot");
     else if (p->acts)
         buf_printf(out, " quorate can predict the effect of %zu of them.", p->modelled);
-    buf_adds(out, p->explored && p->explored->limit ? " quorate did not try everything that can go wrong.\n" : "\n");
+    buf_adds(out, p->explored && p->explored->limit ? " quorate did not explore everything that can go wrong.\n" : "\n");
     print_attests(p, site, s, out);
     if (p->explored && !p->explored->safe) {
         style_add(out, s, LOOK_BAD, "Refused:", 0);

@@ -98,7 +98,7 @@ static const char *verb_of(struct arena *a, const char *text, bool loud, const c
 
 /* part: the part of the state that cannot be restored after this line, or "" to print no part. safe: no earlier step destroys anything. */
 static void print_no_return(struct arena *a, const char *part, bool safe, struct style s, struct buf *out) {
-    static const char hint[] = " (before it, you can stop without a loss)";
+    static const char hint[] = " (stopping above this line loses nothing)";
     enum { indent = 2, before = 10 };
     const size_t width = (style_width(s) < 80 ? style_width(s) : 80) - indent;
     char *name = arena_strdup(a, part);
@@ -143,15 +143,15 @@ static void print_step(struct arena *a, const struct plan_step *st, int digits, 
     else if (st->unsure && !l->refused)
         para_add(&p, LOOK_WARN, " (decided during the run)");
     if (st->destroys)
-        para_add(&p, LOOK_BAD, arena_printf(a, "; %s %s", st->unsure || st->spare ? "can destroy" : "destroys", st->destroys));
+        para_add(&p, LOOK_BAD, arena_printf(a, ". %s %s", st->unsure || st->spare ? "Can destroy" : "Destroys", st->destroys));
     if (st->attests)
-        para_add(&p, LOOK_WARN, "; can need an attestation");
+        para_add(&p, LOOK_WARN, ". Can need an attestation");
     if (st->late && val_len(l->attests))
-        para_add(&p, LOOK_WARN, arena_printf(a, "; needs an attestation for %s", names_text(a, l->attests)));
+        para_add(&p, LOOK_WARN, arena_printf(a, ". Needs an attestation for %s", names_text(a, l->attests)));
     if (l->refused)
-        para_add(&p, LOOK_BAD, arena_printf(a, "; quorate would refuse this step now: %s", l->refused));
+        para_add(&p, LOOK_BAD, arena_printf(a, ". quorate would refuse this step now: %s", l->refused));
     if (l->fails)
-        para_add(&p, LOOK_WARN, arena_printf(a, "; %s", l->why));
+        para_add(&p, LOOK_WARN, arena_printf(a, ". %c%s", toupper((unsigned char)*l->why), l->why + 1));
     para_end(&p);
 }
 
@@ -183,7 +183,7 @@ static void print_images(struct arena *a, const struct plan *p, struct style s, 
     for (size_t i = 0; i < p->nimages; i++) {
         const struct plan_image *im = &p->images[i];
         if (im->there == IMAGE_MISSING)
-            note(out, s, LOOK_WARN, arena_printf(a, "%s does not have the image %s. Load it first: quorate pulls no images.", im->node, im->image));
+            note(out, s, LOOK_WARN, arena_printf(a, "%s does not have the image %s. Load it first. quorate does not pull images.", im->node, im->image));
         else if (im->there == IMAGE_UNTOLD && !im->maybe)
             note(out, s, LOOK_WARN, arena_printf(a, "quorate does not know whether %s has the image %s.", im->node, im->image));
     }
@@ -194,7 +194,8 @@ static void print_breach(struct arena *a, const struct explore_breach *b, struct
     for (size_t i = 0; i < b->npath && !b->finally; i++)
         buf_printf(&way, "%s%s", i ? ", then " : " This happens when ", b->path[i]);
     note(out, s, b->accepted ? LOOK_WARN : LOOK_BAD,
-         arena_printf(a, "%s %s: %s%s%s.", b->accepted ? "You accepted the risk" : "The plan can break the rule", b->rule->name, b->message, way.len ? "." : "", way.data));
+         arena_printf(a, "%s %s: %s%s%s.", b->accepted ? "You accepted the risk of breaking" : "The plan can break the rule", b->rule->name,
+                      b->message, way.len ? "." : "", way.data));
     buf_done(&way);
 }
 
@@ -206,9 +207,9 @@ static void print_explored(struct arena *a, const struct plan *p, const char *ha
         broken |= !e->breaches[i].accepted;
     }
     if (e->limit)
-        note(out, s, LOOK_WARN, arena_printf(a, "quorate did not try everything that can go wrong: it reached the limit of %s.", e->limit));
+        note(out, s, LOOK_WARN, arena_printf(a, "quorate did not explore everything that can go wrong. It reached the limit of %s.", e->limit));
     else if (!broken)
-        note(out, s, LOOK_PLAIN, arena_printf(a, "Nothing was changed. quorate tried %zu situations: %s%s.%s", e->states,
+        note(out, s, LOOK_PLAIN, arena_printf(a, "Nothing was changed. quorate explored %zu state%s: %s%s.%s", e->states, e->states == 1 ? "" : "s",
                                               e->nbreaches ? "no other rule is broken" : harms ? "none leads to " : "no rule is broken", e->nbreaches || !harms ? "" : harms,
                                               p->modelled < p->acts ? " It cannot predict the changes of some steps." : ""));
 }

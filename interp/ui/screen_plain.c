@@ -14,7 +14,7 @@ enum { word_width = 9, path_width = 26, continued = 20 /* columns */ };
 static const char *resumed_how(struct arena *a, const struct val *d) {
     const struct val *claimed = val_get(d, "claimed");
     if (!val_len(claimed))
-        return val_get_bool(d, "retry", false) ? "the failed steps are repeated" : NULL;
+        return val_get_bool(d, "retry", false) ? "quorate repeats the failed steps" : NULL;
     struct buf b = BUF_INIT;
     for (size_t i = 0; i < val_len(claimed); i++)
         buf_printf(&b, "%s%s", i ? ", " : "named with --done or --skip: ", val_cstr(val_at(claimed, i)));
@@ -36,7 +36,8 @@ static struct event_words line_run_started(struct arena *a, const struct event *
     const char *plan = val_get_str(val_get(d, "plan"), "id", NULL);
     const bool real = val_get_bool(d, "real", true);
     const struct val *git = real ? val_get(val_get(d, "about"), "git") : NULL;
-    const char *from = git ? arena_printf(a, ", git %.12s%s", val_get_str(git, "commit", "?"), val_get_bool(git, "clean", false) ? "" : " with changes") : "";
+    const char *from = git ? arena_printf(a, ", git %.12s%s", val_get_str(git, "commit", "?"),
+                                          val_get_bool(git, "clean", false) ? "" : " with uncommitted changes") : "";
     return (struct event_words){real ? "run" : "rehearse", LOOK_BOLD,
                                 arena_printf(a, "%s %s, site %s, run %s%s%s%s", val_get_str(d, "runbook", "?"), val_get_str(d, "version", ""),
                                              val_get_str(d, "site", "?"), val_get_str(d, "run", "?"), plan ? ", plan " : "", plan ? plan : "", from),
@@ -82,15 +83,16 @@ static struct event_words line_ended(struct arena *a, const struct event *e, con
     } else if (val_get_bool(e->data, "retry", false)) {
         struct buf b = BUF_INIT;
         duration_print(&b, val_get_int(e->data, "delay", 0));
-        l.text = r && r->stopping ? arena_printf(a, "%s; next attempt when the run is resumed", l.text) : arena_printf(a, "%s; next attempt in %s", l.text, b.data);
+        l.text = r && r->stopping ? arena_printf(a, "%s. Next attempt when you resume the run", l.text)
+                                  : arena_printf(a, "%s. Next attempt in %s", l.text, b.data);
         l.look = LOOK_WARN;
         buf_done(&b);
     } else if (goes_on && !verbose && wait_ran_out(it, l.text)) {
         l.word = "waited";
-        l.text = "timed out; the run continues";
+        l.text = "timed out. The run continues";
     } else if (goes_on) {
         l.word = "failed";
-        l.text = arena_printf(a, "%s%sthe run continues", l.text, *l.text ? "; " : "");
+        l.text = arena_printf(a, "%s%s run continues", l.text, *l.text ? ". The" : "the");
     }
     return l;
 }
@@ -215,7 +217,7 @@ static void still_waiting(void *ud) {
             continue;
         struct buf b = BUF_INIT, since = BUF_INIT;
         duration_print(&since, (now - it->started_at) / 1000 * 1000);
-        add_words(a, now, it->path, (struct event_words){"wait", LOOK_PLAIN, arena_printf(a, "still waiting, for %s so far", since.data), NULL}, p->style, &b);
+        add_words(a, now, it->path, (struct event_words){"wait", LOOK_PLAIN, arena_printf(a, "still waiting after %s", since.data), NULL}, p->style, &b);
         out_buf(p->out, &b);
         fflush(p->out);
         buf_done(&b);
