@@ -70,8 +70,8 @@ local function not_made(engine, node, spec, answer)
     local other = engine:get("/containers/" .. spec.name .. "/json", { timeout = 20 })
     local who = ""
     if other.ok then
-      who = ": " .. tostring(other.body.Config and other.body.Config.Image) .. ", " .. tostring(other.body.State and other.body.State.Status) .. ", created " ..
-        tostring(other.body.Created)
+      who = " (" .. tostring(other.body.Config and other.body.Config.Image) .. ", " .. tostring(other.body.State and other.body.State.Status) .. ", created " ..
+        tostring(other.body.Created) .. ")"
     end
     return node .. " has a container called '" .. spec.name .. "' already" .. who .. ". If it still runs, wait until it has ended. If it is not needed any more: docker rm -f " .. spec.name
   end
@@ -137,7 +137,7 @@ function lib.run(ctx, node, spec)
     local ended = engine:post("/containers/" .. id .. "/wait", nil, { timeout = 60 })
     if not ended.ok then
       r.unknown = true
-      r.message = node .. ": the exit status of the container " .. string.sub(id, 1, 12) .. " could not be read: " .. tostring(ended.message)
+      r.message = node .. ": quorate could not read the exit status of the container " .. string.sub(id, 1, 12) .. ": " .. tostring(ended.message)
       return r
     end
     r.exit = ended.body.StatusCode
@@ -147,7 +147,7 @@ function lib.run(ctx, node, spec)
     r.message = node .. ": " .. tostring(got.message)
     if r.exit == 0 and not r.fatal and not spec.stdout then -- the container has done its work, but its output is lost
       r.unknown = true
-      r.message = node .. ": " .. spec.image .. " ended with exit status 0, but its output could not be read to its end: " .. tostring(got.message)
+      r.message = node .. ": " .. spec.image .. " ended with exit status 0, but quorate could not read all of its output: " .. tostring(got.message)
     end
   elseif r.exit ~= 0 then
     r.message = node .. ": " .. spec.image .. " ended with exit status " .. tostring(r.exit)
@@ -203,7 +203,7 @@ function lib.part(ctx, file) return file .. ".part-" .. ctx.run.id end
 -- backup.
 function lib.keep(ctx, part, file, manifest, sha256)
   local a = ctx.archive(part)
-  if not a.ok then return nil, tostring(a.message) .. ". " .. part .. " was not deleted, and " .. file .. " was not changed" end
+  if not a.ok then return nil, tostring(a.message) .. ". quorate kept " .. part .. ", and did not change " .. file end
   if a.format ~= "openpgp" and a.entries == 0 then return nil, part .. " is an empty archive, so " .. file .. " was not changed" end
   local digest, why = sha256, nil
   if not digest then digest, why = ctx.sha256(part) end

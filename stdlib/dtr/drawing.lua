@@ -31,7 +31,7 @@ local function running_groups(d, drawn)
       local needed = one and lib.needed(r) or quorum(#r.members)
       -- quorate assumes that all replicas of a minority are unhealthy, so the drawing counts the running replicas.
       local available = (one or v.alive[i] < needed) and v.alive[i] or v.fit[i]
-      local why = needed < quorum(#r.members) and "The majority of the old members is enough until every member knows the new list." or nil
+      local why = needed < quorum(#r.members) and "A majority of the old members is enough until every member knows the new list." or nil
       local group = { members = list{}, side = r.side, lists = r.members,
                       quorum = { held = available >= needed, available = available, voters = #r.members, needed = needed, why = why } }
       for k, id in ipairs(v.ids) do

@@ -28,8 +28,8 @@ local function best(d)
 end
 
 functions.backup_image = func {
-  summary = "backup_image(version) → the image that restores a backup of this version, such as \"mirantis/dtr:2.9.29\"; \"docker/dtr:\" if the version is " ..
-    "not known",
+  summary = "backup_image(version) → the image that restores a backup of this version, such as \"mirantis/dtr:2.9.29\", " ..
+    "or \"docker/dtr:\" if the version is not known",
   call = function(version) return products.image(products.dtr, products.release(version)) or "docker/dtr:" end,
 }
 
@@ -82,14 +82,14 @@ functions.best_restore_node = func {
 local words = {
   missing = "The site has no credentials of a UCP administrator (ucp.username, ucp.password), but DTR's tool needs these credentials. Add them to the site.",
   refused = "DTR or UCP refuses the site's credentials (ucp.username, ucp.password). Set the name and the password of a UCP administrator.",
-  untrusted = "UCP's certificate cannot be verified, so DTR's tool would not connect to UCP. Save UCP's CA in a file, and add it to the site: ucp: { ca: " ..
-    "FILE }. curl -k https://UCP/ca prints the CA. Compare it with the CA in the volume ucp-client-root-ca of a manager.",
-  unproved = "The site's credentials for UCP could not be checked, because neither UCP nor a replica accepted or refused them. DTR's tool needs UCP, so " ..
+  untrusted = "quorate cannot verify UCP's certificate, so DTR's tool would not connect to UCP. Save UCP's CA in a file, and add it to the site: ucp: { ca: " ..
+    "FILE }. The command `curl -k https://UCP/ca` prints the CA. Compare it with the CA in the volume ucp-client-root-ca of a manager.",
+  unproved = "quorate could not check the site's credentials for UCP, because neither UCP nor a replica accepted or refused them. DTR's tool needs UCP, so " ..
     "check first whether UCP works and can be reached (quorate diagnose).",
 }
 
 functions.credentials_problem = func {
-  summary = "credentials_problem(dtr) → why the credentials are not proved, in one line, or \"\"",
+  summary = "credentials_problem(dtr) → why quorate could not confirm that the credentials work, in one line, or \"\"",
   call = function(d) return words[d.credentials or "unproved"] or "" end,
 }
 
@@ -219,7 +219,7 @@ functions.old_ports = func {
 }
 
 functions.picture = func {
-  summary = "picture(dtr) → one line, such as \"node4, node5; no answer: node6. 3 replicas, 2 needed: quorum\"; the line names replicas by their nodes",
+  summary = "picture(dtr) → one line, such as \"node4, node5. No answer: node6. 3 replicas, 2 needed: quorum\". The line names replicas by their nodes",
   call = function(d)
     local v = lib.view(d)
     local holder, group = lib.holder(d, v)
@@ -233,7 +233,7 @@ functions.picture = func {
     local function state_of(id, r)
       local k = index[id]
       if not r.answers then return r.volumes == "absent" and "gone" or "no answer" end
-      if #r.members == 0 then return "no member" end
+      if #r.members == 0 then return "not a member" end
       if r.volumes == "absent" then return "no volumes" end
       if r.volumes == "corrupt" then return "corrupt" end
       if r.stopped then return "stopped" end
@@ -263,13 +263,13 @@ functions.picture = func {
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-cluster.html). quorate cannot see which replica has the
 -- newest data. So quorate prefers replicas whose volumes were seen, then healthy replicas, then the replica with the newest report of its health.
 
-local volume_words = { present = "its volumes exist", unknown = "its volumes were not seen" }
+local volume_words = { present = "Its volumes exist", unknown = "quorate could not check its volumes" }
 
 local function evidence(id, r)
   local age = type(r.last_good) == "number" and math.tointeger(r.last_good // 1)
-  return "replica " .. id .. lib.where(r.node) .. " is " .. r.health .. ", " .. volume_words[r.volumes] .. ", " ..
-    (age and "it last reported its health " .. dtr.format_age(age) .. " ago" or "the time of its last report is not known") ..
-    (r.version and ", version " .. r.version or "")
+  return "replica " .. id .. lib.where(r.node) .. (r.version and " (version " .. r.version .. ")" or "") ..
+    (r.health == "unknown" and " may be unhealthy" or " is " .. r.health) .. ". " .. volume_words[r.volumes] .. ". " ..
+    (age and "It last reported its health " .. dtr.format_age(age) .. " ago" or "The time of its last report is not known")
 end
 
 functions.release = func {

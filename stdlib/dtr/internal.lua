@@ -67,15 +67,16 @@ local function health_of(seen, voice, id)
   local f, x = seen.found[id], seen.asked[id]
   local ping, told = x and x.ping, voice and voice.replicas[id]
   if ping and ping.status then
-    if not ping.healthy then return "unhealthy", "_ping " .. ping.status .. ": " .. ping.error end
-    if told and not told.ok then return "unhealthy", "cluster_status: " .. tostring(told.why) end
+    if not ping.healthy then return "unhealthy", "GET /_ping answered " .. ping.status .. ": " .. ping.error end
+    if told and not told.ok then return "unhealthy", "cluster_status reports: " .. tostring(told.why) end
     return "healthy"
   end
   if f and not up(f, "nginx") then
-    return "unhealthy", f.containers.nginx and "dtr-nginx is " .. f.containers.nginx.state or lives(f) and "it has no dtr-nginx" or "it has volumes only"
+    return "unhealthy", f.containers.nginx and "the state of its container dtr-nginx is " .. f.containers.nginx.state or
+      lives(f) and "it has no dtr-nginx container" or "it has volumes only"
   end
-  if reports_well(voice, id) then return "healthy", "cluster_status reports it as healthy" .. (ping and ", but its _ping had " .. tostring(ping.why) or "") end
-  if f then return "unhealthy", "_ping: " .. tostring(ping and ping.why or "the replica's address or published port is not known") end
+  if reports_well(voice, id) then return "healthy", "cluster_status reports it as healthy" .. (ping and ", but GET /_ping got " .. tostring(ping.why) or "") end
+  if f then return "unhealthy", ping and ping.why and "GET /_ping got " .. ping.why or "the replica's address or published port is not known" end
   return "unknown", "it was not found on any engine that answers"
 end
 
@@ -152,19 +153,19 @@ local function evidence(seen, d, voice, silent, why)
   end
   parts[1] = n .. " of " .. count(d.replicas) .. " replicas are healthy"
   if next(d.replicas) == nil then parts[1] = next(seen.found) and "only volumes of DTR were seen" or "no container or volume of DTR was seen" end
-  for id, text in pairs(why) do parts[#parts + 1] = lib.short(d, id) .. ": " .. text end
+  for id, text in pairs(why) do parts[#parts + 1] = "Replica " .. lib.short(d, id) .. ": " .. text end
   if voice then
-    for _, text in ipairs(voice.issues) do parts[#parts + 1] = "issue: " .. text end
-    if #voice.unready > 0 then parts[#parts + 1] = "not ready for writes: " .. table.concat(voice.unready, ", ") end
+    for _, text in ipairs(voice.issues) do parts[#parts + 1] = "DTR reports this issue: " .. text end
+    if #voice.unready > 0 then parts[#parts + 1] = "These tables are not ready for writes: " .. table.concat(voice.unready, ", ") end
   elseif next(d.replicas) ~= nil then
     local no = { missing = "the site has no credentials (ucp.username, ucp.password)", refused = "the credentials were refused" }
-    parts[#parts + 1] = "cluster_status could not be read, because " .. (no[d.credentials] or "no replica returned it") ..
-      "; all replicas that were found count as members"
+    parts[#parts + 1] = "quorate could not read cluster_status, because " .. (no[d.credentials] or "no replica returned it") ..
+      ". So quorate counts every replica that it found as a member"
   end
-  for node, name in pairs(seen.busy or {}) do parts[#parts + 1] = "DTR's tool runs: container " .. name .. " on " .. node end
-  if #silent > 0 then parts[#parts + 1] = "no answer from the engines of " .. table.concat(silent, ", ") end
-  if seen.unverified then parts[#parts + 1] = "certificates of replicas were not verified" end
-  local text = table.concat(parts, "; ")
+  for node, name in pairs(seen.busy or {}) do parts[#parts + 1] = "DTR's tool runs in the container " .. name .. " on " .. node end
+  if #silent > 0 then parts[#parts + 1] = "quorate got no answer from the engines of " .. table.concat(silent, ", ") end
+  if seen.unverified then parts[#parts + 1] = "The certificates of the replicas were not verified" end
+  local text = table.concat(parts, ". ")
   return #text <= 1500 and text or string.sub(text, 1, 1500) .. "…"
 end
 
@@ -180,7 +181,9 @@ local function doubt_of(seen, silent)
   for node, e in pairs(seen.engines) do
     if e.volumes_why then unread[#unread + 1] = node .. " (" .. e.volumes_why .. ")" end
   end
-  if #unread > 0 then return "these nodes could have volumes of a replica, but the volumes could not be read: " .. table.concat(unread, ", "), "volumes" end
+  if #unread > 0 then
+    return "these nodes could have volumes of a replica, but quorate could not list their volumes: " .. table.concat(unread, ", "), "volumes"
+  end
   if #silent > 0 then return "these nodes do not answer, and could have a replica: " .. table.concat(silent, ", "), "silence" end
   if swarm and #swarm.outside > 0 then
     return "these nodes of the swarm are not in the site, and could have a replica: " .. table.concat(swarm.outside, ", "), "outside"
@@ -342,7 +345,7 @@ local function clear(ctx, on)
   local old = engine:get("/containers/" .. name .. "/json", { timeout = 20 })
   if not old.ok or not old.body.State or old.body.State.Running then return end
   ctx.log(on .. ": the container " .. name .. " of an earlier attempt (" .. table.concat(old.body.Args or {}, " ") .. ") has ended with exit status " ..
-    tostring(old.body.State.ExitCode) .. ", and is removed")
+    tostring(old.body.State.ExitCode) .. ". quorate removes it")
   engine:delete("/containers/" .. old.body.Id .. "?force=1&v=1", { timeout = 60 })
 end
 
@@ -358,7 +361,7 @@ local function await(ctx, spec, what)
     if why and why ~= missing then ctx.progress(why) end
     missing = why or missing
     if ctx.now() >= deadline then
-      return ctx.fail(what .. " succeeded, but after " .. (spec.within or default_within) .. " s " .. (missing or "DTR does not show the result") ..
+      return ctx.fail(what .. " succeeded, but after " .. (spec.within or default_within) .. " s " .. (missing or "quorate cannot confirm the result in DTR") ..
         (spec.advice and ". " .. spec.advice or ""), { unknown = true })
     end
     ctx.sleep(every)
@@ -379,7 +382,7 @@ internal.run_tool = func {
     local via = spec.via and d.replicas[spec.via]
     local on = spec.on or via and via.node
     if not on then
-      return ctx.fail("it is not known on which node " .. (spec.via and "the replica " .. spec.via or "a replica") ..
+      return ctx.fail("quorate does not know on which node " .. (spec.via and "the replica " .. spec.via or "a replica") ..
         " runs. Set the input 'on' to the node for DTR's tool")
     end
     local image = spec.image or fitting(d, spec.via)
@@ -388,7 +391,7 @@ internal.run_tool = func {
     local argv = list{ spec.command }
     for _, word in ipairs(spec.argv) do argv[#argv + 1] = word end
     for _, word in ipairs(more) do argv[#argv + 1] = word end
-    ctx.log(what .. ": " .. table.concat(argv, " "))
+    ctx.log(on .. ": running " .. image .. " " .. table.concat(argv, " "))
     clear(ctx, on)
     local r = docker.run(products.unconfined(ctx, on), on, { name = name, image = image, argv = argv, env = env, stdin = spec.stdin, stdout = spec.stdout,
       quiet_log = spec.quiet or nil,

@@ -148,8 +148,8 @@ local function get(ctx, base, path, login)
   end
   local spec = { url = base .. path, timeout = http_timeout, insecure = true, certificate = not login }
   if login and not (d and d.insecure) then
-    return { ok = false, message = "the administrator's password is not sent to a replica whose certificate cannot be verified. Add DTR's CA to the site: " ..
-      "dtr: { ca: FILE }" }, true
+    return { ok = false, message = "quorate cannot verify the replica's certificate, so it does not send the administrator's password. " ..
+      "Add DTR's CA to the site: dtr: { ca: FILE }" }, true
   end
   if login then spec.user, spec.password = login.username, login.password end
   return ctx.http(spec), true

@@ -83,7 +83,7 @@ rules.odd_replicas = rule {
   finally = function(state)
     local n = state.dtr.quorum.voters
     if n % 2 == 1 then return nil end
-    return "DTR has " .. n .. " replicas, an even number: it tolerates the loss of " .. math.max(0, (n - 1) // 2) ..
+    return "DTR has " .. n .. " replicas, an even number. It tolerates the loss of " .. math.max(0, (n - 1) // 2) ..
       (n > 0 and ", the same as with " .. n - 1 or "")
   end,
 }

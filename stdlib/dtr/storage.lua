@@ -54,8 +54,8 @@ storage.images_problem = func {
     local problem = deleted ~= "" and "The restore would delete these volumes, which can have the only copy of the images: " .. deleted or
       "The restored DTR would not use the images in the volume " .. describe(other, at)
     local keep = (count(volumes) == 1 or deleted == "") and "To keep and use this volume: " .. command .. " --input replica=" .. other .. " --input node=" .. at or
-      "Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then: " .. command .. " --input local_images=copied"
-    return problem .. ". " .. keep .. ". If the images are stored elsewhere: --input local_images=elsewhere"
+      "Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then run: " .. command .. " --input local_images=copied"
+    return problem .. ". " .. keep .. ". If the images are stored elsewhere, add --input local_images=elsewhere"
   end,
 }
 

@@ -112,7 +112,7 @@ esac
 -- Prints the PIDs of the engine whose data folder is ROOT. These are the engine processes that have files open in ROOT, and the engine processes with one of
 -- the given PIDs.
 local engine_script = [[
-[ "$(id -u)" = 0 ] || { echo "quorate needs a shell of root to see the files that an engine has open" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "quorate needs a root shell to see the files that an engine has open" >&2; exit 1; }
 root=$(cd "$1" && pwd -P) || exit 1
 shift
 for comm in $(grep -l -e '^dockerd' -e '^docker$' /proc/[0-9]*/comm 2>/dev/null); do
@@ -384,7 +384,7 @@ if [ -d "$new" ]; then
   if [ -e "$root/swarm" ]; then mv "$root/swarm" "$aside" || exit 1; fi
   mv "$new" "$root/swarm" || { [ -e "$root/swarm" ] || mv "$aside" "$root/swarm"; exit 1; }
 fi
-[ -d "$root/swarm" ] || { echo "there is no unpacked folder" >&2; exit 1; }
+[ -d "$root/swarm" ] || { echo "the folder with the extracted backup is missing" >&2; exit 1; }
 if [ -e "$aside" ]; then echo "$aside"; fi
 ]]
 
@@ -404,7 +404,7 @@ function lib.exchange(ctx, node, root)
   end
   if not done.ok then return ctx.fail(node .. ": quorate could not replace the swarm folder in " .. root .. ": " .. tostring(done.message)) end
   local aside = string.match(done.stdout, "[^\n]+") or ""
-  if aside ~= "" then ctx.log(node .. ": its old swarm folder was moved to " .. aside) end
+  if aside ~= "" then ctx.log(node .. ": quorate renamed its old swarm folder to " .. aside) end
   return aside
 end
 

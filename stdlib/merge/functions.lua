@@ -3,7 +3,7 @@
 local swarm_lib = library "swarm"
 local functions = {}
 
-local names_text = library "text".names
+local names_text, plural = library "text".names, library "text".plural
 
 -- The value of the input `keep` that selects the swarm of this leader. The value is the leader's name in the site. If the leader is not in the site, the value
 -- is the name of a manager that reports this leader.
@@ -29,12 +29,13 @@ end
 
 local function services_text(one)
   local services, why = seen(one, "services")
-  if not services then return "services not known: " .. tostring(why) end
-  if next(services) == nil then return "no services" end
-  return "services " .. table.concat(map(keys(services), function(name) return name .. " " .. services[name].running .. "/" .. services[name].desired end), ", ")
+  if not services then return "quorate could not read its services (" .. tostring(why) .. ")" end
+  if next(services) == nil then return "It has no services" end
+  local texts = map(keys(services), function(name) return name .. " (" .. services[name].running .. "/" .. services[name].desired .. " tasks)" end)
+  return plural(#texts, "It has the service ", "It has the services ") .. names_text(texts)
 end
 
--- For example: "managers node2 (leader) and node3; workers node5; services web 4/4"
+-- For example: "has the managers node2 (leader) and node3, and the worker node5. It has the service web (4/4 tasks)". The caller adds the subject.
 local function describe(s, id)
   local one, groups = lib.part(s, id), { manager = list{}, worker = list{}, absent = list{} }
   for node, n in pairs(one.nodes) do
@@ -44,11 +45,11 @@ local function describe(s, id)
     local group = groups[not here and "absent" or m and "manager" or "worker"]
     group[#group + 1] = name .. (node == id and " (leader)" or "")
   end
-  local r = list{ (#groups.manager == 1 and "manager " or "managers ") .. names_text(sorted(groups.manager)) }
-  if #groups.worker > 0 then r[#r + 1] = (#groups.worker == 1 and "worker " or "workers ") .. names_text(sorted(groups.worker)) end
-  if #groups.absent > 0 then r[#r + 1] = "not connected to it: " .. names_text(sorted(groups.absent)) end
+  local r = list{ plural(#groups.manager, "has the manager ", "has the managers ") .. names_text(sorted(groups.manager)) }
+  if #groups.worker > 0 then r[1] = r[1] .. plural(#groups.worker, ", and the worker ", ", and the workers ") .. names_text(sorted(groups.worker)) end
+  if #groups.absent > 0 then r[#r + 1] = "It has no connection to " .. names_text(sorted(groups.absent)) end
   r[#r + 1] = services_text(one)
-  return table.concat(r, "; ")
+  return table.concat(r, ". ")
 end
 
 functions.describe = func {
@@ -56,7 +57,7 @@ functions.describe = func {
   summary = "describe(swarm, name) → one line with the managers, workers, services and running tasks of the swarm that this engine is in",
   call = function(s, name)
     local id = lib.home(s, name)
-    return id and describe(s, id) or "the swarm of " .. tostring(name) .. " is not known"
+    return id and "it " .. describe(s, id) or "the swarm of " .. tostring(name) .. " is not known"
   end,
 }
 
@@ -89,7 +90,7 @@ functions.choices = func {
   call = function(s)
     return table.concat(map(lib.leaders(s), function(id)
       local name = chosen_by(s, id)
-      return "To keep the swarm of " .. name .. " (" .. describe(s, id) .. "): quorate plan swarm/merge --input keep=" .. name
+      return "The swarm of " .. name .. " " .. describe(s, id) .. ". To keep this swarm: quorate plan swarm/merge --input keep=" .. name
     end), ". ")
   end,
 }
@@ -99,8 +100,8 @@ functions.why_first = func {
   summary = "why_first(swarm) → the error message for runbooks that cannot work in a site with several swarms",
   call = function(s)
     if s.split then return swarm.problem_summary(s) end
-    return "The machines of the site are in different swarms, which " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
-      " lead. Use a site file with the machines of one swarm, or merge the swarms: quorate plan swarm/merge"
+    return "The machines of the site are in different swarms, the swarms of " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
+      ". Use a site file with the machines of one swarm, or merge the swarms: quorate plan swarm/merge"
   end,
 }
 
@@ -117,7 +118,8 @@ end
 local function unready(s, id)
   local one, name = lib.part(s, id), chosen_by(s, id)
   local held, why = seen(one.quorum, "held")
-  if not held then return "The swarm of " .. name .. " has no quorum that quorate can confirm (" .. tostring(why or one.quorum.why) .. "). First start its managers" end
+  if not held then return "quorate cannot confirm that the swarm of " .. name .. " has a quorum (" .. tostring(why or one.quorum.why) .. "). " ..
+    "First start its managers" end
   local services, unread = seen(one, "services")
   if not services then return "quorate could not read the services of the swarm of " .. name .. " (" .. tostring(unread) .. "). Try again" end
   if not swarm_lib.engine_of(s, id) then return "The site has no engine for the leader of the swarm of " .. name .. " (" .. id .. "). Add its engine to the site file" end
@@ -136,14 +138,15 @@ functions.obstacle = func {
     end
     local e = s.engines[keep]
     local home = lib.home(s, keep)
-    if not home then return "quorate does not know which swarm " .. keep .. " is in (" .. (e.answers and e.local_state or swarm_lib.no_report(e)) .. "). Name the leader of the swarm to keep" end
+    if not home then return "quorate does not know which swarm " .. keep .. " is in (" ..
+      (e.answers and "its swarm state is " .. e.local_state or "it " .. swarm_lib.no_report(e)) .. "). Name the leader of the swarm to keep" end
     if not e.control then return keep .. " is a worker. Name a manager of the swarm to keep: --input keep=" .. chosen_by(s, home) end
     for name, other in pairs(s.engines) do
       if other.answers and other.local_state ~= "inactive" and not lib.home(s, name) and not stays_broken(s, name, home) then
-        local why = other.local_state ~= "active" and "its engine is " .. other.local_state or other.control and "it is a manager without a leader" or
+        local why = other.local_state ~= "active" and "its swarm state is " .. other.local_state or other.control and "it is a manager without a leader" or
           "both swarms report it as ready, or neither does"
         return "quorate does not know which swarm " .. name .. " is in (" .. why .. "). Try again in a minute. If this does not change, and the state of " .. name ..
-          " is not needed, run docker swarm leave --force on it"
+          " is not needed, run `docker swarm leave --force` on it"
       end
     end
     local other, one = given_up(s, keep)
@@ -188,10 +191,11 @@ local function machines(s, keep, last)
     if homes[name] == leader and (e.node_id == leader) == last then
       local tasks = list{}
       for service, x in pairs(one.services) do
-        if x.spread[e.node_id] then tasks[#tasks + 1] = service .. " " .. x.spread[e.node_id] end
+        local n = x.spread[e.node_id]
+        if n then tasks[#tasks + 1] = n .. plural(n, " task of ", " tasks of ") .. service end
       end
       r[#r + 1] = swarm_lib.node_item(one, name, e.node_id, { role = e.control and "manager" or "worker",
-        tasks = #tasks > 0 and "its tasks end: " .. table.concat(tasks, ", ") or "it runs no tasks" })
+        tasks = #tasks > 0 and "This stops " .. names_text(tasks) or "The node runs no tasks" })
     end
   end
   return sorted(r, function(x) return (x.role == "worker" and "1 " or "2 ") .. x.name end)
@@ -240,7 +244,8 @@ functions.losses = func {
     local lost = #only > 0 and "You lose the services " .. table.concat(only, ", ") .. ", and the secrets, configs and networks that exist only in the other swarm" or
       (next(one.services) == nil and "The other swarm has no services" or "The services of the other swarm also exist in the swarm of " .. keep .. ", and keep the settings that they have there") ..
       ". Secrets, configs and networks that exist only in the other swarm are lost"
-    return lost .. ". To keep these objects, first run swarm/export-objects with a site file that names only " .. chosen_by(s, id) .. ", and afterwards swarm/recreate-objects"
+    return lost .. ". To keep these objects, first run swarm/export-objects with a site file that names only " .. chosen_by(s, id) ..
+      ". After the merge, run swarm/recreate-objects"
   end,
 }
 

@@ -103,7 +103,7 @@ function lib.effect_in_one(fn)
     if not with.via then return fn(state, with, before) end
     local old = (before or state).swarm
     local leader = lib.home(old, with.via)
-    if not leader then return false, with.via .. " is not known to be in a swarm" end
+    if not leader then return false, "quorate does not know which swarm " .. with.via .. " is in" end
     local s = copy(old)
     local one = { swarm = lib.view(s, leader), attested = state.attested }
     local result, why = fn(one, with)

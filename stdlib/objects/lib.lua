@@ -31,8 +31,8 @@ function objects.spokesman(ctx)
   end
   if own ~= leader and is_older(releases[own], releases[leader]) ~= false then
     return ctx.fail(via .. " runs Docker Engine " .. (releases[own] or "(unknown release)") .. ", and the leader " .. leader_name .. " runs " ..
-      (releases[leader] or "an unknown release") .. ". An older engine removes service settings that it does not know. Let quorate reach the engine of " ..
-      leader_name .. ".")
+      (releases[leader] or "an unknown release") .. ". An older engine removes service settings that it does not know. " ..
+        "Make sure that quorate can reach the engine of " .. leader_name .. ".")
   end
   return via, engine, releases[leader]
 end
@@ -106,7 +106,7 @@ function objects.update_service(ctx, name, change)
       if not lost then return ctx.fail(via .. ": service " .. name .. " was updated, but quorate could not read it afterwards: " .. why, { unknown = true }) end
       if #lost > 0 then
         return ctx.fail(via .. ": service " .. name .. " was updated, but the engine did not keep these settings: " .. table.concat(lost, ", ") ..
-          ". `docker service rollback " .. name .. "` restores the service.")
+          ". To undo the update: docker service rollback " .. name)
       end
       return via, engine, id
     end

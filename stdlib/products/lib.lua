@@ -196,7 +196,7 @@ function lib.site_arguments(with)
     if not string.find(name, "^[a-z][a-z0-9-]*$") then
       return nil, "the option '" .. string.match(name, "^[^=]*") .. "' is not accepted. Write options without --, such as { unmanaged-cni: true }"
     elseif is_table(value) and (count(value) ~= #value or any(value, is_table)) then
-      return nil, "the value of the option '" .. name .. "' is not accepted. Write a text, a number, true, or a list of texts"
+      return nil, "the value of the option '" .. name .. "' is not accepted. Write a string, a number, true, or a list of strings"
     end
   end
   local argv = lib.add_options(list{}, with.options)

@@ -136,7 +136,7 @@ local available = {
   next = function(nodes)
     local down = map(filter(nodes, function(n) return n.Status.State ~= "ready" end), "name")
     if #down == #nodes then return "Start " .. names_text(down) end
-    return "Let a node take tasks again: docker node update --availability active " .. node_name(nodes)
+    return "Make a node active again: docker node update --availability active " .. node_name(nodes)
   end,
 }
 
@@ -266,7 +266,7 @@ local function failure(tasks, task, service, where)
              next = "To see which container uses it, run on " .. where .. ": docker ps --filter publish=" .. port }
   end
   if err == "" then return nil end
-  return { kind = "failure", what = "the last task on " .. where .. " failed: " .. err, next = "Look at its log: docker service logs " .. service }
+  return { kind = "failure", what = "the last task on " .. where .. " failed: " .. err, next = "Read the log of the service: docker service logs " .. service }
 end
 
 -- Why the slot of a service has no running task, or nil if the task is about to start. `tasks`: the tasks of the slot, the newest one first
@@ -314,8 +314,9 @@ local function idle_slots(view, service)
 end
 
 local updates = {
-  paused = function(name) return "its update is paused", "Continue it (docker service update " .. name .. "), or undo it: docker service rollback " .. name end,
-  rollback_paused = function(name) return "the rollback of its update is paused", "Continue it: docker service update " .. name end,
+  paused = function(name) return "its update is paused", "Continue the update (docker service update " .. name .. "), " ..
+    "or undo it: docker service rollback " .. name end,
+  rollback_paused = function(name) return "the rollback of its update is paused", "Continue the rollback: docker service update " .. name end,
   updating = function(name) return "its update has not ended", see_tasks(name) end,
   rollback_completed = function(name) return "its update failed and was rolled back", see_tasks(name) end,
 }

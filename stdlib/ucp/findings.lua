@@ -38,7 +38,7 @@ findings.unhealthy = finding {
     local u, names, evidence, off = state.ucp, list{}, list{}, list{}
     for name, m in pairs(has_quorum(u) and u.managers or {}) do
       if m.ping ~= "healthy" then
-        names[#names + 1], evidence[#evidence + 1] = name, name .. ": " .. (m.why or "GET /_ping is " .. m.ping)
+        names[#names + 1], evidence[#evidence + 1] = name, m.why and name .. ": " .. m.why or lib.describe_ping(name, m)
         if not m.answers then off[#off + 1] = name end
       end
     end

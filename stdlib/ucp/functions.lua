@@ -233,21 +233,21 @@ local function state_of(u, m)
 end
 
 functions.picture = func {
-  summary = "picture(ucp) → one line, such as \"UCP 3.2.5: node1; no answer: node2, node3. ucp-kv on 1 of 3 managers, 2 needed: NO QUORUM\"",
+  summary = "picture(ucp) → one line, such as \"UCP 3.2.5: node1. No answer: node2, node3. ucp-kv on 1 of 3 managers, 2 needed: NO QUORUM\"",
   call = function(u)
     local members = list{}
     for node, m in pairs(u.managers) do members[#members + 1] = { name = node, state = state_of(u, m) } end
     local names = #members > 0 and text.members(members) or "no manager"
     local installed, why = seen(u, "installed")
-    if installed == nil then return "not known whether UCP is installed: " .. tostring(why) end
+    if installed == nil then return "it is not known whether UCP is installed: " .. tostring(why) end
     if not installed then
       local left = ucp.leftovers(u)
-      return "no UCP: " .. names .. (left ~= "" and "; parts of UCP are left on " .. left or "")
+      return "no UCP: " .. names .. (left ~= "" and ". Parts of UCP are left on " .. left or "")
     end
     local q, a = u.quorum, u.auth
     local line = "UCP " .. tostring(u.version or "of unknown version") .. ": " .. names .. ". ucp-kv on " .. q.answering .. " of " .. q.voters ..
       (q.voters == 1 and " manager, " or " managers, ") .. q.needed .. " needed: " .. (q.held and "quorum" or "NO QUORUM")
-    if a.held ~= q.held then line = line .. "; ucp-auth-store on " .. a.answering .. " of " .. a.voters .. ": " .. (a.held and "quorum" or "NO QUORUM") end
+    if a.held ~= q.held then line = line .. ". ucp-auth-store on " .. a.answering .. " of " .. a.voters .. ": " .. (a.held and "quorum" or "NO QUORUM") end
     return line
   end,
 }
@@ -298,7 +298,8 @@ functions.version_of = func {
 }
 
 functions.way_to_rejoin = func {
-  summary = "way_to_rejoin(swarm, node) → how the node can become a manager again: \"promote\", \"join\" or \"no\"; \"is\" if it is a manager",
+  summary = "way_to_rejoin(swarm, node) → how the node can become a manager again: \"promote\", \"join\" or \"no\". " ..
+    "The result is \"is\" if the node is a manager already",
   call = function(s, node)
     local e = s.engines[node]
     if not e or not e.answers then return "no" end

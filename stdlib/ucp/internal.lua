@@ -15,11 +15,11 @@ internal.instance_id = func {
     local info = ctx.docker(node):get("/info", { timeout = 30 })
     id = info.ok and info.body.Swarm and info.body.Swarm.Cluster and info.body.Swarm.Cluster.ID or ""
     if id ~= "" then
-      ctx.log(node .. ": " .. image .. " id did not print UCP's ID (" .. tostring(r.message or r.fatal or "no ID in its output") ..
-        "); using the swarm's cluster ID " .. id)
+      ctx.log(node .. ": `" .. image .. " id` did not print UCP's ID (" .. tostring(r.message or r.fatal or "no ID in its output") ..
+        "). quorate uses the swarm's cluster ID " .. id)
       return id
     end
-    return ctx.fail(node .. ": UCP's ID is not known. " .. image .. " id did not print it (" .. tostring(r.message or r.fatal or "no ID in its output") ..
+    return ctx.fail(node .. ": UCP's ID is not known. `" .. image .. " id` did not print it (" .. tostring(r.message or r.fatal or "no ID in its output") ..
       "), and the engine reports no cluster ID" .. (info.ok and "" or " (GET /info: " .. tostring(info.message) .. ")") .. ". Set the input 'id'.")
   end,
 }
@@ -67,7 +67,7 @@ local function make_room(ctx, u)
       ctx.log(node .. ": removing the container ucp that the run " .. labels["com.quorate.run"] .. " left behind (" .. state .. ")")
       local gone = d:delete("/containers/" .. c.Id .. "?v=1", { timeout = 60 })
       if not gone.ok and gone.status ~= 404 then
-        return ctx.fail(node .. ": the container ucp of an earlier run cannot be removed: " ..
+        return ctx.fail(node .. ": quorate could not remove the container ucp of an earlier run: " ..
           tostring(gone.message))
       end
     end
@@ -87,7 +87,7 @@ local function await(ctx, spec, what)
     if why and why ~= missing then ctx.progress(why) end
     missing = why or missing
     if ctx.now() >= deadline then
-      return ctx.fail(what .. " succeeded, but after " .. within .. " s " .. (missing or "UCP does not show the result") ..
+      return ctx.fail(what .. " succeeded, but after " .. within .. " s " .. (missing or "quorate cannot confirm the result in UCP") ..
         (spec.advice and ". " .. spec.advice or ""), { unknown = true })
     end
     ctx.sleep(every)
@@ -106,7 +106,7 @@ internal.run_tool = func {
     for _, word in ipairs(more) do argv[#argv + 1] = word end
     local binds = list{ socket }
     for _, bind in ipairs(spec.binds or list{}) do binds[#binds + 1] = bind end
-    ctx.log(what .. (#argv > 1 and ": " .. table.concat(argv, " ") or ""))
+    ctx.log(spec.node .. ": running " .. spec.image .. " " .. table.concat(argv, " "))
     local r = docker.run(products.unconfined(ctx, spec.node), spec.node, { name = "ucp", image = spec.image, argv = argv, binds = binds, stdin = spec.stdin,
       stdout = spec.stdout, quiet_log = spec.quiet or nil, timeout = spec.timeout or default_timeout })
     if not r.ok then

@@ -122,6 +122,13 @@ function lib.majority(managers, key)
   return { held = voters > 0 and answering >= needed, voters = voters, needed = needed, answering = answering }
 end
 
+local ping_results = { healthy = "is healthy", unhealthy = "reports a fault", silent = "got no answer", unknown = "has no known result" }
+
+function lib.describe_ping(node, m)
+  local result = string.match(m.why or "", "^GET /_ping (.+)$")
+  return "GET /_ping of " .. node .. " " .. (result or (ping_results[m.ping] or ping_results.unknown) .. (m.why and " (" .. m.why .. ")" or ""))
+end
+
 -- Whether UCP is installed, both databases have their quorum, and every manager is healthy. → true, or false and the reason
 function lib.well(u)
   local installed, why = seen(u, "installed")
@@ -130,7 +137,7 @@ function lib.well(u)
   if not u.quorum.held then return false, "ucp-kv has no quorum (" .. tostring(u.quorum.why) .. ")" end
   if not u.auth.held then return false, "ucp-auth-store has no quorum (" .. tostring(u.auth.why) .. ")" end
   for node, m in pairs(u.managers) do
-    if m.ping ~= "healthy" then return false, "GET /_ping of " .. node .. " is " .. m.ping .. (m.why and " (" .. m.why .. ")" or "") end
+    if m.ping ~= "healthy" then return false, lib.describe_ping(node, m) end
   end
   return true
 end
@@ -138,7 +145,7 @@ end
 -- What to do if UCP is not healthy. quorate advises a restore only if it has confirmed that UCP is not installed, or that UCP has lost its quorum.
 function lib.advice(u)
   if seen(u, "installed") == false then return "To restore a backup: quorate run ucp/restore-from-backup --input file=BACKUP" end
-  if not lib.installed(u) then return "Until this is known, do not change UCP" end
+  if not lib.installed(u) then return "Do not change UCP until you know whether it is installed" end
   if not (u.quorum.held and u.auth.held) then
     return "If managers are off, start them. If UCP still has no quorum, restore a backup (quorate run ucp/restore-from-backup --input file=BACKUP). " ..
       "If you have no backup: quorate run ucp/recover-without-backup --input file=FILE"
@@ -204,7 +211,7 @@ function lib.future_id(what) return "new-" .. tostring(what) end
 function lib.recount(u, why)
   for field, key in pairs{ quorum = "kv", auth = "auth" } do
     local q = lib.majority(u.managers, key)
-    q.why = why or "predicted: " .. q.answering .. " of " .. q.voters .. " run"
+    q.why = why or "predicted: " .. q.answering .. " of " .. q.voters .. " managers run it"
     u[field] = q
   end
   for _, m in pairs(u.managers) do

@@ -56,7 +56,7 @@ local function manager(seen, name)
   if p then
     m.ping = p.status == 200 and "healthy" or p.status and "unhealthy" or "silent"
     m.cert_expires = p.cert_expires
-    if m.ping ~= "healthy" then m.why = "GET /_ping: " .. p.why end
+    if m.ping ~= "healthy" then m.why = (p.status and "GET /_ping answered " or "GET /_ping got ") .. p.why end
   end
   if not m.answers then m.why = e and tostring(e.why) or "this manager is not in the site, so quorate did not ask it" end
   if m.ping == "unknown" and m.kv == "absent" then m.ping = "silent" end
@@ -67,9 +67,9 @@ local function majority(managers, key, what, proved, refuted)
   local q = lib.majority(managers, key)
   q.why = what .. " runs on " .. q.answering .. " of " .. q.voters .. (q.voters == 1 and " manager" or " managers")
   if proved then
-    q.held, q.why = true, q.why .. "; " .. proved
+    q.held, q.why = true, q.why .. ", and " .. proved
   elseif refuted and q.voters > 0 then
-    q.held, q.why = false, q.why .. "; " .. refuted
+    q.held, q.why = false, q.why .. ", and " .. refuted
   end
   return q
 end
@@ -101,10 +101,10 @@ local function is_installed(seen, managers, services)
   end
   if not seen.told and proxy then return true, proxy end
   if service then
-    return nil, "the swarm has " .. service .. ", but no manager that answers has a part of UCP. UCP may be starting, or be uninstalled only in part", "parts"
+    return nil, "the swarm has " .. service .. ", but no manager that answers has a part of UCP. UCP may be starting, or may be partly uninstalled", "parts"
   end
   if part then
-    return nil, at .. " has " .. part .. ", but " .. missing .. ", and no manager of UCP is healthy. UCP may be uninstalled only in part, or its " ..
+    return nil, at .. " has " .. part .. ", but " .. missing .. ", and no manager of UCP is healthy. UCP may be partly uninstalled, or its " ..
       "service may have been deleted", "parts"
   end
   if seen.other then
@@ -112,13 +112,13 @@ local function is_installed(seen, managers, services)
       "change it", "product"
   end
   if seen.url_healthy then
-    return nil, tostring(seen.url) .. " answers like UCP, but no machine of the site has a part of a manager of UCP. Check whether `ucp.url` and the nodes " ..
-      "of the site belong to the same cluster", "url"
+    return nil, tostring(seen.url) .. " answers like UCP, but no machine of the site has containers or volumes of a UCP manager. " ..
+      "Check whether `ucp.url` and the nodes of the site belong to the same cluster", "url"
   end
   if not seen.told and #silent > 0 then
-    return nil, missing .. ", and these machines do not answer and could have UCP: " .. table.concat(silent, ", "), "silence"
+    return nil, missing .. ". These machines do not answer and could have UCP: " .. table.concat(silent, ", "), "silence"
   end
-  return false, missing .. ", and no machine that answers has a part of a manager of UCP"
+  return false, missing .. ", and no machine that answers has containers or volumes of a UCP manager"
 end
 
 local function labelled(seen, services, label)

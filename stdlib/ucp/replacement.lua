@@ -57,11 +57,11 @@ replacement.other_managers_problem = func {
 -- Why this manager cannot be replaced, and what to do; nil if it can be replaced.
 local function manager_obstacle(u, s, name)
   local m, id = swarm_manager(s, name)
-  if not m then return name .. " is not a manager of the swarm. quorate diagnose lists the managers" end
+  if not m then return name .. " is not a manager of the swarm. To list the managers: quorate diagnose" end
   local e, availability, is_broken = s.engines[name], (s.nodes[id] or {}).availability or "active", contains(swarm.broken_managers(s), name)
   if not e then return "The site does not contain " .. name .. ", so quorate cannot join this node to the swarm again. Add the node to the site" end
   if e.local_state == "locked" then return name .. " is locked. Unlock it instead: quorate run swarm/unlock" end
-  if not is_broken and is_healthy(u.managers[name]) then return "UCP is healthy on " .. name .. ", so this manager is not replaced" end
+  if not is_broken and is_healthy(u.managers[name]) then return "UCP is healthy on " .. name .. ", so quorate does not replace this manager" end
   if not is_broken and not e.answers then
     return name .. " may still run, but quorate cannot use its engine (" .. tostring(e.why) .. "). Repair the connection to this engine"
   end
@@ -96,7 +96,7 @@ replacement.obstacle_to_replacing = func {
     end
     local problem = ucp.other_managers_problem(u, s, names)
     if problem ~= "" then
-      return "No manager is replaced, because " .. problem .. ". Check the managers, and the network between them and this machine. To name the faulty " ..
+      return "quorate replaces no manager, because " .. problem .. ". Check the managers, and the network between them and this machine. To name the faulty " ..
         "managers yourself: quorate run ucp/replace-manager --input managers=NODE"
     end
     return #names == 0 and "UCP is healthy on every manager, so there is nothing to replace" or ""

@@ -76,7 +76,7 @@ rules.second_swarm = rule {
     for node in pairs(state.ucp.managers) do
       local e = before.swarm.engines[node]
       if e and e.answers and e.local_state == "inactive" then
-        return "UCP is restored on " .. node .. ", which creates a second swarm beside this one: " .. swarm.picture(before.swarm)
+        return "UCP is restored on " .. node .. ", which creates a second swarm. The existing swarm is: " .. swarm.picture(before.swarm)
       end
     end
     return nil

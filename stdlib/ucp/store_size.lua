@@ -40,8 +40,9 @@ store.store_too_large = finding {
     if not size then return nil, why and list{ "the size of ucp-kv: " .. why } end
     local quota = size.quota or 2 << 30
     if size.bytes <= quota * 0.8 then return nil end
-    return list{ { what = "The database ucp-kv on " .. size.node .. " has " .. (size.bytes >> 20) .. " MiB",
-                   evidence = list{ "etcd refuses changes above its quota, which is " .. (quota >> 20) .. " MiB" .. (size.quota and "" or " by default") },
+    return list{ { what = "The database ucp-kv on " .. size.node .. " uses " .. (size.bytes >> 20) .. " MiB",
+                   evidence = list{ "etcd refuses changes if the database exceeds its quota, " ..
+                     "which is " .. (quota >> 20) .. " MiB" .. (size.quota and "" or " by default") },
                    advice = "Compact and defragment the database, or raise its quota" } }
   end,
 }

@@ -7,7 +7,7 @@ return action {
   inputs   = { node = { type = "node", required = true, description = "node that has the container" },
                container = { type = "string", required = true, description = "name or ID of the container" },
                force = { type = "boolean", default = false, description = "remove the container even if it runs" } },
-  outputs  = { removed = { type = "boolean", description = "true: the container was removed; false: it did not exist" } },
+  outputs  = { removed = { type = "boolean", description = "true if the step removed the container, false if the container did not exist" } },
   on_unknown = "again",
 
   run = function(ctx, with)

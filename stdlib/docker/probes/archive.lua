@@ -20,8 +20,8 @@ return probe {
   summary = "Kind, age and origin of a backup file, and whether it can be read to its end",
   inputs = { file = { type = "path", required = true, description = "backup file on this machine" } },
   schema = { type = "map", keys = {
-    file = text("path of the file"), found = flag("quorate found the file; otherwise, `why` has the reason"),
-    readable = flag("the file can be read to its end; if it is encrypted, only its beginning is checked"),
+    file = text("path of the file"), found = flag("quorate found the file. If not, `why` has the reason"),
+    readable = flag("quorate can read the file to its end. If the file is encrypted, quorate checks only its beginning"),
     why = { type = "string", description = "why the file cannot be used, or a description of the file", evidence = true },
     kind = { type = "string", enum = { "swarm", "ucp", "dtr", "unknown" }, description = "kind of backup" },
     format = text("tar, tar.gz, zip, openpgp or unknown"), encrypted = flag("the file is an OpenPGP message"),
@@ -31,7 +31,8 @@ return probe {
     http_port = { type = "integer", description = "published HTTP port of this replica" },
     https_port = { type = "integer", description = "published HTTPS port of this replica" },
     unlock_key = flag("the swarm was autolocked, so a restore also needs the unlock key"),
-    age = { type = "number", unit = "s", description = "time since the backup was made; without a manifest, since the file was changed", evidence = true },
+    age = { type = "number", unit = "s", description = "age of the backup. Without a manifest, " ..
+      "this is the time since the last change of the file", evidence = true },
     bytes = { type = "integer", description = "size of the file" }, entries = { type = "integer", description = "number of entries in the archive" },
     manifest = flag("the file has a matching manifest beside it") } },
   run = function(ctx, with)

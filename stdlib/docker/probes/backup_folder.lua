@@ -62,7 +62,7 @@ return probe {
     doubts = { type = "list", of = text("reason"), description = "why the folder could have more backups" },
     files = { type = "list", description = "the files that were read, and the newest older backup of each kind; the newest file is first", of = { type = "map", keys = {
       file = text("path"), kind = text("swarm, ucp or dtr, if it is known"), cluster_id = text("ID of the swarm, from the manifest"),
-      made = { type = "integer", description = "when the backup was made, in ms since 1970; without a manifest, when the file was changed" },
+      made = { type = "integer", description = "time of the backup, in ms since 1970. Without a manifest, this is the time of the last change of the file" },
       readable = { type = "boolean", description = "the file was read to its end" }, problem = text("why the file cannot be used") } } } } },
   run = function(ctx, with)
     local r, files, settled, reads = { folder = with.folder, days = with.days, files = list{}, doubts = list{} }, list{}, {}, 0

@@ -14,9 +14,10 @@ end
 return probe {
   summary = "The images of each engine",
   schema = { type = "map", keys = {
-    nodes = { type = "map", description = "by name in the site", of = { type = "map", keys = {
+    nodes = { type = "map", description = "the nodes, by their names in the site", of = { type = "map", keys = {
       answers = flag("the engine of the node listed its images"), why = { type = "string", description = "why the engine did not list them", evidence = true },
-      images = { type = "map", of = flag("true"), description = "names as NAME:TAG and NAME@DIGEST; absent if the engine did not list them" } } } } } },
+      images = { type = "map", of = flag("true"), description = "names as NAME:TAG and NAME@DIGEST. " ..
+        "The key is absent if the engine did not list its images" } } } } } },
   run = function(ctx)
     local asked = {}
     for node in pairs(ctx.nodes) do

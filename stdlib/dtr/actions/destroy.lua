@@ -24,10 +24,11 @@ local function destroy_except_images(ctx, d, id, node)
 end
 
 return action {
-  summary  = "Delete a replica's containers and volumes; the other replicas still count it as a member",
+  summary  = "Delete a replica's containers and volumes. The other replicas still count it as a member",
   describe = "destroy the DTR replica ${replica}",
   inputs   = { replica = { type = "string", required = true, description = "ID of the replica" },
-               keep_images = { type = "boolean", default = false, description = "keep the volume dtr-registry-ID; DTR's tool is not used" },
+               keep_images = { type = "boolean", default = false, description = "keep the volume dtr-registry-ID. " ..
+                 "quorate then deletes the replica without DTR's tool" },
                image = { type = "image", description = "DTR's tool, such as docker/dtr:2.6.4; default: the image of the running version" },
                options = { type = "map", description = "more options of the tool, such as { debug: true }" },
                args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
@@ -92,8 +93,8 @@ return action {
     if with.keep_images then return destroy_except_images(ctx, d, id, left or r.node) end
     dtr.run_tool(ctx, { command = "destroy", via = id, on = with.on or left, image = with.image, with = with, seen = d,
       argv = list{ "--replica-id", id }, within = 120,
-      advice = "To see what is left, run `docker ps -a` and `docker volume ls`" .. lib.where(r and r.node or left) .. ", and look for names that end in -" ..
-        id .. ".",
+      advice = "To list the remaining parts, run `docker ps -a` and `docker volume ls`" .. lib.where(r and r.node or left) ..
+        ", and look for names that end in -" .. id .. ".",
       holds = function(now)
         local still, at = now.replicas[id], now.leftovers and now.leftovers[id]
         if not at and (not still or not still.answers and still.volumes == "absent") then return true end

@@ -97,7 +97,7 @@ return action {
     end
     local argv = lib.options(list{ "--existing-replica-id", id, "--yes" }, { ["overlay-subnet"] = with.overlay_subnet, prune = with.prune == true })
     dtr.run_tool(ctx, { command = "emergency-repair", via = id, on = with.on, image = with.image, with = with, seen = d, argv = argv,
-      advice = "When the tool has certainly ended, try another replica. If no replica can be repaired, restore a backup: quorate run " ..
+      advice = "Make sure that the tool has ended, and then try another replica. If no replica can be repaired, restore a backup: quorate run " ..
         "dtr/restore-from-backup --input file=BACKUP",
       holds = function(now)
         local here = now.replicas[id]

@@ -93,8 +93,8 @@ return action {
     end
     local volumes = with.protect_images and dtr.image_volumes(d, map(ids, function(id) return { id = id } end)) or ""
     if volumes ~= "" then
-      return ctx.fail("no replica was removed, because these volumes can have the only copy of images: " .. volumes .. ". For the next steps: quorate plan " ..
-        "dtr/repair-replicas")
+      return ctx.fail("quorate removed no replica, because these volumes can have the only copy of images: " .. volumes ..
+        ". To see the next steps: quorate plan dtr/repair-replicas")
     end
     dtr.run_tool(ctx, { command = "remove", via = with.existing_replica, on = with.on, image = with.image, with = with, seen = d, within = 120,
       argv = list{ "--existing-replica-id", with.existing_replica, "--replica-ids", table.concat(ids, ",") },

@@ -44,7 +44,7 @@ local function version_of(ctx, file)
   local archive = ctx.archive(file)
   if not archive.ok then return ctx.fail(file .. ": " .. tostring(archive.message)) end
   return products.release(docker.dtr_version(archive)) or
-    ctx.fail(file .. " is not a backup of DTR: it begins with " .. tostring(archive.first) .. ", not with dtr-backup-vVERSION/")
+    ctx.fail(file .. " is not a backup of DTR: its first entry is " .. tostring(archive.first) .. ", not dtr-backup-vVERSION/")
 end
 
 -- The replica on the node. Volumes without containers belong to an old replica.
@@ -113,12 +113,12 @@ return action {
     local d, version = dtr.observe(ctx), version_of(ctx, with.file)
     if d.doubt == "product" then return ctx.fail(lib.missing(d)) end
     if with.version and products.release(with.version) ~= version then
-      return ctx.fail(with.file .. ": it is a backup of DTR " .. version .. ", but the input 'version' is " .. with.version .. ". They must be equal")
+      return ctx.fail(with.file .. " is a backup of DTR " .. version .. ", but the input 'version' is " .. with.version .. ". Set this input to " .. version)
     end
     local image = with.image or products.image(products.dtr, version)
     local tag = string.match(image, ":([^/:@]+)$")
     if tag and tag ~= version and string.find(tag, "^%d+%.%d+%.%d+$") then
-      return ctx.fail(with.file .. ": it is a backup of DTR " .. version .. ", but the image is " .. image .. ". They must have the same version")
+      return ctx.fail(with.file .. " is a backup of DTR " .. version .. ", but the image is " .. image .. ". Use the image of DTR " .. version)
     end
     if dtr.storage_change_drops_tags(version, with.storage) then
       return ctx.fail(with.file .. ": DTR " .. version .. " drops all tags when it is restored with --nfs-storage-url. Create a volume for that NFS folder " ..
@@ -130,7 +130,7 @@ return action {
     end
     for _, x in ipairs(dtr.leftovers(d)) do
       if not d.replicas[x.id] or d.replicas[x.id].containers == 0 then
-        ctx.log("volumes of the old replica " .. x.id .. " are left" .. lib.where(x.node) .. "; nothing uses them")
+        ctx.log("volumes of the old replica " .. x.id .. " are left" .. lib.where(x.node) .. ", but nothing uses them")
       end
     end
     if #there > 0 then

@@ -17,7 +17,7 @@ local replica = { type = "map", keys = {
   stopped = flag("the replica's database does not run, so the replica does not count for the quorum"),
   containers = evidence(number("number of the replica's containers, running or not; 0 if the replica has only volumes")),
   health = words({ "healthy", "unhealthy", "unknown" }, "health according to GET /_ping and cluster_status"),
-  members = { type = "list", of = text("replica ID"), description = "the replica's list of members; empty if the replica itself is not a member" },
+  members = { type = "list", of = text("replica ID"), description = "the replica's list of members, which is empty if the replica itself is not a member" },
   needed = moving(number("size of the majority during a change of the members; absent if a majority of `members` is needed")),
   side = text("the replica's side of a network cut, if it is known"),
   volumes = words({ "present", "absent", "corrupt", "unknown" }, "state of the replica's volumes"),

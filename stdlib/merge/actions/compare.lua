@@ -12,7 +12,7 @@ return action {
 
   effect = function(state, with)
     local a, b = lib.home(state.swarm, with.keep), lib.home(state.swarm, with.other)
-    if not a or not b or a == b then return false, with.keep .. " and " .. with.other .. " are not known to be in different swarms" end
+    if not a or not b or a == b then return false, "quorate cannot confirm that " .. with.keep .. " and " .. with.other .. " are in different swarms" end
   end,
 
   run = function(ctx, with)

@@ -107,12 +107,12 @@ return action {
     if u.doubt == "parts" or u.doubt == "product" then return ctx.fail("it is not known whether UCP is installed: " .. tostring(u.why)) end
     local archive = ctx.archive(with.file)
     if archive.format == "openpgp" then
-      return ctx.fail(with.file .. ": it is encrypted. quorate gives UCP's tool no passphrase, because every user of " .. node ..
+      return ctx.fail(with.file .. " is encrypted. quorate gives UCP's tool no passphrase, because every user of " .. node ..
         " could read it. Decrypt the file here: gpg --decrypt " .. with.file .. " > FILE")
     end
     if not archive.ok then return ctx.fail(with.file .. ": " .. tostring(archive.message)) end
     if lib.restorable(with.version, lib.image_version(with.image)) == false then
-      return ctx.fail(with.file .. ": it is a backup of UCP " .. with.version .. ", but " .. with.image .. " has another major or minor version, or an " ..
+      return ctx.fail(with.file .. " is a backup of UCP " .. with.version .. ", but " .. with.image .. " has another major or minor version, or an " ..
         "earlier patch version. Use the image of UCP " .. with.version)
     end
     local info = ctx.docker(node):get("/info", { timeout = 30 })
@@ -124,7 +124,7 @@ return action {
       argv = list{ "--host-address", address }
     elseif not swarm.ControlAvailable or (swarm.Error or "") ~= "" then
       return ctx.fail(node .. ": in a swarm, UCP can only be restored on a manager, and the swarm must have its quorum" ..
-        ((swarm.Error or "") ~= "" and ": " .. swarm.Error or ""))
+        ((swarm.Error or "") ~= "" and ". The engine reports: " .. swarm.Error or ""))
     end
     local _, now = ucp.run_tool(ctx, { command = "restore", node = node, image = with.image, argv = argv, with = with, seen = u, stdin = with.file,
       timeout = 4 * 3600, within = 900,
@@ -132,7 +132,7 @@ return action {
       holds = function(state)
         if not lib.installed(state) then return false, "UCP is not installed: " .. tostring(state.why) end
         local m = state.managers[node]
-        return m ~= nil and m.ping == "healthy", node .. ": " .. (m and (m.why or "its /_ping is " .. m.ping) or "it is not a manager of UCP")
+        return m ~= nil and m.ping == "healthy", m and lib.describe_ping(node, m) or node .. " is not a manager of UCP"
       end })
     local after = ctx.docker(node):get("/info", { timeout = 30 })
     local found = after.ok and after.body.Swarm or {}

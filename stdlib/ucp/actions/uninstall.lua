@@ -72,7 +72,7 @@ return action {
     local u, node = ucp.observe(ctx), with.node
     local nodes = ctx.docker(node):get("/nodes", { timeout = 30 })
     if not nodes.ok then
-      return ctx.fail(node .. ": GET /nodes answered " .. tostring(nodes.status or "nothing") .. ": " .. tostring(nodes.message) ..
+      return ctx.fail(node .. ": GET /nodes " .. (nodes.status and "answered " .. nodes.status or "got no answer") .. ": " .. tostring(nodes.message) ..
         ". A service of the swarm uninstalls UCP, so the swarm needs its quorum.")
     end
     local members, not_ready = {}, list{}
@@ -83,7 +83,7 @@ return action {
     end
     if with.only_ready and #not_ready > 0 then
       return ctx.fail("uninstalling UCP waits for every node of the swarm, but these nodes are not ready: " .. table.concat(not_ready, ", ") ..
-        ". Start their engines, or remove these nodes from the swarm (docker node rm NODE; for a manager, first docker node demote NODE).")
+        ". Start their engines, or remove these nodes from the swarm (docker node rm NODE). Demote a manager before you remove it (docker node demote NODE).")
     end
     local id = with.id or ucp.instance_id(ctx, node, with.image, u)
     local asks = {}
@@ -92,12 +92,12 @@ return action {
     local bind = products.value(products.ucp.uninstall_binds, lib.image_version(with.image) or u.version)
     ucp.run_tool(ctx, { command = "uninstall-ucp", node = node, image = with.image, argv = list{ "--id", id }, with = with, timeout = 1800,
       binds = bind and list{ bind } or nil,
-      advice = "To see what is left on a node: docker ps -a --filter name=ucp-; docker volume ls --filter name=ucp-. " ..
+      advice = "To list the remaining parts on a node, run `docker ps -a --filter name=ucp-` and `docker volume ls --filter name=ucp-`. " ..
         "Try again when every node of the swarm is ready.",
       holds = function(now)
         if lib.installed(now) or now.agents then return false, "UCP is still installed: " .. tostring(now.why) end
         for name, n in pairs(lib.left(now)) do
-          if reach[name] then return false, "containers or volumes of UCP are left on " .. name .. " (" .. n .. ")" end
+          if reach[name] then return false, "containers or volumes of UCP are left on " .. name .. " (" .. n .. " in total)" end
         end
         return true
       end })
