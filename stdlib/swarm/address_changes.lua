@@ -44,7 +44,7 @@ local function commands(managers, substitute, verb, prefix)
     r[#r + 1] = "on " .. x.name .. ", run: ip address " .. verb .. " " .. x.old .. "/" .. length .. interface_of(x)
   end
   if substitute then r[#r + 1] = "on " .. substitute.name .. ", run: ip route " .. verb .. " " .. managers[1].old .. interface_of(substitute) end
-  return table.concat(r, "; ")
+  return table.concat(r, ". Then ")
 end
 
 -- The names of the machines that must reach the managers, but cannot.
@@ -66,7 +66,7 @@ local function find_obstacle(s, managers, addresses, substitute)
     if not address.host(new) then return "Other machines cannot use the new address of " .. name .. ": " .. tostring(new) end
   end
   if #managers == 0 then
-    return "All managers that answer are already advertised at their new addresses. The new addresses come from the site file. If they are wrong there, " ..
+    return "The swarm already advertises the new addresses of all managers that answer. The new addresses come from the site file. If they are wrong there, " ..
       "correct the file, or run: quorate run swarm/change-address --input addresses='{ NODE: ADDRESS }'"
   end
   for id, m in pairs(s.managers) do
@@ -90,7 +90,7 @@ local function find_obstacle(s, managers, addresses, substitute)
 end
 
 return func {
-  summary = "address_changes(swarm[, addresses[, prefix]]) → {nodes, obstacle, add, remove, cut_off, substitute}. nodes: the nodes that join again as managers, as a list of {name, node_id, labels, availability, old, address}. add, remove: the commands for the old addresses. cut_off: names of machines that do not reach the managers. addresses: the new addresses by name; default: those in the site",
+  summary = "address_changes(swarm[, addresses[, prefix]]) → {nodes, obstacle, add, remove, cut_off, substitute}. nodes: the nodes that join again as managers, as a list of {name, node_id, labels, availability, old, address}. add, remove: the commands for the old addresses. cut_off: names of machines that do not reach the managers. addresses: the new addresses by name. The default is the addresses in the site",
   call = function(s, addresses, prefix)
     addresses = addresses or {}
     local managers = find_managers(s, addresses)

@@ -7,9 +7,9 @@ local capabilities = {}
 local function without_leader(s)
   local r = list{}
   for name, e in pairs(s.engines) do
-    if e.answers and e.local_state == "error" then r[#r + 1] = name .. " has an error: " .. lib.own_words(tostring(e.error)) end
+    if e.answers and e.local_state == "error" then r[#r + 1] = name .. " has an error (" .. lib.own_words(tostring(e.error)) .. ")" end
   end
-  return #r > 0 and table.concat(r, "; ") or "the state of the nodes is not known, because quorate found no leader"
+  return #r > 0 and lib.sentences(r) or "the state of the nodes is not known, because quorate found no leader"
 end
 
 -- The problem of a node that is down. The result is nil if swarm.problem_summary reports this node already. This happens in two cases. The node's engine
@@ -19,10 +19,10 @@ local function down(s, id, n)
   local m = s.managers[id]
   if e.answers and (e.node_id ~= id or e.control and m and m.reachability == "unreachable") then return nil end
   local text = lib.label(n, id) .. " is " .. n.state .. (n.message and " (" .. n.message .. ")" or "")
-  if e.refuses then return text .. " according to the leader, but its engine runs (" .. tostring(e.why) .. "); repair the network between them" end
-  if not e.answers then return text .. "; start its engine, or " .. (n.in_raft and "demote it and " or "") .. "remove its record" end
-  if id == s.leader then return text .. " according to its own record, although it is the leader; see the log of its engine" end
-  return text .. " according to the leader, but its engine answers quorate; repair the network between them"
+  if e.refuses then return text .. " according to the leader, but its engine runs (" .. tostring(e.why) .. "). Repair the network between them" end
+  if not e.answers then return text .. ". Start its engine, or " .. (n.in_raft and "demote it and " or "") .. "remove its record" end
+  if id == s.leader then return text .. " according to its own record, although it is the leader. See the log of its engine" end
+  return text .. " according to the leader, but its engine answers quorate. Repair the network between them"
 end
 
 -- Describes the problem if the swarm advertises a manager at a wrong address; otherwise nil. No machine can join through a manager with a wrong address. For
@@ -52,7 +52,7 @@ capabilities.healthy = capability {
     -- If quorate could not read the services, it reports only the problems of the nodes. If the nodes have no problems in this case, the result is not known.
     local short = (#r == 0 or seen(s, "services")) and swarm.underreplicated_services(s) or list{}
     if #short > 0 then r[#r + 1] = "services lack tasks: " .. table.concat(short, ", ") end
-    return #r == 0, table.concat(r, "; ")
+    return #r == 0, lib.sentences(r)
   end,
 }
 

@@ -22,7 +22,7 @@ certificates.expired_nodes = func {
 local most_apart = 60 * 60 * 1000
 
 certificates.obstacle_to_renewal = func {
-  summary = "obstacle_to_renewal(swarm, expired, rotate) → why the certificates cannot be renewed now, and what to do; \"\" if they can. expired: names of the nodes that join again; rotate: whether the CA is rotated",
+  summary = "obstacle_to_renewal(swarm, expired, rotate) → why the certificates cannot be renewed now, and what to do. The result is \"\" if they can be renewed. `expired` lists the nodes that join again. `rotate` says whether quorate rotates the CA",
   call = function(s, expired, rotate)
     for name, e in pairs(s.engines) do
       local apart = e.answers and seen(e, "clock_offset_ms")

@@ -26,7 +26,7 @@ findings.two_swarms = finding {
     end
     local advice, fix = merge.suggestion(s)
     return list{ { what = "There are two swarms with the same ID", evidence = sides, fix = fix,
-                   advice = advice or "Choose the swarm to discard. Run docker swarm leave --force on each of its managers, and let them join the other swarm" } }
+                   advice = advice or "Choose the swarm to discard. Run docker swarm leave --force on each of its managers, and make them join the other swarm" } }
   end,
 }
 
@@ -77,7 +77,7 @@ findings.no_quorum = finding {
 }
 
 -- See https://github.com/moby/moby/issues/37941.
-local too_large = "The store of the swarm is too large for the answers of this engine. Do not force a new cluster. Upgrade the engines, or remove unused objects"
+local too_large = "The store of the swarm is too large, so the answers of this engine exceed its size limit. Do not force a new cluster. Upgrade the engines, or remove unused objects"
 
 findings.quorum_unknown = finding {
   summary = "quorate cannot find out whether the swarm has its quorum",
@@ -103,10 +103,11 @@ findings.even_managers = finding {
     local n = has_quorum(s) and s.quorum.voters or 3
     if n > 1 and n % 2 == 1 then return nil end
     local wanted = swarm.next_manager_count(s)
-    local found = { what = "The swarm has " .. n .. " managers. This even number tolerates no more failures than " .. n - 1, advice = "Add a manager, or demote one" }
+    local found = { what = "The swarm has " .. n .. " managers. It tolerates no more failures than a swarm with " .. n - 1 .. plural(n - 1, " manager", " managers"),
+                    advice = "Add a manager, or demote one" }
     if n == 1 then
       found = { what = "The swarm has only one manager. If this manager is lost, the swarm has no quorum",
-                advice = "Let two more machines join as managers, or promote two workers" }
+                advice = "Add two more machines as managers, or promote two workers" }
     end
     if n + #swarm.new_managers(s, wanted, {}, "zone") == wanted then found.advice, found.fix = nil, { runbook = "swarm/add-managers" } end
     return list{ found }
@@ -121,9 +122,9 @@ local function advice_for_error(name, text, can_replace)
   if missing then return "Give " .. name .. " the address " .. missing .. " again, and restart its engine" end
   if can_replace then return "If you can, repair the cause that the engine of " .. name .. " reports" end
   if string.find(text, "certificate", 1, true) and (string.find(text, "expired", 1, true) or string.find(text, "not valid after", 1, true)) then
-    return "The certificate of " .. name .. " is not valid any more. If the swarm has other managers that work, let " .. name .. " leave and join again"
+    return "The certificate of " .. name .. " is not valid any more. If the swarm has other managers that work, make " .. name .. " leave and join again"
   end
-  return "Repair the cause that the engine of " .. name .. " reports. If this is not possible, remove " .. name .. " from the swarm, and let it join again"
+  return "Repair the cause that the engine of " .. name .. " reports. If this is not possible, remove " .. name .. " from the swarm, and make it join again"
 end
 
 -- If UCP is installed, prefer UCP's runbook, because that runbook also protects the quorum of UCP's databases.
@@ -177,7 +178,7 @@ findings.manager_unavailable = finding {
   when = function(state)
     local s, r, silent = state.swarm, list{}, list{}
     if not has_quorum(s) then return nil end
-    local counts = list{ "The swarm has " .. s.quorum.answering .. " of " .. s.quorum.voters .. " managers, and needs " .. s.quorum.needed }
+    local counts = list{ "The swarm has " .. s.quorum.answering .. " of " .. s.quorum.voters .. " managers, and its quorum needs " .. s.quorum.needed }
     for id, m in pairs(s.managers) do
       local e, name, n = m.name and s.engines[m.name], lib.label(m, id), s.nodes[id]
       if id == s.leader and n and n.state == "down" then
@@ -189,7 +190,7 @@ findings.manager_unavailable = finding {
                       advice = "Repair the network between " .. (leader and lib.label(leader, s.leader) or "the leader") .. " and " .. name ..
                         " (" .. tostring(m.addr) .. ")" }
       elseif id ~= s.leader and not lib.is_available(m) and not (e and e.answers) then
-        silent[#silent + 1] = { name = name, text = name .. " " .. lib.last_seen(s, m) }
+        silent[#silent + 1] = { name = name, text = name .. " is " .. lib.last_seen(s, m) }
       end
     end
     if #silent > 0 then
@@ -214,7 +215,7 @@ findings.worker_unavailable = finding {
       if n.role ~= "manager" and not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
         local names = e and (e.answers and e.node_id == id or e.refuses) and cut or silent
         if names == cut and e.address and e.site_address and not address.same_host(e.address, e.site_address) then
-          places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address .. ". If its address has changed, let it " ..
+          places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address .. ". If its address has changed, make it " ..
             "leave and join again"
         end
         if not (e and e.answers and e.control) then names[#names + 1] = lib.label(n, id) end -- else swarm.other_swarm reports it
@@ -242,17 +243,17 @@ findings.other_swarm = finding {
     for name, e in pairs(has_quorum(s) and s.engines or {}) do
       local m = e.node_id and s.managers[e.node_id]
       if e.answers and e.cluster_id and s.cluster.id and e.cluster_id ~= s.cluster.id then
-        r[#r + 1] = { what = name .. " is in another swarm", evidence = list{ "ID of its swarm: " .. e.cluster_id .. "; ID of this swarm: " .. s.cluster.id },
-                      advice = merging or "If " .. name .. " should be in this swarm, run docker swarm leave on it, and let it join", fix = fix }
+        r[#r + 1] = { what = name .. " is in another swarm", evidence = list{ "Its swarm has the ID " .. e.cluster_id .. ", and this swarm has the ID " .. s.cluster.id },
+                      advice = merging or "If " .. name .. " should be in this swarm, run docker swarm leave on it, and make it join this swarm", fix = fix }
       elseif e.answers and e.control and not is_broken(e) and not (m and m.reachability == "unreachable") and e.leader ~= s.leader then
         r[#r + 1] = { what = name .. " has the state of a manager, but does not know the leader",
                       evidence = list{ lib.own_words(tostring(e.error or "its engine reports no error")) },
-                      advice = "If " .. name .. " was removed from the swarm while it was off, run docker swarm leave --force on it, and let it join again" }
+                      advice = "If " .. name .. " was removed from the swarm while it was off, run docker swarm leave --force on it, and make it join again" }
       elseif e.answers and not e.control and e.local_state == "active" and e.node_id and not s.nodes[e.node_id] then
         local managers = sorted(map(keys(e.members), function(member) return e.members[member] end))
         r[#r + 1] = { what = name .. " is a worker, but this swarm has no record of it",
                       evidence = list{ #managers > 0 and name .. " looks for managers at " .. names_text(managers) or name .. " knows no manager" },
-                      advice = "Run docker swarm leave on " .. name .. ", and let it join again" }
+                      advice = "Run docker swarm leave on " .. name .. ", and make it join again" }
       end
     end
     return r

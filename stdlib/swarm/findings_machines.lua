@@ -30,7 +30,7 @@ findings.certificate = finding {
         local over = ends <= today
         r[#r + 1] = { severity = over and "fault" or "warning",
                       what = "The certificate of " .. name .. (over and " has expired" or " expires in less than 14 days"),
-                      evidence = list{ "valid until " .. text .. "; the swarm has not renewed it" },
+                      evidence = list{ (over and "It was" or "It is") .. " valid until " .. text .. ". The swarm has not renewed it" },
                       advice = "Check that " .. name .. " reaches the managers, and that the clocks are right. Then restart the engine of " .. name,
                       fix = { runbook = "swarm/renew-certificates",
                               inputs = over and not is_ready(s, name) and { expired = list{ name } } or nil } }
@@ -64,7 +64,7 @@ findings.clock = finding {
         local size = apart < 0 and -apart or apart
         local text = size >= 7200000 and (size + 1800000) // 3600000 .. " hours" or size // 1000 .. " s"
         r[#r + 1] = { what = "The clock of " .. o.name .. " is " .. text .. (apart < 0 and " behind" or " ahead of") .. " the others",
-                      advice = "Set the clock of " .. o.name .. ", and let it follow a time server. An engine with a wrong clock can refuse valid certificates" }
+                      advice = "Set the clock of " .. o.name .. ", and synchronize it with a time server (NTP). An engine with a wrong clock can refuse valid certificates" }
       end
     end
     return r, #blind > 0 and list{ plural(#blind, "the clock of ", "the clocks of ") .. names_text(blind) } or nil
@@ -82,7 +82,7 @@ findings.disk = finding {
       if e.answers and not free then blind[#blind + 1] = name end
       if free and free < 10 then
         r[#r + 1] = { what = name .. " has only " .. free .. " % of its disk free",
-                      advice = "Delete files on " .. name .. " that are not needed. An engine with a full disk cannot store its state" }
+                      advice = "Delete unneeded files on " .. name .. ". An engine with a full disk cannot store its state" }
       end
     end
     return r, #blind > 0 and list{ "the free disk space of " .. names_text(blind) } or nil

@@ -12,7 +12,7 @@ findings.tasks_missing = finding {
     if not swarm.has_quorum(s) or s.split then return nil end
     if not seen(s, "services") then
       local _, why = seen(s, "services")
-      return nil, list{ "the services: " .. tostring(why) }
+      return nil, list{ "the services (" .. tostring(why) .. ")" }
     end
     local short, reasons = swarm.underreplicated_services(s), list{}
     if #short == 0 then return nil end

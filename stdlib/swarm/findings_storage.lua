@@ -17,9 +17,9 @@ findings.store_too_large = finding {
     local e, name = lib.engine_of(state.swarm, state.swarm.leader or "")
     if not e then return nil end
     local bytes, why = seen(e, "snapshot_bytes")
-    if not bytes then return nil, why and list{ "the size of the swarm's store: " .. why } end
+    if not bytes then return nil, why and list{ "the size of the swarm's store (" .. why .. ")" } end
     if bytes <= most_bytes(e.version) then return nil end
-    return list{ { what = "The store of the swarm has " .. (bytes >> 20) .. " MiB, so new managers may not be able to join",
+    return list{ { what = "The size of the swarm's store is " .. (bytes >> 20) .. " MiB, so new managers may not be able to join",
                    evidence = list{ "This is the size of the newest snapshot on " .. name },
                    advice = "Remove unused services, configs and secrets, and keep fewer old tasks (docker swarm update --task-history-limit 1). " ..
                      "This warning stays until the swarm writes its next snapshot" } }

@@ -19,7 +19,7 @@ end
 -- report whether autolock is on (seen on Docker Engine 20.10.24). So the function first looks for evidence that autolock is on. Without evidence, it uses the
 -- runbook's input (`told`). If this input is "unknown", an unencrypted key file means that autolock is off.
 functions.autolock_state = func {
-  summary = "autolock_state(swarm, survivor, told) → \"on\", \"off\" or \"unknown\"; told: the runbook's input. If the key is encrypted, the result is always \"on\"",
+  summary = "autolock_state(swarm, survivor, told) → \"on\", \"off\" or \"unknown\". `told` is the runbook's input. If the key is encrypted, the result is always \"on\"",
   call = function(s, survivor, told)
     local e = s.engines[survivor]
     if s.cluster.autolock == "on" or (e and seen(e, "key_locked")) then return "on" end

@@ -24,7 +24,7 @@ internal.ask_engine = func {
     local answer = d:get("/version", { timeout = 6 })
     local there = answer.failure == "tls" or (answer.status ~= nil and not of_proxy[answer.status])
     if answer.ok and is_podman(answer.body) then
-      e.why, e.refuses = "this is Podman, which has no Swarm; use the URL of a Docker engine", true
+      e.why, e.refuses = "this is Podman, which has no Swarm. Use the URL of a Docker engine", true
       return e
     end
     local sent = ctx.now()
@@ -45,7 +45,7 @@ internal.ask_engine = func {
     -- The engine may read its clock at any time between the request and the answer. So quorate compares the clocks only if the answer came quickly.
     local theirs, took = swarm.parse_time(info.SystemTime), answered - sent
     e.clock_offset_ms = theirs and took <= 2000 and theirs - (sent + answered) // 2 or
-      unobserved(name .. ": " .. (theirs and "GET /info took " .. took .. " ms, which is too long to compare its clock" or "GET /info has no time that quorate can read"))
+      unobserved(name .. ": " .. (theirs and "GET /info took " .. took .. " ms, so quorate cannot compare the clocks" or "GET /info has no time that quorate can read"))
     return e, info
   end,
 }
@@ -92,7 +92,7 @@ internal.broken_links = func {
     for name, e in pairs(leader and s.engines or {}) do
       local m = e.answers and e.control and e.node_id and s.managers[e.node_id]
       if m and e.node_id ~= s.leader and m.reachability == "unreachable" then
-        lines[#lines + 1] = name .. " answers quorate, but the leader cannot reach it: repair the network between " .. lib.label(leader, s.leader) .. " and " .. name ..
+        lines[#lines + 1] = name .. " answers quorate, but the leader cannot reach it. To reconnect it, repair the network between " .. lib.label(leader, s.leader) .. " and " .. name ..
           " (" .. tostring(m.addr) .. ")"
       end
     end
@@ -140,7 +140,7 @@ internal.confirm_quorum_loss = func {
       end
       local names, members = lib.alive(seen_alive)
       if #names > 1 and #names >= quorum(count(members)) then
-        return ctx.fail(table.concat(names, ", ") .. " answer and would have the quorum if they reached each other. So no new cluster is forced. Repair the network between them")
+        return ctx.fail(table.concat(names, ", ") .. " answer and would have the quorum if they reached each other. So quorate does not force a new cluster. Repair the network between them")
       end
       local open = find(views, function(v) return not v.lost end)
       local silent, its_name = find(engines, function(e)
@@ -150,7 +150,7 @@ internal.confirm_quorum_loss = func {
         not views[node] and node .. " does not answer as a manager" or nil
       lost_since = not doubt and (lost_since or ctx.now()) or nil
       if doubt and ctx.now() - start >= patience * 1000 then
-        return ctx.fail("the state of the quorum cannot be determined, so no new cluster is forced: " .. doubt)
+        return ctx.fail("quorate does not force a new cluster, because it cannot determine the state of the quorum (" .. doubt .. ")")
       end
       ctx.sleep(every)
     end
@@ -275,17 +275,17 @@ local function without_managers(engines)
     elseif e.local_state == "locked" then
       locked[#locked + 1] = name
     elseif e.local_state ~= "inactive" then
-      if e.error or next(e.members) == nil then broken[#broken + 1] = name .. " is " .. e.local_state .. (e.error and ": " .. e.error or "") end
+      if e.error or next(e.members) == nil then broken[#broken + 1] = lib.state_text(name, e) .. (e.error and " (" .. e.error .. ")" or "") end
       for id, addr in pairs(e.members) do managers[id] = addr end
     end
   end
   local r = list{}
   if #locked > 0 then r[1] = lib.unlock_advice(locked) end
   for _, text in ipairs(broken) do r[#r + 1] = text end
-  if next(managers) ~= nil then r[#r + 1] = "no manager answers; the other engines know the managers " .. join(values(managers)) end
+  if next(managers) ~= nil then r[#r + 1] = "no manager answers. The other engines look for managers at " .. join(values(managers)) end
   for _, text in ipairs(silent) do r[#r + 1] = text end
   if #r == 0 then return false, "no engine of the site is in a swarm" end
-  return nil, table.concat(r, "; ")
+  return nil, lib.sentences(r)
 end
 
 internal.observe_leadership = func {
@@ -330,11 +330,11 @@ internal.observe_leadership = func {
         end
       end
       if since(start) >= 3 * election then
-        r.why = "the managers contradict each other: " .. (r.why or "their answers keep changing")
+        r.why = "the managers contradict each other (" .. (r.why or "their answers keep changing") .. ")"
         return r
       end
       local doubt = r.why or "too few managers answer to be sure"
-      if doubt ~= said then ctx.log("quorate does not know yet whether the swarm has its quorum: " .. doubt) end
+      if doubt ~= said then ctx.log("quorate does not know yet whether the swarm has its quorum (" .. doubt .. ")") end
       said = doubt
       ctx.sleep(proved == 0 and doubted == 0 and apart or 1)
     end
@@ -406,7 +406,7 @@ internal.read_engine_files = func {
     local pem, pem_why = ctx.read(node, root .. "/swarm/certificates/swarm-node.crt", 65536)
     if not is_own(ctx, node, info, pem) then return unseen(root .. " may belong to another engine") end
     local disk, disk_why = ctx.disk(node, root)
-    r.disk_free_percent = disk and disk.total > 0 and math.floor(100 * disk.free / disk.total) or unobserved(node .. ": " .. tostring(disk_why or "no size"))
+    r.disk_free_percent = disk and disk.total > 0 and math.floor(100 * disk.free / disk.total) or unobserved(node .. ": " .. tostring(disk_why or "the size of its disk is not known"))
     local inside, inside_why = list{}, nil
     if contains(names, "swarm") then inside, inside_why = ctx.list(node, root .. "/swarm") end
     if not inside then
@@ -415,7 +415,7 @@ internal.read_engine_files = func {
       return r
     end
     if #inside == 0 then
-      r.swarm_dir, r.key_locked, r.cert_expires = "empty", false, unobserved(node .. ": it has no certificate of a swarm")
+      r.swarm_dir, r.key_locked, r.cert_expires = "empty", false, unobserved(node .. ": it has no swarm certificate")
       return r
     end
     local locked, locked_why = lib.key_locked(ctx, node, root)

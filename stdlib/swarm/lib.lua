@@ -58,6 +58,23 @@ end
 
 -- ---- reading a state -------------------------------------------------------------------------------------------------
 
+function lib.state_text(name, e)
+  return name .. (e.local_state == "error" and " has an error" or " is " .. tostring(e.local_state))
+end
+
+-- Only these words get a capital letter, because a text can also begin with the name of a node or a file.
+local first_words = { the = "The", no = "No", two = "Two", service = "Service", services = "Services" }
+
+-- Joins texts with full stops. The first text keeps its first letter, so that callers can put the result after a colon.
+function lib.sentences(texts)
+  local r = texts[1] or ""
+  for i = 2, #texts do
+    local word, rest = string.match(texts[i], "^(%l+)( .*)$")
+    r = r .. (string.sub(r, -1) == "." and " " or ". ") .. (word and first_words[word] and first_words[word] .. rest or texts[i])
+  end
+  return r
+end
+
 -- The label of a node or member. quorate prints this label, and --attest accepts it. The label is the name in the site, otherwise the host name. If the host
 -- name is not known or not unique, the label is the node ID.
 function lib.label(record, id)
@@ -137,10 +154,10 @@ end
 function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]
   local where = record.addr and record.addr ~= "" and "at " .. record.addr or "at an unknown address"
-  if not e then return where .. "; it is not in the site, so quorate never tried to reach it" end
-  if e.refuses then return where .. "; its engine " .. lib.no_report(e) end
-  if not e.answers then return where .. "; no answer (" .. tostring(e.why) .. ")" end
-  return where .. "; its engine answers (" .. tostring(e.error or e.local_state) .. "), and its old state may be on its disk"
+  if not e then return where .. ". It is not in the site, so quorate never tried to reach it" end
+  if e.refuses then return where .. ". Its engine " .. lib.no_report(e) end
+  if not e.answers then return where .. ". It does not answer (" .. tostring(e.why) .. ")" end
+  return where .. ". Its engine answers (" .. tostring(e.error or e.local_state) .. "), and its old state may be on its disk"
 end
 
 -- The members that may return with their old state: { [label] = reason }, without the member `keep` (an ID).
@@ -373,9 +390,9 @@ function lib.spokesman(ctx, besides, soft, since)
           return lib.spokesman(ctx, besides, soft, since)
         end
         local other = v.cluster ~= "" and cluster ~= "" and v.cluster ~= cluster
-        return ctx.fail((other and "the site has engines of two swarms: " or "two swarms with one ID: ") .. leader_name .. " names " .. leader .. " as the leader, " ..
-          name .. " names " .. v.leader .. (other and ". quorate changes neither of them. Remove the engines of one swarm from the site." or
-          ". quorate changes neither of them. Choose the swarm to discard, and run `docker swarm leave --force` on each of its managers."))
+        return ctx.fail((other and "the site has engines of two swarms. " or "there are two swarms with one ID. ") .. leader_name .. " names " .. leader .. " as the leader, but " ..
+          name .. " names " .. v.leader .. (other and ". quorate changes neither swarm. Remove the engines of one swarm from the site." or
+          ". quorate changes neither swarm. Choose the swarm to discard, and run `docker swarm leave --force` on each of its managers."))
       end
       leader, leader_name, cluster = v.leader, leader_name or name, v.cluster
       if not best or v.id == v.leader then best = name end

@@ -16,8 +16,8 @@ observation.describe_engine = func {
     if not e then return name .. " is not in the site" end
     if not e.answers then return name .. " " .. lib.no_report(e) end
     local manager = e.control or e.local_state == "locked" -- only managers can be locked
-    local role = manager and " with the state of a manager" or (e.local_state == "active" or e.local_state == "inactive") and ", not a manager" or ""
-    local parts = list{ name .. " is " .. tostring(e.local_state) .. role }
+    local role = manager and (e.local_state == "error" and " and has" or " with") .. " the state of a manager" or (e.local_state == "active" or e.local_state == "inactive") and ", not a manager" or ""
+    local parts = list{ lib.state_text(name, e) .. role }
     local others = 0
     for other, o in pairs(s.engines) do
       if other ~= name and o.answers and o.version and e.version and o.version ~= e.version then others = others + 1 end
@@ -53,7 +53,7 @@ local function cut(s, names)
   local found = moved(s, names)
   local enough = "These managers are enough for a quorum, so do not force a new cluster. "
   if #found > 0 then
-    return text.names(names) .. " answer, but do not find each other: " .. table.concat(found, "; ") .. ". " .. enough .. "Give the machines their old addresses"
+    return text.names(names) .. " answer, but do not find each other. " .. table.concat(found, ". ") .. ". " .. enough .. "Give the machines their old addresses"
   end
   local places = map(names, function(name) return name .. " (" .. s.managers[s.engines[name].node_id].addr .. ")" end)
   return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough .. "Repair the network between " .. text.names(places)
@@ -140,10 +140,10 @@ observation.preflight_warnings = func {
       if e.answers then
         local clock, disk = seen(e, "clock_offset_ms"), seen(e, "disk_free_percent")
         if clock and (clock > 5000 or clock < -5000) then
-          r[#r + 1] = name .. ": its clock differs from the clock of this machine by " .. math.abs(clock) // 1000 .. " s"
+          r[#r + 1] = "the clock of " .. name .. " differs from the clock of this machine by " .. math.abs(clock) // 1000 .. " s"
         end
         if disk and disk < 10 then
-          r[#r + 1] = name .. ": only " .. disk .. " % of its disk is free"
+          r[#r + 1] = name .. " has only " .. disk .. " % of its disk free"
         end
         if e.version then
           versions[e.version] = versions[e.version] or list{}
@@ -153,8 +153,8 @@ observation.preflight_warnings = func {
     end
     if count(versions) > 1 then
       local parts = list{}
-      for v, names in pairs(versions) do parts[#parts + 1] = v .. " on " .. table.concat(sorted(names), ", ") end
-      r[#r + 1] = "engine versions differ: " .. table.concat(parts, "; ")
+      for v, names in pairs(versions) do parts[#parts + 1] = text.names(sorted(names)) .. text.plural(#names, " runs ", " run ") .. v end
+      r[#r + 1] = "engine versions differ (" .. table.concat(parts, ", ") .. ")"
     end
     return sorted(r)
   end,
@@ -163,7 +163,7 @@ observation.preflight_warnings = func {
 -- The problem of one engine in a swarm with one leader, or nil.
 local function engine_trouble(s, name, e)
   if e.local_state == "pending" or e.local_state == "error" or e.local_state == "locked" then
-    return name .. " is " .. e.local_state .. (e.error and " (" .. lib.own_words(e.error) .. ")" or "")
+    return lib.state_text(name, e) .. (e.error and " (" .. lib.own_words(e.error) .. ")" or "")
   end
   if e.cluster_id and s.cluster.id and e.cluster_id ~= s.cluster.id then return name .. " is in another swarm, " .. e.cluster_id end
   local m = e.node_id and s.managers[e.node_id]
@@ -181,8 +181,8 @@ observation.problem_summary = func {
     for id, names in pairs(s.clones or {}) do r[#r + 1] = table.concat(names, ", ") .. " seem to be clones, because they have the same node ID " .. id end
     if s.split then
       local parts = list{}
-      for id, l in pairs(s.leaders) do parts[#parts + 1] = table.concat(sorted(l.named_by), ", ") .. (#l.named_by == 1 and " names " or " name ") .. (l.name or id) end
-      r[#r + 1] = "two swarms with one ID have two leaders (" .. table.concat(parts, "; ") .. "). Merge them: quorate plan swarm/merge"
+      for id, l in pairs(s.leaders) do parts[#parts + 1] = text.names(sorted(l.named_by)) .. (#l.named_by == 1 and " names " or " name ") .. (l.name or id) .. " as the leader" end
+      r[#r + 1] = "two swarms with one ID have two leaders. " .. table.concat(parts, ". ") .. ". Merge the swarms: quorate plan swarm/merge"
     end
     if not held then r[#r + 1] = swarm.quorum_problem(s) end
     if held and not s.split then
@@ -196,7 +196,7 @@ observation.problem_summary = func {
         r[#r + 1] = lib.label(n, id) .. " has the role of a manager (" .. id .. "), but is not a member of Raft"
       end
     end
-    return table.concat(r, "; ")
+    return lib.sentences(r)
   end,
 }
 
@@ -206,7 +206,7 @@ observation.quorum_problem = func {
   call = function(s)
     local held, why = seen(s.quorum, "held")
     if held then return "" end
-    if held == nil then return "The state of the quorum cannot be determined: " .. tostring(why) end
+    if held == nil then return lib.sentences{ "quorate cannot determine the state of the quorum", tostring(why) } end
     if s.quorum.voters == 0 then
       return "quorate found no manager of a swarm (" .. tostring(s.quorum.why) .. "). Start the engine of a manager, use swarm/restore with a backup, or create a swarm (docker swarm init)"
     end
@@ -222,10 +222,11 @@ observation.why_not_force = func {
   call = function(s)
     if not swarm.has_quorum(s) then return swarm.quorum_problem(s) .. "." end
     local q, lost, broken = s.quorum, swarm.lost_managers(s), swarm.broken_links(s)
-    local held = "The swarm has its quorum (" .. q.answering .. " of " .. q.voters .. " managers are available, " .. q.needed .. " are needed)"
+    local held = "The swarm has its quorum (" .. q.answering .. " of " .. q.voters ..
+                 (q.voters == 1 and " manager is available)" or " managers are available, " .. q.needed .. " are needed)")
     local harm = held .. ". Forcing a new cluster would remove managers. "
     if #swarm.locked_engines(s) > 0 then return harm .. "Unlock the locked managers: quorate plan swarm/unlock" end
-    if #broken > 0 then return harm .. table.concat(broken, "; ") .. "." end
+    if #broken > 0 then return harm .. lib.sentences(broken) .. "." end
     if #lost > 0 then
       return harm .. "Bring " .. text.names(lost) .. " back." ..
         (#swarm.broken_managers(s) > 0 and " If this is not possible: quorate plan swarm/replace-manager" or "")

@@ -46,14 +46,14 @@ local function is_certain(s, id, n)
   return lib.is_replaced(s, id, n) and n.host ~= nil and e.host == n.host
 end
 
--- The information that is lost when the record is deleted, as " (labels: zone=b; tasks ran there: web)", or "".
+-- The information that is lost when the record is deleted, as " (it has the label zone=b, and tasks of web ran there)", or "".
 local function contents(n)
   local parts, labels = list{}, list{}
   for k, v in pairs(n.labels or {}) do labels[#labels + 1] = v == "" and k or k .. "=" .. v end
-  if #labels > 0 then parts[1] = "labels: " .. table.concat(labels, ", ") end
+  if #labels > 0 then parts[1] = (#labels == 1 and "it has the label " or "it has the labels ") .. table.concat(labels, ", ") end
   local services = n.last_services or list{}
-  if #services > 0 then parts[#parts + 1] = "tasks ran there: " .. table.concat(sorted(services), ", ") end
-  return #parts > 0 and " (" .. table.concat(parts, "; ") .. ")" or ""
+  if #services > 0 then parts[#parts + 1] = "tasks of " .. library "text".names(sorted(services)) .. " ran there" end
+  return #parts > 0 and " (" .. table.concat(parts, ", and ") .. ")" or ""
 end
 
 records.old_records = func {
@@ -129,7 +129,7 @@ records.lacks_replacement = func {
 }
 
 records.record_contents = func {
-  summary = "record_contents(swarm, node_id) → the labels and former tasks of a record, such as \" (labels: zone=b)\", or \"\"",
+  summary = "record_contents(swarm, node_id) → the labels and former tasks of a record, such as \" (it has the label zone=b)\", or \"\"",
   call = function(s, id) return contents(s.nodes[id] or {}) end,
 }
 

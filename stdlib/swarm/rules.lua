@@ -9,7 +9,7 @@ rules.held_quorum = rule {
   why = "without a majority of its managers, a swarm starts no tasks and accepts no changes until managers return or a new cluster is forced",
   never = function(state, before, by)
     if by == "event" or state.swarm.quorum.held or not before or not before.swarm or not before.swarm.quorum.held then return nil end
-    return "the swarm loses its quorum: " .. swarm.picture(state.swarm)
+    return "the swarm loses its quorum (" .. swarm.picture(state.swarm) .. ")"
   end,
 }
 
@@ -21,7 +21,7 @@ rules.last_copy = rule {
   summary = "The last usable copy of the swarm's state is never deleted",
   harm = "the loss of the swarm's state",
   needs = { "swarm" },
-  why = "only the managers' Raft state has the services, secrets, configs and networks; without it, only a backup helps",
+  why = "only the managers' Raft state has the services, secrets, configs and networks. Without this state, only a backup helps",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm then return nil end
     local engines = state.swarm.engines
@@ -107,8 +107,8 @@ rules.odd_voters = rule {
   finally = function(state)
     local n = state.swarm.quorum.voters
     if n % 2 == 1 then return nil end
-    return "the swarm has " .. n .. " managers, an even number: it tolerates the loss of " .. math.max(0, (n - 1) // 2) ..
-      (n > 0 and ", the same as with " .. n - 1 or "")
+    return "the swarm has " .. n .. " managers, an even number. It tolerates the loss of " .. math.max(0, (n - 1) // 2) .. " of them" ..
+      (n > 0 and ", like a swarm with " .. n - 1 .. (n == 2 and " manager" or " managers") or "")
   end,
 }
 
@@ -118,7 +118,7 @@ rules.quorum_at_end = rule {
   why = "without a majority of its managers, a swarm starts no tasks and accepts no changes",
   finally = function(state)
     if state.swarm.quorum.held then return nil end
-    return "the swarm has no quorum: " .. swarm.picture(state.swarm)
+    return "the swarm has no quorum (" .. swarm.picture(state.swarm) .. ")"
   end,
 }
 
@@ -157,7 +157,7 @@ rules.split_brain = rule {
     local v = swarm.manager_groups(s)
     if not v.one and not s.split then return nil end
     if before and before.swarm and (before.swarm.split or swarm.manager_groups(before.swarm).one) then return nil end
-    if not v.one then return "the managers of one swarm name two leaders: " .. swarm.picture(s) end
+    if not v.one then return "the managers of one swarm name two leaders (" .. swarm.picture(s) .. ")" end
     return group(v, v.one) .. " and " .. group(v, v.other) .. " form two groups that each have a quorum"
   end,
 }

@@ -1,6 +1,6 @@
 -- Functions about services, and about the networks, configs and secrets that they use.
 
-local objects = library "objects"
+local objects, text = library "objects", library "text"
 local services = {}
 
 local function usable_nodes(s)
@@ -15,17 +15,24 @@ services.has_all_tasks = func {
   end,
 }
 
--- The text never says that a node has no tasks, because the swarm can start tasks there until the node leaves. Without a quorum, the tasks are not known.
+-- The swarm reports tasks only while it has a quorum, and `spread` counts only the tasks on ready nodes. So an empty `spread` does not always mean that the node
+-- runs no tasks. A state that is predicted from a swarm without a quorum has no services at all.
 services.task_loss = func {
   public = true,
-  summary = "task_loss(swarm, name) → a text for the title of a step in which this node leaves the swarm, such as \"its tasks end: web 2\"",
+  summary = "task_loss(swarm, name) → a sentence without a full stop, for the title of a step in which this node leaves the swarm. An example is " ..
+            "\"This stops 2 tasks of web and 1 task of db\"",
   call = function(s, name)
-    local id, tasks = (s.engines[name] or {}).node_id, list{}
-    for service, x in pairs(id and seen(s, "services") or {}) do
+    local id, tasks, with_volumes = (s.engines[name] or {}).node_id, list{}, list{}
+    local known = id and seen(s, "services") or {}
+    for service, x in pairs(known) do
       local n = (x.spread or {})[id]
-      if n then tasks[#tasks + 1] = service .. " " .. n .. (x.local_volume and " (its local volumes stay on " .. name .. ")" or "") end
+      if n then tasks[#tasks + 1] = n .. text.plural(n, " task of ", " tasks of ") .. service end
+      if n and x.local_volume then with_volumes[#with_volumes + 1] = service end
     end
-    return "its tasks end" .. (#tasks > 0 and ": " .. table.concat(tasks, ", ") or "")
+    if #tasks == 0 then
+      return next(known) ~= nil and swarm.node_state(s, id) == "ready" and "The node runs no tasks" or "This stops all tasks on the node"
+    end
+    return "This stops " .. text.names(tasks) .. (#with_volumes > 0 and ". The local volumes of " .. text.names(with_volumes) .. " stay on " .. name or "")
   end,
 }
 
@@ -45,7 +52,7 @@ services.rebalance_method = func {
 -- New tasks go to the nodes with the fewest tasks. So quorate scales a service up in a few small steps, and then back to its original number
 -- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 services.scale_steps = func {
-  summary = "scale_steps(swarm, services) → list of {name, service, to, back}: each replicated service is scaled up in at most three steps, and back to its original number in one step. A step up adds one replica for each node that lacks tasks, but at least one",
+  summary = "scale_steps(swarm, services) → list of {name, service, to, back}: each replicated service is scaled up in at most three steps, and back to its original number in one step. Each step that scales up adds one replica for each node that lacks tasks, but at least one",
   call = function(s, services)
     local r = list{}
     local nodes = usable_nodes(s)

@@ -37,7 +37,7 @@ unlocking.obstacle_to_unlocking = func {
       local e = m.name and s.engines[m.name]
       if not (e and e.answers) then off[#off + 1] = lib.label(m, id) end
     end
-    return "Only " .. available .. " of " .. s.quorum.voters .. " managers answer, and " .. needed .. " are needed for a quorum. " ..
+    return "Only " .. available .. " of " .. s.quorum.voters .. (available == 1 and " managers answers, and " or " managers answer, and ") .. needed .. " are needed for a quorum. " ..
       (#off > 0 and "First start " .. table.concat(sorted(off), ", ") or "First repair the other managers")
   end,
 }

@@ -68,7 +68,7 @@ return action {
     local kept
     kept, why = docker.keep(ctx, part, with.file, { kind = "swarm", version = with.engine, engine = with.engine, node = node, address = with.address,
       cluster_id = with.cluster_id, autolock = with.autolock, created = ctx.now() }, made.sha256)
-    if not kept then return ctx.fail(part .. ": the archive was written, but could not be saved as " .. with.file .. ": " .. tostring(why)) end
+    if not kept then return ctx.fail(part .. ": quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(why)) end
     return { file = with.file }
   end,
 }

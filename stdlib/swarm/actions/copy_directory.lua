@@ -6,7 +6,7 @@ return action {
   describe = "copy the swarm folder of ${node} to another folder",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder" },
                root = { type = "path", required = true, description = "DockerRootDir of the node's engine" },
-               to   = { type = "path", description = "path of the copy; default: beside the folder, with the time in its name" } },
+               to   = { type = "path", description = "path of the copy. Default: beside the folder, with the time in its name" } },
   outputs  = { path = { type = "string", description = "path of the copy" } },
   changes  = list{},
   on_unknown = "again",

@@ -70,9 +70,9 @@ return action {
   summary  = "Rebuild the swarm from one manager, and drop all other managers",
   describe = "force a new cluster on ${node}",
   inputs   = { node = { type = "node", required = true, description = "manager to rebuild from" },
-               advertise_addr = { type = "address", description = "address of the node in the swarm; default: its current address" },
-               listen_addr = { type = "address", description = "address and port at which the node listens for other nodes; default: its current address and port" },
-               data_path_addr = { type = "address", description = "address of the node for the traffic of containers; default: its current address, if quorate can read it" },
+               advertise_addr = { type = "address", description = "address of the node in the swarm. Default: its current address" },
+               listen_addr = { type = "address", description = "address and port at which the node listens for other nodes. Default: its current address and port" },
+               data_path_addr = { type = "address", description = "address of the node for the traffic of containers. Default: its current address, if quorate can read it" },
                autolock = { type = "string", enum = { "on", "off", "unknown" }, default = "unknown", description = "whether the swarm is autolocked; needed if quorate cannot determine this" } },
   outputs  = { node_id = { type = "string", description = "the survivor's node ID" } },
   changes  = { "swarm" },
@@ -121,7 +121,7 @@ return action {
   },
   outcome_texts = { half_way = "times out, and the swarm of the node has no quorum",
                     late_error = "reports an error although it has succeeded",
-                    inactive = "turns the engine inactive, as on an autolocked swarm; its state stays on disk" },
+                    inactive = "turns the engine inactive, as on an autolocked swarm, but its state stays on disk" },
 
   done = function(state, with)
     local s = state.swarm
@@ -137,11 +137,11 @@ return action {
     local answer, its = lib.info(ctx, node, 30)
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     local state = its.LocalNodeState or "inactive"
-    if state == "locked" then return ctx.fail(node .. ": its engine is locked, so no new cluster can be forced. " .. unlock) end
+    if state == "locked" then return ctx.fail(node .. ": its engine is locked, so quorate cannot force a new cluster. " .. unlock) end
     if state ~= "active" and state ~= "pending" then
-      return ctx.fail(node .. ": its engine is '" .. state .. "', not 'active' or 'pending', so forcing could create a new, empty swarm")
+      return ctx.fail(node .. ": the state of its engine is '" .. state .. "', not 'active' or 'pending', so forcing could create a new, empty swarm")
     end
-    if not its.ControlAvailable then return ctx.fail(node .. ": its engine does not report that it is a manager, so no new cluster is forced there") end
+    if not its.ControlAvailable then return ctx.fail(node .. ": its engine does not report that it is a manager, so quorate does not force a new cluster there") end
     local files = swarm.read_engine_files(ctx, node, answer.body)
     local locked = seen(files, "key_locked")
     if locked then return ctx.fail(node .. ": its swarm key is encrypted (autolock), so forcing would make the engine inactive. " .. unlock) end
@@ -163,7 +163,7 @@ return action {
       local leader = nodes.ok and lib.leader_in(nodes.body)
       return leader and leader == its.NodeID and count(nodes.body, function(n) return n.ManagerStatus ~= nil end) == 1 and leader
     end)
-    if not id then return ctx.fail(node .. ": it accepted the request, but quorate could not confirm within 60 s that it is the only manager", { unknown = true }) end
+    if not id then return ctx.fail(node .. ": its engine accepted the request, but quorate could not confirm within 60 s that it is the only manager", { unknown = true }) end
     return { node_id = id }
   end,
 }

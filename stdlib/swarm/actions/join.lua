@@ -1,4 +1,4 @@
--- Let an engine join the swarm. Read the token from a manager (GET /swarm), send POST /swarm/join to the engine, and set the labels and the availability.
+-- Make an engine join the swarm. Read the token from a manager (GET /swarm), send POST /swarm/join to the engine, and set the labels and the availability.
 -- An engine answers 400 after 10 s if the token was rotated (seen on Docker Engine 20.10.24). A join that takes longer than 20 s continues in the background
 -- (swarmConnectTimeout in https://github.com/moby/moby/blob/master/daemon/cluster/cluster.go).
 
@@ -71,7 +71,7 @@ local function complete_join(ctx, with, swarm)
   local record = via and lib.record(engine, swarm.NodeID)
   if not record or record.Spec.Role ~= (with.role or "manager") or record.Status.State ~= "ready" then return nil end
   if not lacks(with, record.Spec.Labels or {}, record.Spec.Availability) then return false end
-  ctx.progress("the node has joined already; setting its labels and availability")
+  ctx.progress("the node has joined already, so quorate only sets its labels and availability")
   set_labels(ctx, via, engine, swarm.NodeID, with)
   return true
 end
@@ -84,16 +84,16 @@ local function advice_for_connection(message, leader_addr)
 end
 
 return action {
-  summary  = "Let an engine join the swarm as a manager or a worker",
+  summary  = "Make an engine join the swarm as a manager or a worker",
   describe = "join ${node} as a ${role}",
   inputs   = { node = { type = "node", required = true, description = "node that joins" },
                role = { type = "string", enum = { "manager", "worker" }, default = "manager", description = "role of the node" },
                labels = { type = "map", default = {}, description = "labels of the node" },
                availability = { type = "string", enum = { "active", "pause", "drain" }, default = "active", description = "availability of the node" },
                left = { type = "boolean", default = false, description = "the engine has just left a swarm, so its swarm folder is empty" },
-               advertise_addr = { type = "address", description = "address of the node in the swarm; default: its address in the site" },
-               listen_addr = { type = "address", description = "address and port at which the node listens for other nodes; default: all addresses, with the port of the leader" },
-               data_path_addr = { type = "address", description = "address or network interface of the node for the traffic of containers; default: its address in the swarm" },
+               advertise_addr = { type = "address", description = "address of the node in the swarm. Default: its address in the site" },
+               listen_addr = { type = "address", description = "address and port at which the node listens for other nodes. Default: all addresses, with the port of the leader" },
+               data_path_addr = { type = "address", description = "address or network interface of the node for the traffic of containers. Default: its address in the swarm" },
                old_addresses = { type = "boolean", default = false, description = "the managers answer at their advertised addresses, even if their engines report different addresses" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "new node ID" } },
@@ -218,7 +218,7 @@ return action {
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     if (info.LocalNodeState or "inactive") ~= "inactive" then
       if complete_join(ctx, with, info) then return { node_id = info.NodeID } end
-      return ctx.fail(node .. ": it is in a swarm already ('" .. info.LocalNodeState .. "'). Let it leave that swarm first")
+      return ctx.fail(node .. ": it is in a swarm already ('" .. info.LocalNodeState .. "'). Make it leave that swarm first")
     end
     if swarm.read_engine_files(ctx, node, answer.body).swarm_dir == "present" then
       return ctx.fail(node .. ": its engine is inactive, but there is swarm state in " .. answer.body.DockerRootDir ..
@@ -245,7 +245,7 @@ return action {
       local told, has = n.ManagerStatus and address.host(n.ManagerStatus.Addr), address.host(theirs.NodeAddr)
       if role ~= "worker" and not with.old_addresses and n.ID == theirs.NodeID and told and has and not address.same_host(told, has) and
           not address.same_host(told, ctx.nodes[via].address) then
-        return ctx.fail(node .. ": quorate did not join this node, because the swarm advertises " .. via .. " at " .. told .. ", but " .. via .. " is at " .. has ..
+        return ctx.fail(node .. ": quorate did not add this node to the swarm, because the swarm advertises " .. via .. " at " .. told .. ", but " .. via .. " is at " .. has ..
           ". The manager's address has changed, or its state was restored from another machine. The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told)
       end
     end

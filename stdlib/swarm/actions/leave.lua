@@ -61,8 +61,8 @@ end)
 local attempts = 4
 
 return action {
-  summary  = "Let an engine leave its swarm; a manager is demoted first",
-  describe = "let ${node} leave the swarm",
+  summary  = "Make an engine leave its swarm. quorate demotes a manager first",
+  describe = "make ${node} leave the swarm",
   inputs   = { node = { type = "node", required = true, description = "node that leaves" },
                node_id = { type = "string", description = "expected node ID; an engine that reports another ID does not leave" },
                replaced_by = { type = "node", description = "a manager of another swarm with a quorum; allows the last manager of a swarm to leave" },
@@ -117,13 +117,13 @@ return action {
     local id = its.NodeID or ""
     if (its.LocalNodeState or "inactive") == "inactive" then return { node_id = with.node_id or "", addresses = {} } end
     if its.LocalNodeState == "locked" then
-      return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then let it leave")
+      return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then make it leave")
     end
     -- An engine with an error may report neither its node ID nor its role (Info in https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). This
     -- engine could be a manager, so it leaves only if another manager has the state of the swarm.
     local hides_id = with.node_id and id == "" and its.LocalNodeState == "error"
     if with.node_id and id ~= with.node_id and not hides_id then
-      return ctx.fail(node .. ": its node ID is " .. (id == "" and "not known" or id) .. ", and the step expects " .. with.node_id .. ", so it does not leave")
+      return ctx.fail(node .. ": its node ID is " .. (id == "" and "not known" or id) .. ", but the step expects " .. with.node_id .. ". So the node stays in its swarm")
     end
     if its.ControlAvailable and with.replaced_by then
       local nodes, theirs = ctx.docker(node):get("/nodes", { timeout = 20 }), ctx.docker(with.replaced_by):get("/nodes", { timeout = 25 })
@@ -142,7 +142,7 @@ return action {
       if not hides_id then record, got = lib.record(engine, id) end
       if got and not record and got.status ~= 404 then return lib.fail(ctx, via, "GET /nodes/" .. id, got) end
       if record and record.ManagerStatus then
-        if leader == id then ctx.log(node .. " is the leader; the other managers will elect a new one") end
+        if leader == id then ctx.log(node .. " is the leader, so the other managers will elect a new one") end
         lib.demote(ctx, via, engine, id)
         lib.poll(ctx, 30, 0.5, function()
           local _, now = lib.info(ctx, node, 20)

@@ -83,7 +83,7 @@ return action {
   summary  = "Create the missing networks, configs, secrets and services from a file",
   describe = "recreate the objects of ${file}",
   inputs   = { file = { type = "path", exists = true, required = true, description = "file that swarm.export wrote" },
-               only = { type = "list", items = "string", default = {}, description = "create only these services and the objects that they use; default: all" },
+               only = { type = "list", items = "string", default = {}, description = "create only these services and the objects that they use. Default: all" },
                replace = { type = "boolean", default = false, description = "update services that differ" },
                secrets = { type = "path", description = "folder that has a file for each secret, with the name of the secret" } },
   outputs  = { created = { type = "integer", description = "number of created objects and updated services" }, equal = { type = "integer", description = "number of objects that existed already and were equal" },
@@ -101,9 +101,9 @@ return action {
     if not text then return ctx.fail(tostring(why)) end
     if not string.find(text, '"kind":%s*"swarm%-objects"') then return ctx.fail(with.file .. " was not written by swarm.export. Use a file from the runbook swarm/export-objects") end
     local wanted = json.decode(text)
-    if wanted.version ~= 1 then return ctx.fail(with.file .. ": its format has version " .. tostring(wanted.version) .. ", and quorate can only read version 1") end
+    if wanted.version ~= 1 then return ctx.fail(with.file .. ": the file has the format version " .. tostring(wanted.version) .. ", and quorate can only read version 1") end
     for _, name in ipairs(with.only or {}) do
-      if not wanted.services[name] then return ctx.fail(with.file .. ": it has no service '" .. name .. "'. Correct the input `only`") end
+      if not wanted.services[name] then return ctx.fail(with.file .. ": the file has no service '" .. name .. "'. Correct the input `only`") end
     end
     local via, engine, release = objects.spokesman(ctx)
     local raw = list_without_copies(ctx, via, engine, wanted, with.only)
@@ -140,7 +140,7 @@ return action {
           ctx.log(string.sub(x.kind, 1, -2) .. " " .. x.name .. " was created")
           if x.kind == "services" then problems[#problems + 1] = not_kept(ctx, engine, x.name, made.body.ID, body) end
         elseif made.status and made.status ~= 0 then
-          problems[#problems + 1] = string.sub(x.kind, 1, -2) .. " " .. x.name .. ": " .. lib.answer_text(made)
+          problems[#problems + 1] = "the request to create " .. string.sub(x.kind, 1, -2) .. " " .. x.name .. " failed (" .. lib.answer_text(made) .. ")"
         else
           return lib.fail(ctx, via, "POST " .. path_of[x.kind], made)
         end
@@ -166,7 +166,7 @@ return action {
         ". Write the content of each secret into a file with the name of the secret, and set `secrets` to the folder of these files" ..
         (#todo.blocked > 0 and ". Until then, these services are not created or updated: " .. table.concat(todo.blocked, ", ") or "")
     end
-    if #problems > 0 then return ctx.fail(created .. " objects were created or updated. " .. table.concat(problems, "; ")) end
+    if #problems > 0 then return ctx.fail(lib.sentences{ "quorate created or updated " .. created .. (created == 1 and " object" or " objects"), lib.sentences(problems) }) end
     return { created = created, equal = todo.equal, differ = table.concat(todo.differ, ", ") }
   end,
 }

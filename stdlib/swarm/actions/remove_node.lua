@@ -44,7 +44,7 @@ return action {
     local e = n and n.name and s.engines[n.name]
     if with.left or not n or lib.engine_of(s, with.node_id) then return {} end
     if not with.may_return and (n.ghost or e and e.answers and e.local_state == "inactive") then return {} end
-    return { [lib.label(n, with.node_id)] = "its record is removed; it is a " .. tostring(n.role) .. " " .. lib.last_seen(s, n) }
+    return { [lib.label(n, with.node_id)] = "quorate will delete its record. It is a " .. tostring(n.role) .. " " .. lib.last_seen(s, n) }
   end,
 
   effect = merge.effect_in_one(function(state, with)
@@ -72,7 +72,7 @@ return action {
     local id, name = with.node_id, with.name or with.node_id
     ctx = merge.ctx_of_one(ctx, with.via)
     local via, engine, _, leader = lib.spokesman(ctx)
-    if id == leader then return ctx.fail(via .. ": " .. name .. " (" .. id .. ") is the leader of the swarm, so its record is not removed") end
+    if id == leader then return ctx.fail(via .. ": " .. name .. " (" .. id .. ") is the leader of the swarm, so quorate does not delete its record") end
     local record, got = lib.record(engine, id)
     if not record then
       if got.status == 404 then return {} end
@@ -85,10 +85,10 @@ return action {
       return g.status == 404 or state == "down" or state == "disconnected"
     end)
     if why and not down then
-      return ctx.fail(via .. ": quorate could not find out whether node " .. name .. " (" .. id .. ") is down (" .. why .. "), so it was not removed")
+      return ctx.fail(via .. ": quorate could not find out whether node " .. name .. " (" .. id .. ") is down (" .. why .. "), so its record stays")
     elseif not down then
       return ctx.fail(via .. ": node " .. name .. " (" .. id .. ") is '" .. tostring(state) ..
-        "' in the swarm after 60 s, so it may still run. Let its engine leave the swarm first")
+        "' in the swarm after 60 s, so it may still run. Make its engine leave the swarm first")
     end
     if record.ManagerStatus then lib.demote(ctx, via, engine, id) end
     local deleted

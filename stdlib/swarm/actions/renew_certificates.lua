@@ -1,4 +1,4 @@
--- Give every node a new certificate by a rotation of the swarm's CA: POST /swarm/update with a higher ForceRotate, like `docker swarm ca --rotate`.
+-- Give every node a new certificate by rotating the swarm's CA: POST /swarm/update with a higher ForceRotate, like `docker swarm ca --rotate`.
 --
 -- The engine has no request that renews the certificate of one node. During a rotation, the swarm asks the nodes to renew their certificates. The rotation ends
 -- when every node has a certificate of the new CA (rootRotationReconciler in https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). Then the join
@@ -37,7 +37,7 @@ local function waiting(engine, key)
 end
 
 return action {
-  summary  = "Renew the certificates of all nodes by a rotation of the swarm's CA",
+  summary  = "Renew the certificates of all nodes by rotating the swarm's CA",
   describe = "renew the certificates of all nodes",
   changes  = { "swarm" },
   on_unknown = "again", -- if a rotation is in progress, the action only waits for its end

@@ -1,9 +1,9 @@
--- Set whether a node takes tasks: POST /nodes/{id}/update with Availability.
+-- Set the availability of a node to active, pause or drain: POST /nodes/{id}/update with Availability.
 -- With `active`, the node gets tasks. With `pause`, the node keeps its tasks, but gets no new tasks. With `drain`, its tasks are stopped, and start on other
 -- nodes (https://docs.docker.com/engine/swarm/manage-nodes/).
 
 return action {
-  summary  = "Set whether a node takes tasks",
+  summary  = "Set the availability of a node to active, pause or drain",
   describe = "set ${node_id} to ${availability}",
   inputs   = { node_id = { type = "string", required = true, description = "ID of the node" },
                availability = { type = "string", required = true, enum = { "active", "pause", "drain" }, description = "new availability" } },

@@ -43,7 +43,7 @@ local function risk(ctx, own, only_manager)
   if not counts then return "the leader does not count it as a manager, but its engine may still be a manager" end
   if #left >= quorum(voters) or (voters == 1 and only_manager) then return nil end
   return "without this manager, the leader reaches " .. #left .. " of " .. voters .. " managers" .. (#left > 0 and " (" .. table.concat(sorted(left), ", ") .. ")" or "") ..
-    ", and " .. quorum(voters) .. " are needed"
+    ", and the quorum needs " .. quorum(voters)
 end
 
 -- Whether quorate is allowed to stop this engine: the engine is a worker, the swarm keeps its quorum without this engine, or the input `only_manager` allows
@@ -110,19 +110,19 @@ return action {
     if locked == nil then locked = cluster.Spec and cluster.Spec.EncryptionConfig and cluster.Spec.EncryptionConfig.AutoLockManagers or false end
     local known = { root = answer.body.DockerRootDir or "", engine = answer.body.ServerVersion or "",
                     address = address.host(swarm.NodeAddr) or ctx.nodes[node].address or "", cluster_id = cluster.ID or "", autolock = locked }
-    local function refuse(why) return ctx.fail(node .. ": its engine was not stopped, because " .. why) end
+    local function refuse(why) return ctx.fail(node .. ": quorate did not stop its engine, because " .. why) end
     -- The next steps need the engine's folder, so check that a shell can reach it before the engine is stopped.
     local pids, why = control.processes(ctx, node, known.root)
     if not pids then return refuse("quorate could not find its folder " .. known.root .. " and its process through a shell (" .. why .. ")") end
     if #pids == 0 then return refuse("no engine has files open in " .. known.root .. ", so quorate would not be able to detect the end of its process") end
     local danger = risk(ctx, swarm, with.only_manager)
-    if danger then return refuse("the swarm could lose its quorum: " .. danger) end
+    if danger then return refuse("the swarm could lose its quorum (" .. danger .. ")") end
     local start, timer = with.start_command or control.start_command(with.command), nil
     if start then
       timer, why = control.set_timer(ctx, node, known.root, start)
-      if not timer then return refuse("quorate could not set the timer that starts the engine if quorate dies: " .. tostring(why)) end
+      if not timer then return refuse("quorate could not set the timer that starts the engine if quorate ends unexpectedly: " .. tostring(why)) end
     else
-      ctx.log(node .. ": nothing will start its engine if quorate dies, because no start_command is given")
+      ctx.log(node .. ": nothing will start its engine if quorate ends unexpectedly, because the input start_command is not set")
     end
     local done, state
     control.renewing(ctx, timer, function()

@@ -27,7 +27,7 @@ end
 local function find_keys(ctx, with)
   return {
     function()
-      if not with.key_file then return nil, "no file with a key was given" end
+      if not with.key_file then return nil, "the input key_file is not set" end
       local text, why = ctx.text(with.key_file, 4096)
       local key = text and string.match(text, "%S+")
       if text and not key then why = with.key_file .. " is empty" end
@@ -49,7 +49,7 @@ return action {
   summary  = "Unlock the engine of an autolocked swarm, with the key from a file or with the key that an unlocked manager returns",
   describe = "unlock ${node}",
   inputs   = { node = { type = "node", required = true, description = "node that has the locked engine" },
-               key_file = { type = "path", exists = true, description = "file with the unlock key; default: the key that an unlocked manager returns" } },
+               key_file = { type = "path", exists = true, description = "file with the unlock key. Default: the key that an unlocked manager returns" } },
   outputs  = { node_id = { type = "string", description = "node ID" } },
   changes  = { "swarm" },
   on_unknown = "check",
@@ -112,7 +112,7 @@ return action {
       end
       reasons[#reasons + 1] = sent and lib.request_text("POST /swarm/unlock", sent) or why
     end
-    return ctx.fail(node .. " is still locked (" .. table.concat(reasons, "; ") ..
-      "). If the key was changed while " .. node .. " was off, use the old key: quorate run swarm/unlock --input key_file=FILE")
+    return ctx.fail(lib.sentences{ node .. " is still locked", lib.sentences(reasons) } ..
+      ". If the key was changed while " .. node .. " was off, use the old key: quorate run swarm/unlock --input key_file=FILE")
   end,
 }

@@ -173,7 +173,7 @@ local function read_services(ctx, name, nodes, raw_nodes)
     local which = got.services.ok and "tasks" or "services"
     local why = name .. ": " .. lib.request_text("GET /" .. which, got[which])
     if attempt == 3 then return unobserved(why) end
-    ctx.log(why .. ", asking again")
+    ctx.log(lib.sentences{ why, "quorate asks again" })
     ctx.sleep(apart)
   end
   local services, by_id = {}, {}
