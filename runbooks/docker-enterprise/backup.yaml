@@ -16,10 +16,10 @@ inputs:
     description: The folder for swarm.tar.gz, ucp.tar and dtr.tar. An existing backup is replaced only when the new one is complete
   ucp_image:
     type: image
-    description: UCP's bootstrap image; by default, the image of the installed version
+    description: UCP's bootstrap image. The default is the image of the installed version
   dtr_image:
     type: image
-    description: The image of DTR's tool; by default, the image of the installed version
+    description: The image of DTR's tool. The default is the image of the installed version
   stop_engine:
     type: list
     items: string
@@ -38,13 +38,13 @@ preconditions:
   - check: state.swarm.quorum.held
     message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first: quorate run docker-enterprise/recover"
   - check: state.ucp.doubt == nil
-    message: "${{ ucp.problem_summary(state.ucp) }}. To back up only the swarm: quorate run swarm/backup --input file=FILE"
+    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. To back up only the swarm: quorate run swarm/backup --input file=FILE"
   - check: state.dtr.doubt == nil
-    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} To back up only the other layers: quorate run ucp/backup --input file=FILE, quorate run swarm/backup --input file=FILE"
+    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} To back up only the other layers, start with UCP (quorate run ucp/backup --input file=FILE). Then back up the swarm (quorate run swarm/backup --input file=FILE)."
   - check: not state.ucp.installed or not ucp.has_lost_quorum(state.ucp)
-    message: "UCP has lost its quorum (${{ ucp.problem_summary(state.ucp) }}). Recover UCP first: quorate run docker-enterprise/recover"
+    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. Recover UCP first: quorate run docker-enterprise/recover"
   - check: not state.dtr.installed or state.dtr.quorum.held
-    message: "DTR has lost its quorum (${{ dtr.picture(state.dtr) }}). Recover DTR first: quorate run docker-enterprise/recover"
+    message: "DTR has lost its quorum. Recover DTR first: quorate run docker-enterprise/recover"
 
 steps:
   - id: dtr

@@ -35,7 +35,7 @@ inputs:
     description: The file for the backup of the remaining manager, if there is no other backup of UCP
   ucp_image:
     type: image
-    description: UCP's bootstrap image; by default, the image of the installed version
+    description: UCP's bootstrap image. The default is the image of the installed version
   ucp_uninstall_options:
     type: map
     default: {}
@@ -49,7 +49,7 @@ inputs:
     description: An unencrypted backup of DTR. quorate restores it only if no replica can be repaired
   dtr_image:
     type: image
-    description: The image of DTR's tool; by default, the image of the installed version
+    description: The image of DTR's tool. The default is the image of the installed version
   storage:
     type: string
     default: default
@@ -117,7 +117,7 @@ steps:
     wait_for: state.swarm.quorum.held
     every: 2s
     timeout: 1m
-    message: Waiting until the swarm has its quorum. UCP and DTR are changed only after the swarm has its quorum.
+    message: Waiting until the swarm has its quorum. Until then, quorate does not change UCP or DTR.
 
   - id: ucp_heals
     title: Wait until UCP is healthy again without help
@@ -159,7 +159,7 @@ steps:
     wait_for: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
     every: 5s
     timeout: 2m
-    message: "Waiting until UCP has its quorum: ${{ ucp.problem_summary(state.ucp) }}. DTR is changed only after UCP has its quorum."
+    message: "Waiting until UCP has its quorum: ${{ ucp.problem_summary(state.ucp) }}. Until UCP has its quorum, quorate does not change DTR."
 
   - id: ucp_managers
     title: Replace the managers on which UCP does not work
@@ -173,7 +173,7 @@ steps:
     wait_for: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
     every: 5s
     timeout: ${{ inputs.heal }}
-    message: "Waiting until DTR is healthy: ${{ dtr.picture(state.dtr) }}"
+    message: "Waiting until DTR is healthy and has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy)."
     on_failure: continue
 
   - id: dtr_repair
@@ -222,7 +222,7 @@ postconditions:
   - check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
     message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
   - check: not state.dtr.installed or state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ dtr.picture(state.dtr) }}. Repair DTR (quorate run dtr/emergency-repair). If no replica can be repaired, restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
+    message: "DTR has no quorum. Repair DTR (quorate run dtr/emergency-repair). If no replica can be repaired, restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
   - check: state.swarm.quorum.voters >= inputs.managers
     message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. To add a machine, run docker swarm join-token manager on a manager, and then the printed command on the machine. To promote a worker, run docker node promote NODE on a manager."
   - check: not state.dtr.installed or count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas

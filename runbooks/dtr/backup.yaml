@@ -37,7 +37,7 @@ preconditions:
   - check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, ${{ state.dtr.quorum.needed }} are needed. Repair DTR first: quorate run dtr/emergency-repair"
+    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed. Repair DTR first: quorate run dtr/emergency-repair"
   - check: not state.dtr.quorum.held or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
     message: "'${{ inputs.replica }}' is not the ID of a healthy replica. Choose a healthy replica (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ') }}): quorate run dtr/backup --input file=FILE --input replica=ID"
   - check: state.dtr.credentials == "proved"
@@ -66,4 +66,4 @@ steps:
 
 postconditions:
   - check: state.dtr.quorum.held
-    message: "The backup is complete, but DTR has lost its quorum (${{ dtr.picture(state.dtr) }}). Repair DTR: quorate run dtr/emergency-repair"
+    message: "The backup is complete, but DTR has lost its quorum. Repair DTR: quorate run dtr/emergency-repair"

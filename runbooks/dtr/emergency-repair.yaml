@@ -59,7 +59,7 @@ preconditions:
   - check: not state.dtr.quorum.held
     message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy). An emergency repair would remove all replicas except one. If some replicas are unhealthy, replace only these: quorate run dtr/repair-replicas"
   - check: count(dtr.repair_candidates(state.dtr)) > 0
-    message: "No replica that answers has usable volumes (${{ dtr.picture(state.dtr) }}), so DTR cannot be repaired. Start the node of a replica again, or restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
+    message: "No replica that answers has usable volumes, so quorate cannot repair DTR. Start the node of a replica again, or restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
   - check: inputs.replicas % 2 == 1
     message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/emergency-repair --input replicas=${{ inputs.replicas + 1 }}"
   - check: state.dtr.credentials == "proved"
@@ -103,7 +103,7 @@ steps:
           replicas: 1
 
   - id: join
-    title: A new replica on ${{ item }}
+    title: Add a replica on ${{ item }}
     for_each: ${{ take(dtr.nodes_without_replica(inputs.join_on, state.dtr), inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
     steps:
       - id: replica
@@ -126,6 +126,6 @@ steps:
 
 postconditions:
   - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy: ${{ dtr.picture(state.dtr) }}. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
+    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
   - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas. To add replicas: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas }} --input join_on=NODE,NODE"

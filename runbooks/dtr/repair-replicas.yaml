@@ -44,7 +44,7 @@ preconditions:
   - check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, ${{ state.dtr.quorum.needed }} are needed. Repair DTR from one replica: quorate run dtr/emergency-repair"
+    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed. Repair DTR from one replica: quorate run dtr/emergency-repair"
   - check: count(dtr.unhealthy_replicas(state.dtr)) > 0 or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
     message: "Every replica is healthy, so there is nothing to repair. To add replicas: quorate run dtr/repair-replicas --input replicas=N --input join_on=NODE,NODE"
   - check: inputs.replicas % 2 == 1
@@ -58,7 +58,7 @@ preconditions:
   - check: products.options_problem(inputs.join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}."
   - check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
-    message: "The removal of the unhealthy replicas would delete these volumes, which can have the only copy of images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then: quorate run dtr/repair-replicas --input local_images=copied. If the images are stored elsewhere: --input local_images=elsewhere"
+    message: "The removal of the unhealthy replicas would delete these volumes, which may contain the only copy of some images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node). Then repeat the repair (quorate run dtr/repair-replicas --input local_images=copied). If the images are stored elsewhere, use --input local_images=elsewhere instead."
 
 steps:
   - id: remove
@@ -73,7 +73,7 @@ steps:
     timeout: 15m
 
   - id: join
-    title: A new replica on ${{ item }}
+    title: Add a replica on ${{ item }}
     for_each: ${{ take(inputs.join_on, inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
     steps:
       - id: replica
@@ -104,6 +104,6 @@ steps:
 
 postconditions:
   - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy: ${{ dtr.picture(state.dtr) }}. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
+    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
   - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas. To add replicas: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas }} --input join_on=NODE,NODE"

@@ -162,7 +162,7 @@ cases:
   - name: if the node does not have the image, nothing is destroyed
     set: { docker.nodes.node8.images: {} }
     inputs: { file: /backups/dtr.tar, node: node8 }
-    expect: { verdict: refused, message: the backup could not be restored }
+    expect: { verdict: refused, message: fail to restore the backup }
 
   - name: a wrong password is refused before anything is changed
     set: { dtr.credentials: refused }

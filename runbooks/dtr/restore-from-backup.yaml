@@ -60,7 +60,7 @@ inputs:
   external_url:
     type: string
     default: ${{ dtr.external_url(site, inputs.node) }}
-    description: The URL at which clients reach DTR; by default, DTR's URL in the site
+    description: The URL at which clients reach DTR. The default is DTR's URL in the site
   http_port:
     type: integer
     min: 1
@@ -90,7 +90,7 @@ state:
 
 preconditions:
   - check: state.backup.readable
-    message: ${{ state.backup.why }}
+    message: ${{ state.backup.why }}. Check the file, or name another file (--input file=BACKUP).
   - check: not state.backup.encrypted
     message: "${{ inputs.file }} is encrypted. Decrypt the file first: gpg --decrypt ${{ inputs.file }} > FILE"
   - check: state.backup.kind == "dtr"
@@ -98,9 +98,9 @@ preconditions:
   - check: state.backup.age <= inputs.max_age * 86400
     message: "${{ inputs.file }} is ${{ dtr.format_age(state.backup.age) }} old, and all later changes would be lost. If you have no newer backup: quorate run dtr/restore-from-backup --input file=${{ inputs.file }} --input max_age=DAYS"
   - check: not state.dtr.quorum.held or inputs.though_repairable
-    message: "DTR has its quorum (${{ dtr.picture(state.dtr) }}), so a restore is not necessary. If replicas are unhealthy, replace them (quorate run dtr/repair-replicas). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
+    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy), so a restore is not necessary. If replicas are unhealthy, replace them (quorate run dtr/repair-replicas). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
   - check: count(dtr.repair_candidates(state.dtr)) == 0 or inputs.though_repairable
-    message: "DTR can still be repaired from a replica: ${{ dtr.picture(state.dtr) }}. Repair DTR, because a repair loses less data than a restore (quorate run dtr/emergency-repair). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
+    message: "DTR can still be repaired from a replica. A repair loses less data than a restore, so repair DTR (quorate run dtr/emergency-repair). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
   - check: dtr.same_release(inputs.image, state.backup.version)
     message: "The backup was made by DTR ${{ dtr.release(state.backup.version) }}, but ${{ inputs.image }} is another version. Only the version of the backup can restore it: quorate run dtr/restore-from-backup --input file=BACKUP --input image=${{ dtr.backup_image(state.backup.version) }}"
   - check: not dtr.storage_change_drops_tags(dtr.release(state.backup.version), inputs.storage)
@@ -116,7 +116,7 @@ preconditions:
   - check: count(dtr.unreachable_nodes(state.dtr, site.nodes, run.attested)) == 0
     message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} Only if these machines can never start again with their old state: quorate run dtr/restore-from-backup --input file=BACKUP --attest ${{ table.concat(dtr.unreachable_nodes(state.dtr, site.nodes), ',') }}"
   - check: docker.has_image(state.docker, inputs.node, inputs.image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. The old replicas would be destroyed, but the backup could not be restored. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run dtr/restore-from-backup --input file=BACKUP --input image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Without the image, the run would destroy the old replicas and then fail to restore the backup. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run dtr/restore-from-backup --input file=BACKUP --input image=IMAGE"
   - check: inputs.replicas % 2 == 1
     message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/restore-from-backup --input file=BACKUP --input replicas=${{ inputs.replicas + 1 }}"
   - check: 1 + count(inputs.join_on) >= inputs.replicas
@@ -124,7 +124,7 @@ preconditions:
   - check: inputs.local_images ~= "unknown" or not dtr.is_local_storage(inputs.storage) or dtr.images_problem(state.dtr, inputs.replica, inputs.node) == ""
     message: ${{ dtr.images_problem(state.dtr, inputs.replica, inputs.node) }}
   - check: inputs.local_images ~= "copied" or inputs.replica ~= nil
-    message: "The images must be in the volume of the replica that was backed up, but the ID of this replica is not known. Name it: quorate run dtr/restore-from-backup --input file=BACKUP --input local_images=copied --input replica=ID"
+    message: "The images must be in the volume of the replica that was backed up, but quorate does not know the ID of this replica. Name the ID: quorate run dtr/restore-from-backup --input file=BACKUP --input local_images=copied --input replica=ID"
   - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}."
 
@@ -149,11 +149,11 @@ steps:
     wait_for: dtr.has_images(state.dtr, inputs.replica, inputs.node)
     every: 10s
     timeout: 24h
-    message: "Copy the images to another folder on the disk of ${{ inputs.node }}, and then move them into the volume dtr-registry-${{ inputs.replica }} (docker volume create makes the volume, docker volume inspect shows its folder). The restore begins as soon as the volume has data."
+    message: "Copy the images to another folder on the disk of ${{ inputs.node }}. Then move them into the volume dtr-registry-${{ inputs.replica }}. To make this volume, run docker volume create. To find its folder, run docker volume inspect. The restore begins as soon as the volume has data."
     effect: { dtr: "${{ dtr.after_copying(state.dtr, inputs.replica, inputs.node) }}" }
 
   - id: restore
-    title: "Restore the backup of DTR ${{ dtr.release(state.backup.version) }}, which is ${{ dtr.format_age(state.backup.age) }} old, on ${{ inputs.node }}"
+    title: "Restore the backup of DTR ${{ dtr.release(state.backup.version) }} on ${{ inputs.node }}. The backup is ${{ dtr.format_age(state.backup.age) }} old"
     if: swarm.quorum() and count(dtr.leftovers(state.dtr)) == 0
     approve: "${{ inputs.file }} is ${{ dtr.format_age(state.backup.age) }} old. All changes that were made after the backup are lost."
     uses: dtr.restore
@@ -171,7 +171,7 @@ steps:
     timeout: 60m
 
   - id: join
-    title: A new replica on ${{ item }}
+    title: Add a replica on ${{ item }}
     for_each: ${{ take(inputs.join_on, inputs.replicas - 1) }}
     steps:
       - id: replica
@@ -194,6 +194,6 @@ steps:
 
 postconditions:
   - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy: ${{ dtr.picture(state.dtr) }}. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
+    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
   - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas. To add replicas: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas }} --input join_on=NODE,NODE"

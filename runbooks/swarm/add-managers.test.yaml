@@ -66,7 +66,7 @@ cases:
   - name: without enough machines, the run is refused
     set: *data
     inputs: { managers: 5 }
-    expect: { verdict: refused, message: "5 managers need 4 more machines, and quorate found 3" }
+    expect: { verdict: refused, message: "For 5 managers, you need 4 more machines, but quorate found 3" }
 
   - name: if a promotion fails, no other machine is changed
     fail: { "add[node3].promote": failed }
@@ -122,7 +122,7 @@ cases:
 
   - name: another manager that was demoted during the run is reported
     happen: { "add[node4].agreed": { swarm.quorum: { held: true, voters: 2, needed: 2, answering: 2 } } }
-    expect: { exit: 11, message: This even number tolerates no more failures than 1 }
+    expect: { exit: 11, message: This even number tolerates no more failures than the odd number below it (1) }
 
   - name: an even number is refused
     inputs: { managers: 4 }
@@ -135,7 +135,7 @@ cases:
 
   - name: a lost manager has to be replaced first
     world: worlds/lost-one.yaml
-    expect: { verdict: refused, message: "Not available: node3" }
+    expect: { verdict: refused, message: "These managers are not available: node3" }
 
   - name: an engine with an error has to be repaired first
     set: { swarm.engines.node2: { answers: true, local_state: error, control: false, error: certificate has expired, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }

@@ -37,15 +37,15 @@ preconditions:
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.lost_managers(state.swarm)) == 0
-    message: "Not available: ${{ table.concat(swarm.lost_managers(state.swarm), ', ') }}. Start or replace these managers first: quorate run swarm/replace-manager"
+    message: "These managers are not available: ${{ table.concat(swarm.lost_managers(state.swarm), ', ') }}. Start or replace them first: quorate run swarm/replace-manager"
   - check: swarm.managers_agree(state.swarm)
-    message: "First repair the engines that have an error or do not name the leader: ${{ swarm.problem_summary(state.swarm) }}."
+    message: "First repair the engines that have an error or do not name the leader. ${{ swarm.problem_summary(state.swarm) }}"
   - check: inputs.managers % 2 == 1
     message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/add-managers --input managers=${{ inputs.managers + 1 }}"
   - check: state.swarm.quorum.voters < inputs.managers
     message: "The swarm has ${{ state.swarm.quorum.voters }} managers already. To add more: quorate run swarm/add-managers --input managers=${{ swarm.next_manager_count(state.swarm) }}"
   - check: state.swarm.quorum.voters + count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) == inputs.managers
-    message: "${{ inputs.managers }} managers need ${{ inputs.managers - state.swarm.quorum.voters }} more machines, and quorate found ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) }}. Add engines that are in no swarm to the site file, or name workers that may leave the swarm and join again: quorate run swarm/add-managers --input nodes=NODE,NODE"
+    message: "For ${{ inputs.managers }} managers, you need ${{ inputs.managers - state.swarm.quorum.voters }} more machines, but quorate found ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) }}. Add machines to the site file (they must not be in a swarm). You can also name workers that may leave the swarm and join again: quorate run swarm/add-managers --input nodes=NODE,NODE"
 
 steps:
   - id: add
@@ -54,7 +54,7 @@ steps:
     steps:
       - id: leave
         if: item.way == "rejoin"
-        title: Let the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -101,4 +101,4 @@ steps:
 
 postconditions:
   - check: state.swarm.quorum.voters % 2 == 1
-    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than ${{ state.swarm.quorum.voters - 1 }}. Add a manager: quorate run swarm/add-managers"
+    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager: quorate run swarm/add-managers"

@@ -48,11 +48,11 @@ preconditions:
   - check: (state.swarm.engines[inputs.node] or {}).answers ~= false
     message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). Try again, or choose another manager: quorate run swarm/backup --input node=NODE"
   - check: swarm.is_working_manager(state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a reachable manager (${{ swarm.picture(state.swarm) }}). Choose another manager: quorate run swarm/backup --input node=NODE"
+    message: "${{ inputs.node }} is not a reachable manager. Choose another manager: quorate run swarm/backup --input node=NODE"
   - check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
     message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. Choose another manager: quorate run swarm/backup --input node=NODE"
   - check: swarm.keeps_quorum_without(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-    message: Without ${{ inputs.node }}, the swarm would lose its quorum (${{ swarm.picture(state.swarm) }}). Start the missing managers first. If no manager is missing, add one (docker node promote NODE).
+    message: Without ${{ inputs.node }}, the swarm would lose its quorum. Start the missing managers first. If no manager is missing, add one (docker node promote NODE).
   - check: state.swarm.quorum.voters > 1 or inputs.outage
     message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage: quorate run swarm/backup --input outage=true --accept-risk swarm.held_quorum"
 
@@ -97,7 +97,7 @@ steps:
     wait_for: swarm.is_working_manager(state.swarm, inputs.node)
     every: 2s
     timeout: 2m
-    message: Waiting until ${{ inputs.node }} is a reachable manager again (${{ swarm.describe_engine(state.swarm, inputs.node) }}). If the engine is locked, run docker swarm unlock on ${{ inputs.node }}.
+    message: Waiting until ${{ inputs.node }} is a reachable manager again. ${{ swarm.describe_engine(state.swarm, inputs.node) }}. If the engine is locked, run docker swarm unlock on ${{ inputs.node }}.
 
   - id: services
     title: Wait until every service has its tasks
@@ -117,4 +117,4 @@ steps:
 
 postconditions:
   - check: swarm.problem_summary(state.swarm) == ""
-    message: "The backup is complete, but the swarm is unhealthy: ${{ swarm.problem_summary(state.swarm) }}"
+    message: "The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}"

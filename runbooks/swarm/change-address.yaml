@@ -50,7 +50,7 @@ preconditions:
 
 steps:
   - id: old_addresses
-    title: "Wait until the managers have their old addresses again, beside the new ones: ${{ table.concat(map(filter(swarm.address_changes(state.swarm, inputs.addresses).nodes, function(x) return x.old ~= x.address end), function(x) return x.old .. ' on ' .. x.name end), ', ') }}"
+    title: "Wait until the managers have their old addresses again, in addition to the new ones: ${{ table.concat(map(filter(swarm.address_changes(state.swarm, inputs.addresses).nodes, function(x) return x.old ~= x.address end), function(x) return x.old .. ' on ' .. x.name end), ', ') }}"
     wait_for: count(swarm.address_changes(state.swarm, inputs.addresses).cut_off) == 0
     every: 3s
     timeout: ${{ inputs.patience }}
@@ -61,7 +61,7 @@ steps:
       substitute: ${{ swarm.address_changes(state.swarm, inputs.addresses).substitute }}
 
   - id: change
-    title: Let ${{ item.name }} leave, and join again as a manager at ${{ item.address }}
+    title: Make ${{ item.name }} leave and join again as a manager at ${{ item.address }}
     for_each: ${{ swarm.address_changes(state.swarm, inputs.addresses).nodes }}
     steps:
       - id: ready
@@ -84,7 +84,7 @@ steps:
         timeout: 1m
         message: "${{ item.name }} is still a manager, because another manager was not available. When all managers are available, run on a manager: docker node demote ${{ item.node_id }}"
       - id: leave
-        title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -134,15 +134,15 @@ steps:
     wait_for: count(swarm.stranded_workers(state.swarm)) == 0
     every: 2s
     timeout: 30s
-    message: "Waiting until these workers find the managers: ${{ table.concat(map(swarm.stranded_workers(state.swarm), function(x) return x.name end), ', ') }}. Workers that do not find the managers in time leave and join again."
+    message: "Waiting until these workers find the managers: ${{ table.concat(map(swarm.stranded_workers(state.swarm), function(x) return x.name end), ', ') }}. If a worker does not find them before the timeout, it must leave and join again."
     on_failure: continue
 
   - id: workers
-    title: Let the worker ${{ item.name }} leave and join again
+    title: Make the worker ${{ item.name }} leave and join again
     for_each: ${{ swarm.stranded_workers(state.swarm, inputs.workers) }}
     steps:
       - id: leave
-        title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -182,4 +182,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.

@@ -27,9 +27,9 @@ state:
 
 preconditions:
   - check: count(state.swarm.others or {}) > 0
-    message: "quorate knows only one swarm, so there is nothing to merge: ${{ swarm.picture(state.swarm) }}."
+    message: "quorate knows only one swarm, so there is nothing to merge."
   - check: count(state.swarm.others or {}) < 2
-    message: "quorate found ${{ 1 + count(state.swarm.others) }} swarms, and merges only two at a time. Use a site file that has only the machines of two swarms."
+    message: "quorate found ${{ 1 + count(state.swarm.others) }} swarms, but can merge only two at a time. Use a site file that has only the machines of two swarms."
   - check: inputs.keep ~= nil
     message: "You have to choose the swarm to keep, because both swarms may have services that you need. ${{ merge.choices(state.swarm) }}"
   - check: merge.obstacle(state.swarm, inputs.keep) == ""
@@ -42,7 +42,7 @@ steps:
     with: { keep: "${{ inputs.keep }}", other: "${{ merge.other(state.swarm, inputs.keep) }}" }
 
   - id: forget
-    title: "Remove the record of ${{ item.name }} from the swarm of ${{ merge.other(state.swarm, inputs.keep) }}, because that swarm cannot reach it"
+    title: "Delete the record of ${{ item.name }} from the swarm of ${{ merge.other(state.swarm, inputs.keep) }}, because that swarm cannot reach it"
     for_each: ${{ merge.lost_managers(state.swarm, inputs.keep) }}
     uses: swarm.remove_node
     with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", via: "${{ merge.other(state.swarm, inputs.keep) }}" }
@@ -53,7 +53,7 @@ steps:
     for_each: ${{ merge.machines(state.swarm, inputs.keep) }}
     steps:
       - id: leave
-        title: "Let the ${{ item.role }} ${{ item.name }} leave its swarm; ${{ item.tasks }}"
+        title: "Make the ${{ item.role }} ${{ item.name }} leave its swarm. ${{ item.tasks }}"
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}", via: "${{ merge.other(state.swarm, inputs.keep) }}" }
         timeout: 5m
@@ -82,7 +82,7 @@ steps:
     for_each: ${{ merge.last_machine(state.swarm, inputs.keep) }}
     steps:
       - id: leave
-        title: "Discard the other swarm: its last machine ${{ item.name }} leaves it; ${{ item.tasks }}"
+        title: "Discard the other swarm. Its last machine ${{ item.name }} leaves it. ${{ item.tasks }}"
         approve: "${{ item.name }} has the last copy of the other swarm's state. Discard that swarm? ${{ merge.losses(state.swarm, inputs.keep) }}."
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}", replaced_by: "${{ inputs.keep }}", via: "${{ item.name }}" }
@@ -94,7 +94,7 @@ steps:
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", via: "${{ inputs.keep }}" }
         timeout: 3m
       - id: join
-        title: "Join ${{ item.name }} to the swarm of ${{ inputs.keep }} as a ${{ state.swarm.quorum.voters % 2 == 0 and 'manager' or 'worker, because ' .. 1 + state.swarm.quorum.voters .. ' managers tolerate no more failures than ' .. state.swarm.quorum.voters }}"
+        title: "Join ${{ item.name }} to the swarm of ${{ inputs.keep }} as a ${{ state.swarm.quorum.voters % 2 == 0 and 'manager' or 'worker, because an even number of managers (' .. 1 + state.swarm.quorum.voters .. ') adds no fault tolerance' }}"
         uses: swarm.join
         with:
           node: ${{ item.name }}
@@ -126,8 +126,8 @@ steps:
 
 postconditions:
   - check: count(merge.apart(state.swarm, inputs.keep)) == 0
-    message: "These machines are not in the swarm of ${{ inputs.keep }}: ${{ table.concat(merge.apart(state.swarm, inputs.keep), ', ') }}. If the state of their old swarm is not needed, run docker swarm leave --force on each of them, and let them join."
+    message: "These machines are not in the swarm of ${{ inputs.keep }}: ${{ table.concat(merge.apart(state.swarm, inputs.keep), ', ') }}. If you do not need the state of their old swarm, run docker swarm leave --force on each machine. Then join the machines to the swarm of ${{ inputs.keep }}."
   - check: swarm.managers_agree(state.swarm)
-    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."

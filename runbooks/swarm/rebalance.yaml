@@ -5,7 +5,7 @@ title: Distribute the tasks of services evenly over the nodes
 description: |
   A swarm does not move running tasks to balance the load, so a node that is new or was down can stay idle (see "Force the swarm to rebalance" in Docker's
   administration guide). With Docker 1.13 or later, this runbook restarts the tasks of one service after the other, according to the update settings of the
-  service. The swarm then starts the new tasks on the nodes with the fewest tasks. Clients of the service may be disrupted.
+  service. The swarm then starts the new tasks on the nodes with the fewest tasks. The restart may disrupt clients of the service.
 source: { document: disaster-recovery, section: Force the swarm to rebalance }
 routine: true
 
@@ -33,7 +33,7 @@ preconditions:
   - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
   - check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
-    message: "No unbalanced services were found, so there is nothing to rebalance. To restart the tasks of a service anyway: quorate run swarm/rebalance --input services=NAME"
+    message: "quorate found no unbalanced services, so there is nothing to rebalance. To restart the tasks of a service anyway: quorate run swarm/rebalance --input services=NAME"
 
 steps:
   - id: update
@@ -45,7 +45,7 @@ steps:
     timeout: 15m
 
   - id: scale
-    title: Scale ${{ item.service }} to ${{ item.to }}${{ item.back and ' replicas again' or ', so that idle nodes get tasks' }}
+    title: Scale ${{ item.service }} to ${{ item.to }}${{ item.back and ' replicas again' or ' replicas, so that idle nodes get tasks' }}
     for_each: ${{ inputs.by == "scale" and swarm.scale_steps(state.swarm, inputs.services) or list{} }}
     steps:
       - id: set
@@ -72,4 +72,4 @@ steps:
 
 postconditions:
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."

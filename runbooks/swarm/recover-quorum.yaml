@@ -56,7 +56,7 @@ inputs:
   rejoin_as_workers:
     type: boolean
     default: true
-    description: Let old managers join as workers if the swarm has enough managers. If this input is false, they stay outside the swarm
+    description: Join old managers as workers if the swarm has enough managers. If this input is false, they stay outside the swarm
 
 state:
   swarm: { probe: swarm.cluster }
@@ -83,7 +83,7 @@ steps:
     wait_for: state.swarm.quorum.held
     every: 2s
     timeout: ${{ inputs.grace }}
-    message: "No quorum: ${{ state.swarm.quorum.answering }} of ${{ state.swarm.quorum.voters }} managers answer, ${{ state.swarm.quorum.needed }} are needed. If you can, start the missing managers: this is safer than forcing a new cluster."
+    message: "No quorum: ${{ state.swarm.quorum.answering }} of ${{ state.swarm.quorum.voters }} managers answer, but ${{ state.swarm.quorum.needed }} are needed. If you can, start the missing managers. This is safer than forcing a new cluster."
     on_failure: continue
 
   - id: copy
@@ -95,14 +95,14 @@ steps:
       root: ${{ state.swarm.engines[inputs.survivor].root_dir }}
 
   - id: survivor
-    title: "Check the survivor: ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}${{ count(swarm.preflight_warnings(state.swarm)) > 0 and '; warning: ' .. table.concat(swarm.preflight_warnings(state.swarm), '; ') or '' }}"
+    title: "Check the survivor: ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}${{ count(swarm.preflight_warnings(state.swarm)) > 0 and '. Warning: ' .. table.concat(swarm.preflight_warnings(state.swarm), '. Warning: ') or '' }}"
     wait_for: state.swarm.quorum.held or state.swarm.engines[inputs.survivor].control
     every: 2s
     timeout: 10s
     message: ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}
 
   - id: force
-    title: "Rebuild the swarm from ${{ inputs.survivor }} alone; changes that ${{ inputs.survivor }} has missed are lost; its tasks restart${{ swarm.can_copy_directory(state.swarm, inputs.survivor) and '' or ' (its swarm folder is NOT copied: quorate cannot read it)' }}"
+    title: "Rebuild the swarm from ${{ inputs.survivor }} alone. Changes that ${{ inputs.survivor }} has missed are lost. Its tasks restart${{ swarm.can_copy_directory(state.swarm, inputs.survivor) and '' or '. quorate cannot read its swarm folder and makes NO copy' }}"
     if: not state.swarm.quorum.held
     uses: swarm.force_new_cluster
     with: { node: "${{ inputs.survivor }}", autolock: "${{ swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) }}", data_path_addr: "${{ inputs.data_path_addr[inputs.survivor] }}" }
@@ -118,12 +118,12 @@ steps:
     on_failure: continue
 
   - id: return
-    title: Let the old manager ${{ item.name }} leave and join again
+    title: Make the old manager ${{ item.name }} leave and join again
     for_each: ${{ swarm.leftover_nodes(state.swarm, true) }}
     steps:
       - id: leave
         if: swarm.has_engine(state.swarm, item.name, item.node_id)
-        title: Remove ${{ item.name }} from the old swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the old swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -163,12 +163,12 @@ steps:
     on_failure: continue
 
   - id: machines
-    title: "Wait for empty machines in place of ${{ table.concat(map(swarm.leftover_nodes(state.swarm), function(x) return x.name end), ', ') }}; without them the swarm has ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers"
+    title: "Wait for empty machines in place of ${{ table.concat(map(swarm.leftover_nodes(state.swarm), function(x) return x.name end), ', ') }}. Without them the swarm has ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers"
     if: count(swarm.leftover_nodes(state.swarm)) > 0
     wait_for: swarm.machines_back(state.swarm, inputs.managers)
     every: 3s
     timeout: ${{ inputs.replacements }}
-    message: The swarm has ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Start machines that replace the lost managers, with Docker engines that are in no swarm.
+    message: The swarm has ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Start machines that replace the lost managers. Their Docker engines must not be in a swarm.
     effect: { swarm: "${{ swarm.after_machines_back(state.swarm) }}" }
     on_failure: continue
 
@@ -180,12 +180,12 @@ steps:
     message: ${{ swarm.problem_summary(state.swarm) }}
 
   - id: replace
-    title: Remove the record of ${{ item.name }}, and let its new machine join if there is one
+    title: Delete the old record of ${{ item.name }}, and join its new machine if there is one
     for_each: ${{ swarm.leftover_nodes(state.swarm) }}
     steps:
       - id: leave
         if: swarm.has_old_state(state.swarm, item.name, item.node_id) and item.role == "manager"
-        title: Remove ${{ item.name }} from the old swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the old swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -235,7 +235,7 @@ steps:
     timeout: 2m
 
   - id: odd
-    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because ${{ state.swarm.quorum.voters }} managers tolerate no more failures than ${{ state.swarm.quorum.voters - 1 }}
+    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
     if: swarm.spare_manager(state.swarm) ~= nil and count(inputs.join) + count(inputs.promote) == 0
     uses: swarm.demote
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
@@ -263,10 +263,10 @@ postconditions:
   - check: swarm.problem_summary(state.swarm) == ""
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: swarm.managers_agree(state.swarm)
-    message: Not every manager that answers names the same leader, the leader does not reach every manager, or an engine is pending or has an error.
+    message: The swarm is not healthy yet. Not every manager that answers names the same leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
   - check: state.swarm.quorum.voters >= inputs.managers
-    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until their swarm data is deleted (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
+    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until you have deleted their swarm data (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
   - check: state.swarm.quorum.voters % 2 == 1
     message: "An even number of managers (${{ state.swarm.quorum.voters }}) tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager, or demote one (docker node demote NODE)."
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."

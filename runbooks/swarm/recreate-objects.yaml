@@ -54,4 +54,4 @@ steps:
 
 postconditions:
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."

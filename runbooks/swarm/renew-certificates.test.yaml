@@ -117,7 +117,7 @@ cases:
 
   - name: an unknown node is refused
     inputs: { expired: [node9] }
-    expect: { verdict: refused, message: "does not have exactly one record of each of these nodes: node9" }
+    expect: { verdict: refused, message: "has no record in the swarm, or has several records: node9" }
 
   - name: without a quorum, the run is refused
     world: worlds/lost-quorum.yaml

@@ -18,7 +18,7 @@ inputs:
   rotate:
     type: boolean
     default: ${{ count(inputs.expired) == 0 }}
-    description: Whether the certificates of all nodes are renewed. The default is yes if no certificate has expired
+    description: Renew the certificates of all nodes. The default is yes if no certificate has expired
   data_path_addr:
     type: map
     default: {}
@@ -33,17 +33,17 @@ preconditions:
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)
-    message: "The swarm does not have exactly one record of each of these nodes: ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a manager."
+    message: "At least one of these nodes has no record in the swarm, or has several records: ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a manager."
   - check: swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) == ""
     message: ${{ swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) }}.
 
 steps:
   - id: again
-    title: Let ${{ item.name }} leave and join again, because its certificate has expired
+    title: Make ${{ item.name }} leave and join again, because its certificate has expired
     for_each: ${{ swarm.node_records(state.swarm, inputs.expired) }}
     steps:
       - id: leave
-        title: Remove ${{ item.name }} from the swarm. It gets a new node ID, and ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the swarm (it gets a new node ID). ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -97,4 +97,4 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.

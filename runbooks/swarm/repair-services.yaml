@@ -38,7 +38,7 @@ preconditions:
 steps:
   - id: patience
     if: count(inputs.services) > 0
-    title: Give the tasks time to start by themselves
+    title: Give the tasks time to start without a restart
     wait_for: all(inputs.services, function(name) return swarm.has_all_tasks(state.swarm, name) end)
     every: 3s
     timeout: ${{ inputs.patience }}
@@ -68,4 +68,4 @@ steps:
 
 postconditions:
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services lack tasks.\n${{ swarm.missing_tasks(state.swarm) }}"
+    message: "Some services have too few running tasks.\n${{ swarm.missing_tasks(state.swarm) }}"

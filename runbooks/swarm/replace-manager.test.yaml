@@ -24,7 +24,7 @@ cases:
 
   - name: if no machine comes, the swarm keeps two managers, and the run says so
     fail: { "replace[node3].machine": timeout }
-    expect: { exit: 11, never: ["replace[node3].join"], message: This even number tolerates no more failures than 1 }
+    expect: { exit: 11, never: ["replace[node3].join"], message: This even number tolerates no more failures than the odd number below it (1) }
 
   - name: an engine that cannot take part in the swarm any more leaves and joins again
     set:

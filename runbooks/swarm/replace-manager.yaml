@@ -50,7 +50,7 @@ steps:
     steps:
       - id: leave
         if: swarm.has_old_state(state.swarm, item.name, item.node_id)
-        title: Remove ${{ item.name }} from the swarm; ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -72,7 +72,7 @@ steps:
         wait_for: swarm.can_join(state.swarm, item.name)
         every: 3s
         timeout: ${{ inputs.replacements }}
-        message: Start a machine that replaces ${{ item.name }}, with a Docker engine that is in no swarm.
+        message: Start a machine that replaces ${{ item.name }}. Its Docker engine must not be in a swarm.
         effect: { swarm: "${{ swarm.after_machine_ready(state.swarm, item.name) }}" }
         on_failure: continue
       - id: join
@@ -91,13 +91,13 @@ steps:
 
   - id: add
     if: inputs.make_odd and swarm.managers_agree(state.swarm) and state.swarm.quorum.voters % 2 == 0 and count(swarm.new_managers(state.swarm, state.swarm.quorum.voters + 1, {}, "zone")) > 0
-    title: Add a manager, because ${{ state.swarm.quorum.voters }} managers tolerate no more failures than ${{ state.swarm.quorum.voters - 1 }}
+    title: Add a manager, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
     uses: runbook:swarm/add-managers
     with: { data_path_addr: "${{ inputs.data_path_addr }}" }
 
   - id: demote
     if: inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil and (state.swarm.quorum.voters > 2 or swarm.managers_agree(state.swarm)) and count(swarm.lost_managers(state.swarm)) == 0
-    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because ${{ state.swarm.quorum.voters }} managers tolerate no more failures than ${{ state.swarm.quorum.voters - 1 }}
+    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
     uses: swarm.demote
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
     timeout: 2m
@@ -121,6 +121,6 @@ steps:
 
 postconditions:
   - check: swarm.managers_agree(state.swarm)
-    message: The managers do not agree on a leader, the leader does not reach every manager, or an engine is pending or has an error. quorate diagnose shows the cause.
+    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
   - check: state.swarm.quorum.voters % 2 == 1
-    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than ${{ state.swarm.quorum.voters - 1 }}. Add a manager: quorate run swarm/add-managers"
+    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager: quorate run swarm/add-managers"

@@ -146,7 +146,7 @@ cases:
 
   - name: a backup without address and engine version is refused
     set: { backup.address: "", backup.engine: "" }
-    expect: { verdict: refused, message: does not say at which address }
+    expect: { verdict: refused, message: does not record the address }
 
   - name: an IPv4 address that is written as IPv6 is accepted
     set: { backup.address: "::ffff:10.0.0.1" }

@@ -68,13 +68,13 @@ state:
 
 preconditions:
   - check: state.backup.readable and not state.backup.encrypted
-    message: "${{ state.backup.why }}${{ state.backup.encrypted and '. Decrypt it first: gpg --decrypt BACKUP > FILE' or '' }}"
+    message: "${{ state.backup.why }}${{ state.backup.encrypted and '. Decrypt it first: gpg --decrypt BACKUP > FILE' or '. Check the file, or name another file (--input file=FILE).' }}"
   - check: state.backup.kind == "swarm"
     message: "${{ inputs.file }} is not a backup of a swarm (${{ state.backup.why }}). Choose another file: quorate run swarm/restore --input file=FILE"
   - check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: not swarm.has_quorum(state.swarm)
-    message: The swarm has its quorum (${{ swarm.picture(state.swarm) }}), so there is nothing to restore. A restore would undo all changes that were made after the backup.
+    message: The swarm has its quorum, so there is nothing to restore. A restore would undo all changes that were made after the backup.
   - check: count(swarm.survivors(state.swarm)) == 0
     message: "The state of a manager still exists on ${{ table.concat(swarm.survivors(state.swarm), ', ') }}. This state is probably newer than the backup. ${{ swarm.quorum_problem(state.swarm) }}."
   - check: state.swarm.engines[inputs.node].answers
@@ -82,7 +82,7 @@ preconditions:
   - check: run.rehearsal or site.nodes[inputs.node].shell ~= nil
     message: quorate cannot copy the backup to ${{ inputs.node }}. Add an ssh:// URL for its engine to the site file.
   - check: inputs.address ~= "" and inputs.engine ~= ""
-    message: "${{ inputs.file }} does not say at which address and by which engine version it was made. If you know the address and the version: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
+    message: "${{ inputs.file }} does not record the address or the engine version of the backed-up machine. If you know both: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
   - check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)
     message: The backup was made at the address ${{ inputs.address }}, but ${{ inputs.node }} has ${{ site.nodes[inputs.node].address and 'the address ' .. site.nodes[inputs.node].address or 'no address in the site file' }}. With another address, other managers could not join, and the swarm would lose its quorum. Give the machine the old address, and write this address into the site file.
   - check: inputs.engine == state.swarm.engines[inputs.node].version
@@ -94,7 +94,7 @@ preconditions:
 
 steps:
   - id: unpack
-    title: Unpack the backup, which is ${{ dtr.format_age(state.backup.age) }} old, on ${{ inputs.node }}
+    title: Unpack the backup (${{ dtr.format_age(state.backup.age) }} old) on ${{ inputs.node }}
     uses: swarm.unpack
     with: { node: "${{ inputs.node }}", file: "${{ inputs.file }}", root: "${{ state.swarm.engines[inputs.node].root_dir }}" }
     timeout: 35m
@@ -125,14 +125,14 @@ steps:
     message: ${{ swarm.restored_address_problem(state.swarm, inputs.node) }}
 
   - id: unlock
-    title: "Wait until a new cluster can be forced on the restored manager${{ state.backup.unlock_key and ' (the swarm was autolocked: run docker swarm unlock on ' .. inputs.node .. ' with the unlock key that was valid when the backup was made)' or '' }}"
+    title: "Wait until a new cluster can be forced on the restored manager${{ state.backup.unlock_key and '. The swarm was autolocked, so run docker swarm unlock on ' .. inputs.node .. '. Use the unlock key that was valid when the backup was made' or '' }}"
     wait_for: state.swarm.engines[inputs.node].local_state ~= "locked" and state.swarm.engines[inputs.node].control
     every: 2s
     timeout: 10m
     message: Waiting until a new cluster can be forced on ${{ inputs.node }}. If its engine is locked, run docker swarm unlock there, with the unlock key that was valid when the backup was made.
 
   - id: recover
-    title: Force a new cluster on ${{ inputs.node }}, and let managers join
+    title: Force a new cluster on ${{ inputs.node }}, and add managers
     if: not state.swarm.quorum.held
     uses: runbook:swarm/recover-quorum
     with:

@@ -23,7 +23,7 @@ preconditions:
   - check: swarm.obstacle_to_unlocking(state.swarm) == ""
     message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.
   - check: inputs.key_file ~= nil or swarm.has_quorum(state.swarm)
-    message: "quorate has no unlock key, and without a quorum no manager returns the key. The key begins with SWMKEY-1-, and Docker printed it when autolock was switched on. Write the key into a file: quorate run swarm/unlock --input key_file=FILE"
+    message: "quorate has no unlock key, and without a quorum no manager returns the key. The key begins with SWMKEY-1-, and Docker printed it when autolock was switched on. Write the key into a file, and name that file: quorate run swarm/unlock --input key_file=FILE"
 
 steps:
   - id: majority
@@ -78,4 +78,4 @@ postconditions:
   - check: swarm.has_quorum(state.swarm)
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.locked_engines(state.swarm)) == 0
-    message: "These engines are still locked: ${{ table.concat(swarm.locked_engines(state.swarm), ', ') }}."
+    message: "These engines are still locked: ${{ table.concat(swarm.locked_engines(state.swarm), ', ') }}. Run docker swarm unlock on each of them."

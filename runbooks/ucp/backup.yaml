@@ -37,15 +37,15 @@ preconditions:
   - check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.ucp.doubt == nil
-    message: "${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
+    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
   - check: state.swarm.quorum.held
     message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first (quorate run swarm/recover-quorum). If UCP has no quorum afterwards, restore an older backup (quorate run ucp/restore-from-backup --input file=BACKUP). If you have no backup: quorate run ucp/recover-without-backup --input file=FILE"
   - check: state.ucp.installed
     message: "UCP is not installed (${{ state.ucp.why }}), so there is nothing to back up. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: not ucp.has_lost_quorum(state.ucp)
-    message: "UCP has lost its quorum (${{ ucp.problem_summary(state.ucp) }}). ${{ ucp.advice(state.ucp) }}"
+    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
   - check: ucp.has_data(state.ucp, state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a manager that answers and has UCP (${{ ucp.picture(state.ucp) }}). Choose another manager: quorate run ucp/backup --input file=FILE --input node=NODE"
+    message: "${{ inputs.node }} is not a manager that answers and has UCP. Choose another manager: quorate run ucp/backup --input file=FILE --input node=NODE"
   - check: ucp.version_of(inputs.image) ~= ""
     message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/backup --input file=FILE --input image=docker/ucp:VERSION"
   - check: ucp.same_release(inputs.image, state.ucp.version)

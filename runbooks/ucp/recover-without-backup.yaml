@@ -79,13 +79,13 @@ preconditions:
   - check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: state.ucp.doubt == nil
-    message: "${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
+    message: "quorate cannot recover UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
   - check: state.ucp.installed
     message: "UCP is not installed (${{ state.ucp.why }}), so there is no data to recover. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: ucp.has_lost_quorum(state.ucp) or not state.swarm.quorum.held
-    message: "UCP has its quorum (${{ ucp.picture(state.ucp) }}), so it must not be rebuilt. If a manager is off, start it. To replace a faulty manager: quorate run ucp/replace-manager"
+    message: "UCP has its quorum, so it must not be rebuilt. If a manager is off, start it. To replace a faulty manager: quorate run ucp/replace-manager"
   - check: ucp.has_data(state.ucp, state.swarm, inputs.survivor)
-    message: "${{ inputs.survivor }} is not a manager that answers and has UCP's data (${{ ucp.picture(state.ucp) }}), so UCP cannot be recovered from it. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
+    message: "${{ inputs.survivor }} is not a manager that answers and has UCP's data, so quorate cannot recover UCP from it. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: state.swarm.quorum.held or swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
     message: "The swarm has no quorum. Autolock is on, or quorate could not check it. If the swarm is autolocked, forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker swarm unlock on each). If you know that the swarm is not autolocked: quorate run ucp/recover-without-backup --input file=FILE --input autolock=off"
   - check: ucp.version_of(inputs.image) ~= ""
@@ -95,7 +95,7 @@ preconditions:
   - check: docker.has_image(state.docker, inputs.survivor, inputs.image)
     message: "${{ inputs.survivor }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.survivor }} (docker load), or name an image that is there: quorate run ucp/recover-without-backup --input file=FILE --input image=IMAGE"
   - check: not state.earlier_backup.found
-    message: "The file ${{ inputs.file }} exists already, and a new backup would replace it. If an earlier attempt made this file, it may be the only complete backup of UCP, so restore it (quorate run ucp/restore-from-backup --input file=${{ inputs.file }}). Otherwise, choose another file: quorate run ucp/recover-without-backup --input file=FILE (with docker-enterprise/recover: --input ucp_file=FILE)"
+    message: "The file ${{ inputs.file }} exists already, and a new backup would replace it. If an earlier attempt made this file, it may be the only complete backup of UCP, so restore it (quorate run ucp/restore-from-backup --input file=${{ inputs.file }}). Otherwise, choose another file (quorate run ucp/recover-without-backup --input file=FILE). With docker-enterprise/recover, use --input ucp_file=FILE."
   - check: inputs.file ~= inputs.file_after
     message: "The second backup would replace the first backup, ${{ inputs.file }}. Choose another file for the second backup: quorate run ucp/recover-without-backup --input file=${{ inputs.file }} --input file_after=FILE"
   - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
@@ -122,7 +122,7 @@ steps:
     wait_for: not ucp.has_lost_quorum(state.ucp)
     every: 5s
     timeout: ${{ inputs.grace }}
-    message: "UCP has no quorum: ${{ ucp.problem_summary(state.ucp) }}. If you can, start the missing managers: this is safer than rebuilding UCP."
+    message: "UCP has no quorum, because ${{ ucp.problem_summary(state.ucp) }}. If you can, start the missing managers. This is safer than rebuilding UCP."
     on_failure: continue
 
   - id: rebuild
@@ -147,17 +147,17 @@ steps:
         wait_for: ucp.node_states_settled(state.swarm)
         every: 3s
         timeout: 2m
-        message: Waiting until each node is ready, or is down and its engine does not answer. If a node is down but its engine answers, restart that engine.
+        message: Waiting until each node is ready or down. If the swarm reports a node as down but its engine answers, the wait continues. In this case, restart that engine.
 
       - id: dead
-        title: Remove the record of ${{ item.name }}, which is ${{ item.state }}; uninstalling UCP would wait for this node
+        title: Delete the record of ${{ item.name }} (${{ item.state }}), because uninstalling UCP waits for every node
         for_each: ${{ ucp.dead_nodes(state.swarm) }}
         uses: swarm.remove_node
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
         timeout: 3m
 
       - id: uninstall
-        title: Remove UCP from every node, through ${{ inputs.survivor }}
+        title: Remove UCP from every node, using ${{ inputs.survivor }}
         uses: ucp.uninstall
         with: { node: "${{ inputs.survivor }}", image: "${{ inputs.image }}", options: "${{ inputs.uninstall_options }}", only_ready: true }
         timeout: 10m
@@ -167,7 +167,7 @@ steps:
         wait_for: not ucp.needs_uninstall(state.ucp)
         every: 3s
         timeout: 2m
-        message: "Waiting until no part of UCP is left: ${{ ucp.picture(state.ucp) }}. If parts remain, remove the services, containers and volumes ucp-* by hand."
+        message: "Waiting until no part of UCP is left (${{ ucp.picture(state.ucp) }}). If parts remain, remove the services, containers and volumes ucp-* by hand."
 
       - id: restore
         title: Restore UCP on ${{ inputs.survivor }} from ${{ inputs.file }}

@@ -38,7 +38,7 @@ preconditions:
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: seen(state.ucp, "installed") == true and not ucp.has_lost_quorum(state.ucp)
-    message: "No manager is replaced, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: "quorate cannot replace a manager, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
   - check: ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) == ""
     message: ${{ ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) }}
 
@@ -48,7 +48,7 @@ steps:
     wait_for: count(ucp.unhealthy_records(state.ucp, state.swarm, inputs.managers)) == 0
     every: 5s
     timeout: ${{ inputs.grace }}
-    message: If a manager is off, start it. A manager that becomes healthy is not replaced.
+    message: If a manager is off, start it. quorate does not replace a manager that becomes healthy.
     on_failure: continue
 
   - id: others
@@ -91,7 +91,7 @@ steps:
     steps:
       - id: leave
         if: swarm.has_old_state(state.swarm, item.name, item.node_id)
-        title: Remove ${{ item.name }} from the swarm, which stops its tasks
+        title: Remove ${{ item.name }} from the swarm. This stops its tasks
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -107,7 +107,7 @@ steps:
         wait_for: swarm.can_join(state.swarm, item.name)
         every: 3s
         timeout: ${{ inputs.replacements }}
-        message: Start a machine that replaces ${{ item.name }}, with a Docker engine that is in no swarm.
+        message: Start a machine that replaces ${{ item.name }}. Its Docker engine must not be in a swarm.
         effect: { swarm: "${{ swarm.after_machine_ready(state.swarm, item.name) }}" }
       - id: stable
         title: Make sure that UCP works without ${{ item.name }}

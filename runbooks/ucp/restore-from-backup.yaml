@@ -21,7 +21,7 @@ inputs:
   version:
     type: string
     default: ${{ state.backup.version or "" }}
-    description: The version of UCP that made the backup; by default, the version in the manifest of the backup
+    description: The version of UCP that made the backup. The default is the version in the manifest of the backup
   image:
     type: image
     default: ${{ ucp.default_image(inputs.version ~= "" and inputs.version or state.ucp.version) }}
@@ -59,7 +59,7 @@ preconditions:
   - check: not state.backup.encrypted
     message: "${{ inputs.file }} is encrypted. quorate gives UCP's tool no passphrase, because every user of the machine that runs the tool could read it. Decrypt the file on this machine first: gpg --decrypt ${{ inputs.file }} > FILE"
   - check: state.backup.readable
-    message: "${{ inputs.file }} cannot be read to its end, so it cannot be restored: ${{ state.backup.why }}. Name another file: quorate run ucp/restore-from-backup --input file=BACKUP"
+    message: "${{ inputs.file }} cannot be read to its end (${{ state.backup.why }}), so quorate cannot restore it. Name another file: quorate run ucp/restore-from-backup --input file=BACKUP"
   - check: state.backup.kind == "ucp" or (state.backup.kind == "unknown" and inputs.unrecognised)
     message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file. If quorate could not identify the file, but you know that it is a backup of UCP: quorate run ucp/restore-from-backup --input file=${{ inputs.file }} --input unrecognised=true"
   - check: not state.swarm.split
@@ -67,14 +67,14 @@ preconditions:
   - check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
     message: UCP can be restored only when the swarm has its quorum. ${{ swarm.quorum_problem(state.swarm) }}.
   - check: state.ucp.doubt ~= "product"
-    message: "No backup can be restored: ${{ ucp.problem_summary(state.ucp) }}"
+    message: "quorate cannot restore a backup, because ${{ ucp.problem_summary(state.ucp) }}"
   - check: state.ucp.doubt ~= "silence" or all(ucp.silent_nodes(state.ucp, site.nodes), function(node) return contains(run.attested, node) end)
-    message: "Do not restore a backup yet: ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again. Only if these machines can never start again with their old state: quorate run ucp/restore-from-backup --input file=BACKUP --attest ${{ table.concat(ucp.silent_nodes(state.ucp, site.nodes), ',') }}"
+    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again. Only if these machines can never start again with their old state: quorate run ucp/restore-from-backup --input file=BACKUP --attest ${{ table.concat(ucp.silent_nodes(state.ucp, site.nodes), ',') }}"
   - check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
-    message: "Do not restore a backup yet: ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works. To remove all parts of UCP that were found, and restore the backup: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works. To remove all parts of UCP that were found, and restore the backup: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   # ucp.trouble is an alias of ucp.problem_summary. The check has the same text as in version 0.1.0, because scripts may search plans for this text.
   - check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
-    message: "UCP is healthy (${{ ucp.picture(state.ucp) }}), so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+    message: "UCP is healthy on every manager, so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
     message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If you cannot repair the manager, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
   - check: ucp.can_restore(state.swarm, inputs.node)
@@ -88,7 +88,7 @@ preconditions:
   - check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which uninstalls the existing UCP. quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input uninstall_image=IMAGE"
   - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
-    message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead: run docker swarm join-token worker on a manager, and then the printed command on each machine."
+    message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead. To do so, run docker swarm join-token worker on a manager, and then the printed command on each machine."
   - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}."
 
@@ -99,10 +99,10 @@ steps:
     wait_for: ucp.node_states_settled(state.swarm)
     every: 3s
     timeout: 2m
-    message: Waiting until each node is ready, or is down and its engine does not answer. If a node is down but its engine answers, restart that engine.
+    message: Waiting until each node is ready or down. If the swarm reports a node as down but its engine answers, the wait continues. In this case, restart that engine.
 
   - id: dead
-    title: Remove the record of ${{ item.name }}, which is ${{ item.state }}; uninstalling UCP would wait for this node
+    title: Delete the record of ${{ item.name }} (${{ item.state }}), because uninstalling UCP waits for every node
     if: ucp.needs_uninstall(state.ucp)
     for_each: ${{ ucp.dead_nodes(state.swarm) }}
     uses: swarm.remove_node
@@ -110,7 +110,7 @@ steps:
     timeout: 3m
 
   - id: uninstall
-    title: Remove UCP from every node, through ${{ inputs.node }}
+    title: Remove UCP from every node, using ${{ inputs.node }}
     if: ucp.needs_uninstall(state.ucp)
     uses: ucp.uninstall
     with: { node: "${{ inputs.node }}", image: "${{ inputs.uninstall_image }}", options: "${{ inputs.uninstall_options }}", only_ready: true }
@@ -121,7 +121,7 @@ steps:
     wait_for: not ucp.needs_uninstall(state.ucp)
     every: 3s
     timeout: 2m
-    message: "Waiting until no part of UCP is left: ${{ ucp.picture(state.ucp) }}. If parts remain, remove the services, containers and volumes ucp-* by hand."
+    message: "Waiting until no part of UCP is left (${{ ucp.picture(state.ucp) }}). If parts remain, remove the services, containers and volumes ucp-* by hand."
 
   - id: restore
     title: Restore UCP on ${{ inputs.node }} from ${{ inputs.file }}, which is ${{ dtr.format_age(state.backup.age) }} old
