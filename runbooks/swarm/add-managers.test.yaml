@@ -139,7 +139,7 @@ cases:
 
   - name: an engine with an error has to be repaired first
     set: { swarm.engines.node2: { answers: true, local_state: error, control: false, error: certificate has expired, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
-    expect: { verdict: refused, message: node2 is error (certificate has expired) }
+    expect: { verdict: refused, message: node2 has an error (certificate has expired) }
 
   - name: without a quorum, the run is refused
     world: worlds/lost-quorum.yaml

@@ -178,7 +178,7 @@ cases:
 
   - name: without a new address, the run is refused
     world: worlds/healthy.yaml
-    expect: { verdict: refused, message: All managers that answer are already advertised at their new addresses }
+    expect: { verdict: refused, message: The swarm already advertises the new addresses of all managers that answer }
 
   - name: a manager that does not answer has to be started first
     set:
@@ -188,7 +188,7 @@ cases:
 
   - name: if it is not known whether the swarm has its quorum, the run is refused
     set: { swarm.quorum.held: { $unobserved: "node1 refuses GET /nodes" } }
-    expect: { verdict: refused, message: cannot be determined }
+    expect: { verdict: refused, message: cannot determine the state of the quorum }
 
   - name: a split brain is refused
     world: worlds/two-leaders.yaml

@@ -421,7 +421,7 @@ cases:
 
   - name: managers whose state cannot be read
     set: { swarm.quorum.held: { $unobserved: "node1: GET /nodes answered 403: forbidden" } }
-    expect: { verdict: refused, message: cannot be determined }
+    expect: { verdict: refused, message: cannot determine the state of the quorum }
 
   - name: an autolocked swarm
     set: { swarm.engines.node1.key_locked: true }

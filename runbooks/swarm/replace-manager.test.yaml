@@ -154,4 +154,4 @@ cases:
     world: worlds/two-leaders.yaml
     set: { swarm.split: false }
     attest: []
-    expect: { verdict: refused, message: "different swarms, which node1 and node2 lead" }
+    expect: { verdict: refused, message: "These managers belong to different swarms: node1 and node2" }

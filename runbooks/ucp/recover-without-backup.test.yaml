@@ -29,7 +29,7 @@ cases:
 
   - name: if it is not known whether UCP is installed, it is not rebuilt
     set: { ucp.doubt: parts, ucp.installed: { $unobserved: "node1 has the volume ucp-kv, but no service" } }
-    expect: { verdict: refused, message: "node1 has the volume ucp-kv, but no service. Until this is known, do not change UCP" }
+    expect: { verdict: refused, message: "node1 has the volume ucp-kv, but no service. Do not change UCP until you know" }
 
   - name: if a new cluster was forced before, forcing is not repeated
     world: worlds/forced.yaml

@@ -219,7 +219,7 @@ functions.old_ports = func {
 }
 
 functions.picture = func {
-  summary = "picture(dtr) → one line, such as \"node4, node5. No answer: node6. 3 replicas, 2 needed: quorum\". The line names replicas by their nodes",
+  summary = "picture(dtr) → one line, such as \"node4, node5; no answer: node6. 3 replicas, 2 needed: quorum\". The line names replicas by their nodes",
   call = function(d)
     local v = lib.view(d)
     local holder, group = lib.holder(d, v)

@@ -100,7 +100,7 @@ functions.why_first = func {
   summary = "why_first(swarm) → the error message for runbooks that cannot work in a site with several swarms",
   call = function(s)
     if s.split then return swarm.problem_summary(s) end
-    return "The machines of the site are in different swarms, the swarms of " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
+    return "The machines of the site are in different swarms. These managers belong to different swarms: " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
       ". Use a site file with the machines of one swarm, or merge the swarms: quorate plan swarm/merge"
   end,
 }
@@ -195,7 +195,7 @@ local function machines(s, keep, last)
         if n then tasks[#tasks + 1] = n .. plural(n, " task of ", " tasks of ") .. service end
       end
       r[#r + 1] = swarm_lib.node_item(one, name, e.node_id, { role = e.control and "manager" or "worker",
-        tasks = #tasks > 0 and "This stops " .. names_text(tasks) or "The node runs no tasks" })
+        tasks = #tasks > 0 and "This stops " .. names_text(tasks) or "This stops all tasks on the node" })
     end
   end
   return sorted(r, function(x) return (x.role == "worker" and "1 " or "2 ") .. x.name end)

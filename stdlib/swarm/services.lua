@@ -15,23 +15,19 @@ services.has_all_tasks = func {
   end,
 }
 
--- The swarm reports tasks only while it has a quorum, and `spread` counts only the tasks on ready nodes. So an empty `spread` does not always mean that the node
--- runs no tasks. A state that is predicted from a swarm without a quorum has no services at all.
+-- The text never says that a node runs no tasks. The swarm reports tasks only while it has a quorum, and it can start more tasks before the node leaves.
 services.task_loss = func {
   public = true,
   summary = "task_loss(swarm, name) → a sentence without a full stop, for the title of a step in which this node leaves the swarm. An example is " ..
             "\"This stops 2 tasks of web and 1 task of db\"",
   call = function(s, name)
     local id, tasks, with_volumes = (s.engines[name] or {}).node_id, list{}, list{}
-    local known = id and seen(s, "services") or {}
-    for service, x in pairs(known) do
+    for service, x in pairs(id and seen(s, "services") or {}) do
       local n = (x.spread or {})[id]
       if n then tasks[#tasks + 1] = n .. text.plural(n, " task of ", " tasks of ") .. service end
       if n and x.local_volume then with_volumes[#with_volumes + 1] = service end
     end
-    if #tasks == 0 then
-      return next(known) ~= nil and swarm.node_state(s, id) == "ready" and "The node runs no tasks" or "This stops all tasks on the node"
-    end
+    if #tasks == 0 then return "This stops all tasks on the node" end
     return "This stops " .. text.names(tasks) .. (#with_volumes > 0 and ". The local volumes of " .. text.names(with_volumes) .. " stay on " .. name or "")
   end,
 }

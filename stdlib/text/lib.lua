@@ -2,7 +2,7 @@
 
 local lib = {}
 
--- Lists members in one line, grouped by their state: "node1 (leader), node2. No answer: node3, node4". `members`: a list of { name, state }. A member without a
+-- Lists members in one line, grouped by their state: "node1 (leader), node2; no answer: node3, node4". `members`: a list of { name, state }. A member without a
 -- state is healthy. The healthy members come first.
 function lib.members(members)
   local groups, states = {}, list{}
@@ -11,10 +11,7 @@ function lib.members(members)
     if not groups[state] then groups[state], states[#states + 1] = list{}, state end
     groups[state][#groups[state] + 1] = m.name
   end
-  return table.concat(map(sorted(states), function(state, i)
-    local label = i == 1 and state or string.upper(string.sub(state, 1, 1)) .. string.sub(state, 2)
-    return (state == "" and "" or label .. ": ") .. table.concat(groups[state], ", ")
-  end), ". ")
+  return table.concat(map(sorted(states), function(state) return (state == "" and "" or state .. ": ") .. table.concat(groups[state], ", ") end), "; ")
 end
 
 -- The names as "a, b and c". A list with more than `most` names is cut: "a, b and 7 more". `most` can be nil.

@@ -233,7 +233,7 @@ local function state_of(u, m)
 end
 
 functions.picture = func {
-  summary = "picture(ucp) → one line, such as \"UCP 3.2.5: node1. No answer: node2, node3. ucp-kv on 1 of 3 managers, 2 needed: NO QUORUM\"",
+  summary = "picture(ucp) → one line, such as \"UCP 3.2.5: node1; no answer: node2, node3. ucp-kv on 1 of 3 managers, 2 needed: NO QUORUM\"",
   call = function(u)
     local members = list{}
     for node, m in pairs(u.managers) do members[#members + 1] = { name = node, state = state_of(u, m) } end
