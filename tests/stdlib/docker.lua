@@ -88,7 +88,7 @@ end)
 test("a used name is reported with the container that has it", function()
   local ctx = world{ ["POST /containers/create"] = { ok = false, status = 409, message = "Conflict" },
                      ["GET /containers/ucp/json"] = { ok = true, body = { Config = { Image = "other:1" }, State = { Status = "running" }, Created = "today" } } }
-  has(lib.run(ctx, "node1", { image = "tool:1", name = "ucp" }).message, "'ucp' already: other:1, running, created today")
+  has(lib.run(ctx, "node1", { image = "tool:1", name = "ucp" }).message, "'ucp' already (other:1, running, created today)")
 end)
 
 test("a container that an interrupted step has left is removed, unless it belongs to another step", function()
@@ -167,7 +167,7 @@ local complete = { ok = true, format = "tar", entries = 2, bytes = 4096 }
 test("only a complete backup replaces the old file", function()
   local files = { ["b.part"] = "new", b = "old" }
   local ok, why = lib.keep(disk(files, 0, { ok = false, message = "b.part is cut off" }), "b.part", "b", {})
-  same(nil, ok) has(why, "b.part is cut off") has(why, "b was not changed")
+  same(nil, ok) has(why, "b.part is cut off") has(why, "did not change b")
   ok, why = lib.keep(disk(files, 0, { ok = true, format = "tar", entries = 0, bytes = 1024 }), "b.part", "b", {})
   same(nil, ok) has(why, "empty archive")
   same(true, lib.keep(disk(files, 9, complete), "b.part", "b", { kind = "ucp" }))

@@ -208,7 +208,7 @@ test("an incomplete join leaves containers without a member, and dtr.remove remo
   local s, how = act(cluster("aaa"), "join", { node = "node4", existing_replica = a }, "half")
   same(nil, how)
   held(s, 3, 3)
-  same("node1, node2, node3; no member: node4. 3 replicas, 2 needed: quorum", picture(s))
+  same("node1, node2, node3; not a member: node4. 3 replicas, 2 needed: quorum", picture(s))
   same("pending", dtr.join.done(s, { node = "node4" }))
   local clear = act(s, "remove", { existing_replica = a, replicas = dtr.ids(dtr.unhealthy_replicas(s.dtr)) })
   same(3, count_keys(clear.dtr.replicas))

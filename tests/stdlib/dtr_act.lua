@@ -265,7 +265,7 @@ end)
 test("messages about a replica on an unknown node do not name a node", function()
   local d = state({ a, nil, { a }, { health = "unhealthy" } })
   d.replicas[a].node = nil
-  same("replica " .. a .. " is unhealthy, its volumes exist, the time of its last report is not known, version 2.6.4", dtr.repair_candidates(d)[1].evidence)
+  same("replica " .. a .. " (version 2.6.4) is unhealthy. Its volumes exist. The time of its last report is not known", dtr.repair_candidates(d)[1].evidence)
   d = state({ a, nil, { a } }, { b, nil, { a } })
   d.replicas[b].health, d.replicas[b].node = "unhealthy", nil
   has(select(2, dtr.healthy.holds({ dtr = d })), "replica " .. b .. " is not healthy")

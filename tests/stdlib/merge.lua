@@ -40,7 +40,7 @@ test("a swarm whose leader has no proved majority is not merged", function()
   a.node1 = manager(1, { 1, 4, 5 }, nodes({ 1, 4, 5 }, 1))
   local s = engines.probe(a, three)
   same(nil, (E.seen(s.others.id1.quorum, "held")))
-  assert(merge.obstacle(s, "node2"):find("no quorum that quorate can confirm", 1, true))
+  assert(merge.obstacle(s, "node2"):find("quorate cannot confirm that the swarm of node1 has a quorum", 1, true))
 end)
 
 test("the last machine leaves only if its swarm has no other manager", function()

@@ -81,7 +81,7 @@ end)
 
 test("settings that the engine has not stored are reported", function()
   local e = engine_of(51, web(), { keeps = function(spec) spec.TaskTemplate.ContainerSpec.Privileges.Seccomp = nil return spec end })
-  has(act("scale", { service = "web", replicas = 1 }, e), "did not keep these settings: TaskTemplate.ContainerSpec.Privileges.Seccomp.Mode. `docker service rollback web`")
+  has(act("scale", { service = "web", replicas = 1 }, e), "did not keep these settings: TaskTemplate.ContainerSpec.Privileges.Seccomp.Mode. To undo the update: docker service rollback web")
 end)
 
 test("a service is not changed through a manager that is older than the leader", function()

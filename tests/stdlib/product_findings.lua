@@ -25,7 +25,7 @@ local function check_store(files, args)
 end
 
 test("the size of ucp-kv is compared with its quota", function()
-  same("The database ucp-kv on b has 1700 MiB", check_store{ ["/v/datav3/member/snap/db"] = 1700 << 20, ["/v/member/snap/db"] = 1 })
+  same("The database ucp-kv on b uses 1700 MiB", check_store{ ["/v/datav3/member/snap/db"] = 1700 << 20, ["/v/member/snap/db"] = 1 })
   same("", check_store{ ["/v/member/snap/db"] = 1600 << 20 })
   same("", check_store({ ["/v/member/snap/db"] = 1700 << 20 }, list{ "--quota-backend-bytes", "4294967296" }))
   same("the size of ucp-kv: quorate found no database in /v on b", check_store{})

@@ -149,7 +149,7 @@ test("a swarm is healthy if all nodes work at their addresses and all services h
 end)
 
 test("the message about a node that is down says what to do", function()
-  assert(ailment(whole(m3, { 1, 2 })):find("node3 is down.*start its engine, or demote it"))
+  assert(ailment(whole(m3, { 1, 2 })):find("node3 is down.*Start its engine, or demote it"))
   local s = whole(m3)
   s.nodes.id2.state, s.nodes.id1.state = "down", "down"
   assert(ailment(s):find("node2 is down according to the leader", 1, true))
@@ -166,7 +166,7 @@ test("without a leader, only engines with an error show an unhealthy node", func
   local s = lost(m3, { 1 })
   assert(ailment(s):find("not known", 1, true))
   s.engines.node2 = { answers = true, control = false, local_state = "error", error = "the log cannot be read", members = {} }
-  same("node2 has an error: the log cannot be read", ailment(s))
+  same("node2 has an error (the log cannot be read)", ailment(s))
   s = apply(whole(m3), "force_new_cluster", { node = "node1" })
   assert(ailment(s):find("two swarms with one ID have two leaders", 1, true))
 end)
@@ -416,7 +416,7 @@ test("a node that has joined without its labels or availability gets them withou
   same("node1 /nodes/id2/update?version=7 b pause", asked)
   for _, refused in ipairs{ { { node = "node2", role = "manager" }, "manager" }, { with, "worker" } } do
     said, asked = join_again(refused[1], refused[2])
-    assert(said:find("Let it leave that swarm first", 1, true), said)
+    assert(said:find("Make it leave that swarm first", 1, true), said)
     same("", asked)
   end
 end)

@@ -387,7 +387,7 @@ test("missing objects are created with IDs instead of names, and one failure doe
   same("api N C S", table.concat({ got.last.Name, task.Networks[1].Target, task.ContainerSpec.Configs[1].ConfigID, task.ContainerSpec.Secrets[1].SecretID }, " "))
   assert(not table.concat(got.logs, "\n"):find("content", 1, true), "a secret was logged")
   one["GET /services/V"] = { Spec = { TaskTemplate = {} } }
-  has(act("recreate", with, { node1 = one }, { files = files }).failed, "4 objects were created or updated. service api was created, but the engine did not keep these settings: Mode.Global, Name, TaskTemplate.ContainerSpec.Configs[1].ConfigID")
+  has(act("recreate", with, { node1 = one }, { files = files }).failed, "quorate created or updated 4 objects. Service api was created, but the engine did not keep these settings: Mode.Global, Name, TaskTemplate.ContainerSpec.Configs[1].ConfigID")
   one["GET /nodes"] = E.list{ { ID = "id1", Description = { Engine = { EngineVersion = "20.10.24" } }, ManagerStatus = { Leader = true } } }
   objects.services.api.TaskTemplate.ContainerSpec.OomScoreAdj = 5
   got = act("recreate", with, { node1 = one }, { files = files })
@@ -396,7 +396,7 @@ test("missing objects are created with IDs instead of names, and one failure doe
   objects.services.api.TaskTemplate.ContainerSpec.OomScoreAdj = nil
   one["POST /configs/create"] = { status = 409, message = "already exists" }
   got = act("recreate", with, { node1 = one }, { files = files })
-  has(got.failed, "2 objects were created or updated. config conf: 409: already exists; service api needs config conf")
+  has(got.failed, "quorate created or updated 2 objects. The request to create config conf failed (409: already exists). Service api needs config conf")
   got = act("recreate", { file = "/o.json", only = list{} }, { node1 = one }, { files = files })
   has(got.failed, "the file does not have their contents")
   objects.version = 2
@@ -410,8 +410,8 @@ test("nothing is changed while there are two swarms, and only swarms with the sa
     two["GET /info"].Swarm.Cluster.ID = cluster
     return act("export", { file = "/o.json" }, { node1 = manager("id1"), node2 = two }).failed
   end
-  has(export("c1"), "two swarms with one ID: node1 names id1 as the leader, node2 names id2")
-  has(export("c2"), "the site has engines of two swarms: node1 names id1 as the leader, node2 names id2")
+  has(export("c1"), "two swarms with one ID. node1 names id1 as the leader, but node2 names id2")
+  has(export("c2"), "the site has engines of two swarms. node1 names id1 as the leader, but node2 names id2")
   same(nil, export("c2"):find("leave --force", 1, true))
   local asked, old = 0, list{ { ID = "id2", ManagerStatus = { Leader = true } } }
   local cut = manager("id2", { ["GET /nodes"] = function()

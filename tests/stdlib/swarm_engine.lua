@@ -34,7 +34,7 @@ end
 
 test("an engine is not stopped if its folder or its process cannot be found", function()
   local got = act("stop_engine", { node = "node2", command = { "lab", "stop", "{node}" } }, stoppable(), { machine = { why = "no way" } })
-  has(got.failed, "was not stopped, because quorate could not find its folder /d and its process through a shell (no way)")
+  has(got.failed, "quorate did not stop its engine, because quorate could not find its folder /d and its process through a shell (no way)")
   same(0, #got.words)
   has(act("stop_engine", systemctl, stoppable(), { machine = {} }).failed, "no engine has files open in /d")
 end)
@@ -58,7 +58,7 @@ test("an engine is not stopped if the swarm might lose its quorum, as the leader
     same(0, #got.words)
     return got.failed
   end
-  has(why{ id3 = { Reachability = "unreachable", Addr = "10.0.0.3:2377" } }, "reaches 1 of 3 managers (node1), and 2 are needed")
+  has(why{ id3 = { Reachability = "unreachable", Addr = "10.0.0.3:2377" } }, "reaches 1 of 3 managers (node1), and the quorum needs 2")
   has(why{ id3 = { Addr = "10.0.0.3:2377" } }, "reaches 1 of 3 managers")
   -- The leader has not noticed yet that node3 is cut off.
   has(why(nil, { node3 = { ["GET /nodes"] = { status = 500, message = "The swarm does not have a leader" } } }), "reaches 1 of 3 managers")

@@ -125,7 +125,7 @@ test("more managers are suggested if there are enough machines", function()
     end
   end
   same("swarm/add-managers", repair("even_managers", single(2)))
-  same("Let two more machines join as managers, or promote two workers", repair("even_managers", single(1)))
+  same("Add two more machines as managers, or promote two workers", repair("even_managers", single(1)))
 end)
 
 H.run()

@@ -26,7 +26,7 @@ end
 
 test("the record of a machine that has joined again is old", function()
   same("node2", found(rejoined(), {}))
-  same("node2 (labels: ssd, zone=b; tasks ran there: db, web)", found(rejoined{ labels = { zone = "b", ssd = "" }, last_services = list{ "web", "db" } }, {}))
+  same("node2 (it has the labels ssd, zone=b, and tasks of db and web ran there)", found(rejoined{ labels = { zone = "b", ssd = "" }, last_services = list{ "web", "db" } }, {}))
 end)
 
 test("a missing fact does not prove that a node is gone", function()

@@ -160,7 +160,7 @@ test("the record of a node stays if quorate cannot read the state of the node", 
     asked = asked + 1
     return asked == 1 and ok(nodes(m3, 1).body[3]) or no(500, no_leader)
   end
-  same(0, #refused("remove_node", a, { node_id = "id3", name = "node3" }, "whether node node3 (id3) is down (500: The swarm does not have a leader), so it was not removed"))
+  same(0, #refused("remove_node", a, { node_id = "id3", name = "node3" }, "whether node node3 (id3) is down (500: The swarm does not have a leader), so its record stays"))
 end)
 
 test("the only remaining manager does not leave", function()
@@ -181,7 +181,7 @@ test("an engine with an error and without a node ID leaves only if another manag
 end)
 
 test("a node with an unexpected ID does not leave", function()
-  same(0, #refused("leave", { node1 = manager(1, m3, nodes(m3, 1)) }, { node = "node1", node_id = "other" }, "so it does not leave"))
+  same(0, #refused("leave", { node1 = manager(1, m3, nodes(m3, 1)) }, { node = "node1", node_id = "other" }, "So the node stays in its swarm"))
 end)
 
 -- ---- missing information is not evidence -------------------------------------------------------------------------------
@@ -204,7 +204,7 @@ test("refused requests, too large answers and missing answers prove nothing abou
                                 ["node1: GET /nodes: no answer (timeout)"] = { ok = false, failure = "timeout", message = "timeout" } } do
     local s = probe({ node1 = manager(1, { 1 }, answer) }, { "node1" })
     has(why_unknown(s), words)
-    has(swarm.quorum_problem(s), "cannot be determined")
+    has(swarm.quorum_problem(s), "cannot determine the state of the quorum")
   end
   local s = probe({ node1 = leaderless(1, m3), node2 = manager(2, m3, no(403, "Forbidden")) }, three)
   has(why_unknown(s), "node2: GET /nodes answered 403")
@@ -258,7 +258,7 @@ test("quorate advises to unlock locked managers, and shows the errors of broken 
 end)
 
 test("if only workers answer, the managers that they know are named", function()
-  has(why_unknown(probe({ node2 = { ["/info"] = info(2, { 1 }, { control = false }) } }, { "node1", "node2" })), "the other engines know the managers 10.0.0.1:2377")
+  has(why_unknown(probe({ node2 = { ["/info"] = info(2, { 1 }, { control = false }) } }, { "node1", "node2" })), "The other engines look for managers at 10.0.0.1:2377")
   local function alone(state) return probe({ node1 = { ["/info"] = info(1, {}, { id = "", state = state, control = false }) } }, { "node1" }) end
   same(false, alone("inactive").quorum.held)
   has(swarm.quorum_problem(alone("inactive")), "no engine of the site is in a swarm")

@@ -62,7 +62,7 @@ end)
 
 test("a node that takes no tasks is named", function()
   same("node 1 no node that fulfils the constraint node.role==worker is ready and active | " ..
-       "Let a node take tasks again: docker node update --availability active node3",
+       "Make a node active again: docker node update --availability active node3",
        problems({ Placement = { Constraints = list{ "node.role==worker" } } }, { waiting(unsuitable) },
                 { nodes = { [3] = { Spec = { Role = "worker", Availability = "drain" } } } }))
 end)
@@ -92,7 +92,7 @@ test("the image and the nodes without it are named, but not an older image", fun
   local function failed(node, image) return { Slot = 1, NodeID = node, DesiredState = "shutdown", Status = { State = "rejected", Err = "No such image: " .. image }, Spec = { ContainerSpec = { Image = image } } } end
   local ready = { Slot = 1, DesiredState = "ready", Status = { State = "new" } }
   same("image 1 node1 and node2 do not have the image shop:2, and cannot pull it | Load the image there (docker load), or choose another image: docker service update --image IMAGE web\n" ..
-       "update 0 its update is paused | Continue it (docker service update web), or undo it: docker service rollback web",
+       "update 0 its update is paused | Continue the update (docker service update web), or undo it: docker service rollback web",
        problems({}, { failed("id3", "shop:1"), failed("id1", "shop:2"), failed("id2", "shop:2"), ready }, { update = "paused" }))
 end)
 

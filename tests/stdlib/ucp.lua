@@ -358,7 +358,7 @@ test("UCP must not be restored in a second swarm", function()
   before.swarm.nodes[node_id(4)] = nil
   local after, r = act(before, "restore", { node = "node4", file = "/b.tar" })
   same("new-node4", r.node_id)
-  broken("second_swarm", before, after, "node4, which creates a second swarm beside this one")
+  broken("second_swarm", before, after, "node4, which creates a second swarm. The existing swarm is: ")
   same(nil, never("second_swarm", before, after, "event"))
   local fresh = cluster("mmm", { installed = false, fresh = true })
   same(nil, never("second_swarm", fresh, (act(fresh, "restore", { node = "node1", file = "/b.tar" }))))

@@ -210,7 +210,7 @@ test("a swarm without UCP is reported, with the number of leftovers", function()
   left.containers = list{}
   local u = look({ manager("id1", { plain = true }), manager("id2", { plain = true }), manager("id3", { plain = true }), left }, { nodes = three })
   same(false, u.installed)
-  has(u.why, "the swarm has no service that sets up UCP, and no machine that answers has a part of a manager of UCP")
+  has(u.why, "the swarm has no service that sets up UCP, and no machine that answers has containers or volumes of a UCP manager")
   same("absent", u.managers.node1.kv)
   same(0, u.leftovers.node1)
   same(1, u.leftovers.node4)
