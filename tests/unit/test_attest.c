@@ -21,7 +21,7 @@ static void the_text_adds_the_address_and_the_engine_unless_the_reason_has_them(
     static const struct {
         const char *member, *why, *text;
     } cases[] = {
-        {"node2", "its record is removed", "node2 (10.0.0.2): its record is removed; tried tcp://10.0.0.2:2376: connection refused"},
+        {"node2", "its record is removed", "node2 (10.0.0.2): its record is removed. quorate tried tcp://10.0.0.2:2376: connection refused"},
         {"node2", "a manager at 10.0.0.2:2377, does not answer (tcp://10.0.0.2:2376: refused)", "node2: a manager at 10.0.0.2:2377, does not answer (tcp://10.0.0.2:2376: refused)"},
         {"node2", "does not answer (tcp://10.0.0.2:2376: refused)", "node2 (10.0.0.2): does not answer (tcp://10.0.0.2:2376: refused)"},
         {"node2", "not 110.0.0.2 nor 10.0.0.20; tcp://10.0.0.2:2376", "node2 (10.0.0.2): not 110.0.0.2 nor 10.0.0.20; tcp://10.0.0.2:2376"},

@@ -116,7 +116,7 @@ static void no_probe_runs_if_its_inputs_are_invalid(void **state) {
         const char *inputs, *given, *says;
         int errors;
     } cases[] = {
-        {"a: { type: integer, required: true }", NULL, "give it with --input a=…", 1},
+        {"a: { type: integer, required: true }", NULL, "set the input with --input a=…", 1},
         {"a: { type: secret, from: prompt }", NULL, "is required, but was not given", 1},
         {"a: { type: integer }", "{\"b\":1}", "unknown input 'b' of x/t", 1},
         {"abc: { type: integer }", "{\"acb\":1}", "did you mean 'abc'?", 1},
@@ -155,7 +155,7 @@ static void a_default_that_reads_an_unobserved_fact_asks_for_the_input(void **st
     assert_int_equal(step(k, &t), BIND_FAILED);
     const char *text = kit_errors(k);
     assert_has(text, "n2: connection refused");
-    assert_has(text, "give it with --input a=…");
+    assert_has(text, "set the input with --input a=…");
     model_free(t.state);
 }
 

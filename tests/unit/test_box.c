@@ -118,7 +118,7 @@ static void memory_is_limited_and_can_be_used_again_after_an_error(void **state)
     for (size_t i = 0; i < sizeof tries / sizeof *tries; i++) {
         assert_string_equal(kit_eval(k, NULL, tries[i]), "error");
         const char *text = kit_errors(k);
-        if (!strstr(text, "memory-limit") && !strstr(text, "too long"))
+        if (!strstr(text, "memory-limit") && !strstr(text, "string.rep: the result would exceed the memory limit of scripts"))
             fail_msg("%s: %s", tries[i], text);
     }
     assert_string_equal(kit_eval(k, NULL, "#string.rep(\"x\", 1000)"), "1000");

@@ -459,7 +459,7 @@ static void urls_are_checked_without_a_request(void **state) {
         {"node1:2376", "it must begin with unix://, tcp:// or ssh://"},
         {"http://node1:2376", "it must begin with unix://, tcp:// or ssh://"},
         {"unix://docker.sock", "the path of a socket must begin with /"},
-        {"tcp://node1", "it has no port (2376 with TLS, 2375 without)"},
+        {"tcp://node1", "it has no port (usually 2376 with TLS, or 2375 without TLS)"},
         {"tcp://:2376", "its host is empty or begins with '-'"},
         {"tcp://node1:0", "its port is not a number from 1 to 65535"},
         {"tcp://node1:65536", "its port is not a number from 1 to 65535"},

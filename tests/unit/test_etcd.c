@@ -258,7 +258,7 @@ static void the_second_of_two_writers_of_a_run_is_refused(void **state) {
     append(lab, t, "two", "{\"by\":\"t\"}");
     assert_string_equal(lab->message, "");
     append(lab, s, "two", "{\"by\":\"s\"}");
-    assert_non_null(strstr(lab->message, "the run two was changed in the journal"));
+    assert_non_null(strstr(lab->message, "the run two has changed in the journal"));
     append(lab, s, "two", "{\"by\":\"s\"}"); /* after a refused append, later appends must be refused, too */
     assert_int_equal(lab->refused, 2);
     assert_string_equal(content(lab, t, "two"), "{\"by\":\"s\"} {\"by\":\"t\"}");
@@ -380,7 +380,7 @@ static void an_owner_whose_run_was_taken_cannot_append_even_if_the_new_owner_has
     ok(lab, t->ops->own(t, "taken", lab->err));
     append(lab, s, "taken", "{\"n\":2}");
     assert_non_null(strstr(lab->message, "is in use by "));
-    assert_non_null(strstr(lab->message, "this process can no longer write to it"));
+    assert_non_null(strstr(lab->message, "this process can no longer write to the run taken in the journal "));
     assert_string_equal(content(lab, t, "taken"), "{\"n\":1}");
     s->ops->close(s);
     t->ops->close(t);
@@ -399,7 +399,7 @@ static void the_loss_of_one_of_three_members_causes_a_single_warning(void **stat
         append(lab, s, "one-dies", arena_printf(lab->a, "{\"n\":%d}", i));
         assert_string_equal(lab->message, "");
     }
-    const char *line = arena_printf(lab->a, "skipped the journal's etcd member %s: connection refused; using 127.0.0.1:", etcd_kit_member(kit, 0));
+    const char *line = arena_printf(lab->a, "skipped the journal's etcd member %s (connection refused). quorate uses 127.0.0.1:", etcd_kit_member(kit, 0));
     assert_memory_equal(lab->notes, line, strlen(line));
     assert_ptr_equal(strchr(lab->notes, '\n'), lab->notes + strlen(lab->notes) - 1);
     assert_int_equal(strlen(content(lab, s, "one-dies")), 10 * 8 + 10 * 9 - 1);
@@ -435,8 +435,8 @@ static void without_a_majority_an_append_fails_in_time_and_confirmed_records_are
     assert_int_equal(lab->refused, 1);
     assert_true(loop_now(lab->loop) - since < 15000);
     assert_non_null(strstr(lab->message, "no member has answered successfully: "));
-    assert_non_null(strstr(lab->message, arena_printf(lab->a, "%s: connection refused", etcd_kit_member(kit, 0))));
-    assert_non_null(strstr(lab->message, "whether the last 1 record arrived"));
+    assert_non_null(strstr(lab->message, arena_printf(lab->a, "%s (connection refused)", etcd_kit_member(kit, 0))));
+    assert_non_null(strstr(lab->message, "whether etcd received the last 1 record"));
     append(lab, s, "minority", "{\"n\":3}");
     assert_int_equal(lab->refused, 2);
     s->ops->close(s);
@@ -456,7 +456,7 @@ static void each_request_reports_that_no_etcd_answers(void **state) {
     struct store_run *runs;
     size_t n;
     assert_false(s->ops->runs(s, lab->a, &runs, &n, lab->err));
-    assert_non_null(strstr(errors(lab), "cannot read the journal etcd://127.0.0.1:1,127.0.0.1:2: no member has answered successfully: 127.0.0.1:1: connection refused; 127.0.0.1:2: connection refused [journal]"));
+    assert_non_null(strstr(errors(lab), "cannot read the journal etcd://127.0.0.1:1,127.0.0.1:2: no member has answered successfully: 127.0.0.1:1 (connection refused), 127.0.0.1:2 (connection refused) [journal]"));
     assert_false(s->ops->create(s, "r", lab->err));
     assert_non_null(strstr(errors(lab), "cannot write the journal"));
     assert_false(s->ops->own(s, "r", lab->err));

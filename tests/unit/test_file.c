@@ -117,7 +117,7 @@ static void a_file_can_be_as_large_as_the_limit_but_not_larger(void **state) {
     const struct source *s = NULL;
     put(k, at(k, "f"), "12345");
     assert_true(file_read(k->a, at(k, "f"), NULL, 5, &s, k->err));
-    assert_refused(k, at(k, "f"), 4, "larger than 4 bytes");
+    assert_refused(k, at(k, "f"), 4, "larger than the limit of 4 bytes");
 }
 
 static void an_unreadable_file_is_reported_with_the_reason(void **state) {

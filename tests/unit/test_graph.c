@@ -103,7 +103,7 @@ static void a_step_can_read_only_steps_that_it_needs(void **state) {
         {"[ { id: a, if: steps.a.ok, command: [x] } ]", "can read its own result only in"},
         {"[ { id: a, verify: steps.a.ok, outputs: { o: '${{ steps.a.outputs.stdout }}' }, command: [x] } ]", NULL},
         {"[ { id: g, steps: [ { id: a, command: [x] } ], outputs: { o: '${{ steps.a.outputs.stdout }}' } } ]", NULL},
-        {"[ { id: g, steps: [ { id: a, command: [x] } ] }, { id: b, if: steps.a.ok, command: [x] } ]", "the step is inside 'g'"},
+        {"[ { id: g, steps: [ { id: a, command: [x] } ] }, { id: b, if: steps.a.ok, command: [x] } ]", "the step is visible only inside 'g'"},
         {"[ { id: a, command: [x] }, { id: b, if: steps.a.okay, command: [x] } ]", "accepted: ok, failed"},
         {"[ { id: a, command: [x] }, { id: b, if: steps.a.outputs.stdot, command: [x] } ]", "did you mean 'stdout'"},
         {"[ { id: a, uses: demo.cluster }, { id: b, if: steps.a.outputs.value.held, command: [x] } ]", NULL},

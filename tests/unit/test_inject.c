@@ -199,7 +199,7 @@ static void an_impossible_event_is_reported(void **state) {
     bench_free(&b);
     b = (struct bench){.world = WORLD, .runbook = HEAD "steps:\n" SET, .event = LIST("a:demo.back=c")};
     bench_run(&b);
-    HAS("does not have this choice in this state; accepted: 'a', 'a, b'");
+    HAS("does not have this choice in this state. Accepted: 'a', 'a, b'");
     bench_free(&b);
 }
 

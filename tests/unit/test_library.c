@@ -86,10 +86,10 @@ static void an_invalid_declaration_is_reported_with_its_line(void **state) {
         {"local x = \n", "stdlib/f/x.lua:2:1: error: unexpected symbol near <eof>"},
         {"return action { run = function() end } +", "stdlib/f/x.lua:1"},
         {"\n\nerror(\"broken\")", "stdlib/f/x.lua:3:1: error: broken"},
-        {"x = 1", "is not a local name"},
+        {"x = 1", "a script cannot set the global variable 'x'"},
         {"return fnc(function() end)", "did you mean 'func'"},
         {"while true do end", "instruction-limit"},
-        {"return func { f.x }", "needs itself"},
+        {"return func { f.x }", "depends on itself"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         k->n = 0;
@@ -251,7 +251,7 @@ static void libs_that_load_each_other_are_an_error(void **state) {
     kit_file(k, "stdlib/a/x.lua", "local b = library \"b\" return func(function() return 1 end)");
     kit_library(k);
     assert_string_equal(kit_eval(k, NULL, "a.x()"), "error");
-    assert_has(kit_errors(k), "needs itself while it is being loaded");
+    assert_has(kit_errors(k), "cannot be loaded, because an earlier attempt failed or the file depends on itself");
 }
 
 static void names_can_come_from_folders_and_from_tables_in_a_file(void **state) {
@@ -288,7 +288,7 @@ static void an_error_in_a_table_of_definitions_is_reported_with_its_line(void **
         {"local m = {}\nm.x = func {}\nreturn m", "stdlib/f/functions.lua:2:1: error"},
         {"local m = {}\nm.x = func(function() end)\nreturn {}", "stdlib/f/functions.lua:2:1: error: the file must return a table with this definition"},
         {"local m = {}\nm.x = func(function() end)", "stdlib/f/functions.lua must return a table of definitions"},
-        {"local m = {}\nm.x = func(function() end)\nm.y = func(function() end)\nlocal y = f.y()\nreturn m", "needs 'f.y' while it is being loaded"},
+        {"local m = {}\nm.x = func(function() end)\nm.y = func(function() end)\nlocal y = f.y()\nreturn m", "cannot use 'f.y' while quorate is still loading this file"},
         {"local func = action\nlocal m = {}\nm.x = func { planned = true }\nreturn m", "stdlib/f/functions.lua:3:1: error: this line defines a func, but the file returns an action"},
         {"local m = {}\nm.x = func(function() end)\nreturn m m", "stdlib/f/functions.lua:3"},
     };
@@ -355,11 +355,11 @@ static void shipped_files_use_shipped_definitions(void **state) {
     assert_true(d && d->own);
     assert_ptr_equal(d, library_get(k->lib, "swarm.leave", DEF_ACTION, mark_none(), k->err));
     assert_int_equal(k->err->nwarnings, 1);
-    assert_has(kit_errors(k), "runbooks/r.yaml:1:7: warning: swarm/leave.lua replaces the swarm.leave that quorate contains");
+    assert_has(kit_errors(k), "runbooks/r.yaml:1:7: warning: swarm/leave.lua replaces quorate's definition of swarm.leave");
     /* quorate resolves the name of a function according to the calling file. An old name always means the shipped definition. */
     assert_string_equal(kit_eval(k, NULL, "swarm.mine()"), "\"site ours ours\"");
     assert_string_equal(kit_eval(k, NULL, "swarm.call_mine()"), "error");
-    assert_has(kit_errors(k), "'swarm.mine' is defined in the site's library, which shipped files do not use");
+    assert_has(kit_errors(k), "'swarm.mine' is defined in the site's library, but quorate's own files cannot use that library");
     /* In an expression, quorate resolves the name according to the runbook. */
     const struct mark places[] = {mark_none(), mark_at(shipped, 6, 11), mark_at(other, 6, 11)};
     for (size_t i = 0; i < 3; i++) {

@@ -75,7 +75,7 @@ static void values_that_are_not_data_are_refused_with_their_place(void **state) 
     struct kit *k = *state;
     static const char *const cases[][2] = {
         {"{ a = { b = print_ } }", "unknown name"},          {"{ a = { b = pairs } }", ".a.b is a function"},
-        {"{ [1] = 1, [3] = 3 }", "holes"},                    {"{ [1] = 1, x = 2 }", "both names and numbers"},
+        {"{ [1] = 1, [3] = 3 }", "missing items (nil)"},      {"{ [1] = 1, x = 2 }", "both names and numbers"},
         {"{ [true] = 1 }", "a key of type boolean"},        {"{ [1.5] = 1 }", "a key of type number"},
         {"(function() local t = {} t.t = t return t end)()", "contains itself"},
         {"{ [\"a\\0b\"] = 1 }", "NUL"},

@@ -111,7 +111,7 @@ static void an_invalid_effect_is_reported_with_its_place(void **state) {
     kit_library(k);
     const struct def *d = get(k, "swarm.act", DEF_ACTION);
     static const char *const cases[][2] = {{"bad", "stdlib/swarm/act.lua:9:5: error: attempt to index a nil value (field 'nothing')"},
-                                           {"bad", "while calling swarm.act outcome bad"},
+                                           {"bad", "while calling the outcome bad of swarm.act"},
                                            {"sum", "a value that is not known: p"},
                                            {"junk", "has a function"},
                                            {"self", "contains itself"},

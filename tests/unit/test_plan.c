@@ -267,7 +267,7 @@ static void a_precondition_with_an_unobserved_fact_is_false_and_gives_the_reason
                                 "{\"held\":{\"$unobserved\":\"n2: connection refused\"},\"n\":1,\"members\":{}}", NULL, NULL);
     assert_non_null(p);
     assert_true(p->refused);
-    assert_has(p->pre[0].message, "whether 'state.demo.held' holds cannot be determined");
+    assert_has(p->pre[0].message, "quorate cannot determine whether 'state.demo.held' holds");
     assert_has(p->pre[0].message, "n2: connection refused");
 }
 

@@ -166,7 +166,7 @@ static void a_secret_that_cannot_be_masked_is_refused(void **state) {
     const char *why;
     static char large[REDACT_MAX + 1];
     assert_false(redact_add("abc", 3, &why));
-    assert_string_equal(why, "a secret must have at least 4 bytes, because hiding a shorter one would hide much of the log");
+    assert_string_equal(why, "a secret must have at least 4 bytes, because hiding a shorter secret would hide much of the log");
     assert_false(redact_add(" abc\n", 5, &why));
     assert_false(redact_add("", 0, &why));
     memset(large, 'x', sizeof large);

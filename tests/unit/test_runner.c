@@ -98,7 +98,7 @@ static void a_command_that_was_stopped_has_an_unknown_outcome(void **state) {
         lab->cancels = i % 2;
         lab->skips = lab->cancels ? 0 : 600;
         run_command(lab, "sh", scripts[i / 2]);
-        assert_string_equal(lab->message, lab->cancels ? "sh was cancelled" : "sh was ended after its timeout");
+        assert_string_equal(lab->message, lab->cancels ? "sh was cancelled" : "sh timed out, so quorate ended it");
         assert_int_equal(lab->outcome, OUT_UNKNOWN);
         assert_false(lab->has_outputs);
     }
@@ -150,7 +150,7 @@ static void a_probe_ends_at_its_timeout(void **state) {
         while (!lab->over)
             assert_true(loop_once(lab->world.loop));
         assert_int_equal(lab->outcome, OUT_FAILED);
-        assert_has(lab->message, i ? "not finished within 30ms" : "not finished within 20ms");
+        assert_has(lab->message, i ? "the script did not finish within 30ms" : "the script did not finish within 20ms");
     }
 }
 

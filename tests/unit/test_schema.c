@@ -129,7 +129,7 @@ static void common_mistakes_get_a_hint(void **state) {
     (void)state;
     tells_part("{name: x, open: yes}", "write true or false");
     tells_part("{name: x, wait: 30}", "add a unit, such as 30s");
-    tells("{name: x, wait: soon}", "1:17 bad-duration: 'soon' is not a duration\n  ? write it as in 500ms, 30s, 5m or 1h30m\n");
+    tells("{name: x, wait: soon}", "1:17 bad-duration: 'soon' is not a duration\n  ? write a duration such as 500ms, 30s, 5m or 1h30m\n");
     tells_part("{name: x, size: big}", "bad-duration");
 }
 

@@ -118,7 +118,7 @@ static void each_error_has_its_place(void **state) {
         {"site: s\nnodes: { n1: { tls: { cert: c } } }\n", "but needs both"},
         {"site: s\nnodes: { n1: { tls: { verify: no } } }\n", "write true or false"},
         {"site: s\nnodes: { n1: {} }\nlibrary: [5]\n", "a folder in 'library' must be a string"},
-        {"site: s\nnodes: { n1: {} }\ninputs: { a: 5 }\n", "the inputs of a runbook must be a map"},
+        {"site: s\nnodes: { n1: {} }\ninputs: { a: 5 }\n", "the inputs of the runbook 'a' must be a map"},
         {"site: s\nnodes: { n1: {} }\nhooks: { a.lua: docker.read }\n", "the permissions of the hook 'a.lua' must be a list"},
         {"site: s\nnodes: { n1: {} }\nhooks: { a.lua: [docker.wirte] }\n", "did you mean 'docker.write'?"},
         {"site: s\nnodes: { n1: {} }\nhooks: { a.lua: ['exec:'] }\n", "[unknown-right]"},

@@ -131,7 +131,7 @@ static void a_journal_with_other_records_is_not_changed_and_the_spool_is_kept(vo
     ok(lab, store_append_wait(lab->store, "r", other, 1, lab->err));
     ok(lab, spool_write("r", 2, three_four, 2, lab->err));
     assert_false(spool_reconcile(lab->store, "r", &n, lab->err));
-    assert_non_null(strstr(errors(lab), "the run r has other events in the journal than on this machine [spool-conflict]"));
+    assert_non_null(strstr(errors(lab), "the run r has different records in the journal and on this machine [spool-conflict]"));
     assert_string_equal(content(lab), "{\"n\":1} {\"n\":2} {\"other\":3}");
     assert_int_equal(access(spool_path(lab->a, "r"), F_OK), 0);
 }
@@ -166,11 +166,11 @@ static void a_journal_that_was_continued_or_has_lost_records_is_reported(void **
     journal(lab, 3);
     ok(lab, spool_write("r", 1, (const char *[]){"{\"n\":2}"}, 1, lab->err));
     assert_false(spool_reconcile(lab->store, "r", &n, lab->err));
-    assert_non_null(strstr(errors(lab), "has newer events in the journal than on this machine [spool-conflict]"));
+    assert_non_null(strstr(errors(lab), "has newer records in the journal than on this machine [spool-conflict]"));
     assert_int_equal(remove(spool_path(lab->a, "r")), 0);
     ok(lab, spool_write("r", 7, five, 1, lab->err));
     assert_false(spool_reconcile(lab->store, "r", &n, lab->err));
-    assert_non_null(strstr(errors(lab), "has fewer records in the journal than before quorate failed to write to it [spool-conflict]"));
+    assert_non_null(strstr(errors(lab), "has fewer records in the journal now than it had when a write to the journal failed [spool-conflict]"));
 }
 
 static void an_incomplete_line_is_ignored(void **state) {

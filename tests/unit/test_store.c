@@ -359,7 +359,7 @@ static void a_full_disk_is_reported_with_the_path_and_a_next_step(void **state) 
         append(lab, s, "r", big, NULL);
         settle(lab, 2);
         free(big);
-        const bool ok = lab->refused == 1 && strstr(lab->message, lab->path) && strstr(lab->message, "disk full");
+        const bool ok = lab->refused == 1 && strstr(lab->message, lab->path) && strstr(lab->message, "The disk may be full");
         if (!ok)
             fprintf(stderr, "%s\n", lab->message);
         _exit(ok ? 0 : 1);
@@ -431,10 +431,10 @@ static const char *open_error(struct lab *lab) {
 static void a_newer_format_is_refused(void **state) {
     struct lab *lab = *state;
     alter(lab, "PRAGMA user_version = 99");
-    assert_has(open_error(lab), "has the format 99, but this quorate supports up to 1");
+    assert_has(open_error(lab), "has the format 99, but this quorate supports formats up to 1");
     struct store *s;
     assert_false(store_open_read(lab->a, lab->url, mark_none(), &s, lab->err));
-    assert_has(errors(lab), "use the quorate version that wrote it");
+    assert_has(errors(lab), "use the quorate version that wrote the journal");
 }
 
 static void a_database_of_another_program_is_not_changed(void **state) {
@@ -451,7 +451,7 @@ static void a_file_that_is_not_a_journal_is_refused(void **state) {
     for (int i = 0; i < 1000; i++)
         fputs("this is a letter\n", f);
     fclose(f);
-    assert_has(open_error(lab), "move it away, or choose another one with --store");
+    assert_has(open_error(lab), "Move it away, or choose another journal with --store");
 }
 
 static void a_damaged_journal_is_reported_and_not_read_as_an_empty_run(void **state) {
@@ -498,7 +498,7 @@ static void an_unknown_scheme_is_reported_with_the_known_schemes(void **state) {
     assert_false(store_open(lab->a, lab->loop, "sqllite:x", mark_none(), &s, lab->err));
     assert_has(errors(lab), "sqlite:");
     assert_false(store_open(lab->a, lab->loop, "sqlite:", mark_none(), &s, lab->err));
-    assert_has(errors(lab), "write it like sqlite:journal.db");
+    assert_has(errors(lab), "write the URL like sqlite:journal.db");
 }
 
 static void the_default_journal_is_in_the_state_folder(void **state) {

@@ -209,7 +209,8 @@ static void a_run_that_has_lost_the_site_can_append_nothing(void **state) {
     ok(j, take(j, t, "db", "r2", &by));
     ok(j, s->ops->own(s, "r1", j->err));
     assert_false(store_append_wait(s, "r1", &record, 1, j->err));
-    assert_non_null(strstr(j->err->first->message, "has lost the lock of its site: the run r2 of "));
+    assert_non_null(strstr(j->err->first->message, "has lost the lock of its site in the journal "));
+    assert_non_null(strstr(j->err->first->message, ". The run r2 has the lock now ("));
     s->ops->close(s);
     t->ops->close(t);
 }

@@ -155,7 +155,7 @@ static void a_timeout_ends_a_sleep(void **state) {
     finish(lab);
     assert_int_equal(lab->outcome, TASK_FAILED);
     assert_true(lab->timed_out);
-    assert_has(lab->message, "not finished within 5s");
+    assert_has(lab->message, "the script did not finish within 5s");
     assert_int_equal(lab->virtual.wall, 1000 + 5000);
 }
 

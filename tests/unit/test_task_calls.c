@@ -82,7 +82,7 @@ static void an_unreadable_file_causes_no_request(void **state) {
     assert_has(lab->value, "is not a regular file");
     assert_int_equal(peer_requests(lab->peer), 0);
     act(lab, "ctx.docker('node1'):post('/count', 'text', { file = '/x' })");
-    assert_has(lab->message, "'file' is the body, so the body argument must be nil");
+    assert_has(lab->message, "the option 'file' provides the body, so the body argument must be nil");
 }
 
 static void an_answer_can_be_written_to_a_file_that_only_its_owner_can_read(void **state) {
@@ -139,7 +139,7 @@ static void a_secret_is_sent_only_to_the_engine(void **state) {
 
 static void arguments_are_checked(void **state) {
     static const char *const cases[][2] = {
-        {"ctx.docker('nod1')", "unknown node 'nod1'; did you mean 'node1'? (the site has: node1, node2)"},
+        {"ctx.docker('nod1')", "unknown node 'nod1'; did you mean 'node1'? (the site has node1, node2)"},
         {"ctx.docker(nil)", "ctx.docker must be a string"},
         {"ctx.docker('node1'):get('info')", "must begin with '/'"},
         {"ctx.docker('node1'):get('/info', { timout = 1 })", "unknown option 'timout'; did you mean 'timeout'?"},
@@ -149,14 +149,14 @@ static void arguments_are_checked(void **state) {
         {"ctx.docker('node1'):post('/x', { f = function() end })", "the body.f is a function"},
         {"ctx.docker('node1'):post('/x', { f = unobserved('why') })", "contains an unknown value: why"},
         {"ctx.http{ url = 'ftp://x' }", "http:// or https://"},
-        {"ctx.http{ url = 'http://x', headers = { A = 'b\\r\\nC: d' } }", "on one line"},
+        {"ctx.http{ url = 'http://x', headers = { A = 'b\\r\\nC: d' } }", "a string with one line"},
         {"ctx.exec{ argv = { 'true' }, stdin = 'x', stdin_file = 'y' }", "use only one of stdin and stdin_file"},
         {"ctx.exec{ argv = {} }", "argv must be a list of strings"},
         {"ctx.exec{ argv = { 'true' }, on = 'node2' }", "quorate cannot run commands on node2"},
         {"ctx.sleep(-1)", "0 or more"},
         {"ctx.all{ a = 1 }", "'a' is a number"},
         {"ctx.read('node1', 'file')", "must begin with '/'"},
-        {"ctx.extra = 1", "ctx cannot be changed"},
+        {"ctx.extra = 1", "a script cannot change ctx"},
     };
     struct lab *lab = *state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -257,7 +257,7 @@ static void files_of_a_node_can_be_read(void **state) {
     assert_has(lab->value, "[\"some text\",true,");
     assert_has(lab->value, "is larger than 4 bytes");
     assert_has(lab->value, "No such file or directory");
-    assert_has(lab->value, "quorate cannot read files of node2");
+    assert_has(lab->value, "quorate cannot read files on node2");
     assert_has(lab->value, "[\"docker.sock\",\"file\"],true]");
 }
 
@@ -287,7 +287,7 @@ static void the_free_disk_space_can_be_read_over_ssh(void **state) {
     } cases[] = {
         /* 50 of 1000 blocks are reserved for root: they are neither used nor free */
         {"echo 'Filesystem 1024-blocks Used Available Capacity Mounted on'; echo '/dev/sda1 1000 920 30 97% /'", "{\"free\":30720,\"total\":1024000}"},
-        {"echo 'Filesystem 1024-blocks Used Available Capacity Mounted on'; echo 'pool - - - - /'", "\"df did not show the disk space of /var\""},
+        {"echo 'Filesystem 1024-blocks Used Available Capacity Mounted on'; echo 'pool - - - - /'", "\"the output of df does not contain the disk space of /var\""},
         {"echo 'df: /var: No such file or directory' >&2; exit 1", "\"df: /var: No such file or directory\""},
     };
     struct lab *lab = *state;

@@ -64,7 +64,7 @@ static void an_incomplete_template_is_reported_with_its_place(void **state) {
     const char *s = kit_errors(k);
     assert_has(s, "r.yaml:1:13:");
     assert_has(s, "template-open");
-    assert_has(s, "put the whole string in quotes");
+    assert_has(s, "Put the whole string in quotes");
     static const char *const open[] = {"${{", "${{ }", "${{ \"a }}", "${{ [[ }}", "${{ { }}", "${{ --[[ }}"};
     for (size_t i = 0; i < sizeof open / sizeof *open; i++) {
         assert_false(tmpl_parse(k->sandbox, k->a, val_str(k->a, open[i]), &t, k->err));

@@ -174,7 +174,7 @@ static void every_duplicate_key_is_reported_at_the_same_time(void **state) {
     static const struct {
         unsigned line, col;
         const char *note;
-    } wanted[] = {{3, 1, "first in line 1"}, {4, 11, "first in line 4"}, {5, 1, "first in line 2"}, {6, 1, "first in line 1"}};
+    } wanted[] = {{3, 1, "the key first appears in line 1"}, {4, 11, "the key first appears in line 4"}, {5, 1, "the key first appears in line 2"}, {6, 1, "the key first appears in line 1"}};
     const struct diag *e = d.err->first;
     for (size_t i = 0; i < sizeof wanted / sizeof *wanted; i++, e = e->next) {
         assert_non_null(e);
@@ -227,10 +227,10 @@ static void syntax_errors_are_reported_at_their_place(void **state) {
     refused("a: 1\nb: \"open\nc: 2\n", "yaml-syntax", "2:4+1");
     refused("a: [1, 2\nb: 3\n", "yaml-syntax", "2:2+1");
     refused("a: @b", "yaml-syntax", "1:4+1");
-    has_hint("title: a: b", "put the text in quotes");
+    has_hint("title: a: b", "Put the text in quotes");
     has_hint("a: 'open\n", "closing quote");
     has_hint("a: %b", "put the text in quotes");
-    has_hint("a: *.yaml", "put the text in quotes");
+    has_hint("a: *.yaml", "Put the text in quotes");
 }
 
 /* ---- bytes ---- */
