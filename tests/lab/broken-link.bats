@@ -37,7 +37,8 @@ well() {
 	until_ 60 no_quorum node1
 	until_ 60 no_quorum node2
 	unchanged diagnose 1 diagnose
-	says diagnose 'cannot reach each other.*node1 .*node2'
+	# `diagnose` wraps its lines.
+	said diagnose | tr -s ' \n' ' ' | grep -E 'cannot reach each other\. .*Repair the network between node1 [^ ]+ and node2'
 	says_not diagnose 'plan swarm/recover-quorum'
 	unchanged recover 4 run swarm/recover-quorum --yes --attest node1,node2 "${quick[@]}"
 	says recover 'Repair the network between node1 .*node2'

@@ -25,14 +25,21 @@ refused() {
 		{ echo "$1: no line names the reason and the next step"; return 1; }
 }
 
+# not_needed NAME: like `refused`, but for a healthy swarm. There is no next step, so the line must say that there is nothing to recover.
+not_needed() {
+	exits "$1" 4
+	same "" "$lab" changes
+	says "$1" 'has its quorum \(3 of 3 managers .*nothing to recover'
+}
+
 @test "a plan for a healthy swarm is refused" {
 	quorate_as plan plan swarm/recover-quorum -v "${quick[@]}"
-	refused plan
+	not_needed plan
 }
 
 @test "a run on a healthy swarm is refused" {
 	quorate_as run run swarm/recover-quorum --yes "${quick[@]}"
-	refused run
+	not_needed run
 }
 
 @test "a run is refused if only the nearest manager is cut off and the others have their quorum" {
