@@ -41,7 +41,7 @@ preconditions:
   - check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
     message: "Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}. To list the managers, run docker node ls on a manager."
   - check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
-    message: "${{ swarm.leader_name(state.swarm) }} leads the swarm. First demote it on another manager (docker node demote), then replace it."
+    message: "${{ swarm.leader_name(state.swarm) }} leads the swarm, so this runbook cannot replace it. If the other managers have a majority without it, stop its engine. Wait until they have elected a new leader, and plan again."
 
 steps:
   - id: replace
