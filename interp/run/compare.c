@@ -241,7 +241,7 @@ void compare_observed(struct arena *a, const struct changes *c, const struct val
 static void show(struct buf *b, const struct difference *d) {
     buf_printf(b, "state.%s: predicted ", d->path);
     if (!d->predicted)
-        buf_adds(b, "to disappear");
+        buf_adds(b, "to vanish");
     else if (d->predicted->kind == VAL_MAP)
         buf_adds(b, "to appear");
     else
@@ -258,11 +258,11 @@ static void show(struct buf *b, const struct difference *d) {
 const char *compare_text(struct arena *a, const struct compared *c) {
     struct buf b = BUF_INIT;
     for (size_t i = 0; i < c->n && i < told; i++) {
-        buf_adds(&b, i ? ". " : "");
+        buf_adds(&b, i ? "; " : "");
         show(&b, &c->list[i]);
     }
     if (c->n > told)
-        buf_printf(&b, ". %zu more value%s", c->n - told, c->n - told == 1 ? " differs" : "s differ");
+        buf_printf(&b, "; and %zu more", c->n - told);
     const char *s = arena_strdup(a, b.data);
     buf_done(&b);
     return s;

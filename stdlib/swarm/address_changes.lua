@@ -44,7 +44,7 @@ local function commands(managers, substitute, verb, prefix)
     r[#r + 1] = "on " .. x.name .. ", run: ip address " .. verb .. " " .. x.old .. "/" .. length .. interface_of(x)
   end
   if substitute then r[#r + 1] = "on " .. substitute.name .. ", run: ip route " .. verb .. " " .. managers[1].old .. interface_of(substitute) end
-  return table.concat(r, ". Then ")
+  return table.concat(r, "; ")
 end
 
 -- The names of the machines that must reach the managers, but cannot.

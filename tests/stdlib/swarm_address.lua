@@ -53,7 +53,7 @@ end)
 test("the commands name each machine", function()
   same("on node2, run: ip address add 10.0.0.2/16 dev $(ip -o address show to 10.0.1.2 | awk '{ print $2 }')",
        swarm.address_changes(state(), { node2 = "10.0.1.2" }, 16).add)
-  same("on node1, run: ip address del 10.0.0.1/24 dev $(ip -o address show to 10.0.1.1 | awk '{ print $2 }'). Then " ..
+  same("on node1, run: ip address del 10.0.0.1/24 dev $(ip -o address show to 10.0.1.1 | awk '{ print $2 }'); " ..
        "on node4, run: ip route del 10.0.0.1 dev $(ip -o address show to 10.0.1.4 | awk '{ print $2 }')", swarm.address_changes(state(only_manager)).remove)
 end)
 

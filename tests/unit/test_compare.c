@@ -67,7 +67,7 @@ static void a_different_value_is_reported_with_its_path(void **state) {
     (void)state;
     assert_told("{q: {voters: 4}}", "{q: {voters: 3}}", "{q: {voters: 4}}", "state.demo.q.voters: predicted 3, observed 4");
     assert_told("{q: {}}", "{q: {voters: 3}}", "{q: {}}", "state.demo.q.voters: predicted 3, observed nothing");
-    assert_told("{leader: a}", "{}", "{leader: a}", "state.demo.leader: predicted to disappear, observed a");
+    assert_told("{leader: a}", "{}", "{leader: a}", "state.demo.leader: predicted to vanish, observed a");
 }
 
 static void values_without_a_predicted_change_are_not_compared(void **state) {
@@ -80,7 +80,7 @@ static void a_map_that_unexpectedly_appears_or_vanishes_is_reported_once(void **
     (void)state;
     assert_told("{m: {}}", "{m: {x: {name: n, role: r, deep: {a: 1}}}}", "{m: {}}", "state.demo.m.x: predicted to appear, observed nothing");
     assert_told("{m: {x: {name: n, role: r}}}", "{m: {}}", "{m: {x: {name: n, role: r}}}",
-                "state.demo.m.x: predicted to disappear, observed that it is still there");
+                "state.demo.m.x: predicted to vanish, observed that it is still there");
 }
 
 static void differences_inside_a_new_map_are_reported_with_their_paths(void **state) {
@@ -150,8 +150,8 @@ static void the_order_of_a_list_matters(void **state) {
 static void the_shortest_paths_are_reported_and_the_others_are_counted(void **state) {
     (void)state;
     assert_told("{}", "{f: 1, e: 1, d: 1, m: {x: 1}, c: 1, b: 1}", "{m: {}}",
-                "state.demo.b: predicted 1, observed nothing. state.demo.c: predicted 1, observed nothing. state.demo.d: predicted 1, observed nothing. "
-                "state.demo.e: predicted 1, observed nothing. 2 more values differ");
+                "state.demo.b: predicted 1, observed nothing; state.demo.c: predicted 1, observed nothing; state.demo.d: predicted 1, observed nothing; "
+                "state.demo.e: predicted 1, observed nothing; and 2 more");
 }
 
 static void very_deep_states_are_compared_up_to_a_limit(void **state) {

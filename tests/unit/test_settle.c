@@ -57,8 +57,8 @@ static void a_step_fails_after_its_settling_time_if_no_change_appears(void **sta
     assert_status(&b, 1);
     LINE("step.acted a ok");
     LINE("step.ended a failed");
-    SAID("the predicted change is not visible after 1m (state.demo.ids: predicted [rehearsed-id, z], observed nothing. "
-         "state.demo.members: predicted to appear, observed nothing. state.demo.voters: predicted 1, observed 0)\n");
+    SAID("the predicted change is not visible after 1m (state.demo.ids: predicted [rehearsed-id, z], observed nothing; "
+         "state.demo.members: predicted to appear, observed nothing; state.demo.voters: predicted 1, observed 0)\n");
     NO_LINE("step.started b");
     assert_in_range(b.took, 61000, 61200); /* the action, the settling time of 60 s, and two probes */
     SAID("its result is not confirmed yet. quorate keeps checking for up to 49s\n");
@@ -106,7 +106,7 @@ static void a_safe_difference_is_reported_and_the_run_continues(void **state) {
     RUN(.runbook = HEAD GROW, .fail = LIST("a:ghost"));
     assert_status(&b, 0);
     LINE("note a");
-    SAID("the result differs from the prediction, but the run can continue (state.demo.ids: predicted [rehearsed-id, z], observed nothing. "
+    SAID("the result differs from the prediction, but the run can continue (state.demo.ids: predicted [rehearsed-id, z], observed nothing; "
          "state.demo.voters: predicted 1, observed 2)\n");
     LINE("step.ended b ok");
     assert_in_range(b.took, 12000, 12500); /* after a part of the change is visible, the run waits 10 s for the rest */
