@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Chunks never move. A large request that does not fit into the first chunk gets its own chunk. */
+/* Chunks never move. If a large allocation does not fit into the current chunk (`head`), the allocation gets its own chunk. */
 struct chunk {
     struct chunk *next;
     size_t used, size;
@@ -113,7 +113,7 @@ void arena_clear(struct arena *a) {
         chunk_free(a, last);
         last = next;
     }
-    if (last->used > chunk_size) { /* a chunk that was made for one large request */
+    if (last->used > chunk_size) { /* a chunk that was made for one large allocation */
         chunk_free(a, last);
         last = NULL;
     } else {
@@ -137,7 +137,7 @@ void *arena_alloc(struct arena *a, size_t size) {
     a->total += size;
     struct chunk *c = a->head;
     if (!c || c->size - c->used < size) {
-        if (size > chunk_size / 4) { /* insert the new chunk after the head, so that later requests still use the head's free space */
+        if (size > chunk_size / 4) { /* insert the new chunk after the head, so that later allocations still use the head's free space */
             struct chunk *own = chunk_new(size);
             own->used = size;
             if (c) {

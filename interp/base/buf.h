@@ -20,7 +20,7 @@ struct buf {
 #define BUF_INIT {.data = (char *)""}
 
 void buf_init(struct buf *b, size_t max);
-void buf_done(struct buf *b); /* frees the content; the buffer can be used again */
+void buf_done(struct buf *b); /* frees the content. The caller can use the buffer again */
 void buf_clear(struct buf *b);
 void buf_add(struct buf *b, const void *p, size_t len);
 void buf_adds(struct buf *b, const char *s);

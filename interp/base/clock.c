@@ -41,7 +41,7 @@ static int64_t virtual_wall(struct clock *c) {
     return ((struct clock_virtual *)c)->wall;
 }
 
-/* splitmix64 */
+/* The generator is SplitMix64. */
 static uint64_t virtual_random(struct clock *c) {
     uint64_t z = ((struct clock_virtual *)c)->seed += 0x9e3779b97f4a7c15u;
     z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9u;
@@ -63,7 +63,7 @@ enum { nunits = sizeof units / sizeof *units };
 
 bool duration_parse(const char *s, int64_t *ret_ms) {
     int64_t sum = 0;
-    int last = -1; /* units must get smaller: 1h30m is valid, 30m1h is not */
+    int last = -1; /* larger units must come first, so 1h30m is valid and 30m1h is not */
     if (!*s)
         return false;
     while (*s) {

@@ -85,7 +85,7 @@ __attribute__((format(printf, 5, 0))) static struct diag *add(struct err *e, str
     return d;
 }
 
-/* Adds a note if a character in the marked text only looks like a space or a quote. Users cannot see the difference. */
+/* Adds a note if a character in the marked text only looks like a space or a quote. Without the note, users could not see the mistake. */
 static void note_lookalike(struct err *e, struct diag *d) {
     const struct mark m = d->mark;
     const char *line = m.src ? source_line(m.src, m.line) : NULL, *name = NULL, *use;
@@ -135,7 +135,7 @@ void diag_hint(struct err *e, struct diag *d, const char *fmt, ...) {
 }
 
 static void note(struct err *e, struct diag *d, const char *text) {
-    if (d->nnotes == 1 && !strcmp(d->notes[0], text)) /* when an error is copied, note_lookalike has already added this note */
+    if (d->nnotes == 1 && !strcmp(d->notes[0], text)) /* if the caller copies an error, note_lookalike has already added this note */
         return;
     const char **notes = arena_array(e->arena, const char *, d->nnotes + 1);
     if (d->nnotes)

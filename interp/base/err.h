@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A text that positions refer to, such as the content of a file, an argument of the command line, or the answer of a server. */
+/* A text that positions refer to, such as the content of a file, an argument of the command line, or the response of a server. */
 struct source {
     const char *name; /* the name in messages, such as "site.yaml", "--input" or "standard input" */
     const char *text; /* ends with a NUL */
@@ -35,9 +35,9 @@ struct diag {
     struct mark mark;
     enum severity severity;
     const char *code;    /* such as "unknown-action". A code never changes, because scripts search for it */
-    const char *message; /* without a full stop. Names are in '…' */
+    const char *message; /* has no full stop at the end. Names are in single quotes */
     const char *hint;    /* NULL, or a text after the caret, such as "did you mean 'dtr.remove'?" */
-    const char **notes;  /* printed on the lines below: "while …", "accepted: …" */
+    const char **notes;  /* lines below the message, such as "while …" and "accepted: …" */
     size_t nnotes;
     struct diag *next;
 };
@@ -47,7 +47,7 @@ struct err {
     struct diag *first, *last;
     size_t nerrors, nwarnings; /* nwarnings includes advice */
     bool advice; /* false: ignore advice */
-    size_t max; /* the first `max` errors and the first `max` warnings are kept (default 100). Further messages are only counted */
+    size_t max; /* err keeps the first `max` errors and the first `max` warnings (default 100), and only counts further messages */
 };
 
 struct err *err_new(struct arena *a);
@@ -61,7 +61,8 @@ void diag_note(struct err *e, struct diag *d, const char *fmt, ...) __attribute_
 void diag_accepted(struct err *e, struct diag *d, const char *word, const char *const *names, size_t n);
 /* Like diag_accepted, but the note has all names. */
 void diag_keys(struct err *e, struct diag *d, const char *word, const char *const *names, size_t n);
-/* Adds a note to each message that was added after `since` (NULL: to all). The note says what the caller was doing: "while …". */
+/* Adds a note to each message that was added after `since`. If `since` is NULL, all messages get the note. The note describes what the caller was doing, and
+ * begins with "while". */
 void err_while(struct err *e, const struct diag *since, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* Sorts the messages by source name, line and column. Messages with the same position keep their order. */
 void err_sort(struct err *e);
@@ -71,10 +72,10 @@ void diag_render(const struct diag *d, struct buf *out);
 void err_render(const struct err *e, struct buf *out);
 
 /* Appends s with *** in place of secrets. Control characters, invisible characters and invalid UTF-8 become visible (\x1b, \u202e), and each tab
- * becomes a space. Used for text that does not come from quorate. */
+ * becomes a space. Use this function for text that does not come from quorate. */
 void buf_add_visible(struct buf *b, const char *s, size_t len);
 /* Like buf_add_visible, but for a text with several lines. Appends at most 100 lines. Each line after the first begins with `indent` spaces and
- * ": ". quorate's own lines never begin with ": ", so readers can see that these lines do not come from quorate. */
+ * ": ". quorate's own lines never begin with ": ", so readers can recognize the lines that do not come from quorate. */
 void buf_add_lines(struct buf *b, const char *s, size_t len, size_t indent);
 
 struct mark mark_none(void);

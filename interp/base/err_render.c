@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* If a quoted line has more than `window` bytes, only about `window` bytes are shown. The shown part begins about `before_mark` bytes before the
+/* If a quoted line has more than `window` bytes, quorate shows only about `window` bytes. The shown part begins about `before_mark` bytes before the
  * mark, or at the start of the line. */
 enum { window = 120, before_mark = 60 };
 /* max_lines: quorate shows at most this many lines of a text. continued: the indentation of a message's lines after the first. */
@@ -66,7 +66,7 @@ void buf_add_lines(struct buf *b, const char *s, size_t len, size_t indent) {
     buf_done(&masked);
 }
 
-/* Returns how many columns buf_add_visible needs for the text. Each character counts as one column, even if terminals show it with another width. */
+/* Returns how many columns buf_add_visible needs for the text. Each character counts as one column, even if terminals show the character with another width. */
 static size_t width(const char *s, size_t len) {
     struct buf b = BUF_INIT;
     buf_add_visible(&b, s, len);
@@ -88,7 +88,7 @@ static const char *line_start(const struct source *src, uint32_t line) {
     return p;
 }
 
-/* Returns the start of the character that contains byte i, or i if the text there is not valid UTF-8. */
+/* Returns the start of the character that contains byte i, or i if this byte is not part of a valid UTF-8 character. */
 static size_t char_start(const char *s, size_t len, size_t i) {
     for (size_t back = 1; back <= 3 && back <= i && i < len; back++) {
         uint32_t c;
@@ -110,8 +110,8 @@ static void remark(const char *text, struct buf *out) {
     buf_addc(out, '\n');
 }
 
-/* Prints the line with the mark and the hint below it. Returns false and prints nothing if the source does not have the line, or if the line
- * contains a secret. */
+/* Prints the marked line of the source. Prints the caret and the hint below this line. Returns false and prints nothing if the source does not have the line,
+ * or if the line contains a secret. */
 static bool quote(const struct diag *d, struct buf *out) {
     const struct mark *m = &d->mark;
     const char *line = line_start(m->src, m->line);

@@ -1,5 +1,5 @@
 /* exits.h: the exit statuses of the program. The help prints this table. For each status, `make lint` checks that a test produces the status and that
- * `quorate doc exit` has advice for it. Journals store the status of a run, so a number never changes its meaning. */
+ * `quorate doc exit` has advice for the status. Journals store the status of a run, so a number never changes its meaning. */
 #ifndef BASE_EXITS_H
 #define BASE_EXITS_H
 

@@ -11,7 +11,7 @@
 struct entry {
     char *key;
     void *value;
-    UT_hash_handle hh; /* uthash needs this field, and keeps the insertion order in it */
+    UT_hash_handle hh; /* required by uthash. map_next reads the insertion order from this field */
 };
 
 struct map {

@@ -24,8 +24,8 @@ struct map_iter {
 struct map_iter map_iter(const struct map *m);
 bool map_next(struct map_iter *it);
 
-/* Returns the name that is most similar to a misspelt word, or NULL if no name is similar enough. At most a third of the word's letters may differ,
- * or one letter of a short word. If two names are equally similar, returns the first name. */
+/* Returns the name that is most similar to a misspelt word, or NULL if no name is similar enough. The edit distance may be at most a third of the word's
+ * length, but a distance of 1 is always accepted. If two names are equally similar, returns the first name. */
 const char *nearest_name(const char *word, const char *const *names, size_t n);
 
 #endif

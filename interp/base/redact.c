@@ -15,7 +15,7 @@ enum { limited_min = 8, limited_secrets = 1024, limited_bytes = 32 << 10 };
 
 struct secret {
     uint32_t at, len;
-    bool is_line; /* a line of another secret. Its hexadecimal, base64 and quoted forms are not masked */
+    bool is_line; /* this entry is one line of a longer secret. quorate does not mask the hexadecimal, base64 and quoted forms of a line */
 };
 
 static struct {
@@ -25,8 +25,8 @@ static struct {
     size_t n;
     struct redact_trie trie;
     size_t trie_size; /* the size of the trie's nodes in bytes, or 0 if the trie must be built first */
-    size_t longest;   /* bytes of the longest form */
-    size_t shortest;  /* bytes of the shortest secret that is not a line */
+    size_t longest;   /* the length of the longest form in bytes */
+    size_t shortest;  /* the length in bytes of the shortest secret, not counting entries with is_line */
     bool spaces;      /* whether a secret contains a space, which HTML forms write as + (https://url.spec.whatwg.org/#urlencoded-serializing) */
     size_t nlimited, limited_used; /* the secrets and bytes that count towards the limits of hooks */
 } all;
@@ -69,7 +69,7 @@ static void add_hex(const char *s, size_t len, char *room) {
 }
 
 /* Adds the base64 form, but only the characters that do not depend on the bytes around the secret. `before` is the number of bytes that precede the
- * secret in its group of three. */
+ * secret in the secret's first group of three bytes. */
 static void add_base64(const char *s, size_t len, char *room) {
     static const char *const alphabets[] = {"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",
                                             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"};
@@ -100,7 +100,7 @@ static void add_replaced(const char *s, size_t len, char what, const char *with,
     add(room, n, 0);
 }
 
-/* Stores the secret in out as it is written inside a JSON string, and returns the length. Some clients encode JSON as base64, for example in the
+/* Stores the secret in out with the escapes of a JSON string, and returns the length. Some clients encode JSON as base64, for example in the
  * header X-Registry-Auth (https://docs.docker.com/engine/api/v1.41/#section/Authentication). With `go`, <, > and & become \u003c, \u003e and \u0026, as
  * in Go's json.Marshal (https://pkg.go.dev/encoding/json#Marshal). */
 static size_t in_json(const char *s, size_t len, bool go, char *out) {
@@ -243,7 +243,7 @@ static bool keep_lines(const char *s, size_t len) {
         size_t n = (size_t)((nl ? nl : end) - s);
         s += n + (nl != NULL);
         trim(&line, &n);
-        if (n >= line_min && (n < 5 || memcmp(line, "-----", 5))) /* the BEGIN and END lines of a PEM file are not secret */
+        if (n >= line_min && (n < 5 || memcmp(line, "-----", 5))) /* the BEGIN and END lines of a PEM file (RFC 7468) are not secret */
             ok = keep(line, n, true);
     }
     return ok;
@@ -267,7 +267,7 @@ bool redact_add_limited(const char *secret, size_t len, const char **ret_why) {
                    ? "hooks can hide at most 1024 secrets, with 32 KiB in total. If a secret has several lines, each line counts, too"
                    : NULL;
     if (*ret_why)
-        return false; /* also refuse a value that is registered already. Otherwise, hooks could find secrets by guessing */
+        return false; /* also reject a value that is registered already. Otherwise, hooks could find secrets by guessing */
     const bool ok = redact_add(secret, len, ret_why);
     /* A value counts towards the limit even if it is registered already. Otherwise, a hook could use the remaining limit to test a guessed secret. */
     all.nlimited += all.n > n ? all.n - n : 1;

@@ -166,8 +166,7 @@ static struct meant unicode(const char *s, size_t len) {
     return pair ? meant_char(12, 0x10000 + ((c - 0xd800) << 10) + (low - 0xdc00)) : meant_char(6, c);
 }
 
-/* Decodes the escapes of JSON, C, Go, the shell ($'…' without \cX, and "…") and buf_add_visible. A backslash before any other character only quotes this
- * character. */
+/* Decodes the escapes of JSON, C, Go, the shell ($'…' without \cX, and "…") and buf_add_visible. Drops a backslash before any other character. */
 static struct meant backslash(const char *s, size_t len) {
     static const char letters[] = "nrtbfvaeE", bytes[] = "\n\r\t\b\f\v\a\x1b\x1b";
     uint32_t c;
@@ -237,14 +236,15 @@ size_t redact_decode(enum redact_escape e, const struct redact_view *from, char 
 
 enum { DIGIT = 1, GAP };
 static const unsigned char in_dump[256] = {['0' ... '9'] = DIGIT, ['a' ... 'f'] = DIGIT, ['A' ... 'F'] = DIGIT, [' '] = GAP, [':'] = GAP};
-static const size_t widest_gap = 2, widest_group = 16; /* `hexdump -C` of util-linux 2.38 prints two spaces after eight bytes. Longer groups are usually checksums */
+/* `hexdump -C` of util-linux 2.38 prints two spaces after eight bytes. quorate assumes that groups longer than widest_group are checksums. */
+static const size_t widest_gap = 2, widest_group = 16;
 
 static unsigned kind_of(char c) {
     return in_dump[(unsigned char)c];
 }
 
-/* Finds the next `least` bytes in a row that can all belong to a dump, and returns their start. The search checks the last of these bytes first, so most of the
- * text is never read. */
+/* Finds the next `least` consecutive bytes that can all belong to a dump, and returns the offset of the first byte. The search checks the last of these bytes
+ * first, so it skips most of the text. */
 static size_t next_run(const char *text, size_t len, size_t at, size_t least, bool open) {
     while (at < len && (open || len - at >= least)) {
         const size_t end = len - at < least ? len : at + least;

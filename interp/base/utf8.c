@@ -68,7 +68,7 @@ bool utf8_from_utf16(const char *text, size_t len, struct buf *out) {
     bool ok = true;
     for (size_t i = unit_at(s, big) == 0xfeff ? 2 : 0; ok && i < len; i += 2) {
         uint32_t c = unit_at(s + i, big);
-        if (c >= 0xd800 && c < 0xe000) { /* two surrogates are one character (https://www.rfc-editor.org/rfc/rfc2781#section-2.2) */
+        if (c >= 0xd800 && c < 0xe000) { /* a surrogate pair encodes one character (https://www.rfc-editor.org/rfc/rfc2781#section-2.2) */
             const uint32_t low = i + 2 < len ? unit_at(s + i + 2, big) : 0;
             ok = c < 0xdc00 && low >= 0xdc00 && low < 0xe000;
             c = 0x10000 + ((c - 0xd800) << 10) + (low - 0xdc00);

@@ -12,8 +12,8 @@
 
 static const char lead[] = "return ";
 
-/* Passes the text to the compiler byte by byte. After a syntax error, the number of passed bytes shows the column of the error. Lua's messages do not
- * contain the column. */
+/* Passes the text to the compiler byte by byte. After a syntax error, the number of passed bytes shows the column of the error. quorate needs this method,
+ * because the messages of Lua 5.4 contain only the line. */
 struct feed {
     const char *text;
     size_t len, pos;
@@ -56,7 +56,7 @@ static void syntax_error(struct parse *p, const char *message, size_t read) {
     const struct expr *e = p->e;
     const struct tok *t = p->toks, *at = t;
     bool at_end = strstr(message, "near <eof>") != NULL;
-    /* the compiler has read one byte after the wrong token, except at the end of the text */
+    /* quorate assumes that the compiler has read one byte after the unexpected token, except at the end of the text */
     for (; t->kind != TOK_END; t++)
         if (at_end || t->at + (read < strlen(e->text) ? 1 : 0) < read)
             at = t;
@@ -114,8 +114,8 @@ struct eval {
     struct model *model;
 };
 
-/* Returns the expression as a return statement. An expression can name a capability or a finding without (), as in `swarm.quorum and …`. This function adds the
- * (), because the condition would otherwise test the function itself, which is always true. */
+/* Returns the expression as a return statement. An expression can name a capability or a finding without (), as in `swarm.quorum and …`. with_calls adds the
+ * (). Otherwise, the condition would test a function value, which always counts as true. */
 static const char *with_calls(struct eval *v) {
     const struct expr *e = v->e;
     struct library *lib = v->sandbox->lib;

@@ -27,7 +27,7 @@ struct expr {
     int ref; /* registry reference of the compiled function. 0: the expression was not evaluated yet */
 };
 
-/* Finds the references of an expression and checks its syntax, without running it. Errors have the code expr-syntax. They have a hint if the expression uses
+/* Finds the references of an expression and checks its syntax, without running it. Errors have the code expr-syntax. An error has a hint if the expression uses
  * syntax of other languages, such as != and null. sandbox must not be NULL. */
 bool expr_parse(struct sandbox *sandbox, struct arena *a, const char *text, struct mark at, struct expr **ret, struct err *err);
 
@@ -48,7 +48,7 @@ struct scope {
     struct library *lib;
     const struct model *state;
     const struct val *inputs, *site, *run, *item;
-    bool lasting;  /* inputs, site, run and item stay at their addresses until the next sandbox_few_states, so they are converted to Lua only once */
+    bool lasting;  /* inputs, site, run and item stay at their addresses until the next sandbox_few_states, so quorate converts them to Lua only once */
     int64_t index; /* index of `item`, which starts at 1. 0: no index */
     /* Returns steps.<id> as a map {ok, failed, skipped, outputs, with, items, item}, or NULL if the step does not exist. The map may contain
      * unknown values (val_unknown). */
@@ -71,7 +71,7 @@ enum call_result expr_test(struct sandbox *sandbox, const struct expr *e, const 
 enum call_result tmpl_eval(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, bool keep_unknown, struct arena *a,
                            const struct val **ret, struct call_signal *sig, struct err *err);
 /* Returns the text of a template for messages. Each ${{ … }} becomes its value. If the value is unknown, unobserved or nil, or if the evaluation fails,
- * the text has the expression and the reason instead. */
+ * the text contains the expression and the reason instead of the value. */
 const char *tmpl_text(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a);
 
 #endif

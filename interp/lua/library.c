@@ -16,8 +16,8 @@ static int by_name(const void *a, const void *b) {
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Reports an unknown name. Suggests similar names of the same family, or of all families if the family is unknown. If definitions of the wanted kind are among
- * them, suggests only these definitions. */
+/* Reports an unknown name. Suggests similar names of the same family, or of all families if the family is unknown. If some of these names have the wanted kind,
+ * suggests only the names of this kind. */
 static void unknown(struct library *lib, const char *name, enum def_kind kind, struct mark at, struct err *err) {
     struct diag *d = err_add(err, at, arena_printf(err->arena, "unknown-%s", def_kind_name(kind)), "unknown %s '%s'", def_kind_name(kind), name);
     const char *dot = strchr(name, '.');

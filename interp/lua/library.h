@@ -1,16 +1,16 @@
-/* library.h: the library. It consists of Lua files that define actions, probes, rules, events, capabilities, findings and functions.
+/* library.h: the library of Lua files, which define actions, probes, rules, events, capabilities, findings and functions.
  *
  * Files, with names as in value/files.h:
  *   stdlib/swarm/actions/leave.lua    the action swarm.leave
  *   stdlib/swarm/probes/cluster.lua   the probe swarm.cluster
  *   stdlib/swarm/functions.lua        a module with many definitions. Each definition begins with a line such as
  *                                     `functions.best_survivor = func {`. A module can have any name, and returns the table with its definitions
- *   stdlib/swarm/leave.lua            the definition swarm.leave, of any kind. Used by sites
+ *   stdlib/swarm/leave.lua            the definition swarm.leave, of any kind. Sites use this layout
  *   stdlib/replica_id.lua             the definition hooks.replica_id
  *   stdlib/swarm/lib.lua              helper functions. Files of the family call them through `lib`. Other files use library "swarm"
  *   stdlib/old_names.lua              the old and the current names of shipped definitions
  *
- * A definition is loaded when it is first needed. Lua files and expressions call functions and capabilities by name (swarm.best_survivor).
+ * quorate loads a definition when it is first needed. Lua files and expressions call functions and capabilities by name (swarm.best_survivor).
  *
  * A site can have a definition with the same name as a shipped definition. If both exist, the commands and the site's files use the site's
  * definition, and quorate prints a warning. In a family that quorate ships, shipped files use only shipped definitions.
@@ -31,7 +31,7 @@ enum def_fn {
     FN_BEFORE,  /* action: before(state, with) → value that is recorded before the action, for `done` */
     FN_DONE,    /* action: done(state, with, before) → outputs | false | "pending" */
     FN_ATTESTS, /* action: attests(state, with) → {member = "reason"}: members that must be attested before the action */
-    FN_FOLLOW,  /* action: follow(ctx, with): waits for the end of the work that the action had started. `resume` calls this function */
+    FN_FOLLOW,  /* action: follow(ctx, with): waits until the work that the action started has ended. `resume` calls this function */
     FN_IMAGES,  /* action: images(state, with) → {node = image or list}: the images from which the action starts containers */
     FN_HOLDS,   /* capability: holds(state) → boolean or nil[, "why not"] */
     FN_NEVER,   /* rule: never(state, before, by) → message or nothing; by: "step" or "event" */
@@ -86,7 +86,7 @@ void library_digest(const struct library *lib, char ret[65]);
 /* Returns a map with the digest of each loaded file, sorted by name. */
 const struct val *library_files(const struct library *lib, struct arena *a);
 const char *def_kind_name(enum def_kind k);
-/* The keys that a definition of this kind can have, including functions. The table is used for checks and for `quorate doc`. */
+/* The keys that a definition of this kind can have, including functions. quorate uses the table for checks and for `quorate doc`. */
 const struct field *def_fields(enum def_kind k);
 /* The keys of an input and of a schema in Lua files. */
 extern const struct field declared_input_fields[], schema_fields[];
@@ -96,8 +96,8 @@ extern const char *const value_type_names[];
 extern const struct field value_types[];
 /* Whether decl.changes contains this part of the state. */
 bool def_changes(const struct def *d, const char *part);
-/* Returns v with its declared type. `entry` is the declaration, an entry of decl.inputs. An empty Lua table can be a list or a map, so quorate needs the
- * declared type. */
+/* Converts an empty list or map v to its declared type, and returns other values unchanged. `entry` is the declaration, an entry of decl.inputs. An empty Lua
+ * table can be a list or a map, so quorate needs the declared type. */
 const struct val *def_value(struct arena *a, const struct val *entry, const struct val *v);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* Tables of the keys that each kind of definition can have. The tables are used for checks and for `quorate doc`. */
+/* Tables of the keys that each kind of definition can have. quorate uses the tables for checks and for `quorate doc`. */
 
 static const char *const words_on_unknown[] = {"check", "again", "ask", NULL};
 
@@ -235,8 +235,8 @@ static const struct val *at_key(struct decl *d, const struct val *v) {
     return val_marked(d->a, m, at);
 }
 
-/* Returns the entry without keys that have no effect. Version 0.1.0 accepted the keys of schemas in inputs, and the keys of inputs in schemas. So these keys
- * are not errors. */
+/* Returns a copy of the entry, and omits the keys that have no effect. Version 0.1.0 accepted the keys of schemas in inputs, and the keys of inputs in schemas.
+ * So these keys cause only advice, not errors. */
 static const struct val *without_idle(struct decl *d, const struct val *entry, const struct field *fields, const char *what) {
     const struct field *others = fields == schema_fields ? declared_input_fields : schema_fields;
     struct val *m = val_map_new(d->a);

@@ -5,8 +5,8 @@
 #include <string.h>
 
 /* An environment has the names that Lua code can use. Files of the library have the safe globals, the constructors (action, probe, …), `library`,
- * `lib` and the families. Expressions have the safe globals, the names of their scope and the families. An environment is an empty table whose __index
- * looks up the names, so that scripts cannot change it. */
+ * `lib` and the families. Expressions have the safe globals, the names of their scope and the families. An environment is an empty table whose __index looks up
+ * the names. So scripts cannot change an environment. */
 
 /* --- constructors --- */
 
@@ -40,7 +40,7 @@ static int library_of(lua_State *L) {
 
 /* --- families --- */
 
-/* Calls a capability or a finding as a condition. swarm.quorum() reads the state of the current scope, and swarm.quorum(s) reads the state s. */
+/* Evaluates a capability or a finding as a condition. swarm.quorum() reads the state of the current scope, and swarm.quorum(s) reads the state s. */
 static int call_condition(lua_State *L) {
     const struct def *d = lua_touserdata(L, lua_upvalueindex(1));
     struct sandbox *b = sandbox_of(L);

@@ -24,7 +24,7 @@ static struct family *family_of(struct library *lib, const char *name) {
     return f;
 }
 
-/* Adds a definition. If several definitions have the same name, the definition from the first layer is used. The layers are --library, the site and
+/* Adds a definition. If several definitions have the same name, quorate uses the definition from the first layer. The layers are --library, the site and
  * the binary, in this order. A definition of the site also refers to the shipped definition with the same name, because shipped files use the shipped
  * definition. */
 static void add(struct library *lib, struct entry *e) {

@@ -5,19 +5,19 @@
 
 #include <string.h>
 
-/* Loads definitions from files. A definition is loaded when its name is first used. This can happen in the middle of an expression. So L can be any
+/* Loads definitions from files. quorate loads a definition when its name is first used, even in the middle of an expression. So L can be any
  * Lua thread of the sandbox. */
 
 struct load {
     struct library *lib;
     struct entry *e;
-    const struct source *src; /* the text of the definition. In a module, this is only a part of the file. Used to find the positions of keys */
+    const struct source *src; /* the text of the definition. In a module, src is only a part of the file. quorate searches src for the positions of keys */
     struct err *err;
     struct def *def;
     bool ok;
 };
 
-/* Reads a Lua file before it runs. If the file is not part of the binary, its instructions must be counted (sandbox_foreign). */
+/* Reads a Lua file. If the file is not part of the binary, calls sandbox_foreign, so that the sandbox counts instructions. */
 static const struct source *read_file(struct library *lib, const char *file, struct err *err) {
     const struct source *src = files_read((struct files *)lib->files, file, err);
     if (!src)
@@ -30,7 +30,7 @@ static const struct source *read_file(struct library *lib, const char *file, str
 
 /* Pushes the compiled file with its environment. Raises a Lua error if the syntax is wrong. */
 static void compile(lua_State *L, const struct source *src, const char *family, bool own) {
-    const size_t bom = src->len >= 3 && !memcmp(src->text, "\xef\xbb\xbf", 3) ? 3 : 0; /* Notepad writes a byte order mark */
+    const size_t bom = src->len >= 3 && !memcmp(src->text, "\xef\xbb\xbf", 3) ? 3 : 0; /* skip a byte order mark, which is not Lua syntax */
     lua_pushfstring(L, "@%s", src->name);
     if (luaL_loadbufferx(L, src->text + bom, src->len - bom, lua_tostring(L, -1), "t") != LUA_OK)
         lua_error(L);
@@ -85,7 +85,7 @@ static int known_fn(const char *key) {
 }
 
 /* Reads one key of a definition. The value of the key is on top of the stack. `data` gets only keys that are not functions. `checked` gets all keys,
- * with a string in place of each function, so that decl_check can check them. */
+ * with a string in place of each function, so that decl_check can check the keys. */
 static void take_key(struct load *ld, lua_State *L, const char *key, struct val *data, struct val *checked) {
     struct arena *a = ld->lib->arena;
     struct def *d = ld->def;

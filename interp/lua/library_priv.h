@@ -1,4 +1,4 @@
-/* library_priv.h: declarations of the library for the files of lua/ only. */
+/* library_priv.h: private declarations of the library. This header is only for lua/ and for unit tests. */
 #ifndef LUA_LIBRARY_PRIV_H
 #define LUA_LIBRARY_PRIV_H
 
@@ -43,7 +43,7 @@ struct helpers { /* a lib.lua */
 
 struct family {
     const char *name;
-    struct helpers lib[READERS]; /* by enum reader */
+    struct helpers lib[READERS]; /* indexed by enum reader */
     bool shipped;                /* at least one file of the family is part of quorate */
     const char **names;
     size_t n;

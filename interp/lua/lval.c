@@ -84,7 +84,7 @@ struct reader {
     struct arena *a;
     struct err *err;
     const char *what;
-    size_t nodes, text; /* number of values and bytes of text so far. A string that occurs several times is counted each time */
+    size_t nodes, text; /* number of values and bytes of text so far. Each occurrence of a string counts */
     const char *path[max_depth + 2]; /* the keys that lead to the current value, for messages */
 };
 

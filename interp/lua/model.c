@@ -115,7 +115,7 @@ static int do_get(lua_State *L) {
         j->ok = true;
     else
         j->ok = !j->a || lval_to(L, -1, j->a, arena_printf(j->a, "state.%s", j->part), &j->ret, j->err);
-    j->second = lua_isnil(L, -1) ? NULL : val_null(); /* any value except NULL means that the part exists */
+    j->second = lua_isnil(L, -1) ? NULL : val_null(); /* for model_has, which only compares `second` with NULL */
     return 0;
 }
 

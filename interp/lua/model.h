@@ -13,9 +13,9 @@ struct table;
 
 struct model *model_new(struct sandbox *sandbox);
 struct model *model_clone(const struct model *m); /* copies all parts */
-/* Returns a model to which an effect can be applied. Only the tables that the effect changes are copied. The branch shares all other tables with m. m must
- * live until its last branch is freed. Do not call model_set for a branch. The third argument of an effect, `before`, is m itself, so a faulty effect
- * could change m. To detect a change, the caller must hash m again at the end. */
+/* Returns a model to which an effect can be applied. Only the tables that the effect changes are copied. The branch shares all other tables with m. The caller
+ * must free all branches of m before it frees m. Do not call model_set for a branch. The third argument of an effect, `before`, is m itself, so a faulty effect
+ * could change m. To detect a change, the caller must hash m again after the last effect. */
 struct model *model_branch(const struct model *m);
 /* Returns a copy of m with another value for one part. Both models share the other parts, so neither model may be changed after this call. */
 struct model *model_with(const struct model *m, const char *part, const struct val *v);
@@ -23,24 +23,24 @@ void model_free(struct model *m);
 
 void model_set(struct model *m, const char *part, const struct val *v);
 bool model_has(const struct model *m, const char *part);
-/* Stores the part in *ret, or NULL if the part does not exist. Fails only if lval_to refuses a value that a script has stored in this part. */
+/* Stores the part in *ret, or NULL if the part does not exist. Fails only if lval_to rejects a value that a script has stored in this part. */
 bool model_get(const struct model *m, const char *part, struct arena *a, const struct val **ret, struct err *err);
 /* Stores all parts in *ret, as one map. */
 bool model_all(const struct model *m, struct arena *a, const struct val **ret, struct err *err);
 /* Stores a 128-bit hash of the content. Equal states in one sandbox have equal hashes. Pure functions normally get a read-only view of a model. Between
- * model_hash and the next change of the model, they get the tables themselves, because this is faster. They still get a view if the model has unknown or
- * unobserved values or secrets. A function without a view could change the tables, so the caller must hash the model again at the end. If the hash differs, a
- * function has changed the model, and the results must be discarded. */
+ * model_hash and the next change of the model, they get the raw tables, which are faster to read. They still get a view if the model has unknown values,
+ * unobserved values or secrets. A function without a view could change the tables, so the caller must hash the model again after the last call. If the hash
+ * differs, a function has changed the model, and the caller must discard the results. */
 void model_hash(const struct model *m, uint64_t ret[2]);
 /* Like model_hash, but uses the hashes that `known` has for tables of the model. known may be NULL. */
 void model_hash_known(const struct model *m, const struct table *known, uint64_t ret[2]);
-/* Lets `known` cache the hashes of the model's tables, and lets `once` cache results for the model's parts. The model must be hashed already.
- * The caller must not change or free the model before it frees `known`. */
+/* Lets `known` cache the hashes of the model's tables, and lets `once` cache results for the model's parts. The caller must have hashed the model already. The
+ * model must stay allocated and unchanged until the caller frees `known`. After this call, the model is a "kept" model. */
 void model_keep(struct model *m, struct table *known, struct arena *a);
 
 /* Applies the effect of an action or event to m. Clone m first if the old state is still needed.
- *   - outcome: NULL or "ok" applies `effect`. Any other name applies the outcome with this name. "failed" changes nothing if the action does not
- *     declare it
+ *   - outcome: NULL or "ok" applies `effect`. Any other name applies the outcome with this name. "failed" changes nothing if the action does not declare this
+ *     outcome
  *   - with: the inputs of the action, or the way in which the event happens
  *   - *ret_outputs: the predicted outputs, or NULL. ret_outputs may be NULL
  *   - *ret_ends: "ok" or "unknown" if the function returns this text, "impossible" if the function returns false, otherwise NULL. "impossible" means

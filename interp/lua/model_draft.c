@@ -3,8 +3,8 @@
 /* A draft is a table with a metatable and at most two entries. The keys of these entries are the addresses of `original` and `changes`. Scripts cannot create
  * these keys. */
 static const char original, changes;
-/* The table of changes has the assigned values, and the copies of all tables that were read. As a value, the address of `removed` means nil. As a key, this
- * address means that an entry was added or removed. */
+/* The table of changes has the assigned values, and the copies of all tables that were read. In this table, the address of `removed` has two uses. As a value,
+ * it represents nil. As a key, it shows that a script has added or removed an entry. */
 static const char removed;
 
 bool is_draft(lua_State *L, int idx) {
@@ -80,8 +80,8 @@ bool draft_push_keys(lua_State *L, int idx) {
 
 /* In the metamethods, the draft is at index 1, and the key at index 2. */
 
-/* Pushes the table of changes or nil, and then the current value, possibly with other values between them. Returns the type of the value, or LUA_TNONE
- * for a table of the original. */
+/* Pushes the table of changes, or nil if the draft has no changes. May then push temporary values, and finally pushes the current value of the key. Returns the
+ * type of the current value, or LUA_TNONE if this value is a table of the original. */
 static int push_current(lua_State *L) {
     if (lua_rawgetp(L, 1, &changes) == LUA_TTABLE) {
         lua_pushvalue(L, 2);
@@ -97,7 +97,7 @@ static int push_current(lua_State *L) {
     return type == LUA_TTABLE ? LUA_TNONE : type;
 }
 
-/* Stores the value on top of the stack as a change. at: the index of the table of changes, which is created if necessary. */
+/* Stores the value on top of the stack as a change. `at` is the stack index of the table of changes. Creates this table if necessary. */
 static void store_change(lua_State *L, int at) {
     if (lua_isnil(L, at)) {
         lua_createtable(L, 0, 4);
@@ -118,7 +118,7 @@ static int draft_index(lua_State *L) {
 }
 
 static int draft_newindex(lua_State *L) {
-    if (lua_type(L, 2) != LUA_TSTRING) { /* with this key, the table can become a list. A draft cannot be a list, because its length is always 0 */
+    if (lua_type(L, 2) != LUA_TSTRING) { /* a key that is not a string can make the table a list. A draft cannot be a list, because its length is always 0 */
         draft_expand(L, 1);
         lua_rawset(L, 1);
         return 0;
@@ -146,6 +146,6 @@ void draft_open(struct sandbox *b, lua_State *L) {
     static const luaL_Reg draft[] = {{"__index", draft_index}, {"__newindex", draft_newindex}, {0}};
     sandbox_new_metatable(L, "quorate.draft", draft, &b->mt_draft);
     lua_pushnil(L);
-    lua_setfield(L, -2, "__name"); /* error messages must call a draft a table */
+    lua_setfield(L, -2, "__name"); /* error messages must show the type of a draft as "table" */
     b->drafts = luaL_ref(L, LUA_REGISTRYINDEX);
 }

@@ -5,7 +5,7 @@
 #include <assert.h>
 #include <string.h>
 
-/* Models that share tables. If the hash of a table is known, the table is not hashed again. */
+/* Models that share tables. quorate does not hash a table again if the hash of the table is known. */
 
 struct model *model_branch(const struct model *m) {
     struct model *n = mem_alloc(sizeof *n);
@@ -134,8 +134,8 @@ bool parts_is_kept(lua_State *L, int idx) {
     return plain;
 }
 
-/* Pushes the table of cached results for the part at idx. The part can be nil. Returns false if results for this value cannot be cached. Otherwise, a view at
- * idx is replaced by the table of the part. */
+/* Pushes the table of cached results for the part at idx. The part can be nil. Returns false and pushes nothing if results for this value cannot be cached. On
+ * success, also replaces a view at idx by the table of the part. */
 static bool remembered(lua_State *L, int idx) {
     struct sandbox *b = sandbox_of(L);
     const bool view = view_raw(L, idx);
@@ -145,7 +145,7 @@ static bool remembered(lua_State *L, int idx) {
     lua_rawgeti(L, LUA_REGISTRYINDEX, b->kept);
     lua_pushvalue(L, part);
     int type = lua_isnil(L, part) ? LUA_TNIL : lua_rawget(L, -2);
-    /* a table inside a kept part cannot change either */
+    /* the tables inside a part of a kept model never change, so their results can be cached, too */
     const struct walk_hash *inner = type == LUA_TNIL && b->model ? walk_find(L, part, b->model->known) : NULL;
     bool plain = inner ? !inner->opaque : type == LUA_TBOOLEAN && lua_toboolean(L, -1);
     if (inner)
@@ -174,7 +174,7 @@ static bool remembered(lua_State *L, int idx) {
     return true;
 }
 
-/* once(part, fn): returns fn(part). A part of a kept state cannot change, so the result is computed only once. A result of nil is not cached. */
+/* once(part, fn): returns fn(part). A part of a kept model (see model_keep) cannot change, so `once` caches the result. `once` does not cache nil. */
 static int f_once(lua_State *L) {
     lua_settop(L, 2);
     luaL_checktype(L, 2, LUA_TFUNCTION);

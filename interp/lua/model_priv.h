@@ -10,7 +10,7 @@ struct model {
     int ref;      /* registry reference of the table. 0: a branch to which no effect was applied yet */
     size_t bytes; /* size of the table when it was copied. These bytes do not count towards the memory limit of scripts */
     bool plain;   /* the model was hashed and has no unknown or unobserved values and no secrets, so functions can read it without a view */
-    const struct model *from;           /* the model that a branch comes from */
+    const struct model *from;           /* for a branch: the model from which the branch was made */
     struct walk_known known;            /* see model_keep */
     struct walk_hash hash;
     bool fresh;   /* `hash` was computed during the last change, so the next model_hash can return it */

@@ -6,7 +6,8 @@
 
 /* Copies, checks and hashes whole tables without converting them to val. */
 
-/* max_depth and max_nodes limit the tables of scripts. `deepest` limits the depth of states from files and probes, because their readers have other limits. */
+/* max_depth and max_nodes limit the tables of scripts. `deepest` limits the depth of states from files and probes, because the parsers of these states have
+ * their own limits. */
 enum { max_depth = 64, max_nodes = 1000000, deepest = 4000 };
 
 void walk_set_entry(lua_State *L, int idx) {
@@ -44,8 +45,8 @@ static void clone_value(lua_State *L, bool reading, bool late, int depth) {
     }
 }
 
-/* Copies a table with at most most_pairs entries. Returns false if the table has more entries. First pushes all pairs, because creating the copy with
- * its final size is faster than growing it. */
+/* Copies a table with at most most_pairs entries. Returns false if the table has more entries. First pushes all pairs, because creating the copy with its final
+ * size is faster than growing the copy. */
 enum { most_pairs = 16 };
 
 static bool clone_few(lua_State *L, int idx, bool reading, bool late, int depth) {
@@ -110,7 +111,7 @@ void walk_clone(lua_State *L, int idx, bool reading, bool late) {
 
 /* --- hash --- */
 
-/* Lua 5.4 stores each string of at most longest_interned bytes only once (LUAI_MAXSHORTLEN in its source code). So the hash uses the address of a
+/* Lua 5.4 stores each string of at most longest_interned bytes only once (LUAI_MAXSHORTLEN in the source code of Lua). So the hash uses the address of a
  * short string instead of its text. The hash stays valid as long as a state refers to the string. */
 enum { longest_interned = 40 };
 
@@ -171,7 +172,8 @@ static struct walk_hash hash_scalar(lua_State *L, int idx, int type) {
 
 static const struct walk_hash empty_table = {.h = {0xbe5466cf34e90c6cu, 0xc0ac29b7c97c50ddu}};
 
-/* The hash of a table is a sum over all entries. So the order of the entries does not matter, and an entry can be removed again. sign: 1 or -1. */
+/* The hash of a table is a sum over all entries. So the order of the entries does not matter, and an entry can be subtracted from the hash. `sign` is 1 to add
+ * an entry, or -1 to subtract it. */
 static inline void add_entry(struct walk_hash *sum, int sign, struct walk_hash key, struct walk_hash value) {
     for (int i = 0; i < 2; i++)
         sum->h[i] += (uint64_t)sign * mix(key.h[i] * 0x9e3779b97f4a7c15u + mix(value.h[i] + 0x452821e638d01377u));
@@ -280,8 +282,8 @@ static struct walk_hash check_table(lua_State *L, struct check *c, int depth) {
     return sum;
 }
 
-/* Checks the value on top of the stack, and replaces a draft or a read-only view by a table. The key must be below the value on the stack. Returns true if it
- * has stored the hash in *ret (see check_draft). */
+/* Checks the value on top of the stack, and replaces a draft or a read-only view by a table. The key must be below the value on the stack. Returns true if *ret
+ * contains the hash (see check_draft). */
 static bool check_value(lua_State *L, struct check *c, int depth, struct walk_hash *ret) {
     const int type = lua_type(L, -1);
     if (++c->nodes > max_nodes)

@@ -16,8 +16,8 @@
 
 enum { grain = 16, classes = 32, few = 16 };
 
-/* Size of a chunk in bytes, including its header. The first few chunks are small. Later chunks have the size of a huge page on x86-64, because memory
- * in huge pages causes fewer page faults. */
+/* Size of a chunk in bytes, including its header. A pool begins with small chunks, and `few` is their number. Later chunks have the size of a huge page on
+ * x86-64, because huge pages cause fewer page faults (https://docs.kernel.org/6.1/_sources/admin-guide/mm/transhuge.rst.txt). */
 static const size_t small_chunk = 64 * 1024, large_chunk = 2 * 1024 * 1024;
 
 struct block {
@@ -49,7 +49,7 @@ void pool_free(struct pool *p) {
     free(p);
 }
 
-/* Returns 0 if malloc handles this size. */
+/* Returns the size class, or 0 if a block of this size comes from malloc. */
 static size_t class_of(size_t size) {
 #ifdef WITH_SANITIZER
     (void)size;

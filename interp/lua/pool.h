@@ -1,8 +1,8 @@
 /* pool.h: memory for the many small objects of a Lua state.
  *
  * Small blocks need no header, because Lua passes the size of a block when it frees the block (https://www.lua.org/manual/5.4/manual.html#lua_Alloc).
- * Each size class has a list of free blocks. Larger blocks come from malloc. pool_free returns all small blocks to the system together. With a
- * sanitizer, all memory comes from malloc, so that the sanitizer sees every block. */
+ * Each size class has a list of free blocks. Larger blocks come from malloc. pool_free frees all small blocks at once. With AddressSanitizer, all memory comes
+ * from malloc, so that the sanitizer sees every block. */
 #ifndef LUA_POOL_H
 #define LUA_POOL_H
 

@@ -15,7 +15,7 @@ static const struct sandbox_limits defaults = {.instructions = 10000000, .memory
 /* --- limits --- */
 
 /* The instruction counter does not count the work of C functions. So the allocator also charges for memory, at one instruction per charged_bytes bytes.
- * sandbox_charge charges for other work. The time limit ends scripts that call slow functions again and again. The time limit is only checked between
+ * sandbox_charge charges for other work. The time limit stops scripts that repeatedly call slow functions. The sandbox checks the time limit only between
  * instructions. */
 enum { charged_bytes = 64, longest_ms = 30000 };
 
@@ -27,7 +27,7 @@ static void *allocate(void *ud, void *p, size_t old, size_t size) {
         b->used -= old;
         return p ? pool_realloc(b->pool, p, old, 0) : NULL;
     }
-    /* quorate's own states do not count towards the limit of scripts. Between sandbox_many_states and sandbox_few_states, the limit applies only to the memory
+    /* Models (see model.h) do not count towards the limit of scripts. Between sandbox_many_states and sandbox_few_states, the limit applies only to the memory
      * that the running call adds. */
     if (size > old && !b->trusted && b->used + (size - old) > b->max + (b->untidy ? b->since : b->models)) {
         b->refused = size; /* Lua 5.4 collects garbage and tries again (https://www.lua.org/source/5.4/lmem.c.html) */
@@ -188,8 +188,8 @@ bool sandbox_is_foreign(const struct sandbox *b) {
     return b->foreign;
 }
 
-/* During an exploration, the memory in use grows by at least this many bytes before quorate collects garbage. Larger values are slower, because new
- * memory causes page faults. */
+/* During an exploration, the memory in use grows by at least this many bytes before quorate collects garbage. A larger value makes the exploration slower,
+ * because quorate must then touch more new memory pages. */
 static const size_t least_garbage = (size_t)12 << 20;
 
 static void next_tidy(struct sandbox *b) {
@@ -280,7 +280,8 @@ struct mark sandbox_line_mark(const struct source *src, int line) {
     return mark_at(src, (size_t)(p - src->text), len ? len : 1);
 }
 
-/* The message handler. The handler stores the call stack, because the stack is lost after the error is caught. The handler allocates nothing. */
+/* The message handler of protected calls. The handler stores the call stack, because the stack has been unwound when lua_pcall returns (Lua 5.4 Reference
+ * Manual, lua_pcall). The handler allocates nothing. */
 static int on_error(lua_State *L) {
     struct sandbox *b = sandbox_of(L);
     struct fault *f = &b->fault;
@@ -375,7 +376,7 @@ static const char *error_text(lua_State *L, int idx) {
             lua_rawgeti(L, idx, 1);
         }
         const char *s = lua_type(L, -1) == LUA_TSTRING ? lua_tostring(L, -1) : NULL;
-        lua_pop(L, 1); /* the string stays valid, because the table refers to it */
+        lua_pop(L, 1); /* the string stays valid, because the table still refers to the string */
         if (s)
             return s;
     }

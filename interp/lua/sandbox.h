@@ -1,7 +1,8 @@
 /* sandbox.h: the sandbox for scripts. A sandbox is a Lua state with limits and with the names that scripts can use.
  *
  * Scripts have no os, io, debug, package, load, require, coroutine, pcall, xpcall, getmetatable, setmetatable, collectgarbage, print, raw access
- * or bytecode. string.rep, string.format and table.concat respect the memory limit. pairs and next use a sorted order: numbers before strings.
+ * or bytecode. string.rep, string.format and table.concat respect the memory limit. pairs and next return the keys in sorted order, with numbers before
+ * strings.
  *
  * Scripts have:
  *   - from Lua: math (without randomseed), string (without dump, pack, packsize and unpack), table, utf8, tostring, tonumber, type, select, pairs,
@@ -10,7 +11,7 @@
  *   - the helpers count take sorted any all quorum odd_at_most keys values map filter find contains copy size is_list
  *   - unobserved(reason): returns an unobserved value
  *   - seen(t, key): returns t[key], or nil and the reason if this value could not be observed
- *   - once(part, fn): returns fn(part). quorate can keep the result and return it again, so scripts must not change the result
+ *   - once(part, fn): returns fn(part). quorate can cache the result, so scripts must not change the result
  *
  * A call that reaches a limit ends with an error, which scripts cannot catch. The code of the error names the limit. A sandbox can be used
  * again after a call has reached a limit. */
@@ -29,7 +30,7 @@ struct sandbox;
 
 struct sandbox_limits {
     int64_t instructions; /* maximum for one pure call (expression, effect, rule or function). Default: 10,000,000 */
-    size_t memory;        /* maximum size of the Lua state in bytes, without quorate's own states. Default: 256 MiB */
+    size_t memory;        /* maximum size of the Lua state in bytes. Models (see model.h) do not count. Default: 256 MiB */
 };
 
 struct sandbox *sandbox_new(const struct sandbox_limits *limits); /* NULL: default limits */
@@ -48,20 +49,21 @@ const struct val *val_unobserved(struct arena *a, const char *why);    /* why: t
 const char *val_unknown_provider(const struct val *v);                 /* NULL if v is not unknown */
 const char *val_unobserved_why(const struct val *v);                   /* NULL if v is not unobserved */
 
-/* The result of a call of Lua code. CALL_UNKNOWN and CALL_UNOBSERVED: the code read an unknown or unobserved value. The value raised a signal, which ended the
- * code. *sig describes the signal. CALL_ERROR: the code failed for another reason. err has the error, if possible with the position in the Lua file. The code
- * of the error is, for example, lua-error, instruction-limit or memory-limit. The message of `error{…}` or `error("…")` is not changed. */
+/* The result of calling a script. CALL_UNKNOWN and CALL_UNOBSERVED mean that the script read an unknown or unobserved value. This value raised a signal, which
+ * ended the script. *sig describes the signal. CALL_ERROR means that the script failed for another reason. err has the error, if possible with the position in
+ * the Lua file. The error code is, for example, lua-error, instruction-limit or memory-limit. quorate does not change the message of `error{…}` or
+ * `error("…")`. */
 enum call_result { CALL_OK, CALL_UNKNOWN, CALL_UNOBSERVED, CALL_ERROR };
 struct call_signal {
     const char *text; /* the provider of an unknown value, or the reason why a value was not observed */
 };
 
-/* Call sandbox_many_states before you make and keep many models. Call sandbox_few_states afterwards. Between these two calls, garbage is collected only
- * after memory use has grown a lot. Otherwise, the collector would check the same models again and again. */
+/* Call sandbox_many_states before you make and keep many models. Call sandbox_few_states afterwards. Between these two calls, the sandbox collects garbage only
+ * after the memory in use has at least doubled. Otherwise, the collector would repeatedly scan the same models. */
 void sandbox_many_states(struct sandbox *b);
 void sandbox_few_states(struct sandbox *b);
 bool sandbox_is_foreign(const struct sandbox *b); /* whether the sandbox has loaded a file from outside the binary */
-size_t sandbox_used(const struct sandbox *b);     /* bytes, including garbage */
+size_t sandbox_used(const struct sandbox *b);     /* the memory in use in bytes, including garbage */
 void sandbox_collect(struct sandbox *b);          /* frees the garbage now */
 /* The cost of all scripts and states so far, in allocated bytes. An instruction counts as 64 bytes. The result does not depend on the speed of the
  * machine. */

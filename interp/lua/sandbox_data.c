@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* json, base64, and the helpers that are written in Lua. */
+/* The libraries json and base64 for scripts, and the helper functions that are written in Lua. */
 
 static int f_json_decode(lua_State *L) {
     size_t len;
@@ -54,7 +54,7 @@ static int f_base64_encode(lua_State *L) {
     return 1;
 }
 
-/* Accepts both alphabets. Padding is optional, and spaces and line breaks are ignored. */
+/* Accepts the standard alphabet and the URL-safe alphabet (RFC 4648). Padding is optional, and spaces and line breaks are ignored. */
 static int f_base64_decode(lua_State *L) {
     size_t len;
     const char *s = luaL_checklstring(L, 1, &len);

@@ -74,7 +74,7 @@ static int f_random(lua_State *L) {
     return 1;
 }
 
-/* --- guards for Lua functions that could run almost endlessly. upvalue 1: the Lua function --- */
+/* --- guards for standard functions that could run for a very long time. Upvalue 1 is the original function --- */
 
 static int call_own(lua_State *L) {
     lua_pushvalue(L, lua_upvalueindex(1));
@@ -83,7 +83,7 @@ static int call_own(lua_State *L) {
     return lua_gettop(L);
 }
 
-/* Limits the range, because table.move accepts any range, even a range without values. */
+/* Limits the range, because table.move copies every position in the range, even if the value is nil (Lua 5.4 Reference Manual, table.move). */
 static int f_table_move(lua_State *L) {
     lua_Integer from = luaL_checkinteger(L, 2), to = luaL_checkinteger(L, 3);
     if (to >= from && (lua_Unsigned)to - (lua_Unsigned)from > 1000000)
@@ -100,8 +100,8 @@ static int f_before(lua_State *L) {
     return 1;
 }
 
-/* Sorting a million references to two long texts would take days, so each comparison charges for the length of the texts. The instructions of a
- * comparison function in Lua are counted already. */
+/* Sorting a million references to two long texts could take days, so each comparison charges for the length of the texts. The sandbox already counts the
+ * instructions of a comparison function that is written in Lua. */
 static int f_table_sort(lua_State *L) {
     lua_settop(L, 2);
     if (lua_isnil(L, 2) || lua_iscfunction(L, 2))
@@ -179,7 +179,8 @@ void sandbox_open_libs(struct sandbox *b, lua_State *L) {
     luaL_setfuncs(L, own, 0);
     lua_pop(L, 1);
 
-    lua_pushcfunction(L, luaopen_string); /* after this call, Lua looks up the methods of strings in this table (https://www.lua.org/manual/5.4/manual.html#6.4) */
+    /* Lua looks up the methods of strings in the table that luaopen_string returns (https://www.lua.org/manual/5.4/manual.html#6.4) */
+    lua_pushcfunction(L, luaopen_string);
     lua_call(L, 0, 1);
     sandbox_open_strings(L, g);
     guard(L, "char", f_reading);

@@ -137,7 +137,7 @@ static int rank_of(int type) {
     return type == LUA_TNUMBER ? 1 : type == LUA_TSTRING ? 2 : type == LUA_TBOOLEAN ? 3 : 0;
 }
 
-/* Whether the key at position a of argument 2 must come before the key at position b. */
+/* Whether the key at position a must come before the key at position b. Argument 2 is the list of keys. */
 static bool comes_before(lua_State *L, lua_Integer a, lua_Integer b) {
     const int first = rank_of(lua_rawgeti(L, 2, a)), second = rank_of(lua_rawgeti(L, 2, b));
     if ((!first || !second) && !lua_compare(L, -2, -1, LUA_OPEQ)) {
@@ -150,7 +150,7 @@ static bool comes_before(lua_State *L, lua_Integer a, lua_Integer b) {
     return before;
 }
 
-/* A merge sort of the positions. qsort cannot be used, because a comparison can raise a Lua error. */
+/* Sorts the positions with merge sort. quorate cannot use qsort here, because a comparison can raise a Lua error. */
 int order_sort_by(lua_State *L) {
     const size_t n = lua_rawlen(L, 1);
     lua_Integer *from = lua_newuserdatauv(L, 2 * n * sizeof *from, 0), *to = from + n;
@@ -175,7 +175,7 @@ int order_sort_by(lua_State *L) {
     return 1;
 }
 
-/* Pushes the table of argument 1. Returns whether the argument was a view. */
+/* Pushes the raw table of argument 1. Returns whether the argument is a view. */
 static bool target(lua_State *L) {
     opaque_raise(L, 1);
     if (view_raw(L, 1))
@@ -264,7 +264,7 @@ static int f_next(lua_State *L) {
     return 2;
 }
 
-/* Returns an array of the keys. */
+/* keys(t): returns a sorted list of the keys of t. */
 static int f_keys(lua_State *L) {
     target_keys(L);
     order_keys(L, -1);

@@ -4,8 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Lua's patterns, with a charge for each step of the matcher. Lua's own matcher is C code, so it counts no instructions. With a long text, a pattern
- * such as ".-.-.-x" could run for years. */
+/* Lua's patterns, with a charge for each step of the matcher. The count hook does not run inside C functions such as Lua's own matcher (Lua 5.4 Reference
+ * Manual, lua_sethook). With a long text, a pattern such as ".-.-.-x" could run for years. */
 
 enum { max_captures = 32, max_recursion = 200, open_capture = -1, position_capture = -2 };
 
@@ -19,7 +19,7 @@ struct matcher {
     } captures[max_captures];
 };
 
-/* Charges for one step of the matcher, and for the bytes from p to end, which the step reads. */
+/* Charges for one step of the matcher, and for reading the bytes from p to end. */
 static void charge(const struct matcher *m, const char *p, const char *end) {
     sandbox_charge(m->L, 1, (size_t)(end - p));
 }

@@ -1,7 +1,7 @@
-/* sandbox_priv.h: declarations for the files of lua/ only.
+/* sandbox_priv.h: private declarations of the sandbox. This header is only for lua/ and for unit tests.
  *
- * When an error is raised, Lua leaves C functions with longjmp (https://www.lua.org/manual/5.4/manual.html#4.4). So if Lua calls a C function, this function
- * must allocate its memory from an arena of the caller, or in a userdata with __gc (struct scratch). Other heap memory would leak. */
+ * When an error is raised, Lua leaves C functions with longjmp (https://www.lua.org/manual/5.4/manual.html#4.4). So a C function that Lua calls must allocate
+ * its memory from an arena of the caller, or in a userdata with __gc (struct scratch). Other heap memory would leak. */
 #ifndef LUA_SANDBOX_PRIV_H
 #define LUA_SANDBOX_PRIV_H
 
@@ -16,7 +16,7 @@
 
 enum { max_frames = 6, hook_step = 200 };
 
-/* The call stack of a Lua error. The message handler stores the call stack, and the code that catches the error reads it once. */
+/* The call stack of a Lua error. The message handler stores the call stack, and the code that catches the error reads the stored frames once. */
 struct fault {
     struct fault_frame {
         char where[LUA_IDSIZE]; /* as in messages: "stdlib/swarm/leave.lua" */
@@ -34,7 +34,7 @@ struct sandbox {
     size_t used, max;     /* bytes in use, and the memory limit of scripts */
     size_t models;        /* bytes of all models, which do not count towards the memory limit of scripts */
     int trusted;          /* > 0: quorate builds its own structures, so no limit applies */
-    size_t refused;       /* size of the allocation that the memory limit has refused. 0: no allocation was refused, or it succeeded after a garbage collection */
+    size_t refused;       /* size of the allocation that exceeded the memory limit. 0: none, or the retry after a garbage collection succeeded */
     size_t since;         /* bytes in use at the start of the outermost call */
     uint64_t work;        /* see sandbox_work */
     int64_t budget, left; /* budget: maximum number of instructions of a call. left: remaining instructions of the current call */
@@ -60,12 +60,12 @@ struct sandbox {
 };
 
 /* Turns the counting of instructions on or off. Counting is off only between sandbox_many_states and sandbox_few_states, and only if all loaded files
- * are part of the binary. The functions in these files always end, so they need no limit. Counting is slow, because Lua 5.4 then calls luaG_traceexec
- * (https://www.lua.org/source/5.4/ldebug.c.html) for each instruction. */
+ * are part of the binary. quorate assumes that the functions in these files always end, so they need no limit. Counting is slow, because Lua 5.4 then calls
+ * luaG_traceexec (https://www.lua.org/source/5.4/ldebug.c.html) for each instruction. */
 void sandbox_count(struct sandbox *b, bool on);
 void sandbox_foreign(struct sandbox *b); /* call this before running a file that is not part of the binary */
 /* Charges the running call for the steps of a C function, and for the bytes that the C function reads. Raises a Lua error when the limit is reached.
- * Must be called before the work, or often during the work. */
+ * Call sandbox_charge before the work, or often during the work. */
 void sandbox_charge(lua_State *L, size_t instructions, size_t bytes);
 /* Collects garbage if Lua's own collector is off and memory has grown enough. See sandbox_many_states. */
 void sandbox_tidy(struct sandbox *b);
@@ -80,7 +80,7 @@ struct source *sandbox_source(struct sandbox *b, const struct source *src); /* k
 /* Whether the error on top of the stack means that the machine has no memory left. `status` is the result of the lua_pcall that caught the error.
  * See sandbox_try.c. */
 bool sandbox_without_memory(lua_State *L, int status);
-/* Returns the position of a line without its indentation. */
+/* Returns the position of a line. The position does not include the indentation. */
 struct mark sandbox_line_mark(const struct source *src, int line);
 
 /* An arena and a buffer for one C function. If an error ends the function, Lua's collector frees the arena and the buffer. */
@@ -99,7 +99,7 @@ void sandbox_open_patterns(lua_State *L);
 void sandbox_open_order(lua_State *L, int globals);
 void sandbox_open_data(lua_State *L, int globals);
 extern const char sandbox_prelude[];
-/* Pushes an array of the keys of the raw table at idx, in sorted order: numbers before strings. */
+/* Pushes an array of the keys of the raw table at idx, in sorted order. Numbers come before strings. */
 void order_keys(lua_State *L, int idx);
 /* The Lua function sort_by(items, keys) for `sorted`: returns a list of the items in the order of their keys. Items with equal keys keep their order. */
 int order_sort_by(lua_State *L);
@@ -118,7 +118,7 @@ void view_open(struct sandbox *b, lua_State *L);
 bool view_raw(lua_State *L, int idx);
 /* Prepares the value on top of the stack for an expression: a table becomes a view, and an unknown or unobserved value raises its signal. */
 void view_read(lua_State *L);
-/* "table" for views, "unknown", "unobserved", "secret", or the name of Lua's type. */
+/* Returns "unknown", "unobserved", "secret", or the name of the Lua type. A view has the type "table". */
 const char *view_type(lua_State *L, int idx);
 
 /* model.c: pushes the raw table of a model. L can be any Lua thread of the sandbox. */
@@ -126,7 +126,7 @@ void model_push_on(lua_State *L, const struct model *m);
 
 /* lval.c */
 void lval_mark_list(lua_State *L, int idx);
-bool lval_is_list(lua_State *L, int idx); /* whether a raw table is marked as a list, or its keys start at 1 */
+bool lval_is_list(lua_State *L, int idx); /* whether a raw table has the metatable of lists, or a length above 0 */
 
 /* model_walk.c: operations on whole tables. All functions of this file can raise Lua errors. */
 /* Pushes a copy of a table. If `reading` is true, an unknown value in the table raises its signal. If `late` is true, the copies of maps are drafts, so the
@@ -156,8 +156,8 @@ struct walk_hash walk_check(lua_State *L, struct walk_known known);
 void draft_open(struct sandbox *b, lua_State *L);
 void draft_push(lua_State *L, int idx); /* pushes a draft of a map that never changes */
 bool is_draft(lua_State *L, int idx);
-/* Converts a draft to an ordinary table. The entries of this table can still be drafts. Does nothing for other values. C code must call this before it reads a
- * raw table. */
+/* Converts a draft to an ordinary table. The entries of this table can still be drafts. Does nothing for other values. C code must call draft_expand before
+ * reading a raw table. */
 void draft_expand(lua_State *L, int idx);
 /* If the value is a draft that still has the keys of its original, pushes the original and returns true. */
 bool draft_push_keys(lua_State *L, int idx);
@@ -170,7 +170,7 @@ bool draft_is_same(lua_State *L, int a, int b);
 
 /* model_parts.c: `once`. */
 void parts_open(struct sandbox *b, lua_State *L, int globals);
-bool parts_is_kept(lua_State *L, int idx); /* whether the table is a part of a kept state, and has no unknown or unobserved values */
+bool parts_is_kept(lua_State *L, int idx); /* whether the table is a part of a kept model, and has no unknown or unobserved values and no secrets */
 
 /* library_env.c: the environments of Lua code. env_push_expression pushes the environment of the expression at this position. In shipped runbooks,
  * expressions call shipped functions. */

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Replaces the string functions of Lua that could run almost endlessly or would print addresses. Patterns are in sandbox_pattern.c. */
+/* Replaces the string functions of Lua that could run for a very long time or would print addresses. Patterns are in sandbox_pattern.c. */
 
 static int f_rep(lua_State *L) {
     size_t len, nsep;
@@ -46,7 +46,7 @@ static int f_format(lua_State *L) {
             lua_replace(L, i);
             break;
         case LUA_TSTRING:
-            sandbox_charge(L, 0, lua_rawlen(L, i)); /* "%.0s" reads the text but prints none of it */
+            sandbox_charge(L, 0, lua_rawlen(L, i)); /* "%.0s" reads the text but produces no output */
             break;
         default:
             break;
@@ -58,7 +58,7 @@ static int f_format(lua_State *L) {
 }
 
 /* Changes the table of Lua's string functions, which is on top of the stack. A new table would not be enough, because ("x"):rep finds its function in the
- * original table. */
+ * original table (https://www.lua.org/manual/5.4/manual.html#6.4). */
 void sandbox_open_strings(lua_State *L, int globals) {
     static const char *const removed[] = {"dump", "pack", "unpack", "packsize"};
     int t = lua_gettop(L);

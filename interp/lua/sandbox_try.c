@@ -1,6 +1,6 @@
 #include "lua/sandbox_priv.h"
 
-/* Lets work fail when memory runs out, without ending the process. The work runs in a protected call of Lua, and mem_none leaves the work by raising
+/* Lets work fail when memory runs out, without ending the process. The work runs in a protected call of Lua, and mem_none aborts the work by raising
  * a Lua error. Nested protected calls raise this error again (sandbox.c, model.c). */
 
 static const char no_memory; /* the address of this variable is the error value, because raising the error must not allocate memory */

@@ -11,8 +11,8 @@ struct tok {
     uint32_t at, len; /* position and length in the text, in bytes */
 };
 
-/* Returns the token at or after *pos, and sets *pos to the end of the token. Skips spaces and comments. TOK_BAD is a string or comment without an
- * end, or a byte that Lua does not accept. */
+/* Returns the token at or after *pos, and sets *pos to the end of the token. Skips spaces and comments. TOK_BAD is an unterminated string or comment, or a byte
+ * that Lua does not accept. */
 struct tok scan_next(const char *text, size_t len, size_t *pos);
 /* Returns all tokens. The last token is TOK_END, which *ret_n does not count. */
 struct tok *scan_all(struct arena *a, const char *text, size_t len, size_t *ret_n);

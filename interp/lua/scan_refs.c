@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Finds references and mistakes in the tokens of an expression, without running it. */
+/* Finds references and mistakes in the tokens of an expression, without running the expression. */
 
 struct local {
     struct tok name;
@@ -145,7 +145,7 @@ static size_t chain(struct refs *r, size_t i) {
 
 void scan_refs(struct arena *a, struct expr *e, const struct tok *toks) {
     struct refs r = {.a = a, .e = e, .t = toks};
-    char open[256]; /* the open brackets, to distinguish keys of tables from names */
+    char open[256]; /* the open brackets. A name inside { } can be a table key instead of a reference */
     size_t depth = 0;
     for (size_t i = 0; toks[i].kind != TOK_END; i++) {
         if (toks[i].kind == TOK_KEYWORD) {

@@ -176,7 +176,7 @@ static void add_text(struct buf *b, const struct val *v) {
     case VAL_STRING:
         buf_add(b, v->string.s, v->string.len);
         break;
-    case VAL_DOUBLE: /* the same format as in Lua's tostring */
+    case VAL_DOUBLE: /* the same format as tostring in Lua 5.4 (LUA_NUMBER_FMT in luaconf.h) */
         snprintf(num, sizeof num, "%.14g", v->number);
         buf_adds(b, num);
         if (!strpbrk(num, ".eEni"))
@@ -198,7 +198,7 @@ static const char *unknown_in(const struct val *v, bool *unobserved) {
     return text;
 }
 
-/* If the expression is only a reference, such as item or inputs.version, returns the value that it refers to. Otherwise returns NULL. */
+/* If the expression is only a reference, such as item or inputs.version, returns the referenced value. Otherwise returns NULL. */
 static const struct val *referred(const struct fill *f, const struct expr *e) {
     const struct expr_ref *ref = e->nrefs == 1 ? &e->refs[0] : NULL;
     if (!ref || ref->call || ref->dynamic || !f->scope)

@@ -9,7 +9,7 @@
 static const int64_t max_instructions = 50 * 1000 * 1000;
 enum { max_callers = 3, max_depth = 16, max_coroutines = 20000 };
 
-static const char fail_tag; /* the address of this variable is the error value of co_pass_on; co->message has the text */
+static const char fail_tag; /* the address of this variable is the error value of co_pass_on. co->message has the text */
 
 /* ---- operations that a coroutine waits for ---- */
 
@@ -38,8 +38,8 @@ void *op_new(lua_State *L, const struct op_kind *kind, size_t size) {
     return op;
 }
 
-/* Ends the coroutine with an error. Called if the run has lost the lock, and an operation would change something. If an earlier change may have happened, the
- * outcome is unknown. */
+/* Ends the coroutine with an error. quorate calls this function if an operation would change something after the run has lost the lock. If an earlier change
+ * may have happened, the outcome is unknown. */
 static int op_refuse(lua_State *L, const struct op *op, const char *lost) {
     const struct task *t = op->co->task;
     return co_fail(L, arena_printf(t->arena, "%s was not started, because %s", op->label ? op->label : "a change", lost), t->touched != NULL);

@@ -122,7 +122,7 @@ static int call_host(lua_State *L) {
     return h->fn(L);
 }
 
-/* Functions of ctx use the permissions of the running task, so quorate refuses the ctx of another task. */
+/* Functions of ctx use the permissions of the running task, so quorate rejects the ctx of another task. */
 void require_own_ctx(lua_State *L, const char *name, int ctx) {
     lua_rawgeti(L, LUA_REGISTRYINDEX, co_of(L)->task->ctx);
     if (!lua_rawequal(L, -1, ctx))

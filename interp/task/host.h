@@ -1,7 +1,7 @@
 /* host.h: shared declarations of task/, for coroutines, their operations, and the functions of ctx.
  *
  * Lua raises errors with longjmp (Lua 5.4 Reference Manual, 4.4), so a C function may never reach its cleanup code. For this reason, C functions allocate
- * memory in the arena of their operation. quorate frees this arena after the operation, or at the latest when it frees the coroutine. */
+ * memory in the arena of their operation. quorate frees this arena after the operation, or at the latest together with the coroutine. */
 #ifndef TASK_HOST_H
 #define TASK_HOST_H
 
@@ -18,10 +18,10 @@ struct op;
 /* ---- coroutine.c: coroutines, each with at most one operation ---- */
 
 struct op_kind {
-    void (*start)(struct op *op);             /* starts the operation after the coroutine has yielded. The operation later calls op_finished from the loop */
-    void (*cancel)(struct op *op);            /* ends the operation early, so that it soon calls op_finished from the loop. NULL: the operation cannot be ended early */
-    int (*push)(lua_State *L, struct op *op); /* pushes the results for the coroutine; can raise an error */
-    void (*free)(struct op *op);              /* frees memory outside of the arena; may be NULL */
+    void (*start)(struct op *op);             /* starts the operation after the coroutine has yielded. The event loop later calls op_finished */
+    void (*cancel)(struct op *op);            /* cancels the operation. The event loop soon calls op_finished. NULL: the operation cannot be cancelled */
+    int (*push)(lua_State *L, struct op *op); /* pushes the results for the coroutine. Can raise an error */
+    void (*free)(struct op *op);              /* frees memory outside of the arena. `free` may be NULL */
 };
 
 enum { max_op_fds = 4 };
@@ -32,11 +32,11 @@ struct op {
     struct arena *arena;
     const char *label;  /* for messages, such as "node1 POST /swarm/leave". NULL: messages do not mention the operation */
     bool changing;      /* the operation changes something */
-    bool touched;       /* the change may have happened. Set this before op_finished */
+    bool touched;       /* the change may have happened. Set this field before calling op_finished */
     bool waiting;
     bool held;          /* the operation must wait until quorate has checked the lock */
-    const char *lost;   /* the reason why the lock was lost. NULL unless the operation was refused for this reason */
-    int fds[max_op_fds]; /* file descriptors, each stored as fd + 1. rights_file.c opens them, and they stay open until the operation is freed */
+    const char *lost;   /* the reason why the lock was lost. NULL unless the loss prevented the start of this operation */
+    int fds[max_op_fds]; /* file descriptors, each stored as fd + 1. rights_file.c opens them, and op_free closes them */
     const char *real[max_op_fds], *asked[max_op_fds]; /* for each descriptor: the result of right_path, and the path from the script */
 };
 
@@ -45,7 +45,7 @@ struct co {
     lua_State *L;
     int ref;            /* registry reference of the thread */
     struct op *op;      /* the current operation, or NULL */
-    struct op *group;   /* the ctx.all that started this coroutine; NULL: the main coroutine of the task */
+    struct op *group;   /* the ctx.all that started this coroutine. NULL for the main coroutine of the task */
     struct co *next, *prev;
     int depth;          /* nesting depth of ctx.all. Each level needs space on the C stack */
     bool ended, failed;
@@ -54,14 +54,14 @@ struct co {
     const char *message;
 };
 
-/* Returns the coroutine of L. Raises an error if L has no coroutine. This can happen if a Lua function stores its ctx, and other code uses this ctx after the
- * function has ended. */
+/* Returns the coroutine of L. Raises an error if L has no coroutine. This error occurs, for example, if a Lua function stores its ctx and other code uses the
+ * ctx after the function has ended. */
 struct co *co_of(lua_State *L);
 /* Creates a coroutine. The stack of L must end with a function and its nargs arguments. Pops the function and the arguments. Can raise an error. */
 struct co *co_new(lua_State *L, struct task *t, struct op *group, int nargs);
 void co_free(struct co *co);
 void co_resume(struct co *co);
-/* Ends the coroutine with this message, by raising an error. unknown: a change may have happened. */
+/* Ends the coroutine with this message, by raising an error. `unknown` is true if a change may have happened. */
 int co_fail(lua_State *L, const char *message, bool unknown);
 int co_pass_on(lua_State *L); /* like co_fail, for an error whose message is already in co->message */
 /* Raises an error if the task is not allowed to change anything. */
@@ -86,13 +86,13 @@ struct task {
     bool ending;              /* no coroutine is allowed to continue */
     bool timed_out, cancelled;
     const char *touched;      /* label of the first change that may have happened */
-    const char *waited;       /* label of an operation that was running when the task was cancelled or timed out; or NULL */
+    const char *waited;       /* label of an operation that was running when the task was cancelled or timed out, or NULL */
     int64_t started;
 };
 
-void task_root_ended(struct task *t); /* called from the loop; frees t */
+void task_root_ended(struct task *t); /* frees t. Call it only from the event loop */
 
-/* ---- host_args.c: arguments; all functions can raise an error ---- */
+/* ---- host_args.c: reading arguments. All functions can raise an error ---- */
 
 struct text {
     const char *s;
@@ -104,7 +104,7 @@ struct text {
 struct text arg_text(lua_State *L, int idx, struct arena *a, const char *what);
 /* Returns a Lua value as data, copied to the arena `a`. Raises an error for unknown and unobserved values. */
 const struct val *arg_val(lua_State *L, int idx, struct arena *a, const char *what);
-/* Whether a value is flagged as secret, or contains the text of a known secret. Use this for values that other users of a machine can see. v may
+/* Whether a value is flagged as secret, or contains the text of a known secret. Use this function for values that other users of a machine can see. v may
  * be NULL. */
 bool arg_tells(const struct val *v);
 /* Returns the body of a request, or the input of a program. Returns a string unchanged, and converts all other values to JSON. Does not mask secrets.
@@ -114,7 +114,7 @@ struct text arg_body(lua_State *L, int idx, struct arena *a, const char *what);
 void arg_options(lua_State *L, int idx, const char *what, const char *const *names, size_t n);
 /* Returns the option `timeout` in milliseconds. In scripts, the timeout is a number of seconds above 0. */
 int64_t arg_timeout(lua_State *L, int idx, const char *what, int64_t fallback_ms);
-/* Returns the name of a node of the site. */
+/* Returns the argument, which must be the name of a node of the site. */
 const char *arg_node(lua_State *L, int idx, struct arena *a, const char *what);
 /* Pushes "; did you mean 'x'?" or "". */
 const char *push_near(lua_State *L, const char *word, const char *const *names, size_t n);
@@ -163,7 +163,7 @@ int host_progress(lua_State *L);
 int host_all(lua_State *L);
 int host_fail(lua_State *L);
 
-/* Called when a coroutine of a ctx.all has ended. */
+/* coroutine.c calls this function when a coroutine of a ctx.all has ended. */
 void all_one_ended(struct op *group);
 
 /* ---- ctx.c ---- */

@@ -23,8 +23,8 @@ static void on_all_ended(void *ud) {
     op_finished(&g->op);
 }
 
-/* Continues the coroutine that called ctx.all, but only in the next turn of the event loop. With a direct call, a script that calls ctx.all many
- * times could fill the C stack. */
+/* Resumes the coroutine that called ctx.all, but only in the next iteration of the event loop. With a direct call, a script that calls ctx.all many
+ * times could overflow the C stack. */
 static void tell(struct group *g) {
     loop_timer(g->op.co->task->spec.world->loop, 0, on_all_ended, g);
 }
@@ -41,7 +41,7 @@ static void group_start(struct op *op) {
     g->left = g->n;
     if (!g->n)
         tell(g);
-    for (size_t i = 0; i < g->n; i++) /* g stays valid, because a group never ends before the next turn of the event loop */
+    for (size_t i = 0; i < g->n; i++) /* g stays valid, because a group never ends before the next iteration of the event loop */
         co_resume(g->kids[i].co);
 }
 
@@ -89,7 +89,7 @@ static int by_key(const void *x, const void *y) {
     return strcmp(a->key, b->key);
 }
 
-/* Reads the keys of the table and sorts them, because Lua does not specify the order of keys (Lua 5.4 Reference Manual, next). */
+/* Reads and sorts the keys of the table, because Lua does not specify the order of keys (Lua 5.4 Reference Manual, next). */
 static size_t read_keys(lua_State *L, struct arena *a, struct kid **ret) {
     size_t n = 0;
     for (lua_pushnil(L); lua_next(L, 1); lua_pop(L, 1)) {

@@ -15,7 +15,7 @@ void answer_take(struct answer *ans, struct op *op, const struct http_result *r)
     ans->r.date = r->date ? arena_strdup(a, r->date) : NULL;
     ans->r.certificate = r->certificate ? arena_strdup(a, r->certificate) : NULL;
     ans->r.api_version = NULL;
-    /* assume that a request changed nothing if the server refused it with a status 4xx */
+    /* quorate assumes that a request changed nothing if the server rejected it with a 4xx status */
     op->touched = r->sent && !(r->failure == HTTP_OK && r->status >= 400 && r->status < 500);
 }
 
@@ -36,7 +36,7 @@ static const char *words_of(struct arena *a, const struct answer *ans, const str
     return n ? arena_strndup(a, r->body, n) : arena_printf(a, "status %ld without a text", r->status);
 }
 
-/* Registers the join tokens and the unlock key in an engine's answer as secrets, so that they are masked from now on. */
+/* Registers the join tokens and the unlock key in an engine's answer as secrets, so that quorate masks them from now on. */
 static void know_tokens(lua_State *L, const struct val *body) {
     const struct val *join = val_get(body, "JoinTokens");
     const char *const tokens[] = {val_get_str(join, "Worker", ""), val_get_str(join, "Manager", ""), val_get_str(body, "UnlockKey", "")}, *why;

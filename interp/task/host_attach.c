@@ -11,8 +11,8 @@ struct attaching {
     struct op op;
     struct attach_spec spec;
     struct attach *attach;
-    struct answer answer;      /* the answer of the engine if it refused the request, or the error of the connection */
-    struct buf out;            /* the first part of standard output. Its data is in the arena */
+    struct answer answer;      /* the error of the connection, or the engine's answer if the engine rejected the request */
+    struct buf out;            /* the first part of standard output. out.data is in the arena */
     const char *err;           /* the last part of standard error */
     size_t err_len;
     uint64_t bytes;
@@ -25,7 +25,7 @@ static void on_line(void *ud, bool is_err, const char *line, size_t len) {
     const struct attaching *at = ud;
     const struct task_spec *spec = &at->op.co->task->spec;
     (void)is_err;
-    char text[4097]; /* io/attach.c cuts longer lines */
+    char text[4097]; /* io/container_output.c limits each line to 4096 bytes (max_line) */
     while (len && line[len - 1] == '\r')
         len--;
     if (!spec->log || !len)

@@ -74,8 +74,8 @@ static bool flag_option(lua_State *L, int options, const char *key, const char *
     return is_set;
 }
 
-/* Calls an engine. `body` and `options` are stack indices. `body` is 0 if the method has no body. `file` is the name of the option that names a file, or NULL.
- * GET writes the body of the answer to this file. POST sends the file as the body. */
+/* Calls an engine. `body` and `options` are stack indices. `body` is 0 if the method has no body. `file` is the key of the option that contains a path, or
+ * NULL. GET writes the body of the answer to the file at this path. POST sends the file as the body. */
 static int call_engine(lua_State *L, const char *name, const char *method, int body, int options, const char *file) {
     const char *const accepted[] = {"timeout", "newest_api", file};
     const char *node = engine_node(L, name);

@@ -49,7 +49,7 @@ static int by_name(const void *a, const void *b) {
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* text: one name on each line */
+/* `text` has one name on each line. */
 static int push_names(lua_State *L, struct file *f, const char *text, size_t len) {
     const char **names = arena_array(f->op.arena, const char *, max_names);
     int n = 0;
@@ -79,7 +79,7 @@ static int push_space(lua_State *L, lua_Integer total, lua_Integer available) {
     return 1;
 }
 
-/* Output of df -Pk (POSIX, df): a line of titles, then "device blocks used available capacity% folder". */
+/* Parses the output of df -Pk (POSIX, df). The output has a header line, and then the line "device blocks used available capacity% folder". */
 static int push_df(lua_State *L, struct file *f, const char *text, size_t len) {
     (void)len;
     const char *line = strchr(text, '\n');
@@ -139,7 +139,7 @@ static int file_push(lua_State *L, struct op *op) {
 
 static const struct op_kind file_kind = {.start = file_start, .cancel = file_cancel, .push = file_push};
 
-/* Reads the arguments node and path. *ret_shell: how quorate can reach the files of the node. */
+/* Reads the arguments node and path. Stores in *ret_shell how quorate can reach the files of the node. */
 static struct file *file_new(lua_State *L, const char *name, enum engine_shell *ret_shell, enum right_use use) {
     struct file *f = op_new(L, &file_kind, sizeof *f);
     struct arena *a = f->op.arena;

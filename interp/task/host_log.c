@@ -26,8 +26,8 @@ int host_progress(lua_State *L) {
     return 0;
 }
 
-/* Registers a text as a secret, so that it is masked in all output. quorate refuses commands that contain a secret, so a hook could block commands by
- * registering ordinary words. redact_add_limited refuses short words, and limits the number of secrets. */
+/* Registers a text as a secret, so that quorate masks the text in all output. quorate rejects commands that contain a secret, so a hook could block commands by
+ * registering ordinary words. For this reason, hooks use redact_add_limited, which rejects short words and limits the number of secrets. */
 int host_secret(lua_State *L) {
     size_t len;
     const char *text = luaL_checklstring(L, 1, &len), *why;

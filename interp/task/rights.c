@@ -11,7 +11,7 @@
 /* ---- the two lists of permissions ---- */
 
 struct lists {
-    const struct val *of[2]; /* from the runbook and from the site; both can be NULL */
+    const struct val *of[2]; /* the permissions from the runbook and from the site. Each list can be NULL */
 };
 enum { of_runbook, of_site };
 
@@ -68,7 +68,8 @@ void right_lists(const struct task *t, const struct val *ret[2]) {
 
 /* ---- hosts ---- */
 
-/* Whether an address is internal. Writes the address into the buffer `text`. A name in the public DNS should not lead to an internal address. */
+/* Whether an address is internal. Writes the address into the buffer `text`. quorate assumes that a public DNS name does not normally resolve to an internal
+ * address. */
 static bool is_inside(const struct sockaddr *sa, char *text) {
     unsigned char a[4];
     if (sa->sa_family == AF_INET) {
@@ -102,8 +103,8 @@ static bool address_granted(const struct val *site, const struct sockaddr *sa, c
     return right_in(site, word);
 }
 
-/* Called for each address before quorate connects to it. quorate accepts an internal address in two cases: the site allows the address, or the hook names it
- * directly (as an address or as localhost). */
+/* Checks each address before quorate connects to the address. quorate accepts an internal address if the site allows this address. quorate also accepts it if
+ * the hook names the address directly or as localhost. */
 static bool may_connect(void *ud, const struct sockaddr *sa) {
     const struct guard *g = ud;
     char text[right_host_size] = "";
@@ -113,7 +114,7 @@ static bool may_connect(void *ud, const struct sockaddr *sa) {
            (*text && address_granted(g->site, sa, text));
 }
 
-/* Reads "host[:port]" from a URL or from `connect`. Pushes and returns the permission for this host, and writes the normalized host to `host`. */
+/* Parses "host[:port]" from a URL or from `connect`. Pushes and returns the permission for this host, and writes the normalized host to `host`. */
 static const char *word_of(lua_State *L, const char *name, const char *s, size_t len, const char *default_port, char *host) {
     const char *close = len && *s == '[' ? memchr(s, ']', len) : NULL, *from = close ? close : s;
     const char *colon = memchr(from, ':', len - (size_t)(from - s));

@@ -1,7 +1,7 @@
-/* rights.h: checks the permissions of hooks, which are Lua files of the site. A hook needs each permission twice: the runbook must ask for it, and
- * the site must grant it. lua/rights.h lists the permissions. Shipped Lua files need no permissions.
+/* rights.h: checks the permissions of hooks, which are Lua files of the site. A hook has a permission only if the runbook asks for the permission and the site
+ * grants the permission. lua/rights.h lists the permissions. Shipped Lua files need no permissions.
  *
- * Each function of ctx that accesses engines, files, programs or hosts calls one of these functions first. Afterwards, the function of ctx must use
+ * Each function of ctx that accesses engines, files, programs or hosts first calls a function of this file. Afterwards, the function of ctx must use
  * the checked value, and not the value from the script. */
 #ifndef TASK_RIGHTS_H
 #define TASK_RIGHTS_H
@@ -21,8 +21,8 @@ void right_need_exec(lua_State *L, const char *name, const char *program, const 
  * returned path is `path` itself. Returns NULL and sets *why if the file cannot be opened, or if RIGHT_READ does not allow this kind of file. Raises an error
  * if `path` leads out of the allowed folder. */
 enum right_use {
-    RIGHT_READ,   /* a regular file without a second name (hard link). right_path also accepts a folder */
-    RIGHT_LOOK,   /* a file or folder of any kind, for ctx.stat, ctx.list and ctx.disk */
+    RIGHT_READ,   /* a regular file with only one hard link. right_path also accepts a folder */
+    RIGHT_LOOK,   /* a file or folder of any kind, for ctx.stat, ctx.size, ctx.files, ctx.list and ctx.disk */
     RIGHT_WRITE,  /* a name in an existing folder, for creating, replacing or removing a file */
 };
 const char *right_path(lua_State *L, const char *name, struct op *op, const char *path, enum right_use use, const char **why);
@@ -30,11 +30,11 @@ const char *right_path(lua_State *L, const char *name, struct op *op, const char
 const char *right_shown(const struct op *op, const char *why);
 /* Like right_path, but raises an error instead of returning NULL. */
 const char *right_file(lua_State *L, const char *name, struct op *op, const char *path, enum right_use use);
-/* Checks a path on a remote machine (over ssh). Returns a command for that machine. The command runs argv with the path as the
+/* Checks a path on a remote machine (over ssh). Returns a command for the remote machine. The command runs argv with the path as the
  * last argument. For a hook, the command first checks whether the path is in an allowed folder. */
 const char *const *right_remote(lua_State *L, const char *name, struct op *op, const char *path, const char *const *argv);
 
-/* Returns the permissions for the hook of a task: ret[0] from the runbook, ret[1] from the site. NULL: none. */
+/* Returns the permissions for the hook of a task: ret[0] from the runbook, ret[1] from the site. A missing list is NULL. */
 void right_lists(const struct task *t, const struct val *ret[2]);
 
 /* Returns ctx.site for the task. ctx.site contains the password of UCP only if the task has the permission to send requests to UCP. */

@@ -13,10 +13,12 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* It would be unsafe to check a path first and to open it later, because links can change in between. Instead, the kernel opens the path below the
- * allowed folder (openat2(2), RESOLVE_BENEATH), and quorate uses only the resulting descriptor. */
+/* It would be unsafe to check a path first and to open the path later, because links can change between the two calls. Instead, the kernel opens the path below
+ * the allowed folder (openat2(2), RESOLVE_BENEATH), and quorate uses only the resulting descriptor. */
 
-enum { out_of_it = -2 }; /* errors of open_beneath. out_of_it: the path leads out of the folder, or could do so. -1: opening failed, and errno has the reason */
+/* open_beneath returns out_of_it if the path leads out of the folder, or may lead out of the folder. For other errors, open_beneath returns -1 and sets
+ * errno. */
+enum { out_of_it = -2 };
 
 static int open_beneath(const char *dir, const char *path, int flags) {
     size_t n = strlen(dir);
@@ -48,7 +50,7 @@ static const char *folder_of(const struct task *t, struct arena *a, const char *
     return copy;
 }
 
-/* Tries to open the path below each folder in the list, and stops at the first success. Returns a descriptor, or the same errors as open_beneath. */
+/* Tries to open the path below each folder in the list, and stops at the first success. Returns a descriptor, or an error value of open_beneath. */
 static int open_granted(const struct task *t, struct arena *a, const struct val *list, const char *kind, const char *path, int flags, bool *ret_any) {
     int result = out_of_it;
     for (size_t i = 0; i < val_len(list) && result < 0; i++) {
@@ -100,7 +102,7 @@ static void refuse(lua_State *L, const char *name, const struct task *t, const c
                   "No link may lead out of that folder [right-not-granted]", name, t->spec.def->file, path, kind);
 }
 
-/* Opens the path twice: once with the runbook's permissions, and once with the site's permissions. Both descriptors must lead to the same
+/* Opens the path twice: once with the runbook's permissions, and once with the site's permissions. Both descriptors must refer to the same
  * file. Returns a descriptor, or -1 with the reason in errno. Raises an error if the permission is missing. */
 static int open_for_both(lua_State *L, const char *name, struct op *op, const char *path, const char *shown, const char *kind, int flags) {
     const struct task *t = op->co->task;
@@ -174,8 +176,8 @@ const char *right_file(lua_State *L, const char *name, struct op *op, const char
 
 /* ---- another machine ---- */
 
-/* The runbook and the site must both allow the path as it is written. On the remote machine, a shell script checks that the real path is also in both allowed
- * folders. */
+/* The runbook and the site must both allow the path before any link is resolved. On the remote machine, a shell script checks that the resolved path is also in
+ * both allowed folders. */
 const char *const *right_remote(lua_State *L, const char *name, struct op *op, const char *path, const char *const *argv) {
     static const char script[] = "p=$(readlink -f -- \"$1\") && d=$(readlink -f -- \"$2\") && e=$(readlink -f -- \"$3\") || { echo 'the path or an allowed folder does not exist, or cannot be read' >&2; exit 1; }\n"
                                  "case $p/ in \"${d%/}\"/*) ;; *) echo 'the path leads out of the folder that the site allows' >&2; exit 1 ;; esac\n"

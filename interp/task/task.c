@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-/* ---- the end ---- */
+/* ---- ending a task ---- */
 
 struct returned {
     struct task *task;
@@ -48,7 +48,7 @@ static void end_message(struct task *t, struct task_result *r) {
     buf_done(&b);
 }
 
-/* Determines the outcome of the task. If the script has called ctx.fail, that call sets the outcome. Otherwise, the outcome is unknown if the script may have
+/* Determines the outcome of the task. If the script has called ctx.fail, ctx.fail sets the outcome. Otherwise, the outcome is unknown if the script may have
  * changed something before it was stopped or raised an error. quorate can retry a failed action, but must not retry an action that may have happened. */
 static void judge(struct task *t, struct task_result *r) {
     const struct co *root = t->root;
@@ -125,7 +125,7 @@ void task_cancel(struct task *t) {
         end(t);
 }
 
-/* ---- the start ---- */
+/* ---- starting a task ---- */
 
 /* Runs in a protected call. */
 static int make_root(lua_State *L) {

@@ -1,9 +1,9 @@
 /* task.h: runs the Lua functions of probes and actions. These functions can access engines, files and hosts. Each function runs as a coroutine on the event
  * loop.
  *
- * A coroutine waits for at most one operation at a time, and only the event loop continues the coroutine. The Lua function gets the table `ctx`,
- * whose functions are in the host_*.c files. Probes can only use functions that change nothing. `quorate doc ctx` lists all functions. Their help texts are in
- * ctx.c. */
+ * A coroutine waits for at most one operation at a time, and only the event loop resumes the coroutine. The Lua function gets the table `ctx`,
+ * whose functions are in the host_*.c files. Probes can only use functions that change nothing. `quorate doc ctx` lists all functions. The help texts of the
+ * functions are in ctx.c. */
 #ifndef TASK_TASK_H
 #define TASK_TASK_H
 
@@ -22,8 +22,8 @@ struct task_world {
     const struct val *nodes; /* ctx.nodes */
     const struct val *site;
     const struct val *run;
-    const struct val *hooks; /* hook file → the permissions that the site grants to the hook; NULL: none */
-    const char *site_dir;    /* folder for relative paths in permissions; NULL: the working directory */
+    const struct val *hooks; /* hook file → the permissions that the site grants to the hook. NULL: none */
+    const char *site_dir;    /* folder for relative paths in permissions. NULL: the working directory */
     struct cluster_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
 };
 
@@ -43,19 +43,19 @@ struct task_spec {
     enum def_fn fn;             /* FN_RUN, or FN_FOLLOW to wait for an action that an earlier process began */
     const struct val *with;
     enum task_rights rights;
-    const struct val *hooks; /* the permissions that the runbook asks for: a list of {file, allow}; NULL: none */
-    const char *step;   /* path of the step, for ctx.run.step; or NULL. Not copied */
+    const struct val *hooks; /* the permissions that the runbook asks for: a list of {file, allow}. NULL: none */
+    const char *step;   /* path of the step for ctx.run.step, or NULL. task_start does not copy the string */
     int attempt;        /* number of the attempt, from 1, for ctx.run.attempt */
-    int64_t timeout_ms; /* 0: no timeout. At the timeout, all running operations are cancelled. If a change may have happened, the outcome is unknown */
+    int64_t timeout_ms; /* 0: no timeout. At the timeout, quorate cancels all running operations. If a change may have happened, the outcome is unknown */
     void (*log)(void *ud, const char *line);
     void (*progress)(void *ud, const char *text);
-    void (*done)(void *ud, const struct task_result *r); /* called once, from the loop */
+    void (*done)(void *ud, const struct task_result *r); /* the event loop calls `done` exactly once */
     void *ud;
 };
 
 struct task;
 struct task *task_start(const struct task_spec *spec);
-void task_cancel(struct task *t); /* done is still called, with `cancelled` set */
+void task_cancel(struct task *t); /* the event loop still calls `done`, with `cancelled` set */
 
 /* Documentation of ctx and engines. The two functions below return NULL after the last entry. */
 struct task_help {

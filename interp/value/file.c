@@ -104,7 +104,7 @@ static bool write_all(int fd, const char *data, size_t len) {
     return true;
 }
 
-/* Writes directly to a device or a pipe. Renaming a new file to /dev/null, for example, would replace the device. */
+/* Writes directly to a device or a pipe. Renaming a new file to /dev/null, for example, would replace the device (rename(2)). */
 static bool write_into(const char *path, const char *data, size_t len, struct err *err) {
     const int fd = open(path, O_WRONLY | O_CLOEXEC);
     if (fd < 0)
@@ -114,7 +114,7 @@ static bool write_into(const char *path, const char *data, size_t len, struct er
     return error ? cannot(err, "write", path, error) : true;
 }
 
-/* Creates a file with an unused name next to path. The name is random, because a crashed process can have left its temporary file in the folder. */
+/* Creates a file with an unused name next to path. The name is random, because a crashed process may have left its temporary file in the folder. */
 static int open_aside(struct arena *a, const char *path, unsigned mode, char **ret) {
     struct clock *c = clock_system();
     for (int tries = 0;; tries++) {
@@ -177,7 +177,7 @@ static bool replace(const char *path, const char *target, unsigned mode, const c
         return cannot(err, "write", path, error);
     }
     const int dir = open(path_dir(err->arena, target), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (dir >= 0) { /* sync the folder too, because fsync(2) of a file does not always sync its name */
+    if (dir >= 0) { /* sync the folder too, because syncing a file does not always sync its directory entry (fsync(2)) */
         fsync(dir);
         close(dir);
     }

@@ -9,18 +9,18 @@
 bool file_read(struct arena *a, const char *path, const char *name, size_t max, const struct source **ret, struct err *err);
 /* Makes a source from the content of a file. Converts UTF-16 to UTF-8. */
 const struct source *source_decoded(struct arena *a, const char *name, const char *data, size_t len);
-/* Writes a new file next to the old one, syncs it and renames it, so that readers never see an incomplete file. If path is a symbolic link to an
+/* Writes a temporary file in the same folder, syncs this file and renames it to path. So readers never see an incomplete file. If path is a symbolic link to an
  * existing file, replaces this file and keeps the link. Writes directly to devices and pipes. */
 bool file_write(const char *path, unsigned mode, const char *data, size_t len, struct err *err);
-/* Like file_write, but if the path exists, it must be a regular file. Symbolic links, devices and pipes are refused. */
+/* Like file_write, but if the path exists, it must be a regular file. Rejects symbolic links, devices and pipes. */
 bool file_write_there(const char *path, unsigned mode, const char *data, size_t len, struct err *err);
-/* Opens a new empty file of mode 0600 and returns its descriptor, or -1 with errno. A regular file at this path is replaced, not overwritten. The old file may
- * have hard links, or other programs may be reading it. Symbolic links are not followed. Devices and pipes are opened, but not replaced. */
+/* Opens a new empty file of mode 0600 and returns its descriptor, or -1 with errno. Replaces an existing regular file instead of overwriting it, because the
+ * old file may have hard links or readers. Does not follow a symbolic link. Opens a device or a pipe without replacing it. */
 int file_anew(const char *path);
 /* Returns dir/rel. Returns rel without dir if rel is absolute, or if dir is "." or empty. */
 char *path_join(struct arena *a, const char *dir, const char *rel);
-/* Returns the length of a path without its ending .yaml, .yml, .test.yaml or .test.yml. Returns 0 if the path has none of these endings, or has nothing before
- * the ending. */
+/* Returns the length of a path without the suffix .yaml, .yml, .test.yaml or .test.yml. Returns 0 if the path has none of these suffixes, or consists only of
+ * the suffix. */
 size_t path_stem_len(const char *path);
 /* Returns the path of the existing file STEM.yaml or STEM.yml. Returns STEM.yaml if neither exists. */
 const char *path_yaml(struct arena *a, const char *stem);

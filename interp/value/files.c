@@ -54,12 +54,12 @@ bool files_sees(const char *name) {
     return ends_with(name, ".lua") || ends_with(name, ".yaml") || ends_with(name, ".yml");
 }
 
-/* Returns the name in the tree, which ends in .yaml also if the file ends in .yml. */
+/* Returns the name of a file in the tree. In the tree, the suffix .yml becomes .yaml. */
 static const char *tree_name(const struct files *f, const char *name) {
     return ends_with(name, ".yml") ? arena_printf(f->arena, "%.*s.yaml", (int)(strlen(name) - strlen(".yml")), name) : name;
 }
 
-/* Adds a file to a layer. If a folder has both NAME.yaml and NAME.yml, NAME.yaml is used. */
+/* Adds a file to a layer. If a folder has both NAME.yaml and NAME.yml, quorate uses NAME.yaml. */
 static void add_name(struct files *f, struct layer *l, const char *name, void *value) {
     const char *full = tree_name(f, name);
     if (full == name || !map_get(l->names, full))
@@ -77,7 +77,7 @@ struct walk {
 /* Lists the files of a folder. `name` is the path of the folder in the tree. Returns false if the folder has too many files. */
 static bool scan(struct walk *w, const char *dir, const char *name, int depth) {
     DIR *d = opendir(dir);
-    if (!d) { /* only a warning, because the other folders can still be used */
+    if (!d) { /* only a warning, because quorate can still use the other folders */
         err_warn(w->err, w->at, "unreadable-folder", "cannot read the folder '%s': %s", dir, strerror(errno));
         return true;
     }

@@ -1,8 +1,8 @@
 /* files.h: a read-only tree of files in layers. Folders on disk or from a git commit come first. The files in the binary come last.
  *
  * Names are relative and use '/', such as "stdlib/swarm/leave.lua" and "runbooks/swarm/rebalance.yaml". If several layers have a file with the
- * same name, the file of the first layer hides the others. In the tree, the name of a .yml file ends in .yaml,
- * but all functions also accept the name with .yml. If a file of the site hides another file, the hidden file has a second name (see files_hidden). */
+ * same name, the file of the first layer hides the other files. In the tree, the name of a .yml file ends in .yaml, but all functions also accept the name with
+ * .yml. If a file of the site hides another file, the hidden file has a second name (see files_hidden). */
 #ifndef VALUE_FILES_H
 #define VALUE_FILES_H
 
@@ -18,8 +18,8 @@ struct files;
 
 struct files *files_new(struct arena *a);
 /* Adds a folder. The names of its files begin with `prefix`, such as "" or "stdlib/". If the folder is missing or has more than 20,000 entries, adds an error
- * with the position `at`. Only .lua, .yaml and .yml files are used. Symbolic links are followed. Names that begin with a dot, and files more than 8 folders
- * deep, are ignored. */
+ * with the position `at`. Adds only .lua, .yaml and .yml files. Follows symbolic links. Ignores names that begin with a dot. Also ignores files that are more
+ * than 8 folders deep. */
 bool files_add_dir(struct files *f, const char *dir, const char *prefix, struct mark at, struct err *err);
 /* Adds a layer with texts that were read already. `sources` maps names to const struct source *. Ignores each name for which files_sees returns false. */
 void files_add_sources(struct files *f, const struct map *sources);
@@ -31,8 +31,8 @@ void files_add_embedded(struct files *f, const struct embedded_file *table);
  * returns NULL and adds an error. */
 const struct source *files_read(struct files *f, const char *name, struct err *err);
 bool files_has(const struct files *f, const char *name);
-/* Gives the embedded files below `folder` precedence over the other embedded files. Their names in the tree do not begin with `folder`. `resume` uses
- * this function to continue a run with the runbooks of an older release. Only the `folder` of the last call has an effect. */
+/* Gives the embedded files below `folder` precedence over the other embedded files. In the tree, the names of the preferred files do not begin with `folder`.
+ * `resume` uses this function to continue a run with the runbooks of an older release. Only the `folder` of the last call has an effect. */
 void files_prefer_embedded(struct files *f, const char *folder);
 /* Returns the path of a file that is in a folder on disk, otherwise NULL. */
 const char *files_on_disk(const struct files *f, const char *name);
@@ -40,7 +40,7 @@ const char *files_on_disk(const struct files *f, const char *name);
 bool files_is_embedded(const struct files *f, const char *name);
 /* Whether the text of src is a file in the binary. */
 bool files_has_embedded(const struct files *f, const struct source *src);
-/* Sets whether the next layers belong to the site. Does not change existing layers. */
+/* Sets whether the layers that are added after this call belong to the site. Does not change existing layers. */
 void files_own(struct files *f, bool own);
 bool files_is_own(const struct files *f, const char *name);
 /* If `name` is a file of the site and hides a file from outside the site, returns the second name of the hidden file. Otherwise

@@ -16,7 +16,7 @@
 /* widen_integers replaces an integer by an object with only this key. The value is [NUMBER, TEXT]. jansson checks the syntax of NUMBER. */
 static const char wide_key[] = "$quorate.integer";
 
-/* is_widened: j comes from the result of widen_integers. */
+/* is_widened is true if jansson has parsed j from the output of widen_integers. */
 static const struct val *from_json(struct arena *a, const json_t *j, bool is_widened) {
     switch (json_typeof(j)) {
     case JSON_NULL:
@@ -53,9 +53,9 @@ static const struct val *from_json(struct arena *a, const json_t *j, bool is_wid
     return val_null();
 }
 
-/* jansson refuses integers beyond 64 bits, but accepts them with a fraction (https://github.com/akheron/jansson/blob/master/doc/conformance.rst).
- * Copies text to out and replaces each of these integers by an object (see wide_key), so that no digit is lost. For example, Raft IDs are unsigned 64-bit
- * integers. */
+/* jansson rejects integers that do not fit into int64_t, but accepts the same numbers with a fraction
+ * (https://github.com/akheron/jansson/blob/master/doc/conformance.rst). This function copies text to out and replaces each of these integers by an object (see
+ * wide_key), so that no digit is lost. quorate assumes that servers can send these integers, for example as Raft IDs. */
 static void widen_integers(const char *text, size_t len, struct buf *out) {
     bool in_string = false;
     for (size_t i = 0; i < len;) {
@@ -92,7 +92,7 @@ __attribute__((constructor)) static void end_without_memory(void) {
 }
 
 static json_t *load(const char *text, size_t len, bool *ret_widened, json_error_t *ret) {
-    /* jansson 2.14 limits the depth to 2048 (JSON_PARSER_MAX_DEPTH in jansson_config.h). NUL is allowed in strings, because servers can send strings with NUL */
+    /* jansson 2.14 limits the depth to 2048 (JSON_PARSER_MAX_DEPTH in jansson_config.h). JSON strings can contain NUL (RFC 8259 section 7) */
     const size_t flags = JSON_DECODE_ANY | JSON_ALLOW_NUL;
     json_t *j = json_loadb(text, len, flags, ret);
     *ret_widened = !j && json_error_code(ret) == json_error_numeric_overflow;
@@ -123,7 +123,7 @@ static bool has_too_many(const char *text, size_t len) {
     return n > max_values;
 }
 
-/* Whether the text can be valid JSON that jansson does not support. */
+/* Whether the error comes from a limit of jansson. In this case, the text may be valid JSON. */
 static bool is_beyond_limits(const json_error_t *e) {
     const enum json_error_code code = json_error_code(e);
     return code == json_error_stack_overflow || code == json_error_numeric_overflow || code == json_error_null_byte_in_key;
@@ -212,11 +212,12 @@ static void print_map(const struct val *v, unsigned flags, int depth, struct buf
 
 static void print_number(double d, struct buf *out) {
     if (!isfinite(d)) {
-        buf_adds(out, "null"); /* JSON has no NaN and no infinity */
+        buf_adds(out, "null"); /* JSON has no NaN and no infinity (RFC 8259 section 6) */
         return;
     }
     char s[40];
-    for (int digits = 15; digits <= 17; digits++) { /* 17 digits always give the same number, but fewer digits are easier to read */
+    /* With 17 digits, strtod always returns the original number (DBL_DECIMAL_DIG in C11). Fewer digits are easier to read, so try 15 and 16 first. */
+    for (int digits = 15; digits <= 17; digits++) {
         snprintf(s, sizeof s, "%.*g", digits, d);
         if (strtod(s, NULL) == d)
             break;

@@ -4,7 +4,7 @@
 
 #include "value/val.h"
 
-/* `name` is the name of the text in messages, such as "the engine's answer". If a key occurs twice, the last value is used. Accepts at most 4,000,000
+/* `name` is the name of the text in messages, such as "the engine's answer". If a key occurs twice, json_parse uses the last value. Accepts at most 4,000,000
  * values, and counts an empty list or map as 2. */
 bool json_parse(struct arena *a, const char *name, const char *text, size_t len, const struct val **ret, struct err *err);
 

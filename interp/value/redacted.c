@@ -22,7 +22,7 @@ static const struct val *scalar(struct arena *a, const struct val *v) {
     val_show(v, &digits, 0);
     redact_text(digits.data, digits.len, &seen);
     bool whole = seen.len == 3 && seen.data[0] == '*';
-    if (!whole && v->written) /* json_print prints the number without its text */
+    if (!whole && v->written) /* also check the default spelling, because json_print ignores `written` */
         whole = scalar(a, v->kind == VAL_INT ? val_int(a, v->integer) : val_double(a, v->number))->kind == VAL_STRING;
     buf_done(&digits);
     buf_done(&seen);
@@ -71,8 +71,8 @@ static const struct val *map(struct arena *a, const struct val *v) {
 const struct val *redacted(struct arena *a, const struct val *v) {
     if (!v || !redact_any())
         return v;
-    /* Values with the secret flag can stay, because json_print and yaml_print replace them by ***. But if a string combines a secret with other
-     * words, only the secret is masked here, so that the other words stay visible. */
+    /* Values with the secret flag need no masking here, because json_print and yaml_print replace them by ***. But if a string combines a secret with other
+     * words, this function masks only the secret, so that the other words stay visible. */
     if (v->secret && !(v->kind == VAL_STRING && redact_found(v->string.s, v->string.len)))
         return v;
     return v->kind == VAL_LIST ? list(a, v) : v->kind == VAL_MAP ? map(a, v) : scalar(a, v);

@@ -156,8 +156,8 @@ bool schema_check(const struct val *v, const struct field *fields, const struct 
 
 /* ---- JSON Schema ---- */
 
-/* The table of a step refers to itself, because steps can contain steps. So each table is written once, under $defs, and the fields refer to this
- * entry. */
+/* The table of a step refers to itself, because steps can contain steps. So the writer adds each table to $defs only once, and the fields refer to the entry in
+ * $defs. */
 struct writer {
     struct arena *arena;
     struct val *defs;

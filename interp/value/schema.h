@@ -1,4 +1,4 @@
-/* schema.h: tables that describe the fields of a map. The same table is used for checks, documentation and the JSON Schema.
+/* schema.h: tables that describe the fields of a map. quorate uses the same table for checks, documentation and the JSON Schema.
  *
  * A table is a const array that ends with {0}. schema_check reports unknown keys, missing keys and invalid values, each with its position. For an unknown key,
  * the error lists the accepted names and suggests the most similar name. */

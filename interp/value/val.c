@@ -71,7 +71,7 @@ static void make_secret(struct val *v) {
 
 const struct val *val_secret(struct arena *a, const struct val *v) {
     arena_wipe(a);
-    struct val *s = (struct val *)(uintptr_t)val_copy(a, v); /* the copy is new, so it may still be changed */
+    struct val *s = (struct val *)(uintptr_t)val_copy(a, v); /* the copy is new, so this function may still change it */
     make_secret(s);
     return s;
 }
@@ -338,7 +338,7 @@ static struct hash hash_of(const struct val *v) {
     if (whole)
         mix(&h, &i, sizeof i);
     else if (v->kind == VAL_DOUBLE)
-        mix(&h, isnan(v->number) ? &nan_number : &v->number, sizeof v->number); /* NaN has many bit patterns, but all are equal here */
+        mix(&h, isnan(v->number) ? &nan_number : &v->number, sizeof v->number); /* NaN has many bit patterns, and all must have the same hash */
     else if (v->kind == VAL_BOOL)
         mix(&h, v->boolean ? "1" : "0", 1);
     else if (v->kind == VAL_STRING)

@@ -1,4 +1,4 @@
-/* val.h: the type of all values, such as YAML, JSON, Lua tables, answers of Docker, outputs of steps and records of the journal.
+/* val.h: the type of all values, such as YAML, JSON, Lua tables, responses from Docker, outputs of steps and records of the journal.
  *
  * Invariants:
  *   - A val does not change after it was built.
@@ -6,7 +6,7 @@
  *   - Strings have a length and end with a NUL, but can also contain NUL bytes.
  *   - Maps keep the insertion order, and each key occurs once.
  *   - Copies keep the secret flag. A string that is made from a secret is secret.
- * Data is converted from one format to another only through val, for example from YAML to Lua. */
+ * quorate converts data between formats only through val, for example from YAML to Lua. */
 #ifndef VALUE_VAL_H
 #define VALUE_VAL_H
 
@@ -32,7 +32,7 @@ struct val {
                 int64_t integer;
                 double number;
             };
-            const char *written; /* the text in the source if it is not the usual text of the value, such as 3.10, 007 or True. Otherwise NULL */
+            const char *written; /* the spelling in the source, such as 3.10, 007 or True. NULL if the source has the default spelling */
         };
         struct {
             const char *s;
@@ -64,22 +64,22 @@ const struct val *val_double(struct arena *a, double d);
 const struct val *val_str(struct arena *a, const char *s);
 const struct val *val_strn(struct arena *a, const char *s, size_t len);
 const struct val *val_printf(struct arena *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Returns the number or boolean v with the text that its author wrote. */
+/* Returns the number or boolean v with `text` as its original spelling. */
 const struct val *val_written(struct arena *a, const struct val *v, const char *text);
-/* Joins the lines of a string. Each line end becomes one space, together with the spaces around it. Spaces at the end of the string are removed.
- * Returns other values unchanged. */
+/* Joins the lines of a string. Replaces each line break and the surrounding spaces by one space. Removes the spaces at the start and at the end of the joined
+ * string. Returns other values unchanged. */
 const struct val *val_one_line(struct arena *a, const struct val *v);
-/* Returns the text of a number or a boolean as a string, and other values unchanged. A number has the text that its author wrote. */
+/* Returns the text of a number or a boolean as a string, and other values unchanged. A number keeps its original spelling. */
 const struct val *val_as_text(struct arena *a, const struct val *v);
-/* Returns v with strings in place of numbers that would lose their spelling, such as 3.10. Used where a text is needed. */
+/* Returns v with strings in place of numbers that would lose their spelling, such as 3.10. quorate uses this function for the labels of nodes, for example. */
 const struct val *val_keep_texts(struct arena *a, const struct val *v);
 /* Like val_keep_texts, for the words of a command. Booleans such as False also become strings. For labels, use val_keep_texts instead, because the string
  * "False" is true in a condition. */
 const struct val *val_keep_words(struct arena *a, const struct val *v);
-/* JSON cannot store both a number and its text. Returns the texts of the numbers in v as a map with the same keys as v. For a list, the keys are the indexes.
- * Returns NULL if no number has a text. */
+/* Returns the original spellings of the numbers in v, because json_print does not keep them. The result is a map with the keys of v. For a list, the keys are
+ * the indexes. Returns NULL if all numbers have their default spelling. */
 const struct val *val_texts(struct arena *a, const struct val *v);
-/* Returns v with the texts that val_texts has returned. Ignores a text if v has no number at the same place. */
+/* Returns v with the spellings that val_texts has returned. Ignores a spelling if v has no number at the same place. */
 const struct val *val_with_texts(struct arena *a, const struct val *v, const struct val *texts);
 /* Returns the same value with another position. */
 const struct val *val_marked(struct arena *a, const struct val *v, struct mark m);
@@ -118,9 +118,9 @@ bool val_equal(const struct val *a, const struct val *b);
 /* Stores a 128-bit hash of the value as 32 hex digits and a NUL. Equal values have equal hashes. */
 void val_digest(const struct val *v, char ret_hex[33]);
 const char *val_kind_name(enum val_kind k); /* for messages: "a string", "a list", … */
-/* Appends the text of v for messages. Numbers have the text that their author wrote. Lists and maps are on one line, and secrets are ***. Only strings
- * inside lists and maps can have quotes. If the text has more than max bytes, it is cut to at most max bytes, and "…" is appended. If max is 0, the text is not
- * cut. Control characters are not escaped, so the caller must print the text with buf_add_visible. */
+/* Appends the text of v for messages. Numbers keep their original spelling. Lists and maps are on one line, and secrets are ***. Only strings
+ * inside lists and maps can have quotes. If the text has more than max bytes, val_show truncates the text to at most max bytes and appends "…". If max is 0,
+ * there is no limit. val_show does not escape control characters, so the caller must print the text with buf_add_visible. */
 void val_show(const struct val *v, struct buf *out, size_t max);
 
 #endif

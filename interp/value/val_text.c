@@ -51,7 +51,7 @@ static void show(const struct val *v, struct buf *out, size_t max, bool inside) 
     case VAL_STRING: {
         const bool quoted = inside && (!v->string.len || v->string.s[strcspn(v->string.s, ",:{}[]\" ")]);
         buf_adds(out, quoted ? "\"" : "");
-        redact_text(v->string.s, v->string.len, out); /* mask secrets before the text is cut, because a part of a secret would not be recognized */
+        redact_text(v->string.s, v->string.len, out); /* mask secrets before truncating, because redact_text cannot find a part of a secret */
         buf_adds(out, quoted ? "\"" : "");
         break;
     }

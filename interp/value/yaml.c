@@ -35,10 +35,10 @@ struct reader {
     const struct yaml_limits *limits;
     const size_t *lines; /* the offset of each line's first byte, and a last entry after the end of the text */
     size_t nlines;
-    size_t bom;          /* length of the byte order mark, which is not passed to libyaml */
+    size_t bom;          /* length of the byte order mark, which quorate does not pass to libyaml */
     struct {
         size_t line, column, off;
-    } near;              /* the last position that was converted. The next search starts at this position, because a line can have several megabytes */
+    } near;              /* the last converted position. The next search starts at this position, because a line can have several megabytes */
     struct map *anchors;
     struct frame *stack;
     size_t depth;        /* frames in use */
@@ -48,7 +48,7 @@ struct reader {
     bool stopped;        /* parsing cannot continue after an error */
 };
 
-/* ---- positions: libyaml counts characters, marks count bytes ---- */
+/* ---- positions. quorate assumes that libyaml counts columns in characters. struct mark counts bytes ---- */
 
 static bool continues(const struct reader *r, size_t off) {
     return off < r->src->len && ((unsigned char)r->src->text[off] & 0xc0) == 0x80;
@@ -330,8 +330,8 @@ static void on_close(struct reader *r) {
 
 /* ---- syntax errors, with hints for the usual mistakes ---- */
 
-/* Finds a character that looks like a space or a quote at the start of a line or of a value. YAML reads this character as a letter, which often causes an error
- * in a later line. Searches from the line in which the parser's context began, or from the line before the error. */
+/* Finds a character that looks like a space or a quote at the start of a line or of a value. The parser treats this character as ordinary text, so the syntax
+ * error often appears in a later line. Searches from the line in which the unfinished construct began (context_mark), or from the line before the error. */
 static bool find_lookalike(struct reader *r, const yaml_parser_t *p) {
     const size_t last = p->problem_mark.line < r->nlines ? p->problem_mark.line : r->nlines - 1;
     const size_t first = p->context && p->context_mark.line < last ? p->context_mark.line : last ? last - 1 : 0;

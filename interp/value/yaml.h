@@ -1,7 +1,8 @@
 /* yaml.h: converts YAML text to val with the core schema of YAML 1.2 (https://yaml.org/spec/1.2.2/#103-core-schema). yes, no, on and off are strings.
- * The key << merges other maps into its map (https://yaml.org/type/merge.html), unless the key is in quotes. The map's own keys take precedence.
+ * The key << merges other maps into the map that contains the key (https://yaml.org/type/merge.html), unless the key is in quotes. The map's own keys take
+ * precedence.
  *
- * These are errors, each with its position:
+ * yaml_parse reports these errors, each with its position:
  *   - duplicate keys, and keys that are lists, maps or aliases
  *   - tags outside of the core schema
  *   - numbers that do not fit into 64 bits
@@ -22,7 +23,7 @@ struct yaml_limits {
 };
 extern const struct yaml_limits yaml_default_limits;
 
-/* limits == NULL means the defaults. The source must live longer than the val, because positions refer to it. Can report several errors, but stops at a
+/* limits == NULL means the defaults. The source must live longer than the val, because positions refer to the source. Can report several errors, but stops at a
  * syntax error. */
 bool yaml_parse(struct arena *a, const struct source *src, const struct yaml_limits *limits, const struct val **ret, struct err *err);
 

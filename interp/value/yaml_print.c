@@ -29,7 +29,7 @@ static bool reserved(const char *s) {
     return false;
 }
 
-/* Whether s has only digits and at least two dots, such as an IP address or a version. Texts of this form need no quotes. */
+/* Whether s has only digits and at least two dots, such as an IP address or a version. The core schema reads these texts as strings, so they need no quotes. */
 static bool dotted(const char *s, size_t len) {
     size_t dots = 0;
     for (size_t i = 0; i < len; i++) {

@@ -4,10 +4,11 @@
 
 #include "value/val.h"
 
-/* Appends v as block YAML with a newline at the end. A short list or map is printed on one line if it contains only plain values. Keys keep their order.
+/* Appends v as block YAML with a newline at the end. A short list or map is printed on one line if it contains only scalars and empty lists or maps. Keys keep
+ * their order.
  *
- * yaml_parse returns the same value, except that invalid UTF-8 becomes U+FFFD and secrets become "***". Strings are in quotes if the core schema or
- * a parser for YAML 1.1 could read them as another type (yes, on, 2026-01-01, 1_000). */
+ * Parsing the output with yaml_parse gives v again, except that invalid UTF-8 becomes U+FFFD and secrets become "***". Strings are in quotes if the core schema
+ * or a parser for YAML 1.1 could read them as another type (yes, on, 2026-01-01, 1_000). */
 void yaml_print(const struct val *v, struct buf *out);
 
 #endif

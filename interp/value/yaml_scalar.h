@@ -1,4 +1,4 @@
-/* yaml_scalar.h: converts the texts in YAML to values, by the core schema of YAML 1.2 (https://yaml.org/spec/1.2.2/#103-core-schema). */
+/* yaml_scalar.h: converts YAML scalars to values, with the core schema of YAML 1.2 (https://yaml.org/spec/1.2.2/#103-core-schema). */
 #ifndef VALUE_YAML_SCALAR_H
 #define VALUE_YAML_SCALAR_H
 
