@@ -30,7 +30,7 @@ struct library {
 #undef X
 };
 
-/* dlsym also finds the functions of zlib, because libarchive is linked with zlib (dlsym(3)). */
+/* dlsym searches the libraries that libarchive depends on, so dlsym also finds the functions of zlib (dlsym(3)). */
 static bool load(struct library *l) {
     static const char *const files[] = {"libarchive.so.13", NULL};
     void *handle = linkage_open(files);
@@ -55,7 +55,7 @@ const char *archive_library_version(struct arena *a) {
 
 /* ---- detecting the format ---- */
 
-/* Whether the file begins like an encrypted OpenPGP message. A binary message begins with a packet for an encrypted session key (tag 1 or 3), whose header
+/* Whether the file begins like an encrypted OpenPGP message. A binary message begins with a packet for an encrypted session key (tag 1 or 3). The packet header
  * has the old or the new format (RFC 4880, sections 4.2 and 4.3). */
 static bool is_openpgp(const unsigned char *p, size_t n) {
     static const char armour[] = "-----BEGIN PGP MESSAGE-----";
@@ -106,7 +106,7 @@ struct reading {
     struct archive_member *members;
     size_t nmembers;
     char *data; /* buffer of `block` bytes */
-    uint64_t end; /* offset in the uncompressed tar where the last file ends. In a complete archive, only blocks of zeros follow */
+    uint64_t end; /* end of the last file, as an offset in the uncompressed tar. In a complete archive, only blocks of zeros follow */
 };
 
 static bool fail(struct reading *r) {
@@ -180,7 +180,7 @@ static bool read_entries(struct reading *r) {
     return code == ARCHIVE_EOF || fail(r);
 }
 
-/* Reads the last bytes of the file into r->data, at most max. Returns their number. */
+/* Reads at most `max` bytes from the end of the file into r->data. Returns the number of bytes read. */
 static size_t read_last(const struct reading *r, size_t max) {
     const size_t want = r->report->bytes < max ? (size_t)r->report->bytes : max;
     const int fd = open(r->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
@@ -190,10 +190,10 @@ static size_t read_last(const struct reading *r, size_t max) {
     return n < 0 ? 0 : (size_t)n;
 }
 
-/* Checks that a zip archive ends with its list of files. libarchive also accepts an archive without this list, because it can read zip archives as a stream
- * (archive_read_support_format_zip_streamable). */
+/* Checks that a zip archive ends with its central directory. libarchive also accepts an archive without this directory, because libarchive can read zip
+ * archives as a stream (archive_read_support_format_zip_streamable). */
 static bool zip_ends_well(struct reading *r) {
-    static const size_t fixed = 22; /* bytes of the last record in a zip archive, without its comment */
+    static const size_t fixed = 22; /* bytes of the "end of central directory record" without its comment (PKWARE's APPNOTE.TXT, 4.3.16) */
     const size_t n = read_last(r, block);
     const unsigned char *p = (const unsigned char *)r->data;
     for (size_t i = 0; i + fixed <= n; i++)
@@ -219,9 +219,9 @@ static void tail_add(struct tail *t, const char *data, size_t n) {
     t->size += n;
 }
 
-/* Uncompresses the next n bytes of a gzip file. Returns false if they are damaged. A gzip file can have several members (RFC 1952, section 2.2). zlib compares
- * the checksum and the size of each member with its data. libarchive does not compare them, and it ignores extra data after the last member (consume_trailer
- * and gzip_filter_read in archive_read_support_filter_gzip.c, 3.6 to 3.8). */
+/* Decompresses the next n bytes of a gzip file. Returns false if the data is damaged. A gzip file can have several members (RFC 1952, section 2.2). zlib
+ * verifies the checksum and the size of each member (inflate in zlib.h). libarchive verifies neither value, and ignores extra data after the last member
+ * (consume_trailer and gzip_filter_read in archive_read_support_filter_gzip.c, 3.6 to 3.8). */
 static bool gzip_add(const struct library *l, struct tail *t, const char *data, size_t n) {
     t->z.next_in = (Bytef *)(uintptr_t)data;
     t->z.avail_in = (unsigned)n;

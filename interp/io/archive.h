@@ -1,5 +1,5 @@
 /* archive.h: reads an archive (tar, tar.gz, zip) to its end and checks that it is complete. If the archive is encrypted, quorate checks only its first bytes.
- * libarchive is loaded when the first tar or zip archive is read. */
+ * quorate loads libarchive when it reads the first tar or zip archive. */
 #ifndef IO_ARCHIVE_H
 #define IO_ARCHIVE_H
 
@@ -12,11 +12,11 @@ struct archive_member {
     const char *name; /* the name that the caller looks for */
     bool seen;        /* the archive has an entry with this name */
     const char *text; /* content of the first entry with this name. NULL if the entry is missing, damaged or longer than 1 MiB */
-    size_t len;       /* bytes of text */
+    size_t len;       /* length of `text` in bytes */
 };
 
 struct archive_report {
-    bool whole;         /* the archive is complete, and all its data could be read. For an encrypted archive: the file begins like an encrypted message */
+    bool whole;         /* the archive is complete, and quorate could read all its data. For an encrypted archive: the file begins like an encrypted message */
     const char *why;    /* if whole is false: the reason, for messages */
     const char *format; /* "tar", "tar.gz", "zip", "openpgp" or "unknown" */
     uint64_t bytes, entries; /* size of the file, and number of entries in the archive */

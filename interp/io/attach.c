@@ -17,7 +17,7 @@ enum { chunk = 64 << 10, reads_a_turn = 64, max_head = 64 << 10 };
 static const size_t default_out = 1 << 20, default_err = 256 << 10;
 static const int64_t engine_ms = 60 * 1000; /* timeout for connecting, and for starting the container */
 static const int64_t quiet_ms = 3 * 1000;   /* after the container has ended, quorate treats its output as complete if nothing arrives for this long */
-static const int64_t wait_ms = 24 * 3600 * 1000; /* timeout of a request that waits for the container's end. quorate then sends the request again */
+static const int64_t wait_ms = 24 * 3600 * 1000; /* timeout of the request that waits until the container ends. After a timeout, quorate repeats the request */
 
 enum stage { CONNECTING, REQUEST, HEAD, REFUSAL, STARTING, STREAMING, OVER };
 
@@ -32,16 +32,16 @@ struct attach {
     size_t in_len, in_at;
     char *text;                   /* text for standard input, or NULL */
     size_t text_len, text_at;
-    struct buf head;              /* buffer that has the attach request, later the head of the answer, and after a refusal the body of the answer */
+    struct buf head;              /* holds the attach request, and later the response header. After a refusal, it holds the response body */
     size_t head_sent;
     long status;
     size_t refusal_len;           /* Content-Length of a refusal. 0: the engine has not sent this header */
     bool started;
     struct container_output said;
-    struct engine_request *call;  /* the running request: to connect, to start the container, or to wait for its end */
+    struct engine_request *call;  /* the running request, which connects, starts the container, or waits until the container ends */
     struct http_request *connection;
     struct loop_fd *watch;
-    uint64_t deadline, soon, quiet; /* timers. deadline: timeout_ms. soon: the next step. quiet: quiet_ms */
+    uint64_t deadline, soon, quiet; /* timers. `deadline` fires after timeout_ms, `quiet` after quiet_ms. `soon` runs the next deferred call */
     enum http_failure failure;
     char message[512];
     void (*done)(void *ud, const struct attach_result *r);
@@ -87,7 +87,7 @@ static void on_over(void *ud) {
     struct attach *a = ud;
     a->soon = 0;
     struct buf *out = &a->said.out.kept;
-    if (out->over) /* the output was cut. Remove an incomplete secret at its end, because redact_text finds only complete secrets */
+    if (out->over) /* the output was truncated. Remove an incomplete secret at its end, because redact_text finds only complete secrets */
         out->len -= redact_tail(out->data, out->len);
     struct attach_result r = {.failure = a->failure, .message = a->message, .status = a->status, .body = a->stage == OVER && a->head.data ? a->head.data : "",
                               .body_len = a->head.len, .started = a->started, .out = out, .err = &a->said.err.kept, .bytes = a->said.bytes};
@@ -154,7 +154,7 @@ static void input_send(struct attach *a) {
         const long n = http_send(a->connection, a->input + a->in_at, a->in_len - a->in_at);
         if (n == HTTP_AGAIN)
             return;
-        if (n < 0) { /* the container may have ended before it read all of its input. The output still arrives */
+        if (n < 0) { /* the container may have ended before it read all of its input. Continue to read its output */
             a->half_closed = true;
             return;
         }
@@ -197,7 +197,7 @@ static bool take(struct attach *a, const char *data, size_t len) {
 static void stream_begins(struct attach *a) {
     a->stage = STREAMING;
     a->half_closed = !a->has_input;
-    struct buf rest = a->head; /* the first output can arrive together with the head of the answer */
+    struct buf rest = a->head; /* the first output can arrive together with the response header */
     a->head = (struct buf)BUF_INIT;
     if (rest.len)
         take(a, rest.data, rest.len);
@@ -225,7 +225,7 @@ static void on_started(void *ud, const struct http_result *r) {
     pump(a);
 }
 
-/* Sends a request to start the container ("start") or to wait for its end ("wait"). */
+/* Sends a request to start the container ("start") or to wait until it ends ("wait"). */
 static void tell(struct attach *a, const char *what, int64_t timeout_ms, void (*done)(void *ud, const struct http_result *r)) {
     char path[300];
     snprintf(path, sizeof path, "/containers/%s/%s", a->container, what);
@@ -233,7 +233,7 @@ static void tell(struct attach *a, const char *what, int64_t timeout_ms, void (*
 }
 
 /* If a container has ended before quorate attaches to it, the engine does not close the connection, but waits for more output (containerAttach in moby's
- * daemon/attach.go, 28.5.2). So quorate sends a second request, which waits for the container's end. */
+ * daemon/attach.go, 28.5.2). So quorate sends a second request, which waits until the container has ended. */
 static void wait_for_end(void *ud) {
     struct attach *a = ud;
     a->soon = 0;
@@ -251,7 +251,7 @@ static void on_ended(void *ud, const struct http_result *r) {
         a->soon = loop_timer(a->loop, quiet_ms, wait_for_end, a);
 }
 
-/* Called when the head of the answer is complete. The head shows whether the engine accepted the request. */
+/* Called when the response header is complete. The status shows whether the engine accepted the request. */
 static void head_taken(struct attach *a, size_t head_len) {
     if (sscanf(a->head.data, "HTTP/1.%*d %ld", &a->status) != 1) {
         over(a, HTTP_BROKEN, "the answer is not HTTP");
@@ -284,8 +284,8 @@ static bool head_add(struct attach *a, const char *data, size_t len) {
     const char *end = a->stage == HEAD ? strstr(a->head.data, "\r\n\r\n") : NULL;
     if (end)
         head_taken(a, (size_t)(end + 4 - a->head.data));
-    /* A connection can stay open after a refusal, so do not wait for its end. Without Content-Length, the first newline ends the body, because the engine
-     * sends the error text as one line (postContainersAttach in moby's api/server/router/container/container_routes.go, 20.10 to 28) */
+    /* A connection can stay open after a refusal, so do not wait until the engine closes it. Without Content-Length, the first newline ends the body, because
+     * the engine sends the error text as one line (postContainersAttach in moby's api/server/router/container/container_routes.go, 20.10 to 28) */
     if (a->stage == REFUSAL && (a->refusal_len ? a->head.len >= a->refusal_len : memchr(a->head.data, '\n', a->head.len) != NULL))
         over(a, HTTP_OK, "");
     return a->stage != OVER;
@@ -319,7 +319,8 @@ static void on_more(void *ud) {
     pump(a);
 }
 
-/* Reads until no data is left, because TLS may have buffered data that poll() does not report. After `reads_a_turn` reads, other callbacks run first. */
+/* Reads until no data is left, because libcurl may have buffered data that poll() does not report (curl_easy_recv(3)). After `reads_a_turn` reads, other
+ * callbacks run first. */
 static void pump(struct attach *a) {
     static const size_t size = chunk;
     char *data = mem_alloc(size);
@@ -355,7 +356,7 @@ static void on_fd(void *ud, unsigned events) {
     if (a->stage == REQUEST) {
         request_send(a);
         if (a->stage != OVER && a->head_sent == a->head.len) {
-            buf_clear(&a->head); /* the buffer is reused for the answer */
+            buf_clear(&a->head); /* the buffer is reused for the response */
             a->stage = HEAD;
         }
         wants(a);

@@ -4,13 +4,13 @@
 #include <string.h>
 
 static const int64_t watch_ms = 3000;    /* time between two checks */
-/* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. If the second `resume` has read the
- * labels of the earlier volume, it can still delete the new volume. Unless an engine is slow, that deletion happens within fresh_ms + remove_ms (see
+/* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. A second `resume` that has already
+ * read the labels of the earlier volume can still delete the new volume. Unless an engine is slow, that deletion happens within fresh_ms + remove_ms (see
  * cluster_lock_ask.c). */
 static const int64_t settle_ms = 4500;
-static const int64_t jitter_ms = 300;    /* minimum time before quorate creates missing volumes again after LOCK_WAIT. A random time is added */
-static const int64_t asleep_ms = 10000;  /* if the last check is older than this, the process or its machine may have slept */
-enum { max_tries = 8 };                  /* after this many LOCK_WAIT verdicts, quorate stops trying to take the lock */
+static const int64_t jitter_ms = 300;    /* minimum delay after LOCK_WAIT before quorate tries again to create the volumes. quorate adds a random delay */
+static const int64_t asleep_ms = 10000;  /* if the last check is older than this, the process or its machine may have been suspended */
+enum { max_tries = 8 };                  /* after this many LOCK_WAIT verdicts, quorate stops trying to acquire the lock */
 
 struct engines_wire {
     struct lock_wire wire;
@@ -50,7 +50,7 @@ struct cluster_lock *cluster_lock_new(struct arena *a, const struct cluster_lock
     return k;
 }
 
-/* ---- taking ---- */
+/* ---- acquiring the lock ---- */
 
 static void finish(struct cluster_lock *k, enum lock_verdict v) {
     k->verdict = v;
@@ -316,7 +316,7 @@ void cluster_lock_tell(struct cluster_lock *k, void (*told)(void *ud, const char
 
 bool cluster_lock_sure(struct cluster_lock *k, cluster_lock_fn *go, void *ud) {
     struct clock *c = loop_clock(k->spec.loop);
-    /* the monotonic clock stands still while the machine is suspended, but the wall clock continues (clock_gettime(2)) */
+    /* the monotonic clock stops while the machine is suspended, but the wall clock continues (clock_gettime(2)) */
     const bool slept = c->mono_ms(c) - k->looked_mono > asleep_ms || c->wall_ms(c) - k->looked_wall > asleep_ms;
     if (!k->watching || (!slept && !k->waiting))
         return true;

@@ -6,9 +6,9 @@
 #include <string.h>
 
 static const int64_t request_ms = 5000;  /* timeout of a request that reads or creates the volume */
-static const int64_t fresh_ms = 1000;    /* maximum time from the request for the labels to the removal of the volume. For slow engines, see max_looks */
+static const int64_t fresh_ms = 1000;    /* maximum age of the label check when quorate removes the volume. For slow engines, see max_looks */
 static const int64_t remove_ms = 3000;   /* timeout of the request that removes the volume */
-/* after this many slow answers, quorate ignores fresh_ms. Otherwise, it could never remove the volume from an engine that is always slow */
+/* after this many slow answers, quorate ignores fresh_ms. Otherwise, quorate could never remove the volume from an engine that is always slow */
 enum { max_looks = 3 };
 
 /* ---- one request ----
@@ -27,7 +27,7 @@ enum { max_looks = 3 };
  * - The request for the list takes too long. From API 1.42 on, a manager waits for the swarm before it sends the list. GET /volumes/NAME does not wait for the
  *   swarm if the volume is local.
  *
- * quorate does not interpret error texts here. The lock never counts as free after a refusal or a timeout. */
+ * This file does not interpret error messages. The lock never counts as free after a refusal or a timeout. */
 
 static const struct {
     const char *method, *path;
@@ -110,18 +110,18 @@ static bool is_ours(const struct cluster_lock *k, const struct lock_holder *h) {
     return k->who.token && !strcmp(h->token, k->who.token) && !strcmp(h->run, k->who.run);
 }
 
-/* Whether the volume is from an earlier attempt of this run to take the lock. */
+/* Whether the volume is from an earlier attempt of this run to acquire the lock. */
 static bool is_earlier(const struct site_engine *e, const struct lock_holder *h) {
     return e->before && !strcmp(h->run, e->k->who.run) && h->fence < e->k->who.fence;
 }
 
-/* Stores the holder of the volume as the engine's answer. Copies texts only if the holder has changed, because a watch can last for hours and the arena
- * never frees the old copies. */
+/* Stores the holder of the volume as the engine's answer. Copies the strings only if the holder has changed. A watch can last for hours, and the arena never
+ * frees the old copies. */
 static void seen_holder(struct site_engine *e, const struct lock_holder *h) {
     struct cluster_lock *k = e->k;
     struct lock_answer *ans = &k->answers[e->at];
     const struct lock_holder *old = &ans->holder;
-    e->maybe = false; /* the volume exists, so a late request of this run cannot create it any more */
+    e->maybe = false; /* the volume exists, so a delayed request of this run can no longer create the volume */
     /* An engine that is reachable again may still have an earlier volume of this run. This volume does not belong to another run, but it does not count for
      * the current lock either. */
     ans->seen = is_ours(k, h) ? LOCK_OURS : k->watching && is_earlier(e, h) ? LOCK_SILENT : LOCK_OTHERS;
@@ -154,7 +154,7 @@ static struct site_engine *same_engine(const struct site_engine *e, const struct
     return NULL;
 }
 
-/* Treats e as another name of `other`. From now on, quorate asks and counts only `other`. */
+/* Treats `e` as another name of `other`. From now on, quorate asks and counts only `other`. */
 static void join(struct site_engine *e, struct site_engine *other, const struct lock_holder *h) {
     struct cluster_lock *k = e->k;
     for (size_t i = 0; i < k->n; i++)
@@ -166,7 +166,7 @@ static void join(struct site_engine *e, struct site_engine *other, const struct 
     other->before |= e->before;
     if (other->busy || k->answers[other->at].seen != LOCK_SILENT)
         return;
-    other->via = e->at; /* the engine does not answer under the name of `other`, but it answers under the name of e */
+    other->via = e->at; /* the engine does not answer under the name of `other`, but it answers under the name of `e` */
     seen_holder(other, h);
 }
 
@@ -206,7 +206,7 @@ static void silent(struct site_engine *e, const struct http_result *r) {
     if (e->op == OP_WATCH || e->op == OP_EXTEND)
         return;
     ans->seen = LOCK_SILENT;
-    if (r->failure != HTTP_OK || r->status != 200 || !e->second) /* if the second request succeeded, keep the error of the first request */
+    if (r->failure != HTTP_OK || r->status != 200 || !e->second) /* if the second request returned 200, keep the error of the first request */
         ans->why = engine_words(e->k->arena, r);
 }
 

@@ -26,10 +26,12 @@ struct site_engine {
     bool ours;          /* the engine's last answer showed the volume of this run */
     bool maybe;         /* the request to create the volume was sent, but its result is unknown */
     bool removed;       /* the request to remove the volume was sent. Never send it twice: the second request could remove the lock of another run */
-    bool clear;         /* remove the volume when the running request is done */
+    bool clear;         /* remove the volume after the running request has ended */
     bool before;        /* the engine had an earlier lock of this run */
-    bool again;         /* the running request is too old, so ask again after its answer */
-    struct lock_holder theirs; /* also remove the volume of this holder: an earlier lock of this run, or the lock that `unlock` removes. Unused if run is NULL */
+    bool again;         /* the running request is too old, so quorate repeats it after the engine has answered */
+    /* quorate also removes the volume of this holder. The holder is an earlier lock of this run, or the lock that `unlock` removes. Unused if theirs.run is
+     * NULL */
+    struct lock_holder theirs;
 };
 
 struct waiting_act {
@@ -52,11 +54,12 @@ struct cluster_lock {
     void *ud;
     enum lock_verdict verdict;
     int tries;           /* number of LOCK_WAIT verdicts */
-    /* stopped: cluster_lock_stop was called. took_over: settle_ms must pass before the next decision. minority: the run continues with LOCK_MINORITY, and has not
-     * reached a majority yet. kept: cluster_lock_keep was called. resumed: the run has begun to replace its earlier lock. used: see cluster_lock_untouched */
+    /* stopped: cluster_lock_stop was called. took_over: settle_ms must pass before the next decision. minority: the run continues with LOCK_MINORITY, and has
+     * not reached a majority yet. kept: cluster_lock_keep was called. resumed: the run has begun to replace its earlier lock. used: see
+     * cluster_lock_untouched */
     bool stopped, took_over, watching, minority, kept, resumed, used;
-    bool replaces;                  /* a resumed run is replacing its earlier lock. On each engine, the run removes the old volume and immediately creates a new volume */
-    bool gives_back; /* the lock is being released. quorate also removes earlier volumes of this run from engines that were unreachable until now */
+    bool replaces; /* a resumed run is replacing its earlier lock. On each engine, the run removes the old volume and immediately creates a new volume */
+    bool gives_back; /* quorate is releasing the lock. It also removes earlier volumes of this run from engines that have become reachable again */
     int64_t looked_mono, looked_wall; /* when quorate last began to check the lock on the engines: time on the monotonic clock, and on the wall clock */
     struct waiting_act *waiting;    /* changes that wait until quorate has checked the engines again */
     uint64_t timer;

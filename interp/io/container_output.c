@@ -99,7 +99,7 @@ static bool file_add(struct container_output *s, const char *data, size_t len) {
     return true;
 }
 
-/* Syncs the file, because fsync also reports errors of earlier writes (fsync(2)). */
+/* fsync can also report errors of earlier writes (fsync(2)). */
 bool output_sync(struct container_output *s) {
     if (s->fd < 0)
         return true;

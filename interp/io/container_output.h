@@ -18,9 +18,9 @@ enum { output_frame_head = 8 };
 
 struct container_output {
     struct output_stream out, err; /* out.kept stays empty if stdout goes to a file */
-    uint64_t bytes;              /* of standard output */
-    struct sha256 sha;           /* of standard output */
-    char why[300];               /* the reason of the last error */
+    uint64_t bytes;              /* length of standard output */
+    struct sha256 sha;           /* SHA-256 of standard output */
+    char why[300];               /* the reason for the last error */
     void (*tell)(void *ud, bool is_err, const char *line, size_t len); /* called for each non-empty line, unless the line goes to a file. May be NULL */
     void *ud;
     /* the next fields are private */
@@ -34,7 +34,7 @@ struct container_output {
 void output_init(struct container_output *s, size_t max_out, size_t max_err, void (*tell)(void *ud, bool is_err, const char *line, size_t len), void *ud);
 /* Writes standard output to a new file with mode 0600. On failure, returns false with the reason in `why`. */
 bool output_to_file(struct container_output *s, const char *path);
-/* Adds the next data from the connection, of any length. On failure, returns false with the reason in `why`. */
+/* Parses the next data from the connection. The data can have any length. On failure, returns false with the reason in `why`. */
 bool output_add(struct container_output *s, const char *data, size_t len);
 /* Whether the data so far ends in the middle of a frame. */
 bool output_is_cut(const struct container_output *s);

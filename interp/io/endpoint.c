@@ -35,7 +35,7 @@ static bool host_port(struct arena *a, const char *s, size_t n, struct endpoint 
         }
         e->host = colon ? arena_strndup(a, text, (size_t)(colon - text)) : text;
     }
-    if (!*e->host || *e->host == '-') { /* ssh would read a host with a leading '-' as an option */
+    if (!*e->host || *e->host == '-') { /* ssh would read a host with a leading '-' as an option (ssh(1)) */
         *why = "its host is empty or begins with '-'";
         return false;
     }
@@ -93,7 +93,7 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
         e.kind = ENDPOINT_SSH;
         const char *rest = url + 6, *slash = strchr(rest, '/');
         size_t n = slash ? (size_t)(slash - rest) : strlen(rest);
-        const char *at = memrchr(rest, '@', n); /* the name of a user can have a domain, as in ann@example.com */
+        const char *at = memrchr(rest, '@', n); /* a user name can contain a domain, as in ann@example.com */
         if (at) {
             e.user = unescape(a, rest, (size_t)(at - rest));
             n -= (size_t)(at + 1 - rest);
@@ -103,14 +103,14 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
             *why = "its user is empty or begins with '-'";
             return false;
         }
-        if (e.user && strchr(e.user, ':')) { /* other users of this machine could read the password in the arguments of ssh */
+        if (e.user && strchr(e.user, ':')) { /* other users of this machine could read the password in the arguments of ssh (proc(5)) */
             *why = "ssh cannot use a password in a URL. Use a key";
             return false;
         }
         if (!host_port(a, rest, n, &e, why))
             return false;
         e.path = slash && slash[1] ? arena_strdup(a, slash) : default_socket;
-        if (strchr(e.path, ':')) { /* in ssh -L, a colon separates the two sockets */
+        if (strchr(e.path, ':')) { /* in ssh -L, a colon separates the two sockets (ssh(1)) */
             *why = "the path of its socket must not contain ':'";
             return false;
         }
@@ -146,7 +146,7 @@ size_t endpoint_ssh_words(const struct endpoint *e, struct arena *a, const char 
     return k;
 }
 
-/* Keeps the last line of ssh's stderr, because this line explains the error. Example: "user@host: Permission denied (publickey)." */
+/* Keeps the last line of ssh's stderr, because quorate assumes that this line explains the error. Example: "user@host: Permission denied (publickey)." */
 static void ssh_says(void *ud, bool is_err, const char *line, size_t len) {
     struct endpoint *e = ud;
     while (len && isspace((unsigned char)line[len - 1]))
@@ -170,7 +170,7 @@ static void ssh_ended(void *ud, const struct process_result *r) {
 }
 
 /* Returns the path of the control socket, or NULL if ssh cannot use this path. ssh first creates the socket under a temporary name that is 17 bytes longer. If
- * the temporary name is too long for a socket, ssh exits (muxserver_listen in OpenSSH's mux.c). ssh also replaces sequences that begin with '%'
+ * the temporary name is too long for a socket, ssh exits (muxserver_listen in OpenSSH's mux.c). In the path, ssh also expands tokens that begin with '%'
  * (ssh_config(5)). */
 static const char *control_socket(struct arena *a, const char *local) {
     const size_t most = sizeof((struct sockaddr_un *)0)->sun_path - 18;

@@ -13,7 +13,8 @@ struct endpoint {
     const char *user;   /* for ssh; may be NULL */
     const char *host;   /* without brackets */
     const char *port;   /* digits; may be NULL for ssh */
-    const char *path;   /* the engine's socket, on this machine (unix) or on the remote machine (ssh). For tcp: the beginning of all request paths, such as "/engine", or "" */
+    /* the engine's socket, on this machine (unix) or on the remote machine (ssh). For tcp: the prefix of all request paths, such as "/engine", or "" */
+    const char *path;
     /* the next fields are only for ssh */
     struct process *ssh;
     const char *local;  /* the socket on this machine that ssh forwards to `path` */
@@ -28,8 +29,8 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
 void endpoint_forward(struct endpoint *e, struct loop *l, struct arena *a, const char *local, const char *ssh_config);
 /* Kills ssh, if it is running, and removes its sockets on this machine. */
 void endpoint_close(struct endpoint *e);
-/* Creates an ssh command without the destination. *ret has "ssh" and its options. The array has space for `room` more words and a NULL. Returns the number of
- * words. */
+/* Builds an ssh command line without the destination. *ret receives "ssh" and its options. The array has space for `room` more words and a NULL. Returns the
+ * number of words. */
 size_t endpoint_ssh_words(const struct endpoint *e, struct arena *a, const char *ssh_config, size_t room, const char ***ret);
 
 #endif

@@ -15,7 +15,8 @@
 static const size_t max_file = 4 << 20; /* bytes */
 static const char default_url[] = "unix:///var/run/docker.sock", default_source[] = "docker's default";
 
-/* Returns the value of a variable, or NULL. The docker client ignores empty variables. */
+/* Returns the value of an environment variable, or NULL if the variable is unset or empty. quorate assumes that the docker client also ignores empty
+ * variables. */
 static const char *env(const char *name) {
     const char *s = getenv(name);
     return s && *s ? s : NULL;
@@ -95,7 +96,7 @@ bool engine_tls_from_env(struct arena *a, struct engine_spec *ret) {
         return false;
     const char *folder = env("DOCKER_CERT_PATH") ? env("DOCKER_CERT_PATH") : config_folder(a);
     ret->insecure = !verify;
-    ret->ca = verify ? arena_printf(a, "%s/ca.pem", folder) : NULL; /* if the file is missing, the connection fails, as with the docker client */
+    ret->ca = verify ? arena_printf(a, "%s/ca.pem", folder) : NULL; /* if the file is missing, the connection fails */
     ret->cert = file_in(a, folder, "cert.pem");
     ret->key = file_in(a, folder, "key.pem");
     return true;
@@ -137,7 +138,7 @@ static bool use_context(struct arena *a, const char *folder, const char *name, c
     return use_host(a, val_get_str(engine, "Host", ""), arena_printf(a, "the docker context '%s'", name), ret, err);
 }
 
-/* Returns the selected context, or NULL. The docker client continues with a warning if it cannot read config.json. */
+/* Returns the selected context, or NULL. The docker client continues with a warning if it cannot read config.json (LoadDefaultConfigFile in docker/cli). */
 static const char *current_context(struct arena *a, const char *path, struct err *err) {
     struct err *problems = err_new(a);
     const struct source *src;

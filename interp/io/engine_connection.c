@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 /* quorate supports the API versions 1.24 to 1.51. 1.24 is the version of Docker Engine 1.12, the first engine with swarm mode. 1.51 is the version of Docker
- * Engine 28.5, the newest engine in quorate's tests. Later API versions, such as 1.52, omit parts of answers
+ * Engine 28.5, the newest engine in quorate's tests. Later API versions, such as 1.52, omit some fields of responses
  * (https://docs.docker.com/reference/api/engine/version-history/). So requests to newer engines also use 1.51, except with `newest_api` (see engines.h). */
 enum { our_oldest = 24, our_newest = 51 };
 /* The last API version in which a manager does not ask the swarm about volumes (clusterVolumesVersion in
@@ -112,7 +112,7 @@ static void add_reason(const struct connection *w, struct buf *b, const char *wh
     if (w->source)
         buf_printf(b, ", %s", w->source);
     buf_adds(b, ": ");
-    for (; *why; why++) /* print an answer with several lines as one line */
+    for (; *why; why++) /* join the lines of the reason into one line */
         buf_addc(b, (unsigned char)*why < ' ' ? ' ' : *why);
     while (b->data[b->len - 1] == ' ')
         b->data[--b->len] = 0;
@@ -234,7 +234,7 @@ static void ask(void *ud) {
     w->look = get(w, "/version", answer_ms, on_look);
 }
 
-/* Returns the path for a new socket, or NULL with errno. Never uses an existing folder, because the folder may belong to another user. */
+/* Returns the path for a new socket, or NULL with errno. Uses only a folder that this process has created, because another user may own an existing folder. */
 static const char *new_socket(struct connection *w) {
     struct connection_folder *f = w->folder;
     if (!f->made && mkdir(f->path, 0700)) {

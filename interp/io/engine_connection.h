@@ -1,8 +1,8 @@
 /* engine_connection.h: finds a working endpoint of one engine. quorate tries the endpoints in order. It uses the first endpoint that answers, until a
- * connection to this endpoint fails. There is only one search at a time, and all requests to the engine wait for its result.
+ * connection to this endpoint fails. Only one search runs at a time, and all requests to the engine wait for its result.
  *
  * To test an endpoint, quorate sends GET /version, which returns the API versions that the engine supports. If this request is refused or takes more than 2 s,
- * quorate also sends GET /_ping. quorate needs only one of the two answers, because either request can fail although the engine works:
+ * quorate also sends GET /_ping. quorate needs only one of the two responses, because either request can fail although the engine works:
  * - A proxy can refuse one of the two requests, for example https://github.com/Tecnativa/docker-socket-proxy with VERSION=0.
  * - /version waits for containerd (fillPlatformVersion in moby's daemon/info_unix.go).
  * - From Docker Engine 23.0 on, /_ping also reads the status of the swarm, which can take long if the swarm has no leader (swarmStatus in moby's
@@ -13,7 +13,7 @@
 #include "io/endpoint.h"
 #include "io/http.h"
 
-/* The private folder for forwarded sockets. The folder is created when it is first needed. */
+/* The private folder for forwarded sockets. quorate creates the folder for the first socket. */
 struct connection_folder {
     const char *path;
     bool made;      /* quorate has created the folder */
@@ -36,13 +36,13 @@ struct connection {
     size_t current;   /* index of the endpoint in use. n: no endpoint is in use */
     char version[16]; /* the newest API version that both quorate and the engine support, such as "/v1.41". "": the engine reported no version */
     char newest[16];  /* the engine's newest API version, even if quorate does not support it */
-    /* the API version for requests about volumes. It is at most 1.41 if the engine reports that it supports 1.41 (see volumes_newest in engine_connection.c) */
+    /* the API version for requests about volumes. If the engine reports support for 1.41, this version is 1.41 (see volumes_newest in engine_connection.c) */
     char volumes[16];
     bool finding;     /* a search is running */
     size_t trying;    /* index of the endpoint that the search is trying */
-    int64_t try_until;                    /* deadline for ssh to connect to the endpoint that is being tried */
+    int64_t try_until;                    /* deadline for ssh to connect to the endpoint with the index `trying` */
     struct http_request *look, *ping;     /* the running requests for /version and /_ping */
-    bool pinged;                          /* /_ping was requested */
+    bool pinged;                          /* quorate has requested /_ping */
     uint64_t next;                        /* timer of the next request */
     struct buf why;            /* "URL: reason" of each endpoint that failed in the last search, on one line */
     enum http_failure failure; /* the failure of the last endpoint that was tried */
@@ -51,10 +51,10 @@ struct connection {
 void connection_init(struct connection *w);
 void connection_close(struct connection *w); /* also ends the ssh processes immediately */
 bool connection_ready(const struct connection *w);
-void connection_find(struct connection *w); /* starts a search, unless one is running */
+void connection_find(struct connection *w); /* starts a search, unless a search is running */
 /* Call this when a connection to endpoint i has failed. The next request will start a new search. */
 void connection_lost(struct connection *w, size_t i);
-/* Appends "URL: reason" for each endpoint that failed in the last search. If a search is running, also appends the endpoint that it is trying. */
+/* Appends "URL: reason" for each endpoint that failed in the last search. If a search is running, also appends the endpoint that the search is trying. */
 void connection_story(const struct connection *w, struct buf *out);
 /* Fills in the URL, the socket and the TLS files for a path on the current endpoint. version is w->version, w->newest or w->volumes. */
 void connection_address(const struct connection *w, const char *version, const char *path, struct arena *a, struct http_spec *spec);

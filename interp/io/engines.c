@@ -20,8 +20,8 @@ struct engine_request {
     void *ud;
     struct http_request *http; /* the running HTTP request */
     size_t endpoint;           /* index of the endpoint in use */
-    uint64_t timer;            /* timer that ends the search for an endpoint, or ends an unsent request */
-    /* waiting: the request waits for the end of the search for an endpoint. failing: this search has failed. retried: the request could not be sent, so
+    uint64_t timer;            /* timer that ends the request before it is sent, for example if the search for an endpoint takes too long */
+    /* waiting: the request waits until the search for an endpoint has ended. failing: this search has failed. retried: the request could not be sent, so
      * quorate has begun a second search */
     bool newest_api, waiting, failing, retried, cancelled;
 };
@@ -263,7 +263,7 @@ enum engine_shell engines_shell(const struct engines *e, const char *node) {
     return !ep ? SHELL_NONE : ep->kind == ENDPOINT_UNIX ? SHELL_LOCAL : SHELL_SSH;
 }
 
-/* Quotes a word for the remote shell, which gets the command as one line. */
+/* Quotes a word for the remote shell, which receives the command as one line (ssh(1)). */
 static const char *quoted(struct arena *a, const char *word) {
     struct buf b = BUF_INIT;
     buf_addc(&b, '\'');
@@ -290,7 +290,7 @@ static const char *const *add_ssh(const struct engines *e, const char *node, con
         count++;
     const char **words;
     size_t k = endpoint_ssh_words(ep, a, n->way.ssh_config, count + 4, &words);
-    if (shares && ep->ssh && ep->control) { /* without a control socket, ssh makes a new connection */
+    if (shares && ep->ssh && ep->control) { /* if the control socket does not exist, ssh opens a new connection (ControlMaster in ssh_config(5)) */
         words[k++] = "-o";
         words[k++] = arena_printf(a, "ControlPath=%s", ep->control);
     }

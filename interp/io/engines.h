@@ -5,8 +5,8 @@
  * the newest API version that both quorate and the engine support. There are two exceptions. With `newest_api`, a request uses the engine's newest version.
  * Requests for volumes use an older version if possible.
  *
- * For an ssh endpoint, quorate runs `ssh -N -L` to the remote socket, with BatchMode, ExitOnForwardFailure and strict host keys. The endpoint is
- * ready when the engine answers through the forwarded socket. ssh ends together with quorate. */
+ * For an ssh endpoint, quorate runs `ssh -N -L` to the remote socket, with BatchMode, ExitOnForwardFailure and StrictHostKeyChecking. The endpoint is
+ * ready when the engine answers through the forwarded socket. The ssh process ends when quorate exits. */
 #ifndef IO_ENGINES_H
 #define IO_ENGINES_H
 
@@ -25,8 +25,8 @@ struct engine_spec {
 
 struct engines;
 
-/* runtime_dir is the path of a new private folder (0700) for forwarded sockets. If the path exists already, quorate uses another name that begins with this
- * path. The folder is created when it is first needed, and engines_free removes it. */
+/* runtime_dir is the path of a new private folder (0700) for forwarded sockets. If the path exists already, quorate appends a random suffix. quorate creates
+ * the folder for the first socket, and engines_free removes the folder. */
 struct engines *engines_new(struct loop *l, struct http *h, const char *runtime_dir);
 void engines_free(struct engines *e); /* ends the ssh processes */
 void engines_add(struct engines *e, const struct engine_spec *spec); /* copies everything in spec */
@@ -40,7 +40,7 @@ struct engine_call {
     const char *method, *path;   /* "/nodes?filters=…", without the version prefix */
     const char *body;            /* JSON text, or NULL */
     const char *body_file;       /* a tar archive to stream as the body instead of `body`, or NULL */
-    const char *to_file;         /* file for the body of the answer (see http.h), or NULL */
+    const char *to_file;         /* file for the response body (see http.h), or NULL */
     bool newest_api;             /* use the engine's newest API version, even if quorate does not support it */
     int64_t timeout_ms;          /* includes the time to find an endpoint. Default: 30 s */
     void (*done)(void *ud, const struct http_result *r);
@@ -53,14 +53,14 @@ struct engine_request;
 struct engine_request *engines_call(struct engines *e, const struct engine_call *call);
 void engines_cancel(struct engine_request *r);
 
-/* How quorate can run commands and reach files on the node: locally (unix:// endpoint), over ssh, or not at all. */
+/* How quorate can run commands and access files on the node: locally (unix:// endpoint), over ssh, or not at all. */
 enum engine_shell { SHELL_NONE, SHELL_LOCAL, SHELL_SSH };
 enum engine_shell engines_shell(const struct engines *e, const char *node);
 /* Returns the command that runs argv on the node. For SHELL_LOCAL, this is argv itself. For SHELL_SSH, this is an ssh command with argv quoted for the
  * remote shell. Returns NULL for SHELL_NONE. */
 const char *const *engines_argv(const struct engines *e, const char *node, const char *const *argv, struct arena *a);
-/* Like engines_argv, for a short command that leaves no process running. If quorate has an ssh connection to the node, the command shares this
- * connection, which is faster. */
+/* Like engines_argv, for a short command that leaves no process running. If quorate has an ssh connection to the node, the command shares this connection and
+ * so starts faster. */
 const char *const *engines_quick_argv(const struct engines *e, const char *node, const char *const *argv, struct arena *a);
 
 /* Checks the form of an engine's URL, without connecting. Returns false with the reason in *why if the URL is invalid. */

@@ -129,7 +129,7 @@ static enum http_failure failure_of(const struct http_request *r, CURLcode code)
     }
 }
 
-/* Writes an error text for users. libcurl's own texts are long and can omit the reason. Example: "Failed to connect to 10.0.0.1 port 2375 after 0 ms:
+/* Writes an error message for users. libcurl's own messages are long and can omit the reason. Example: "Failed to connect to 10.0.0.1 port 2375 after 0 ms:
  * Couldn't connect to server" (lib/connect.c in libcurl 7.88). */
 static void message_of(const struct http_request *r, CURLcode code, char *text, size_t size) {
     const struct http *h = r->http;
@@ -213,7 +213,7 @@ static void look_for_finished(struct http *h) {
 
 /* ---- libcurl on the loop ---- */
 
-/* Ends the process if libcurl has no memory left, so that quorate does not wait forever for the end of a transfer. */
+/* Ends the process if libcurl runs out of memory. Otherwise quorate could wait forever for a transfer. */
 static void managed(CURLMcode code) {
     if (code == CURLM_OUT_OF_MEMORY)
         mem_none();
@@ -334,7 +334,7 @@ void http_cancel(struct http_request *r) {
     if (r->cancelled)
         return;
     r->cancelled = true;
-    if (r->easy) { /* end the transfer now. on_soon calls done in the next turn */
+    if (r->easy) { /* end the transfer now. on_soon calls done in the next iteration of the loop */
         r->sent = may_be_sent(r);
         h->curl.curl_multi_remove_handle(h->multi, r->easy);
     }

@@ -1,5 +1,5 @@
-/* http.h: HTTP over TCP, TLS and unix sockets, with many requests at the same time. libcurl is loaded at the first request. quorate never follows
- * redirects and ignores proxies from the environment. quorate verifies TLS certificates unless a request turns this off. */
+/* http.h: HTTP over TCP, TLS and unix sockets, with many requests at the same time. quorate loads libcurl for the first request. quorate never follows
+ * redirects and ignores proxies from the environment. quorate verifies TLS certificates unless the request sets `insecure`. */
 #ifndef IO_HTTP_H
 #define IO_HTTP_H
 
@@ -14,11 +14,11 @@ struct http_request;
 enum http_failure {
     HTTP_OK,          /* the server answered (see status) */
     HTTP_RESOLVE,     /* the host name does not resolve */
-    HTTP_CONNECT,     /* connection refused, host unreachable, no such socket, or an address that may_connect refuses */
+    HTTP_CONNECT,     /* connection refused, host unreachable, no such socket, or an address that may_connect rejects */
     HTTP_TLS,         /* invalid certificate or failed handshake */
     HTTP_TIMEOUT,     /* the timeout expired */
     HTTP_CANCELLED,
-    HTTP_TOO_LARGE,   /* the answer was longer than max_body */
+    HTTP_TOO_LARGE,   /* the response body exceeded max_body */
     HTTP_BROKEN,      /* any other error */
     HTTP_UNAVAILABLE, /* libcurl cannot be loaded */
     HTTP_FILE,        /* quorate could not read or write a file. The message names the file */
@@ -35,19 +35,19 @@ struct http_result {
     const char *api_version; /* the Api-Version header, or NULL */
     const char *certificate; /* with wants_certificate: the server's certificate as PEM; or NULL */
     int64_t elapsed_ms;
-    bool sent;              /* false: no part of the request was sent, so it has changed nothing */
+    bool sent;              /* false: no part of the request was sent, so the request has changed nothing */
 };
 
 struct http_spec {
-    const char *method;          /* "GET" */
+    const char *method;          /* such as "GET" */
     const char *url;
     const char *unix_socket;     /* path, or NULL */
     const char *connect_to;      /* "HOST:PORT" to connect to instead of the host in the URL, or NULL. The certificate must still match the URL */
-    const char *const *headers;  /* "Name: value" texts, ended by NULL. NULL: no headers */
+    const char *const *headers;  /* "Name: value" strings, ended by NULL. NULL: no headers */
     const char *body;
     size_t len;
     const char *body_file;       /* a regular file to stream as the body instead of `body`, or NULL */
-    const char *to_file;         /* a new file (0600) for the body of a 2xx answer, synced at the end. NULL: keep the body in memory */
+    const char *to_file;         /* a new file (0600) for the body of a 2xx response, synced at the end. NULL: keep the body in memory */
     const char *ca, *cert, *key; /* files, or NULL */
     bool insecure;               /* do not verify the server's certificate */
     bool wants_certificate;      /* return the server's certificate. The request then needs a new connection */
@@ -56,7 +56,8 @@ struct http_spec {
     int64_t connect_ms;          /* timeout for connecting. Default: 5 s */
     size_t max_body;             /* maximum bytes of the body in memory. Default: 64 MiB */
     /* If set, quorate calls this function for each address before it connects. If the function returns false, quorate does not connect to this address.
-     * The request never reuses an existing connection, because libcurl calls this function only for new connections. NULL: every address is allowed. */
+     * The request never reuses an existing connection, because libcurl calls this function only when it opens a socket (CURLOPT_OPENSOCKETFUNCTION(3)). NULL:
+     * every address is allowed. */
     bool (*may_connect)(void *ud, const struct sockaddr *sa);
     void *connect_ud;            /* must stay valid until done is called */
     bool connect_only;           /* connect, with TLS for https://, but send no request. See http_fd */
@@ -73,7 +74,7 @@ struct http *http_new(struct loop *l);
 void http_free(struct http *h);
 /* Returns false if libcurl cannot be loaded. The first request also calls this function. */
 bool http_load_library(struct http *h);
-/* Copies everything in spec. Never returns NULL: the callback `done` gets all errors. */
+/* Copies everything in spec. Never returns NULL: the callback `done` receives all errors. */
 struct http_request *http_start(struct http *h, const struct http_spec *spec);
 void http_cancel(struct http_request *r); /* calls `done` with HTTP_CANCELLED */
 void http_drop(struct http_request *r);   /* ends the request without calling done */

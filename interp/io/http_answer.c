@@ -42,7 +42,7 @@ void http_answer_header(struct http_answer *a, const char *line, size_t len) {
 }
 
 size_t http_answer_body(struct http_answer *a, long status, const char *data, size_t len) {
-    if (a->to.fd >= 0 && status >= 200 && status < 300) /* the body of an error status does not belong in the file */
+    if (a->to.fd >= 0 && status >= 200 && status < 300) /* keep the body of an error response in memory, not in the file */
         return http_file_write(&a->to, data, len);
     buf_add(&a->body, data, len);
     return a->body.over ? 0 : len;

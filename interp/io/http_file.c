@@ -20,7 +20,7 @@ static bool failed(struct http_file *f, const char *why) {
 }
 
 /* Stores the descriptor. Returns false if opening has failed (fd is -1), or if the path is not a regular file. Callers open files with O_NONBLOCK, because
- * opening a FIFO could block the loop. */
+ * opening a FIFO could block the loop (fifo(7)). */
 static bool opened(struct http_file *f, const char *path, int fd, struct stat *st) {
     const int error = errno;
     const size_t len = strlen(path), most = sizeof f->path - 1;
@@ -54,7 +54,7 @@ size_t http_file_read(char *data, size_t size, size_t n, void *ud) {
     do
         got = read(f->fd, data, want);
     while (got < 0 && errno == EINTR);
-    if (got <= 0) { /* quorate cannot send all announced bytes. End the transfer, so that the server does not accept an incomplete file */
+    if (got <= 0) { /* quorate cannot send all announced bytes. Abort the transfer, so that the server does not accept an incomplete file */
         failed(f, got < 0 ? strerror(errno) : "the file became shorter while quorate sent it");
         return HTTP_FILE_ABORT;
     }

@@ -8,13 +8,13 @@
 
 struct http_file {
     int fd;         /* -1: no file is open */
-    uint64_t size;  /* size of the file to send, when quorate opened it. The request announces this size, so quorate sends no more bytes */
+    uint64_t size;  /* size of the file to send, when quorate opened it. This size is the Content-Length, so quorate never sends more than `size` bytes */
     uint64_t bytes; /* bytes read or written so far */
     char error[512]; /* "PATH: reason", or "" */
     char path[256]; /* the last part of the path, for messages */
 };
 
-enum { HTTP_FILE_ABORT = 0x10000000 }; /* the value of CURL_READFUNC_ABORT, which makes libcurl end the transfer */
+enum { HTTP_FILE_ABORT = 0x10000000 }; /* the value of CURL_READFUNC_ABORT, which makes libcurl abort the transfer (curl.h) */
 
 void http_file_init(struct http_file *f);
 /* Opens a file to send. Only regular files can be sent. Returns false with the reason in `error`. */

@@ -73,7 +73,7 @@ static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec)
         SET(CURLOPT_SSLCERT, spec->cert);
     if (spec->key)
         SET(CURLOPT_SSLKEY, spec->key);
-    if (spec->wants_certificate) { /* a server sends its certificate only in a complete handshake */
+    if (spec->wants_certificate) { /* a server sends its certificate only in a full handshake (RFC 5246, section 7.3) */
         SET(CURLOPT_CERTINFO, 1L);
         SET(CURLOPT_FRESH_CONNECT, 1L);
         SET(CURLOPT_FORBID_REUSE, 1L);
@@ -92,7 +92,7 @@ void http_set_options(struct http_request *r, const struct http_spec *spec) {
         typed |= !strncasecmp(spec->headers[i], "Content-Type:", 13);
     }
     if (!typed)
-        /* For a POST, libcurl would send the Content-Type of a form (CURLOPT_POST(3)). Engines refuse this type, even for an empty body (CheckForJSON in
+        /* For a POST, libcurl would send the Content-Type of a form (CURLOPT_POST(3)). Engines reject this type, even for an empty body (CheckForJSON in
          * moby's api/server/httputils/httputils.go) */
         r->headers = list_add(c, r->headers, "Content-Type:");
     r->headers = list_add(c, r->headers, "Expect:"); /* do not wait for "100 Continue" before sending a body */
@@ -104,9 +104,9 @@ void http_set_options(struct http_request *r, const struct http_spec *spec) {
     SET(CURLOPT_FOLLOWLOCATION, 0L);
     SET(CURLOPT_PROXY, "");
     SET(CURLOPT_NOSIGNAL, 1L);
-    SET(CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs */
-    /* If the server has closed a reused connection, libcurl sends the request again (Curl_retry_request in lib/transfer.c). The server may have carried
-     * out the first request already. So only GET and HEAD requests may reuse a connection. */
+    SET(CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs (CURLOPT_QUICK_EXIT(3)) */
+    /* If the server has closed a reused connection, libcurl sends the request again (Curl_retry_request in lib/transfer.c). The server may have executed the
+     * first request already. So only GET and HEAD requests may reuse a connection. */
     const bool repeatable = !strcmp(spec->method, "GET") || !strcmp(spec->method, "HEAD");
     SET(CURLOPT_FRESH_CONNECT, repeatable ? 0L : 1L);
     SET(CURLOPT_ERRORBUFFER, r->error);

@@ -8,7 +8,7 @@
 
 #include <curl/curl.h>
 
-/* ---- libcurl, loaded at the first use, because loading takes 5 ms: on Debian 12, libcurl needs about 30 other libraries ---- */
+/* ---- libcurl. quorate loads it at the first use, because loading it and about 30 other libraries takes 5 ms (seen on Debian 12) ---- */
 
 #define CURL_FUNCTIONS(X)                                                                                                              \
     X(curl_global_init) X(curl_easy_init) X(curl_easy_setopt) X(curl_easy_getinfo) X(curl_easy_cleanup) X(curl_easy_strerror)          \
@@ -52,7 +52,7 @@ struct http_request {
     void *ud;
     bool (*may_connect)(void *ud, const struct sockaddr *sa);
     void *connect_ud;
-    bool kept_off; /* may_connect has refused an address */
+    bool kept_off; /* may_connect has rejected an address */
 };
 
 /* ---- http_options.c ---- */

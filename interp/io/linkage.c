@@ -9,8 +9,8 @@
 
 const char linkage_name[] = "static";
 
-/* Even a static glibc loads the shared modules that /etc/nsswitch.conf names. A module of another glibc version can crash the program. So
- * use only "files" and "dns", which are part of glibc itself (seen with 2.36). */
+/* Even a static glibc loads the shared modules that /etc/nsswitch.conf names (nsswitch.conf(5)). A module of another glibc version can crash the program. So
+ * use only "files" and "dns", which are part of glibc itself (seen with glibc 2.36). */
 __attribute__((constructor)) static void limit_name_services(void) {
     __nss_configure_lookup("hosts", "files dns");
     __nss_configure_lookup("services", "files");
@@ -24,7 +24,7 @@ void *linkage_open(const char *const *files) {
     return &handle;
 }
 
-/* Each distribution has its own path (https://github.com/golang/go/blob/master/src/crypto/x509/root_linux.go). */
+/* The path of the CA bundle depends on the distribution (https://github.com/golang/go/blob/master/src/crypto/x509/root_linux.go). */
 struct ca_paths linkage_find_ca(void) {
     static const char *const files[] = {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
                                         "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem", NULL};

@@ -1,10 +1,11 @@
 /* linkage.h: the differences between the normal program and the portable build. The normal program loads libcurl and libarchive at their first use. The
- * portable build is one static file that contains both libraries. For this build, make compiles each file that includes this header again, with
+ * portable build is one static file that contains both libraries. For the portable build, `make` recompiles each file that includes this header, and defines
  * QUORATE_PORTABLE. */
 #ifndef IO_LINKAGE_H
 #define IO_LINKAGE_H
 
-/* Loads the first shared library in `files` that exists, and returns its handle, or NULL. The list ends with NULL. Always succeeds in the portable build. */
+/* Tries the shared libraries in `files` in order. Returns the handle of the first library that loads, or NULL. The list ends with NULL. Always succeeds in the
+ * portable build. */
 void *linkage_open(const char *const *files);
 
 /* Returns a pointer to a function of the library, or NULL. */

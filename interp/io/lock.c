@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { max_label = 128 }; /* longer labels are cut at this number of bytes */
+enum { max_label = 128 }; /* quorate truncates longer labels to this number of bytes */
 
 size_t lock_majority(size_t engines) {
     return engines / 2 + 1;
@@ -44,7 +44,7 @@ enum lock_verdict lock_judge(const struct lock_answer *answers, size_t n, const 
             continue;
         if (count_of(answers, n, &answers[i].holder) >= majority)
             return LOCK_REFUSED;
-        lower |= strcmp(answers[i].holder.run, us) <= 0; /* also true for a volume without quorate's labels (run ""), because no run would remove it */
+        lower |= strcmp(answers[i].holder.run, us) <= 0; /* also true for a volume without quorate's labels (run ""), because no run would remove that volume */
     }
     return ours < majority && lower ? LOCK_REFUSED : LOCK_WAIT;
 }

@@ -8,9 +8,9 @@
 #include <sys/wait.h>
 #include <uv.h>
 
-/* The timers are stored here and not in libuv, so that a virtual clock can control them. The timers form a heap, sorted by time and then by the order of
- * their start. The high bits of a timer's ID are a sequence number. The low bits are the timer's slot. place[slot] is the timer's index in the
- * heap, so that stopping a timer is fast. */
+/* This file does not use a libuv timer for each timer, because a virtual clock must control the timers. The timers form a heap, sorted by time and then by the
+ * order of their start. The high bits of a timer's ID are a sequence number. The low bits are the timer's slot. place[slot] is the timer's index in the heap,
+ * so that stopping a timer is fast. */
 enum { slot_bits = 24 };
 struct timer {
     int64_t due;
@@ -51,7 +51,7 @@ struct loop {
     struct sig *signals;
     struct loop_guest *guests;
     struct loop_child *children;
-    bool hears_children;   /* SIGCHLD is handled */
+    bool hears_children;   /* the handler for SIGCHLD is installed */
     bool has_worked;       /* the worker threads exist */
     bool closing;
     size_t ran;            /* number of callbacks and wake-ups (loop_wake) since the start of loop_once */
@@ -113,8 +113,8 @@ static void on_wake(uv_async_t *h) {
     look_at_children(l);
 }
 
-/* libuv before 1.45 runs its timers before it waits (uv_run in src/unix/core.c). If the alarm fires at this point, libuv must not start waiting, because it
- * could wait forever. */
+/* libuv before 1.45 runs its timers before it waits (uv_run in src/unix/core.c). If the alarm fires before the wait, libuv could wait forever. uv_stop prevents
+ * the wait. */
 static void on_alarm(uv_timer_t *h) {
     uv_stop(h->loop);
 }
@@ -125,7 +125,7 @@ static void *alloc_many(size_t n, size_t size) {
     return mem_alloc(n * size);
 }
 
-/* libuv gets its memory from mem_alloc, which ends the process with a message if memory runs out. So quorate need not handle this error of libuv. */
+/* libuv gets its memory from mem_alloc, which ends the process with a message if memory runs out. So libuv never reports this error. */
 __attribute__((constructor)) static void end_without_memory(void) {
     uv_replace_allocator(mem_alloc, mem_realloc, alloc_many, free);
 }
@@ -155,7 +155,7 @@ struct loop *loop_new(struct clock *clock) {
     struct loop *l = mem_alloc(sizeof *l);
     l->clock = clock;
     l->is_virtual = clock != clock_system();
-    signal(SIGPIPE, SIG_IGN); /* otherwise, write() would end the process if the other side has closed the connection */
+    signal(SIGPIPE, SIG_IGN); /* otherwise, SIGPIPE would end the process if the peer has closed the connection (write(2)) */
     guard_begin(&was);
     if (uv_loop_init(&l->uv) || uv_async_init(&l->uv, &l->wake, on_wake))
         no_means();
@@ -264,8 +264,8 @@ void loop_timer_stop(struct loop *l, uint64_t id) {
         heap_remove(l, i);
 }
 
-/* After a pause (Ctrl-Z, a blocked terminal, a busy machine), a timeout may have expired although the answer arrived in time. So this function reads
- * the answers before the timers run. */
+/* After a pause (Ctrl-Z, a blocked terminal, a busy machine), a timeout may have expired although the response arrived in time. So this function reads the
+ * responses before the timers run. */
 static void hear_first(struct loop *l) {
     enum { late_ms = 50, looks = 100 };
     if (l->is_virtual || !l->n || loop_now(l) - l->heap[0].due < late_ms)
@@ -277,7 +277,7 @@ static void hear_first(struct loop *l) {
     }
 }
 
-/* Runs the timers that are due now. Timers that the callbacks start must wait for the next turn. */
+/* Runs the timers that are due now. A timer that a callback starts must wait for the next iteration of the loop. */
 static void run_due(struct loop *l) {
     hear_first(l);
     const int64_t now = loop_now(l);
@@ -335,7 +335,7 @@ void loop_work(struct loop *l, loop_fn *work, loop_fn *done, void *ud) {
 static void on_signal(uv_signal_t *h, int signo) {
     const struct sig *s = h->data;
     struct loop *l = h->loop->data;
-    if (!s->fn) { /* the signal is SIGCHLD. Only look_at_children increases `ran`, for each watched process that has exited */
+    if (!s->fn) { /* the signal is SIGCHLD. look_at_children increments `ran` only for a watched process that has exited */
         look_at_children(l);
         return;
     }
@@ -456,7 +456,7 @@ void loop_fd_stop(struct loop_fd *f) {
     uv_close((uv_handle_t *)&f->handle, on_poll_closed);
 }
 
-/* ---- one turn of the loop ---- */
+/* ---- one iteration of the loop ---- */
 
 static struct clock_virtual *virtual_clock(struct loop *l) {
     return (struct clock_virtual *)l->clock;

@@ -1,7 +1,8 @@
 /* loop.h: the event loop, for timers, signals, file descriptors, child processes, and work on other threads.
  *
  * Timers use the clock of the loop. With a virtual clock, the loop does not wait for timers. If nothing else is running, the clock jumps to the next
- * timer. Callbacks run only inside loop_once, except `gone` of struct loop_guest. Callbacks may start work, and start and stop timers, watches and processes. */
+ * timer. Callbacks run only inside loop_once, except `gone` of struct loop_guest. Callbacks may start work, and start and stop timers, watches and
+ * processes. */
 #ifndef IO_LOOP_H
 #define IO_LOOP_H
 
@@ -14,7 +15,7 @@
 struct loop;
 
 struct loop *loop_new(struct clock *clock); /* the caller owns the clock */
-void loop_free(struct loop *l);             /* stops everything on the loop, but waits for work that has begun. Calls no callbacks except `gone` of struct loop_guest */
+void loop_free(struct loop *l); /* stops everything on the loop, but waits for work that has begun. Calls no callbacks except `gone` of struct loop_guest */
 struct clock *loop_clock(struct loop *l);
 int64_t loop_now(struct loop *l);           /* the clock's monotonic time in milliseconds */
 bool loop_is_virtual(const struct loop *l);
@@ -26,8 +27,8 @@ bool loop_once(struct loop *l);
 void loop_wake(struct loop *l);
 
 typedef void loop_fn(void *ud);
-/* Calls fn after ms milliseconds (0: in the next turn). Returns an ID for loop_timer_stop. An ID is never 0 and is never used again. So it is safe to
- * stop a timer that has already fired. */
+/* Calls fn after ms milliseconds (0: in the next iteration of the loop). Returns an ID for loop_timer_stop. An ID is never 0 and is never reused. So it is safe
+ * to stop a timer that has already fired. */
 uint64_t loop_timer(struct loop *l, int64_t ms, loop_fn *fn, void *ud);
 void loop_timer_stop(struct loop *l, uint64_t id);
 
@@ -36,7 +37,8 @@ void loop_work(struct loop *l, loop_fn *work, loop_fn *done, void *ud);
 
 typedef void loop_signal_fn(void *ud, int signo);
 void loop_signal(struct loop *l, int signo, loop_signal_fn *fn, void *ud); /* the handler stays active until loop_free */
-/* Handles the signals that ask a program to end: SIGINT, SIGTERM and SIGHUP. If SIGHUP is ignored already, for example because of nohup, it stays ignored. */
+/* Handles the signals that ask a program to end: SIGINT, SIGTERM and SIGHUP. If SIGHUP is ignored already, for example because of nohup, SIGHUP stays
+ * ignored. */
 void loop_signals_end(struct loop *l, loop_signal_fn *fn, void *ud);
 
 /* Watches a file descriptor until loop_fd_stop. Until then, loop_once waits for events. The argument `events` of loop_fd_watch selects the events to wait for.
@@ -53,13 +55,13 @@ struct loop_child {
     pid_t pid;
     loop_fn *fn;
     void *ud;
-    bool exited; /* this and the next fields belong to the loop */
+    bool exited; /* only the loop uses this field and the following fields */
     struct loop_child *next, *prev;
 };
 void loop_child_watch(struct loop *l, struct loop_child *c);
 void loop_child_stop(struct loop *l, struct loop_child *c); /* do not call this after fn was called */
 
-/* An object that must not live longer than the loop. loop_free calls `gone` for each object that still belongs to the loop. */
+/* An object that must not outlive the loop. loop_free calls `gone` for each object that still belongs to the loop. */
 struct loop_guest {
     loop_fn *gone;
     void *ud;

@@ -16,7 +16,7 @@
 static const size_t default_output = 1 << 20;
 static const int64_t default_grace_ms = 5000;
 static const int64_t linger_ms = 500; /* after a child has ended, quorate waits at most this long for other processes to close the child's streams */
-enum { line_max = 16384 }; /* the callback `line` gets a longer line in pieces */
+enum { line_max = 16384 }; /* the callback `line` receives a longer line in pieces */
 
 struct stream {
     struct process *process;
@@ -27,11 +27,11 @@ struct stream {
     bool is_err;
 };
 
-/* quorate calls waitpid only after the last signal to the process group, because another group could get the same ID afterwards. */
+/* quorate calls waitpid only after it has sent the last signal to the process group. quorate assumes that another group can get the same ID after waitpid. */
 struct process {
     struct loop *loop;
     struct loop_guest guest;
-    struct process_spec spec; /* the pointers argv, env, cwd, input and the paths are cleared after the start */
+    struct process_spec spec; /* process_start clears argv, env, cwd, input and the paths after it has started the child */
     pid_t pid;
     struct loop_child child;
     struct stream out, err;

@@ -1,5 +1,5 @@
-/* process.h: runs child processes. Each child gets its own process group. The child's stdin is a text, a file or /dev/null. quorate reads the output and keeps it
- * up to a limit. stdout can also go directly to a file. To end a child, quorate sends TERM to the group, and KILL after grace_ms. */
+/* process.h: runs child processes. Each child gets its own process group. The child's stdin is a string, a file or /dev/null. quorate reads the output and
+ * keeps it up to a limit. stdout can also go directly to a file. To end a child, quorate sends TERM to the group, and KILL after grace_ms. */
 #ifndef IO_PROCESS_H
 #define IO_PROCESS_H
 
@@ -13,15 +13,15 @@ struct process_result {
     int exit_status;     /* -1 if a signal ended the process, or if it could not be started */
     int signal;          /* 0 if no signal ended the process */
     bool timed_out, cancelled;
-    /* The output. Valid only during the callback. `over` means that a part of the output is missing. Either the output was longer than the limit, or quorate
-     * could not read all of it. */
+    /* The output. Valid only during the callback. The flag `over` of a buffer means that a part of the output is missing. Either the output exceeded the limit,
+     * or quorate could not read all of it. */
     struct buf out, err;
     int out_errno, err_errno; /* why quorate could not read all of this stream, or 0 */
 };
 
 struct process_spec {
-    const char *const *argv;        /* the program and its arguments, ended by NULL. quorate searches PATH for a program without a slash in its name */
-    const char *const *env;         /* NAME=VALUE texts to add to quorate's environment, ended by NULL. NULL: no additions */
+    const char *const *argv;        /* the program and its arguments, ended by NULL. If the program's name has no slash, quorate searches PATH */
+    const char *const *env;         /* NAME=VALUE strings to add to quorate's environment, ended by NULL. NULL: no additions */
     const char *cwd;                /* working directory of the child. NULL: quorate's working directory */
     const char *input;              /* text for stdin. If `input` and `in_path` are NULL, stdin is /dev/null */
     size_t input_len;
@@ -35,11 +35,11 @@ struct process_spec {
     void *ud;
 };
 
-/* Copies everything in spec. Never returns NULL: the callback `done` gets all errors. The loop calls `done`, but never during process_start. */
+/* Copies everything in spec. Never returns NULL: the callback `done` receives all errors. The loop calls `done`, but never during process_start. */
 struct process *process_start(struct loop *l, const struct process_spec *spec);
-/* Sends TERM, and KILL after grace_ms. `done` is called after the process has ended. */
+/* Sends TERM, and KILL after grace_ms. The loop calls `done` after the process has ended. */
 void process_cancel(struct process *p);
-/* Sends KILL to the process and its group, waits for its end, and frees the object without calling done. */
+/* Sends KILL to the process and its group, waits until the process has ended, and frees the object without calling done. */
 void process_drop(struct process *p);
 int process_pid(const struct process *p); /* 0 if the process could not be started */
 

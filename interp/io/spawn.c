@@ -45,8 +45,8 @@ static const sigset_t *changed_signals(void) {
     return &changed;
 }
 
-/* Runs in the child between vfork and exec. The child shares the memory of quorate. So the child must not change this memory, and must not run a signal
- * handler. */
+/* Runs in the child between vfork and exec. The child shares the memory of quorate (vfork(2)). So the child must not change this memory, and must not run a
+ * signal handler. */
 static void child(const struct process_spec *spec, char **env, const struct pipes *ends, pid_t parent, const sigset_t *changed) {
     setpgid(0, 0);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -119,7 +119,7 @@ static void close_pipes(struct pipes *ends) {
         close_end(all[i]);
 }
 
-/* Gives a descriptor a number above 2. If quorate was started with a closed standard stream, a pipe could get the number of this stream. dup2 in the
+/* Moves a descriptor to a number above 2. If quorate was started with a closed standard stream, a pipe could get the number of this stream. dup2 in the
  * child would then close the pipe. */
 static bool out_of_the_way(int *fd) {
     if (*fd > 2)
@@ -183,7 +183,7 @@ static void explain(const struct process_spec *spec, const struct report *r, cha
         snprintf(why, size, "%s", strerror(r->error));
 }
 
-/* Waits until exec has succeeded or failed. r->error is 0 if the program runs. */
+/* Waits until exec has succeeded or failed. r->error is 0 if exec has succeeded. */
 static void await_exec(int fd, struct report *r) {
     ssize_t n;
     while ((n = read(fd, r, sizeof *r)) < 0 && errno == EINTR) {

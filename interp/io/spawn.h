@@ -14,7 +14,7 @@ struct spawned {
     int err; /* pipe from stderr */
 };
 
-/* Returns true when the program runs. On failure, returns false with the reason in `why`, and leaves no process. */
+/* Returns true if the program has started. On failure, returns false with the reason in `why`, and leaves no process. */
 bool spawn_start(const struct process_spec *spec, struct spawned *ret, char *why, size_t size);
 
 #endif

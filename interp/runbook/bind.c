@@ -27,7 +27,7 @@ struct bind {
     struct bind_want *wants;
     struct val *values; /* name → value of all inputs that are BOUND */
     bool started, failed;
-    bool last; /* no other input can be computed. Defaults that read all inputs now stop waiting for the remaining inputs */
+    bool last; /* no other input can be computed. So a default that reads all of `inputs` no longer waits for UNBOUND inputs */
 };
 
 struct bind *bind_new(struct arena *a, const struct bind_spec *spec) {
@@ -162,7 +162,7 @@ static void bind_given(struct bind *b, struct err *err) {
     }
 }
 
-/* Adds a hint that says how to give the input a value. untold: true if the default of the input reads a fact that was not observed. */
+/* Adds a hint that explains how to give the input a value. untold: true if the default of the input reads a fact that was not observed. */
 static void hint_input(const struct bind *b, struct diag *d, const char *name, bool untold, struct err *err) {
     const struct site *site = b->spec.ld->site;
     if (untold && site && site->is_world)
@@ -204,7 +204,7 @@ static bool bind_default(struct bind *b, struct bound_input *in, struct err *err
     switch (r) {
     case CALL_OK:
         in->from_state = w.reads_state;
-        if (val_is_null(v)) { /* an input with a default is never required: input_load refuses both keys together */
+        if (val_is_null(v)) { /* an input with a default is never required, because input_load rejects `required` together with `default` */
             bound(b, in, val_null(), "default");
             return true;
         }
@@ -296,7 +296,7 @@ enum bind_status bind_step(struct bind *b, const struct bind_want **ret, size_t 
         if (!b->parts[i].observed)
             return BIND_WANTS; /* the caller still has to call bind_observed for probes from earlier rounds */
     for (size_t i = 0; i < rb->ninputs; i++)
-        assert(b->inputs[i].how == BOUND); /* there are no cycles: runbook_load refuses them */
+        assert(b->inputs[i].how == BOUND); /* runbook_load has rejected all cycles */
     return BIND_DONE;
 }
 

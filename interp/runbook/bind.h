@@ -1,4 +1,4 @@
-/* bind.h: computes the inputs of a runbook, and finds out which probes must run for the runbook.
+/* bind.h: computes the inputs of a runbook, and determines which probes must run for the runbook.
  *
  * Defaults of inputs can read the state, and `with` of a probe can read inputs. So computing all inputs can take several rounds. In each round,
  * bind_step returns the probes that can run now. The caller runs these probes, or reads their results from a world file, and passes the results to
@@ -24,15 +24,15 @@ struct bind_spec {
     struct model *state;      /* bind_observed adds parts to this state. If the state already has a part, this part is not probed again */
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool inner;               /* a step uses the runbook, so the inputs come from `with` of this step */
-    bool resumed;             /* `given` has the inputs of a run that has begun. An input that is null there stays null, even if it has a default */
+    bool resumed;             /* `given` has the inputs of a run that has begun. An input that is null in `given` stays null, even if it has a default */
     bool lenient;             /* an input that cannot be computed becomes an unknown value. err has the reason, but bind_step continues */
 };
 
 struct bind *bind_new(struct arena *a, const struct bind_spec *spec);
-/* Computes all inputs that can be computed now. If bind_step returns BIND_WANTS, *ret has the probes to run next. Each probe is returned only once.
+/* Computes all inputs that can be computed now. If bind_step returns BIND_WANTS, *ret has the probes to run next. bind_step returns each probe only once.
  * If *ret_n is 0, the caller must first pass the results of earlier probes to bind_observed. Errors: missing-input, unknown-input, unobserved, and the errors
- * of expressions, input_convert and def_values. unobserved means that a default or the `with` of a probe reads an unavailable fact. The fact could not be
- * observed, or is only known during the run. */
+ * of expressions, input_convert and def_values. The error `unobserved` means that a default or the `with` of a probe reads an unavailable fact. Either quorate
+ * could not observe the fact, or the fact is only known during the run. */
 enum bind_status bind_step(struct bind *b, const struct bind_want **ret, size_t *ret_n, struct err *err);
 /* Adds the result of a probe to the state. */
 void bind_observed(struct bind *b, const struct part *part, const struct val *value);

@@ -1,4 +1,4 @@
-/* fields.h: the keys of runbooks with their help texts. Also lists common mistakes, such as the key names of other tools. */
+/* fields.h: the keys of runbooks with their help texts. Also lists wrong keys that authors often write, such as the keys of other tools. */
 #ifndef RUNBOOK_FIELDS_H
 #define RUNBOOK_FIELDS_H
 

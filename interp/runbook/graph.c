@@ -97,7 +97,7 @@ static void tell_cycle(struct loading *ld, struct step *start, const size_t *lef
     buf_done(&b);
 }
 
-/* Repeatedly removes the steps that have no remaining needs. If steps remain, their needs contain a cycle. */
+/* Repeatedly removes the steps that have no remaining needs. If any steps remain, their dependencies contain a cycle. */
 static void find_cycle(struct loading *ld, const struct list *l, size_t *left) {
     struct step **free = arena_array(ld->arena, struct step *, l->n + 1);
     size_t n = 0;

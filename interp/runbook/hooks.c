@@ -45,8 +45,8 @@ static void add_permissions(struct buf *b, const struct val *granted, const stru
 
 /* ---- the permissions that the runbook requests ---- */
 
-/* Adds a note that says how to grant the permissions in the site file. If the site file grants them to a misspelled name, the note gives the
- * line and the right name. */
+/* Adds a note that explains how to grant the permissions in the site file. If the site file grants the permissions to a misspelled hook name, the note gives
+ * the line and the correct name. */
 static void tell_how_to_grant(struct loading *ld, struct diag *d, const char *file, const struct val *allow) {
     const struct site *site = ld->ld->site;
     const char *name = site->src->name;

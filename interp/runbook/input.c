@@ -21,7 +21,8 @@ struct conversion {
     struct mark at;
     struct err *err;
     bool as_is; /* do not convert text to other types, so the value must have the right type already (input_fits) */
-    bool computed; /* the value is for an action or a probe. A number can then become a string, because authors cannot quote the result of ${{ … }} */
+    /* the value is for an action or a probe. quorate then converts a number to a string if necessary, because authors cannot quote the result of ${{ … }} */
+    bool computed;
 };
 
 static bool wrong(const struct conversion *c, const struct val *v, const char *wanted) {
@@ -65,7 +66,7 @@ static bool as_number(const struct conversion *c, const struct val *v, const str
     const char *s = text_for(c, v);
     errno = 0;
     const long long whole = s && *s && strspn(s, "+-0123456789") == strlen(s) ? strtoll(s, &end, 10) : 0;
-    if (end && !*end && !errno) { /* keep it as an integer, because a double can round integers of more than 53 bits */
+    if (end && !*end && !errno) { /* keep the value as an integer, because a double can round integers of more than 53 bits */
         *ret = val_int(c->a, whole);
         return true;
     }
@@ -233,7 +234,7 @@ static const struct type *type_named(const char *name) {
     return NULL;
 }
 
-/* Refuses text with NUL bytes, because C strings end at the first NUL byte. Returns whether the text was refused. Inputs of the type any can have
+/* Rejects text with NUL bytes, because C strings end at the first NUL byte. Returns true if it has rejected the text. Inputs of the type `any` can have
  * NUL bytes. */
 static bool has_nul(const struct conversion *c, const struct val *v) {
     if (v->kind != VAL_STRING || strlen(v->string.s) == v->string.len || !strcmp(c->in->type, "any"))
@@ -241,7 +242,8 @@ static bool has_nul(const struct conversion *c, const struct val *v) {
     return !wrong(c, v, "text without NUL bytes");
 }
 
-/* Splits "a, b" or "[a, b]" from the command line. Secrets can contain spaces and brackets, so only commas separate them. */
+/* Splits "a, b" or "[a, b]" from the command line. Secrets can contain spaces and brackets, so a list of secrets is split only at commas, and its items are not
+ * trimmed. */
 static const struct val *split(const struct conversion *c, const struct val *v) {
     static const char spaces[] = " \t\n";
     const bool secret = input_is_secret(c->in);
@@ -268,7 +270,7 @@ static const struct val *split(const struct conversion *c, const struct val *v) 
     return list;
 }
 
-/* Converts a text from the command line to a list, and each item to the type in `items`. */
+/* Converts text from the command line to a list. Then converts each item to the type in `items`. */
 static bool as_list(const struct conversion *c, const struct val *v, const struct val **ret) {
     if (text_for(c, v))
         v = split(c, v);
@@ -320,7 +322,7 @@ static bool matches(const struct conversion *c, const struct val *v) {
     if (!c->in->pattern || v->kind != VAL_STRING)
         return true;
     const int fault = regcomp(&re, c->in->pattern, REG_EXTENDED);
-    if (fault) { /* the patterns of actions and probes are not checked earlier */
+    if (fault) { /* quorate has not yet checked the patterns of actions and probes */
         char why[100];
         regerror(fault, &re, why, sizeof why);
         struct diag *d = err_add(c->err, c->at, "bad-pattern", "quorate cannot use the pattern of the input '%s': %s", c->in->name, why);
@@ -371,7 +373,7 @@ static bool in_range(const struct conversion *c, const struct val *v) {
     return false;
 }
 
-/* Returns advice for the operator after redact_add has refused a secret. redact_add ignores spaces and line ends around a secret. */
+/* Returns advice for the operator after redact_add has rejected a secret. redact_add ignores spaces and line ends around a secret. */
 static const char *refused_secret_hint(const char *s, size_t len) {
     while (len && isspace((unsigned char)s[len - 1]))
         len--;
@@ -409,10 +411,10 @@ static bool convert(struct conversion c, const struct val *given, const struct v
         given = given->secret ? given : val_secret(c.a, given);
     }
     const struct val *v = given;
-    assert(t); /* unknown types were refused when the declaration was read */
+    assert(t); /* quorate has rejected unknown types while reading the declaration */
     if (has_nul(&c, given) || !t->convert(&c, given, &v) || !in_enum(&c, v) || !matches(&c, v) || !in_range(&c, v))
         return false;
-    if (c.computed) { /* secrets in a computed value are registered already. Other text gets no flag `secret`, so that Lua can read this text */
+    if (c.computed) { /* secrets in a computed value are registered already. Do not mark other text as secret, because Lua must be able to read it */
         *ret = v == given ? original : v;
         return true;
     }
@@ -457,7 +459,7 @@ bool def_values(struct arena *a, const struct def *d, const struct site *site, c
         return true;
     }
     if (site && site->is_world)
-        site = NULL; /* node names are not checked, because the state in a world file can have nodes that the file does not list as nodes of the site */
+        site = NULL; /* do not check node names, because the state in a world file can have nodes that are not in the site */
     for (size_t i = 0; i < val_len(given); i++)
         val_map_set_marked(a, out, given->map.pairs[i].key, given->map.pairs[i].mark, given->map.pairs[i].val);
     for (size_t i = 0; i < val_len(inputs); i++) {

@@ -9,7 +9,7 @@
 /* The limits that an input can have, depending on its type. Inputs of types that are not in this table cannot have limits. */
 static const struct traits {
     const char *type;
-    bool text;                                  /* `pattern` is possible */
+    bool text;                                  /* the input can have a `pattern` */
     bool (*bound)(const char *s, int64_t *ret); /* reads `min` and `max` from text with a unit. NULL: `min` and `max` are numbers */
     const char *bound_text;                     /* the accepted form of `min` and `max`. NULL: the type cannot have `min` and `max` */
 } traits[] = {

@@ -18,10 +18,10 @@ struct loading {
     uint32_t *seen, stamp;         /* seen[i] == stamp: the current search has visited the step with the index i */
     const struct step **stack;     /* for the current search, with room for all steps */
     bool too_many;                 /* quorate has reported that the runbook has too many steps */
-    bool in_undo;                  /* the steps of an `undo` are being read */
+    bool in_undo;                  /* quorate is reading undo steps */
     bool head;                     /* read only the sections that runbook_load_head needs */
-    struct map *advised;           /* the hooks and optional keys that were checked already, so that advice is given only once */
-    bool broken_parts;             /* a part under `state` or a capability in `requires` has errors, so references to unknown parts are not reported */
+    struct map *advised;           /* the hooks and optional keys that quorate has already checked. This map prevents duplicate advice */
+    bool broken_parts;             /* a part under `state` or a capability in `requires` has errors, so quorate does not report references to unknown parts */
 };
 
 /* Checks a name that expressions read after a dot. The name must consist of letters, digits and _, must not begin with a digit, and must not be a
@@ -38,7 +38,7 @@ bool input_bytes(const char *s, int64_t *ret);
 
 /* ---- input_decl.c ---- */
 bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret);
-/* Makes an input from the declaration of an action or a probe in the library. */
+/* Creates a struct input from an input that an action or a probe of the library declares. */
 struct input input_declared(const char *name, const struct val *decl);
 
 /* ---- step.c ---- */
@@ -70,7 +70,7 @@ void graph_load(struct loading *ld);
 /* Checks all references in all expressions of the runbook. */
 void refs_check(struct loading *ld);
 
-/* The place of an expression in the runbook. The place decides which steps and items the expression can read. */
+/* The place of an expression in the runbook. The place determines which steps and items the expression can read. */
 struct place {
     struct loading *ld;
     const struct step *st;  /* the step that contains the expression. NULL: the expression is outside of the steps */

@@ -14,7 +14,7 @@ const struct val *probe_schema_below(const struct val *schema, const char *key) 
 static bool is_type(const struct val *v, const char *type) {
     static const struct {
         const char *type;
-        unsigned kinds; /* bits by enum val_kind */
+        unsigned kinds; /* one bit for each enum val_kind */
     } types[] = {{"map", 1u << VAL_MAP},   {"list", 1u << VAL_LIST},     {"string", 1u << VAL_STRING},
                  {"boolean", 1u << VAL_BOOL}, {"integer", 1u << VAL_INT}, {"number", 1u << VAL_INT | 1u << VAL_DOUBLE}};
     for (size_t i = 0; i < sizeof types / sizeof *types; i++)

@@ -56,8 +56,8 @@ static const struct part *part_known(struct loading *ld, const char *name, struc
     return NULL;
 }
 
-/* Gives advice if a condition reads an optional key of a site's probe. If the key is missing, the condition can be true by mistake, because `not nil` is
- * true. Shipped probes cause no advice, because the shipped runbooks handle missing values. */
+/* Gives advice if a condition reads an optional key of a probe from the site's library. If the key is missing, the condition can be true by mistake, because
+ * `not nil` is true. Gives no advice for shipped probes, because the shipped runbooks handle missing values. */
 static void advise_required(struct loading *ld, const struct def *probe, const struct val *schema, const char *name, struct mark at) {
     static const char *const scalars[] = {"boolean", "string", "integer", "number"};
     if (!probe->own || val_get(schema, "required") || !is_one(val_get_str(schema, "type", "any"), scalars, 4))
@@ -71,7 +71,7 @@ static void advise_required(struct loading *ld, const struct def *probe, const s
 }
 
 /* Checks a path below `state`. names[0] is the part. If the probe of the part has a schema, the schema must have the other names.
- * marks has a position for each name. With one_mark, it has a single position for all names.
+ * marks has a position for each name. With one_mark, `marks` has a single position for all names.
  * condition: the path is read in a condition. */
 static void check_path(struct loading *ld, const char *const *names, size_t n, const struct mark *marks, bool one_mark, bool condition) {
     const struct part *part = part_known(ld, names[0], marks[0]);
@@ -191,7 +191,7 @@ static void see_all(const struct place *p, const struct tmpl *t) {
 
 /* ---- every expression of the runbook ---- */
 
-/* Refuses a wait_for whose condition can never change. */
+/* Rejects a wait_for whose condition can never change. */
 static void check_wait(struct loading *ld, const struct step *st) {
     for (size_t i = 0; i < st->wait->nrefs; i++) {
         const struct expr_ref *r = &st->wait->refs[i];
@@ -255,8 +255,8 @@ static void argv_see(void *ud, const struct expr *e) {
     }
 }
 
-/* Refuses secrets in the words of a command. Also refuses secrets in action inputs that become the command line of a process or a container. By default, all
- * users of a Linux machine can read the command lines of all processes, including processes in containers: man 5 proc (hidepid), man 7 pid_namespaces. */
+/* Rejects secrets in the words of a command. Also rejects secrets in action inputs that become the command line of a process or a container. By default, all
+ * users of a Linux machine can read the command lines of all processes, including processes in containers (hidepid in proc(5); pid_namespaces(7)). */
 static void check_argv(struct loading *ld, const struct step *st) {
     static const char *const words[] = {"argv", "command", "entrypoint"};
     struct secrets s = {.ld = ld,

@@ -31,8 +31,8 @@ static bool comes_after(const struct step *st, const struct step *other) {
     return false;
 }
 
-/* Whether `needs` makes st wait until `other` has ended. The `needs` can belong to st or to a group around st. The search is not recursive, because chains
- * of steps can be long. */
+/* Whether `needs` makes st wait until `other` has ended. The `needs` can belong to st or to a group that contains st. The search is not recursive, because
+ * chains of steps can be long. */
 static bool waits_for(struct loading *ld, const struct step *st, const struct step *other) {
     const struct step **stack = ld->stack;
     const uint32_t stamp = ++ld->stamp;
@@ -40,7 +40,7 @@ static bool waits_for(struct loading *ld, const struct step *st, const struct st
     ld->seen[st->index] = stamp;
     stack[n++] = st;
     while (n) {
-        /* follows the `needs` of a step and of the groups around it. Each step is put on the stack only once */
+        /* follow the `needs` of a step and of its enclosing groups. Push each step on the stack only once */
         for (const struct step *s = stack[--n]; s; s = s->parent) {
             for (size_t i = 0; i < s->nneeds; i++) {
                 if (s->needs[i] == other)
@@ -97,8 +97,8 @@ static bool in_same_list(const struct step *parent, const struct step *a, const 
     return child == is_among(b, parent->children, parent->nchildren) && rescue == is_among(b, parent->rescue, parent->nrescue);
 }
 
-/* Finds the step that must list `other` in its `needs` before st can read the result of `other`. Returns st or a group around st. Returns NULL if no change of
- * `needs` would help. */
+/* Finds the step that must list `other` in its `needs` before st can read the result of `other`. Returns st or a group that contains st. Returns NULL if no
+ * change of `needs` would help. */
 static const struct step *step_to_change(struct loading *ld, const struct step *st, const struct step *other) {
     const struct step *s = st;
     while (s && s->parent != other->parent)
@@ -129,7 +129,7 @@ static size_t outputs_of(struct loading *ld, const struct step *st, const char *
 
 static void check_output(const struct place *p, const struct expr_ref *r, const struct step *st) {
     struct loading *ld = p->ld;
-    const bool inside_item = st->for_each && p->st == st; /* `verify` and `outputs` of this step read one item, not the list */
+    const bool inside_item = st->for_each && p->st == st; /* `verify` and `outputs` of this step read the result of one item, not the list of results */
     if (r->n < 4 || strcmp(r->names[2], "outputs") || (st->for_each && !inside_item) || (st->kind == STEP_ACTION && !st->def))
         return;
     const char **names;

@@ -15,7 +15,7 @@ static bool is_path(const char *name) {
     return !strcmp(name, "-") || path_stem_len(name);
 }
 
-/* Folders with runbooks can also contain test files and world files, which quorate recognizes by their names. For these files, returns a hint that says how
+/* Folders with runbooks can also contain test files and world files, which quorate recognizes by their names. For these files, returns a hint that explains how
  * to use them. Returns NULL for other files. */
 static const char *beside(const char *name) {
     static const char *const tests[] = {".test.yaml", ".test.yml", ".test"};
@@ -158,7 +158,7 @@ static void read_checks(struct loading *ld, const struct val *v, struct check **
     *ret_n = n;
 }
 
-/* The name and the version must be one word, because they appear inside the lines of screens and journals. */
+/* The name and the version must each be one word, because they appear inside the lines of screens and journals. */
 static void check_word(struct loading *ld, const char *key) {
     const struct val *v = val_get(ld->rb->doc, key);
     const char *s = v ? val_cstr(v) : "-", *end = s;
@@ -301,7 +301,7 @@ static bool types_fit(struct loading *ld, const struct val *doc) {
         const char *key;
         enum val_kind kind;
     } shapes[] = {{"inputs", VAL_MAP}, {"state", VAL_MAP}, {"steps", VAL_LIST}, {"preconditions", VAL_LIST}, {"postconditions", VAL_LIST}};
-    /* checking continues after errors such as unknown keys. It stops if a key in `shapes` or `texts` has a value of the wrong type */
+    /* the check continues after errors such as unknown keys. The check stops if a key in `shapes` or `texts` has a value of the wrong type */
     (void)schema_check(doc, runbook_fields, runbook_aliases, "the runbook", ld->err);
     if (!val_is(doc, VAL_MAP))
         return false;
@@ -374,7 +374,7 @@ bool runbook_load(struct loader *ld, const char *name, struct mark at, const str
     return true;
 }
 
-/* ---- questions about a runbook ---- */
+/* ---- queries about a runbook ---- */
 
 const struct part *runbook_part(const struct runbook *rb, const char *name) {
     for (size_t i = 0; i < rb->nparts; i++)

@@ -1,5 +1,4 @@
-/* runbook.h: reads and checks runbooks. A runbook is the second of the five main types (val → runbook → plan → event → run). A runbook never changes
- * after it was loaded. */
+/* runbook.h: reads and checks runbooks. A runbook is the second of the five main types (val → runbook → plan → event → run). A loaded runbook never changes. */
 #ifndef RUNBOOK_RUNBOOK_H
 #define RUNBOOK_RUNBOOK_H
 
@@ -30,7 +29,7 @@ struct step_output {
 };
 
 struct step {
-    const char *id;          /* unique below the parent. If the runbook gives no ID, the ID is made from the parent and the position: "step-3", "group-2" */
+    const char *id; /* unique below the parent. If the step has no `id`, quorate generates the ID from the parent and the position: "step-3", "group-2" */
     struct mark mark;        /* the position of the step's first key */
     const struct val *doc;   /* the step as a map, without the keys that had errors */
     struct mark uses_mark;   /* the position of the value of `uses` or `command` */
@@ -54,7 +53,7 @@ struct step {
     struct expr *cond;       /* the condition in `if`, or NULL */
     struct expr *unless, *verify;
     struct tmpl *for_each;   /* the list of for_each or try_each, or NULL */
-    bool try_each;           /* `for_each` has the list of try_each */
+    bool try_each;           /* the list in `for_each` comes from the key try_each */
     struct tmpl *timeout;    /* a duration. NULL: the `timeout` of the action or probe, no limit for a command, 5 minutes for wait_for */
     int parallel;            /* how many items run at the same time; default 1 */
     int max_failures;        /* how many items may fail; default 0 */
@@ -94,7 +93,7 @@ struct part {                /* a part of the state, and its probe */
     struct mark mark;
     const struct def *probe;
     struct tmpl *with;       /* or NULL */
-    const struct val *hooks; /* `hooks` of the runbook, which has the permissions for probes of the site; or NULL */
+    const struct val *hooks; /* `hooks` of the runbook, with the permissions for probes from the site's library; or NULL */
 };
 
 struct check {               /* a precondition, a postcondition, or a capability in `requires` */
@@ -113,7 +112,7 @@ struct runbook {
     bool routine;             /* for backups and similar work: `diagnose` does not suggest the runbook as a repair */
     struct input *inputs;
     size_t ninputs;
-    /* first the entries of `state:`, then the other parts that `requires` or the actions use. The probe of these other parts is NAME.cluster */
+    /* first the entries of `state:`, then the other parts that `requires` or the actions use. The probe of each other part is NAME.cluster */
     struct part *parts;
     size_t nparts;
     struct check *requires, *pre, *post;
@@ -142,13 +141,13 @@ struct loader {
     struct map *cache;       /* the loaded runbooks, by name; or NULL. A runbook in the cache is not checked again, even if `site` has changed */
 };
 
-/* Loads a runbook and all runbooks that it uses, and checks everything that can be checked without a cluster. A name that ends in .yaml or .yml is
- * the path of a file. The name "-" is standard input. All other names, such as "swarm/rebalance", are looked up in `files`: in the
- * folder of --library, in the site's library, and in the shipped runbooks. A runbook that uses itself is an error. */
+/* Loads a runbook and all runbooks that it uses, and checks everything that can be checked without a cluster. A name that ends in .yaml or .yml is the path of
+ * a file. The name "-" is standard input. quorate looks up all other names, such as "swarm/rebalance", in `files`. `files` covers the folder of --library, the
+ * site's library, and the shipped runbooks. A runbook that uses itself is an error. */
 bool runbook_load(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
-/* Loads only those sections of a runbook that decide whether the runbook applies: inputs, state, `requires` and preconditions. This is much faster
- * than runbook_load, and is enough to exclude most runbooks. If the cache has the whole runbook, returns it. Otherwise the result lacks
- * the steps, the postconditions, and the parts of the state that only steps need. */
+/* Loads only those sections of a runbook that decide whether the runbook applies: inputs, state, `requires` and preconditions. This function is much faster
+ * than runbook_load, and these sections are enough to exclude most runbooks. If the cache has the whole runbook, returns the cached runbook. Otherwise the
+ * result lacks the steps, the postconditions, and the parts of the state that only steps need. */
 bool runbook_load_head(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* All runbook names, sorted. */
 size_t runbook_names(struct loader *ld, const char *const **ret);
@@ -156,21 +155,21 @@ size_t runbook_names(struct loader *ld, const char *const **ret);
 const struct val *command_words(const struct val *with);
 /* The node on which the command runs. "": the node is only known during the run. NULL: the command runs on the operator's machine. */
 const char *command_node(const struct val *with);
-/* The reason why the command cannot start, or NULL. Words that are only known during the run are not checked. *ret_at: the wrong value. */
+/* The reason why the command cannot start, or NULL. Does not check words that are only known during the run. *ret_at: the invalid value. */
 const char *command_unfit(struct arena *a, const struct val *with, const struct val **ret_at);
-/* The reason why quorate refuses to start a command that has a secret in one of its words. NULL: no word contains a secret. */
+/* Returns an error message if a word of the command contains a secret, otherwise NULL. quorate does not start a command that contains a secret. */
 const char *command_tells(const struct val *with);
 /* Returns the first action that quorate can only plan and rehearse, or NULL. Also searches the runbooks that this runbook uses. */
 const struct def *runbook_planned_only(const struct runbook *rb);
 /* Checks the names under `hooks:` of the site. Adds advice (err_advise) for each name that has no file. */
 void hooks_check_site(struct loader *ld, struct err *err);
 /* Checks a value against an input: type, enum, pattern, min, max, items. Also converts text, as on the command line: "3" to an
- * integer, "a,b" to a list. The position of an error is `at`, or the wrong item of a list. For secrets, the position is the declaration of the input. */
+ * integer, "a,b" to a list. The position of an error is `at`, or the invalid item of a list. For secrets, the position is the declaration of the input. */
 bool input_convert(struct arena *a, const struct input *in, const struct site *site, const struct val *given, struct mark at,
                    const struct val **ret, struct err *err);
-/* Computes the inputs of an action or a probe: checks and converts the given values according to their declaration, and adds the declared
- * defaults. Values that are only known during the run, or could not be observed, are not changed. Errors about missing values are reported at `at`. Always sets *ret.
- * After an error, *ret contains the invalid values as they were given. */
+/* Computes the inputs of an action or a probe. Checks and converts the given values according to their declaration, and adds the declared defaults. Does not
+ * change values that are only known during the run or could not be observed. Reports missing values at the position `at`. Always sets *ret. After an error,
+ * *ret contains the invalid values unchanged. */
 bool def_values(struct arena *a, const struct def *d, const struct site *site, const struct val *given, struct mark at, const struct val **ret, struct err *err);
 /* The forms of sources from which quorate can read a value: env:NAME, file:PATH, command:WORDS and prompt. Ended by NULL. */
 extern const char *const input_sources[];

@@ -166,7 +166,8 @@ static void read_node(struct reading *r, const struct val_pair *p, struct site_n
         n->labels = val_keep_texts(r->arena, val_get(v, "labels"));
 }
 
-/* Returns the URL of the journal. A relative path in the site file is relative to this file, so that the site can be used from any folder. */
+/* Returns the URL of the journal. A relative path in the site file is relative to the folder of the site file. So the site file works from any working
+ * directory. */
 static const char *store_in(struct reading *r, const char *url) {
     static const char scheme[] = "sqlite:";
     const char *path = url + sizeof scheme - 1;
@@ -216,7 +217,7 @@ static void read_hooks(struct reading *r, const struct val *hooks) {
     }
 }
 
-/* Returns "https://host[:port]" without a slash at the end, because paths are appended to it. */
+/* Returns "https://host[:port]" without a slash at the end, because quorate appends paths to this URL. */
 static const char *https_url(struct reading *r, const struct val *map) {
     const struct val *v = val_get(map, "url");
     const char *s = val_cstr(v);
@@ -299,7 +300,7 @@ static void read_enterprise(struct reading *r, const struct val *site) {
         *u = (struct site_ucp){.url = https_url(r, ucp), .username = val_get_str(ucp, "username", NULL), .ca = path_in(r, ucp, "ca"),
                                .insecure = !val_get_bool(ucp, "verify", true)};
         u->password_from = password_words(r, ucp);
-        if (*u->password_from && !u->username) /* only a warning, because version 0.1.0 accepts this site, and a swarm needs no account */
+        if (*u->password_from && !u->username) /* only a warning, because quorate 0.1.0 accepts this site, and a swarm needs no account */
             diag_hint(r->err, err_warn(r->err, val_pair(ucp, "password")->mark, "missing-key", "'ucp' has a password but no 'username', so quorate cannot log in"),
                       "add the name of an administrator, such as username: admin");
         r->site->ucp = u;

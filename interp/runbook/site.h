@@ -1,4 +1,4 @@
-/* site.h: reads the site file, such as site.yaml. The table site_fields describes this file. */
+/* site.h: reads the site file, such as site.yaml. The table site_fields describes the keys of a site file. */
 #ifndef RUNBOOK_SITE_H
 #define RUNBOOK_SITE_H
 
@@ -42,7 +42,7 @@ struct site_dtr {
 struct site {
     const char *name;       /* "local" if there is no site file */
     const struct source *src; /* the text of the site file. NULL: there is no site file */
-    bool is_world;          /* the nodes come from a world file. quorate sends no requests to them */
+    bool is_world;          /* the nodes come from a world file. quorate sends no requests to these nodes */
     const char *dir;        /* the folder of the site file. Paths in the file are relative to this folder */
     struct site_node *nodes;
     size_t nnodes;
@@ -62,12 +62,12 @@ struct site {
 
 extern const struct field site_fields[], node_fields[];
 
-/* Reads and checks a site file. check_url: checks the URL of an engine. NULL: URLs are not checked. This function is a parameter because
- * runbook/ must not include io/. */
+/* Reads and checks a site file. check_url checks the URL of an engine. If check_url is NULL, site_load does not check these URLs. check_url is a parameter
+ * because runbook/ must not include io/. */
 bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why), struct site **ret, struct err *err);
 /* Reports each word in the list that is not a permission (code unknown-right). */
 void site_rights_check(const struct val *rights, struct err *err);
-/* Returns the site that is used without a site file. This site has only the node "local", without a URL. */
+/* Returns the site that quorate uses if it has no site file. This site has only the node "local", without a URL. */
 struct site *site_none(struct arena *a);
 const struct site_node *site_node(const struct site *s, const char *name);
 /* The value of site.nodes for tasks and expressions: {name → {name, address, hosts, labels}}. This value has no URLs and no secrets. */

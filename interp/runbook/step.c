@@ -7,7 +7,7 @@
 
 static const int64_t default_every_ms = 5000, default_delay_ms = 1000, least_every_ms = 100;
 static const double most_backoff = 1000;
-enum { max_steps = 10000 }; /* of one runbook */
+enum { max_steps = 10000 }; /* maximum number of steps in one runbook */
 
 static bool name_fits(const char *s) {
     if (!isalpha((unsigned char)*s) && *s != '_')
@@ -47,8 +47,8 @@ static struct tmpl *template_of(struct loading *ld, const struct val *v) {
     return t;
 }
 
-/* Reads a Lua expression. The expressions `true` and `false` are booleans in YAML. If the expression is inside ${{ … }}, the error says that
- * ${{ }} is not needed. */
+/* Reads a Lua expression. Also accepts a boolean, because the YAML parser reads `true` and `false` as booleans. Reports an error if the expression is inside
+ * ${{ … }}. */
 static struct expr *expression_of(struct loading *ld, const struct val *v) {
     struct expr *e = NULL;
     if (!v)
@@ -92,7 +92,7 @@ static void read_retry(struct loading *ld, const struct val *v, struct step_retr
     const struct val *b = val_get(v, "backoff");
     if (b)
         ret->backoff = b->kind == VAL_INT ? (double)b->integer : b->number;
-    if (!(ret->backoff >= 1 && ret->backoff <= most_backoff)) /* also refuses NaN, because each comparison with NaN is false */
+    if (!(ret->backoff >= 1 && ret->backoff <= most_backoff)) /* also rejects NaN, because each comparison with NaN is false */
         err_add(ld->err, b->mark, "out-of-range", "'backoff' must be between 1 and %.0f", most_backoff);
 }
 
@@ -104,8 +104,8 @@ static const struct form {
 } forms[] = {{"uses", STEP_ACTION}, {"command", STEP_COMMAND}, {"steps", STEP_GROUP}, {"first_of", STEP_FIRST_OF}, {"wait_for", STEP_WAIT}};
 enum { nforms = sizeof forms / sizeof *forms };
 
-/* Finds the key that defines the kind of the step, such as `uses`. whole: no key of the step was removed because of an error. The function reports a missing
- * key only if `whole` is true. */
+/* Finds the key that defines the kind of the step, such as `uses`. `whole` is false if the caller has removed invalid keys from the step. The function reports
+ * a missing key only if `whole` is true. */
 static const struct form *form_of(struct loading *ld, const struct val *v, struct mark at, bool whole) {
     const struct form *found = NULL;
     for (int i = 0; i < nforms; i++) {
@@ -200,7 +200,7 @@ static void check_keys(struct loading *ld, const struct val *v, const struct ste
 
 /* ---- one step ---- */
 
-/* The ID of a step. If the runbook gives no ID, the ID is made from the parent and the position: "step-3", "group-2", "group-rescue-1". */
+/* The ID of a step. If the step has no `id`, generates the ID from the parent and the position: "step-3", "group-2", "group-rescue-1". */
 static const char *id_of(struct loading *ld, const struct val *v, const struct step *parent, const char *role, size_t position) {
     const struct val *id = val_get(v, "id");
     if (id) {
@@ -265,7 +265,7 @@ struct step *step_find(const struct loading *ld, const struct step *parent, cons
     return found == ld->ids ? NULL : found;
 }
 
-/* Adds a step to `all`. This array is full when the number of steps is 0 or a power of two. Its size is then doubled. */
+/* Adds a step to `all`. This array is full when the number of steps is 0 or a power of two. This function then doubles the size of the array. */
 static void step_add(struct loading *ld, struct step *st) {
     struct runbook *rb = ld->rb;
     const size_t n = rb->nall;
@@ -333,7 +333,7 @@ static void read_undo(struct loading *ld, const struct val *v, struct step *st) 
     ld->in_undo = outer;
 }
 
-/* Adds the step to `all` before the steps inside it are read, so `all` is sorted depth first. */
+/* Adds the step to `all` before it reads the nested steps. So `all` is in depth-first order. */
 static struct step *step_load(struct loading *ld, const struct val *written, struct step *parent, const char *role, size_t position) {
     const bool whole = schema_check(written, step_fields, step_aliases, "a step", ld->err);
     if (!val_is(written, VAL_MAP))

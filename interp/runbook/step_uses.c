@@ -18,7 +18,7 @@ struct declared {
     struct input *inputs;
     size_t n;
     bool converts;         /* text is converted to the declared type. Only true for runbooks, not for actions and probes */
-    bool state;            /* a probe under `state`. Its unknown inputs and literal secrets only cause warnings, because version 0.1.0 accepted them */
+    bool state;            /* a probe under `state`. Unknown inputs and literal secrets cause only warnings, because quorate 0.1.0 accepted them */
 };
 
 typedef struct diag *tell_fn(struct err *e, struct mark at, const char *code, const char *fmt, ...);

@@ -62,7 +62,7 @@ static void at_once_approved(void *ud) {
     free(k);
 }
 
-/* Whether --approve has the path of this step. --approve does not count if the step's values have changed, because the user has not seen the new
+/* Whether --approve names the path of this step. quorate ignores --approve if the step's values have changed, because the user has not seen the new
  * values. */
 static bool is_approved(const struct ui_asker *ui, const struct question *q) {
     for (size_t i = 0; i < ui->napproved && !q->changed; i++)
@@ -73,7 +73,7 @@ static bool is_approved(const struct ui_asker *ui, const struct question *q) {
 
 static void put_question(struct asking *k, bool shown);
 
-/* ---- attestations: the user types the names of the machines, because a quick "yes" could be a reflex ---- */
+/* ---- attestations: the user types the names of the machines, because a user could type "yes" without reading the question ---- */
 
 static const char separators[] = ", \t\r\n";
 
@@ -94,7 +94,7 @@ static void at_once_named(void *ud) {
     free(k);
 }
 
-/* Whether an earlier question about several machines has already covered this machine. If quorate never tried to reach a machine, the user must name it
+/* Whether an earlier question about several machines has already covered this machine. If quorate never tried to reach a machine, the user must type its name
  * twice. */
 static bool was_answered(const struct asking *k) {
     const struct ui_asker *ui = k->ui;
@@ -143,7 +143,7 @@ static bool is_yes(const struct asking *k, const char *line) {
     return k->q.attest ? times_named(line, k->q.attest) > 0 : !strcmp(line, k->q.word ? k->q.word : "yes");
 }
 
-/* Called when the terminal has a line. The loop keeps running while the user types, so an interrupt can end the question. */
+/* Called when a line of input is available on the terminal. The loop keeps running while the user types, so an interrupt can end the question. */
 static void on_line(void *ud, unsigned events) {
     (void)events;
     struct asking *k = ud;
@@ -168,7 +168,7 @@ static void on_line(void *ud, unsigned events) {
     }
     ui->first = k->next;
     if (n <= 0)
-        out_adds(stderr, "\n"); /* the user did not press Enter, so the cursor is still behind the question */
+        out_adds(stderr, "\n"); /* the user did not press Enter, so the cursor is still on the line of the prompt */
     k->done(k->ud, yes,
             yes           ? k->second ? "terminal, asked twice" : "terminal"
             : no          ? ANSWER_NO

@@ -5,8 +5,8 @@
 #include "run/exec.h"
 
 /* Returns an asker. With `yes` (--yes), the asker approves each step at once. It also approves the steps in `approved` (--approve), unless their values have
- * changed. All other questions go to the terminal. If standard input is not a terminal, the answer is no. --yes and --approve answer neither attestations nor
- * questions with `fact`. `approved` must outlive the asker. */
+ * changed. The asker asks all other questions on the terminal. If standard input is not a terminal, the answer is no. --yes and --approve answer neither
+ * attestations nor questions with `fact`. `approved` must outlive the asker. */
 struct asker *asker_new(struct arena *a, struct loop *l, bool yes, const char *const *approved, size_t n);
 /* Reads a secret from the terminal without echo. Returns NULL if standard input is not a terminal or has ended, or if the user has pressed the
  * interrupt key. The caller must overwrite the secret and free it. */

@@ -1,4 +1,4 @@
-/* block.h: shows a block of lines at the end of the terminal, and can erase and draw this block many times. out_add erases the block before it prints
+/* block.h: shows a block of lines below the other output on the terminal. The block can be erased and redrawn. out_add erases the block before it prints
  * other text. */
 #ifndef UI_BLOCK_H
 #define UI_BLOCK_H
@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-/* rows: the number of rows that the text takes on the terminal. */
+/* rows: the number of rows that the text occupies on the terminal. */
 void block_show(FILE *terminal, const struct buf *text, size_t rows);
 void block_hide(void);
 

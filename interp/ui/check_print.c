@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Returns the column in characters, from 1, as `columnKind` in the SARIF log declares. A mark counts bytes. */
+/* Converts the byte column of a mark to a character column, counted from 1. `columnKind` in the SARIF log declares this unit. */
 static uint32_t column(const struct mark *m, uint32_t byte) {
     const char *line = source_line(m->src, m->line);
     uint32_t n = 1;
@@ -15,7 +15,7 @@ static uint32_t column(const struct mark *m, uint32_t byte) {
     return n;
 }
 
-/* Returns the file of the message, or NULL if quorate cannot find it, for example because it is embedded or comes from a commit. */
+/* Returns the file of the message, or NULL if the file is not on the disk. For example, the file can be embedded or come from a commit. */
 static const char *file_of(const struct diag *d) {
     return d->mark.src && !access(d->mark.src->name, F_OK) ? d->mark.src->name : NULL;
 }
@@ -174,7 +174,7 @@ static const char *asked_for(const struct check_report *r, const struct diag *d)
     return r->checked[0].name;
 }
 
-/* In SARIF, [text](URI) in a message is a link, unless the brackets have backslashes (SARIF 2.1.0, section 3.11.6). */
+/* In SARIF, [text](URI) in a message is a link, unless backslashes escape the brackets (SARIF 2.1.0, section 3.11.6). */
 static const char *without_links(struct arena *a, const char *s) {
     struct buf b = BUF_INIT;
     for (; *s; s++)
@@ -222,7 +222,7 @@ static void sarif(const struct check_report *r, struct arena *a, struct buf *out
 
 /* ---- JUnit: one test case for each runbook on the command line ---- */
 
-/* Appends the message as quorate prints it on standard error, with the line of the file that has the mistake. */
+/* Appends the message as quorate prints it on standard error, with the line of the file that has the error. */
 static void rendered(const struct diag *d, struct buf *out) {
     struct buf b = BUF_INIT;
     diag_render(d, &b);

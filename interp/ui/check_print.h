@@ -1,4 +1,4 @@
-/* check_print.h: prints the result of `quorate check` in the formats of -o. Errors and warnings are also on standard error, with every format. */
+/* check_print.h: prints the result of `quorate check` in the formats of -o. With every format, quorate also prints errors and warnings to standard error. */
 #ifndef UI_CHECK_PRINT_H
 #define UI_CHECK_PRINT_H
 

@@ -7,7 +7,7 @@
 
 enum { label_column = 9 };
 
-/* Prints a text after its label. label "": the text belongs to the lines above. */
+/* Prints a text after its label. With an empty label, the text continues the previous entry. */
 static void entry(struct buf *out, struct style s, enum look look, const char *label, const char *text, bool is_command) {
     struct para p;
     para_begin(&p, out, s, 0, label_column);
@@ -83,7 +83,7 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
         entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
 }
 
-/* Returns a text such as "UCP 3.2.5 is healthy: …". The picture can begin with the name and the version of the product. */
+/* Returns a text such as "UCP 3.2.5 is healthy: …". l->picture can already begin with the name and the version of the product. */
 static const char *layer_text(struct arena *a, const struct layer_line *l) {
     const char *text = strncmp(l->picture, l->title, strlen(l->title)) ? arena_printf(a, "%s: %s", l->title, l->picture) : l->picture;
     const size_t name = strcspn(text, ":");

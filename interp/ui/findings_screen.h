@@ -21,7 +21,7 @@ struct findings_words {
     size_t nlayers;
     const struct finding *first;     /* see findings_first */
     const char *command; /* the command that plans the repair of `first`, or NULL */
-    bool in_doubt; /* the exit status is not 0. Without a fault, this means that a layer or a capability could not be checked */
+    bool in_doubt; /* the exit status is not 0. If quorate found no fault, it could not check a layer or a capability */
 };
 
 void findings_screen(const struct findings *f, const struct findings_words *w, struct style s, struct buf *out);

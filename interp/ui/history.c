@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* The journal has no fields for the losses of a step or the kind of an attestation. So this file parses the texts of run/question.c. */
+/* The journal has no fields for the data that a step destroys, or for the kind of an attestation. So this file parses the texts that run/question.c writes. */
 static const char disk_words[] = "nothing needs the old data of ", disk_note[] = "attested that nothing needs the old data of this machine: ";
 
 struct reader {
@@ -15,7 +15,7 @@ struct reader {
     struct arena *arena;
     struct history_entry **tail;
     const struct val *about; /* the process that wrote the current event */
-    struct val *disks;       /* keys: machines with the attestation that nothing needs their old data */
+    struct val *disks;       /* keys: machines for which the operator attested that nothing needs their old data */
     struct val *named;       /* keys: all attested machines */
     struct val *returned;    /* keys: attested machines that were available after their attestation */
     struct val *automatic;   /* a single entry for all approvals by --yes in this process, or NULL */
@@ -275,7 +275,7 @@ static void read_lock(struct reader *r, const struct event *e) {
     add_entry(r, e);
 }
 
-/* After run.started, a note records the kind of each attestation. After disk_note, the text of a note continues with "NAME: " or "NAME (ADDRESS): ". */
+/* After run.started, a note records the kind of each attestation. In the text of this note, disk_note is followed by "NAME: " or "NAME (ADDRESS): ". */
 static void find_disks(struct reader *r, struct event *const *events, size_t n) {
     const struct val *attested = val_get(events[0]->data, "attested");
     for (size_t i = 1; i < n && events[i]->type == EV_NOTE; i++) {

@@ -12,9 +12,9 @@ struct history_step {
     const char *destroys;       /* or NULL */
     const char *skipped;        /* why the step did not run, or NULL */
     struct history_entry *last; /* or NULL */
-    size_t acted_number;        /* the number of the last attempt that began. 0: none began */
+    size_t acted_number;        /* the number of the last attempt that began. 0: no attempt began */
     bool is_permanent, is_blocked, is_group, is_rescued;
-    bool has_succeeded; /* the action itself has succeeded, not a rescue or an undo */
+    bool has_succeeded; /* the action itself has succeeded, not its rescue steps or undo steps */
 };
 
 /* One recorded state of a part. */
@@ -29,7 +29,7 @@ struct history_part {
     bool is_late; /* the first state was recorded after a step had begun */
 };
 
-/* An attempt of a step, a change of the members, or an event of the whole run. */
+/* An attempt of a step, a membership change, or an event of the whole run. */
 struct history_entry {
     struct history_entry *next;
     const struct event *event; /* the first event of the entry */
@@ -37,7 +37,7 @@ struct history_entry {
     const struct event *ended; /* or NULL */
     struct val *notes, *lines; /* lists of texts */
     size_t number, depth;
-    const struct val *figure; /* for a change of the members */
+    const struct val *figure; /* the drawing of a membership change, or NULL */
 };
 
 struct history {

@@ -5,14 +5,15 @@
  *   {{?key}}…{{/key}}  the content, unless the value is missing, null, false or empty
  *   {{^key}}…{{/key}}  the content, if the value is missing, null, false or empty
  *   {{>file}}          another template
- * html_render leaves out the indents and empty lines of the templates. */
+ * html_render omits the indentation and empty lines of the templates. */
 #ifndef UI_HTML_H
 #define UI_HTML_H
 
 #include "value/files.h"
 #include "value/val.h"
 
-/* Appends a complete page. Print it with out_record: a second masking would damage the markup if a secret is a word such as "class". */
+/* Appends a complete page. Print the page with out_record. The other output functions mask secrets again, which damages the markup if a secret is a word such
+ * as "class". */
 void html_render(const struct embedded_file *files, const struct val *page, struct buf *out);
 
 /* Functions that build the values for a template. */
@@ -25,7 +26,7 @@ void html_append(struct arena *a, struct val *map, const char *key, const struct
 struct val *html_add(struct arena *a, struct val *map, const char *key, const char *label, const char *text);
 /* Adds a link to the step with this number, for html/item.html. */
 void html_add_link(struct arena *a, struct val *item, size_t number);
-/* Returns a value as text with masked secrets, cut after max bytes unless max is 0. Returns NULL for null and for empty values. */
+/* Returns a value as text with masked secrets. Truncates the text after max bytes, unless max is 0. Returns NULL for null and for empty values. */
 const char *html_value_text(struct arena *a, const struct val *v, size_t max);
 /* Returns the text with a period at its end. */
 const char *html_sentence(struct arena *a, const char *text);

@@ -24,7 +24,7 @@ static const struct {
 
 /* ---- read a drawing ---- */
 
-/* `groups` and `quorum` can be one map or a list of maps. Returns NULL after the last one. */
+/* `groups` and `quorum` can be one map or a list of maps. Returns the map with the index i, or NULL if no such map exists. */
 static const struct val *map_at(const struct val *v, size_t i) {
     return val_is(v, VAL_LIST) ? val_at(v, i) : i == 0 && val_is(v, VAL_MAP) ? v : NULL;
 }
@@ -74,7 +74,7 @@ static struct member_index index_members(struct arena *a, const struct val *draw
     return all;
 }
 
-/* If a member has no ID, such as a locked engine, its name is used as the ID. So this function also compares IDs with names. */
+/* Some members, such as a locked engine, have no ID. member_at then uses the name as the ID. So this function also compares IDs with names. */
 static bool is_listed(struct member_index index, const struct member *m) {
     return map_get(index.by_id, m->id) || map_get(index.by_id, m->name) || map_get(index.by_name, m->id);
 }
@@ -230,7 +230,7 @@ struct tally {
     size_t n;
 };
 
-/* Counts the workers by their label. Each worker is a small square. Names the unavailable workers, unless all workers have the same label. */
+/* Counts the workers by their label. Names the unavailable workers, unless all workers have the same label. The figure draws each worker as a small square. */
 static void add_tallies(struct canvas *c, const struct val *workers, struct val *figure) {
     struct arena *a = c->arena;
     struct map *tallies = map_new(a);

@@ -1,11 +1,11 @@
-/* html_pages.h: makes the values for html/page.html from a run or a plan. */
+/* html_pages.h: builds the values for html/page.html from a run or a plan. */
 #ifndef UI_HTML_PAGES_H
 #define UI_HTML_PAGES_H
 
 #include "ui/history.h"
 #include "ui/plan_screen.h"
 
-/* How much a report shows of each step. A step that has ended the run, or whose outcome is unknown, has at least DETAIL_LONG. */
+/* How much a report shows of each step. The report uses at least DETAIL_LONG for a step that has ended the run, and for a step whose outcome is unknown. */
 enum html_detail {
     DETAIL_ALL,   /* complete values, all notes, and the printed lines */
     DETAIL_LONG,  /* shortened values, and the last notes */

@@ -15,7 +15,7 @@ struct report {
     enum html_detail detail;
     int status;                         /* no_status: the journal does not have the end of the run */
     bool is_real, is_complete;
-    const struct history_entry *blamed; /* the attempt that is the reason for the outcome, or NULL */
+    const struct history_entry *blamed; /* the attempt that caused the outcome of the run, or NULL */
     const struct history_entry *open;   /* the first attempt whose outcome is still unknown, or NULL */
 };
 
@@ -25,7 +25,8 @@ static bool is_open(const struct history_entry *e) {
 
 /* ---- the result ---- */
 
-/* Returns the titles of the parts that ended in this quorum state, or NULL. was_bad: only parts that began without a quorum or with a split brain. */
+/* Returns the titles of the parts that ended in this quorum state, followed by "has" or "have". Returns NULL if no part matches. was_bad: include only parts
+ * that began without a quorum or with a split brain. */
 static const char *parts_with(const struct report *r, enum quorum_state state, bool was_bad) {
     struct val *titles = val_map_new(r->arena);
     for (struct map_iter it = map_iter(r->h->parts); map_next(&it);) {
@@ -66,7 +67,7 @@ static void add_summary(const struct report *r, const struct history_part *part)
         html_add(a, r->page, "summary", NULL, arena_printf(a, "%s%s", before, after));
 }
 
-/* Returns the message of the result. Returns a general text instead if an expanded step or the list "Still to do" already shows this message. */
+/* Returns the final message of the run. Returns a general text instead if an expanded step or the list "Still to do" already shows this message. */
 static const char *result_message(const struct report *r) {
     const char *message = val_get_str(r->h->last->data, "message", "");
     if (r->blamed && r->status == EXIT_UNKNOWN)
@@ -211,7 +212,7 @@ static void add_detail(struct arena *a, struct val *row, const char *label, cons
         html_add(a, row, "details", label, text);
 }
 
-/* As in the Markdown report, only -v shows what a command has printed. */
+/* As in the Markdown report, only -v shows the output of a command. */
 static const struct val *without_printed(struct arena *a, const struct val *outputs) {
     struct val *rest = val_map_new(a);
     for (size_t i = 0; val_is(outputs, VAL_MAP) && i < val_len(outputs); i++) {
@@ -304,7 +305,7 @@ static void add_rows(const struct report *r) {
             html_set(a, row, "no_return", has_way_back && is_final ? "No way back from here" : NULL);
             has_way_back &= !is_final;
             add_attempt(r, e, longest_ms, row);
-        } else if (e->event == r->h->last && r->status != no_status) { /* the top of the page has the message */
+        } else if (e->event == r->h->last && r->status != no_status) { /* the top of the page already shows the final message */
             html_set(a, row, "label", "end");
             html_set(a, row, "text", arena_printf(a, "exit status %d", r->status));
         } else {

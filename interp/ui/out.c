@@ -22,8 +22,8 @@ static size_t our_escape(const char *s, size_t len) {
     return 0;
 }
 
-/* Makes all control characters visible, except quorate's own colors. If `lines` is set, also keeps line ends. This is a second protection: callers already
- * escape text from other programs. */
+/* Makes all control characters visible, except quorate's own color codes. If `lines` is set, also keeps line ends. Callers already escape text from other
+ * programs, so this function is a second safeguard. */
 static void add(FILE *to, const char *text, size_t len, bool lines) {
     block_hide();
     struct buf masked = BUF_INIT, b = BUF_INIT;

@@ -1,7 +1,7 @@
-/* out.h: the only functions of quorate that write to standard output and standard error. All functions except out_record mask the secrets that
- * base/redact.h knows.
+/* out.h: the only functions of quorate that write to standard output and standard error. All functions except out_record mask the registered secrets (see
+ * base/redact.h).
  *
- * Pass each text in one call. A secret that is split over two calls is not found. */
+ * Pass each text in one call. These functions cannot mask a secret that is split over two calls. */
 #ifndef UI_OUT_H
 #define UI_OUT_H
 
@@ -15,7 +15,7 @@ void out_buf(FILE *to, const struct buf *b);
 /* Prints one line. Prints line ends only at the beginning and the end of fmt. All other line ends become visible characters, so that a file name or a
  * title cannot begin a new line. */
 void out_printf(FILE *to, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Prints v as JSON, with a line end. Masks secrets in each value before it formats the JSON, so that the result stays valid. flags: see json_print. */
+/* Prints v as JSON, with a line end. Masks secrets in each value before it formats the JSON, so that the JSON stays valid. flags: see json_print. */
 void out_json(FILE *to, const struct val *v, unsigned flags);
 /* Prints the text unchanged. The caller must already have masked the secrets in the text. */
 void out_record(FILE *to, const char *json, size_t len);

@@ -8,7 +8,7 @@ struct para {
     struct buf *out;
     struct style style;
     size_t hang;        /* indent of each line after the first, in columns */
-    size_t column;      /* columns that the current line has so far */
+    size_t column;      /* current width of the line, in columns */
     struct buf word;    /* the last word, which can still grow and is not on the line yet */
     size_t word_width;
     bool gap, at_start; /* gap: a space comes before the word. at_start: no space is needed, because only an indent comes before the word */
@@ -18,9 +18,9 @@ void para_begin(struct para *p, struct buf *out, struct style s, size_t indent, 
 /* Adds text. Line ends in the text count as spaces, and control characters become visible, so text from other programs cannot begin a new line. A
  * word that is longer than a line is not split. */
 void para_add(struct para *p, enum look look, const char *text);
-/* Works like para_add, but keeps the line breaks inside the text. Each further line has the hanging indent, so it cannot look like a new paragraph. */
+/* Works like para_add, but keeps the line breaks inside the text. Each further line has the hanging indent, so the line cannot look like a new paragraph. */
 void para_add_lines(struct para *p, enum look look, const char *text);
-/* Adds text that is never wrapped, even if it has spaces, such as a command. */
+/* Adds text, such as a command, and never wraps this text at its spaces. */
 void para_keep(struct para *p, enum look look, const char *text);
 /* Continues at this column, or after a space if the line is already longer. */
 void para_column(struct para *p, size_t column);

@@ -164,7 +164,7 @@ static void print_images(const struct plan *p, struct style s, struct buf *out) 
     }
 }
 
-/* Prints one line for each member in {member: why}. The line has the address, the reason, and how quorate tried to reach the member. */
+/* Prints one line for each member in the map {member: why}. The line has the address, the reason, and how quorate tried to reach the member. */
 static void print_members(const struct val *members, const struct site *site, struct style s, struct buf *out) {
     struct arena *a = arena_new();
     for (size_t i = 0; i < val_len(members); i++) {
@@ -193,7 +193,7 @@ static void print_untried(const struct val *members, const struct site *site, st
     buf_done(&names);
 }
 
-/* If `disks` is set, returns the members that may have old data. Otherwise returns the members that could come back. See struct plan. */
+/* If `disks` is set, returns the members that may have old data. Otherwise returns the members that could start again with their old state. See struct plan. */
 static const struct val *some_of(struct arena *a, const struct plan *p, const struct val *members, bool disks) {
     struct val *some = val_map_new(a);
     for (size_t i = 0; i < val_len(members); i++)

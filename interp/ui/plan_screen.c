@@ -83,7 +83,7 @@ static void print_after(const struct plan_words *w, const struct plan_step *step
 
 /* ---- steps ---- */
 
-/* Returns the first word of the text, in capitals if `loud` is set, or else in lower case. Words such as UCP are not changed. */
+/* Returns the first word of the text, in upper case if `loud` is set, or else in lower case. Does not change words such as UCP. */
 static const char *verb_of(struct arena *a, const char *text, bool loud, const char **ret_rest) {
     const size_t n = strcspn(text, " ");
     char *verb = arena_strndup(a, text, n);
@@ -214,8 +214,8 @@ static void print_explored(struct arena *a, const struct plan *p, const char *ha
                                               p->modelled < p->acts ? " It cannot predict the changes of some steps." : ""));
 }
 
-/* Prints the postconditions that are predicted to fail. unsure: some steps are only decided during the run, so the prediction is not reliable and
- * nothing is printed. */
+/* Prints the postconditions that are predicted to fail. `unsure` means that quorate decides only during the run whether some steps run. The prediction is then
+ * not reliable, so the function prints nothing. */
 static void print_end(struct arena *a, const struct plan *p, bool unsure, struct style s, struct buf *out) {
     for (size_t i = 0; i < p->npost && !unsure; i++)
         if (!p->post[i].held && !p->post[i].untold) {
@@ -226,7 +226,7 @@ static void print_end(struct arena *a, const struct plan *p, bool unsure, struct
         }
 }
 
-/* Returns the numbers of the steps that are planned later, such as "9-12 and 14", or NULL. */
+/* Returns the numbers of the steps that quorate plans only during the run, such as "9-12 and 14", or NULL. */
 static const char *late_steps(struct arena *a, const struct plan_step *steps, size_t n) {
     struct val *ranges = val_map_new(a);
     for (size_t i = 0; i < n; i++) {
@@ -298,8 +298,8 @@ static size_t command_break(const char *s) {
     return i;
 }
 
-/* Appends a command and a line end. Breaks lines only before options and with a backslash, so that users can copy the command at every width. column:
- * the column where the command begins. */
+/* Appends a command and a line end. Breaks lines only before options, and ends each broken line with a backslash. So users can copy the command at any terminal
+ * width. column: the column where the command begins. */
 static void command_add(const char *text, size_t column, struct style s, struct buf *out) {
     const size_t width = style_width(s);
     struct arena *a = arena_new();

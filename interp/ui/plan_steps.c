@@ -131,8 +131,8 @@ static bool same(struct core a, struct core b) {
     return a.len == b.len && !memcmp(a.at, b.at, a.len);
 }
 
-/* Whether the two sentences differ only in one word, which can occur several times. *ret_a and *ret_b are this word in sentence a and in sentence
- * b. */
+/* Whether the two sentences differ only in one word, which can occur several times. *ret_a is the word in sentence `a`, and *ret_b is the word in sentence
+ * `b`. */
 static bool differ_in_one(const char *a, const char *b, struct core *ret_a, struct core *ret_b) {
     struct core x, y, one = {0}, other = {0};
     for (int pass = 0; pass < 2; pass++) {
@@ -164,7 +164,7 @@ struct group {
     size_t n;
 };
 
-/* Whether two paths differ only in the brackets, so that they are items of the same list. */
+/* Whether two paths differ only inside their square brackets. If they do, both paths belong to items of the same list. */
 static bool same_list(const char *a, const char *b) {
     while (*a && *a == *b) {
         if (*a == '[')
@@ -231,8 +231,8 @@ static const char *input_in(struct arena *a, const char *text) {
     return name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")] ? NULL : name;
 }
 
-/* Returns the input of the main runbook that sets the timeout of this wait, as "grace=2m", or NULL. If the wait is in an inner runbook, follows the
- * value through `with` of the steps that use this runbook. */
+/* Returns the input of the main runbook that sets the timeout of this wait, as "grace=2m", or NULL. If the wait is in a sub-runbook, traces the input through
+ * the `with` of each step that uses the sub-runbook. */
 static const char *wait_option(struct arena *a, const struct plan *p, const struct plan_line *l) {
     const char *name = l->timeout_ms ? input_in(a, val_get_str(l->step->doc, "timeout", "")) : NULL;
     const struct runbook *in = l->step->in;
@@ -245,7 +245,7 @@ static const char *wait_option(struct arena *a, const struct plan *p, const stru
     return value ? arena_printf(a, "%s=%s", name, value) : NULL;
 }
 
-/* Whether the short plan leaves out this wait. For this, the wait must declare an `effect`, and the run must continue after a timeout. The timeout must be at
+/* Whether the short plan omits this wait. An omitted wait must declare an `effect` and have `on_failure: continue`. The timeout must be at
  * most 2 minutes, and must not come from an expression. */
 static bool is_detail(const struct plan_line *l) {
     static const int64_t brief_ms = 2 * 60 * 1000;
@@ -259,7 +259,7 @@ static bool is_shown(const struct plan *p, const struct plan_line *l) {
     return !nothing && l->step->kind != STEP_PROBE && !is_detail(l) && !has_lines_inside(p, l);
 }
 
-/* Whether the line belongs to a later item of a try_each. An earlier item already has a plan line for the same step. */
+/* Whether the line belongs to a later item of a try_each, and an earlier item already has a plan line for the same step. */
 static bool is_next_item(const struct plan *p, const struct plan_line *l) {
     const struct plan_line *o = p->lines;
     while (l->will == WILL_ELSE && o < l && (o->step != l->step || o->will == WILL_EACH || o->will == WILL_ELSE))
@@ -290,7 +290,7 @@ static struct plan_step step_of(struct arena *a, const struct plan *p, const str
     struct inside in = {.destroys = BUF_INIT};
     const bool act = l->step->kind == STEP_ACTION || l->step->kind == STEP_COMMAND || l->step->kind == STEP_WAIT;
     if (act)
-        see(&in, l->step); /* leave out the rescue steps, which have separate plan lines */
+        see(&in, l->step); /* omit the rescue steps, which have separate plan lines */
     else
         each_inside(l->step, see, &in);
     const bool unsure = !l->late && (l->will == WILL_MAYBE || l->will == WILL_NOT), spare = l->will == WILL_ELSE;

@@ -1,4 +1,4 @@
-/* plan_steps.h: makes the numbered steps of the short plan. The short plan leaves out steps that change nothing, short optional waits, and alternatives that
+/* plan_steps.h: builds the numbered steps of the short plan. The short plan omits steps that change nothing, short optional waits, and alternatives that
  * destroy nothing. Similar items of a list become one step. */
 #ifndef UI_PLAN_STEPS_H
 #define UI_PLAN_STEPS_H
@@ -11,10 +11,10 @@ struct plan_step {
     const char *destroys;         /* the data that the step destroys or can destroy, or NULL */
     const char *no_return;        /* the first part of the state that cannot be restored after this step, "" if the action names no part, or NULL */
     const char *option;           /* the input that sets the timeout of a wait, such as "grace=2m", or NULL */
-    bool unsure;                  /* only the run can decide whether this step runs */
-    bool late;                    /* the step belongs to a runbook that is planned again when the run reaches it */
+    bool unsure;                  /* quorate decides only during the run whether this step runs */
+    bool late;                    /* the step belongs to a runbook that quorate plans again when the run reaches this runbook */
     bool spare;                   /* the step runs only if another step fails, so it has no number */
-    bool attests;                 /* the step can need an attestation. This is only known during the run */
+    bool attests;                 /* the step may need an attestation. quorate decides this only during the run */
     size_t number;                /* from 1, or 0 if `spare` is set */
 };
 

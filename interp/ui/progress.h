@@ -1,4 +1,5 @@
-/* progress.h: shows one line such as "Planning ..." on the terminal during a long operation, and erases it afterwards if the terminal supports this. */
+/* progress.h: shows one line such as "Planning ..." on the terminal during a long operation, and erases the line afterwards if the terminal supports
+ * erasing. */
 #ifndef UI_PROGRESS_H
 #define UI_PROGRESS_H
 
@@ -11,8 +12,8 @@ struct progress {
     bool shown;
 };
 
-/* Shows the text when the loop runs next, because quorate may have to ask for a password first. If the loop's time is virtual, shows the text at once.
- * Shows nothing if standard error is not a terminal. text must stay valid until progress_end. */
+/* Shows the text in the next iteration of the loop, because quorate may have to ask for a password first. If the loop has a virtual clock, shows the text at
+ * once. Shows nothing if standard error is not a terminal. text must stay valid until progress_end. */
 void progress_begin(struct progress *p, struct loop *l, const char *text);
 void progress_end(struct progress *p);
 

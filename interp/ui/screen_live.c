@@ -12,8 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The results of ended steps stay on the screen. A block below the results shows the running steps. The block is drawn again every second and after
- * each event. */
+/* The outcomes of steps stay on the screen. A block below the outcomes shows the running steps. quorate redraws the block every second and after each event. */
 
 enum { word_column = 11, clock_ms = 1000, most_running = 4 };
 
@@ -37,7 +36,7 @@ bool screen_is_live(FILE *out) {
 
 /* ---- the block with the running steps ---- */
 
-/* Returns the number of rows that the text takes on the terminal. A line that is longer than the terminal takes several rows. */
+/* Returns the number of rows that the text occupies on the terminal. A line that is wider than the terminal occupies several rows. */
 static size_t rows_of(const char *text, size_t width) {
     size_t rows = 0;
     for (const char *s = text; *s; rows++) {
@@ -154,7 +153,7 @@ static void draw(struct live_screen *v) {
 static void tick(void *ud) {
     struct live_screen *v = ud;
     v->timer = 0;
-    v->spec.style.width = style_for(v->spec.out, NULL).width; /* the user could have changed the size of the window */
+    v->spec.style.width = style_for(v->spec.out, NULL).width; /* the user may have resized the window */
     draw(v);
 }
 

@@ -191,7 +191,7 @@ struct plain {
     bool verbose;
     struct loop *loop;
     const struct run *run;
-    uint64_t timer; /* for still_waiting; 0: no step waits */
+    uint64_t timer; /* for still_waiting; 0: no step is waiting */
 };
 
 static const int64_t waiting_ms = 30 * 1000;
@@ -200,7 +200,7 @@ static bool waits(const struct item *it) {
     return it->status == ITEM_ACTING && it->fan && it->fan->step->kind == STEP_WAIT;
 }
 
-/* Prints a line every 30 s while a step waits, so that readers of a log see that the run is alive. */
+/* Prints a line every 30 s while a step waits, so that readers of a log see that the process is still running. */
 static void still_waiting(void *ud) {
     struct plain *p = ud;
     struct clock *clock = loop_clock(p->loop);
@@ -213,7 +213,7 @@ static void still_waiting(void *ud) {
         if (!p->timer)
             p->timer = loop_timer(p->loop, waiting_ms, still_waiting, p);
         const int64_t now = clock->wall_ms(clock);
-        if (now - it->started_at < 1000) /* an earlier wait has started the timer */
+        if (now - it->started_at < 1000) /* this wait has only just begun. The timer was started for an earlier wait */
             continue;
         struct buf b = BUF_INIT, since = BUF_INIT;
         duration_print(&since, (now - it->started_at) / 1000 * 1000);

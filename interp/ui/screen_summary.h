@@ -1,4 +1,4 @@
-/* screen_summary.h: the summary at the end of a run. It shows the cluster before and after the run, the lost data, and the copies that remain. */
+/* screen_summary.h: the summary at the end of a run. The summary shows the cluster before and after the run, the lost data, and the copies that remain. */
 #ifndef UI_SCREEN_SUMMARY_H
 #define UI_SCREEN_SUMMARY_H
 
@@ -8,7 +8,7 @@ struct summary {
     struct arena *arena;
     const struct live_spec *spec;
     struct map *before, *now; /* part of the state → one line of text about the part */
-    struct map *tolerance;    /* part of the state → a text that says how many members can fail; "" if this is not known */
+    struct map *tolerance;    /* part of the state → a sentence about how many members can fail. "" if the quorum is lost, split or not known */
     size_t blocked;           /* number of steps that did not begin because of a failure */
 };
 

@@ -1,4 +1,4 @@
-/* screens.h: shows the events of a run. A screen gets an event when the journal has stored this event. */
+/* screens.h: shows the events of a run. A screen receives an event after the journal has stored the event. */
 #ifndef UI_SCREENS_H
 #define UI_SCREENS_H
 
@@ -21,15 +21,15 @@ struct live_spec {
     void *ud;
     bool yes;                 /* --yes: do not show questions that ask for an approval */
 };
-/* Returns a screen for a terminal. The screen prints the results of steps, and shows the running steps with a clock below these lines. At the end, the
- * screen prints the state of the cluster before and after the run. */
+/* Returns a screen for a terminal. The screen prints the outcomes of steps. Below the outcomes, the screen shows the running steps with their elapsed time. At
+ * the end, the screen prints the state of the cluster before and after the run. */
 struct screen *screen_live(struct arena *a, const struct live_spec *spec);
 /* Returns a screen that passes all events to `lines`. If a real run has destroyed data permanently, this screen also prints the summary of screen_live to
- * standard error. The operator needs this summary, because it names the disks that must never be used again. */
+ * standard error. The operator needs this summary, because the summary names the disks that must never be used again. */
 struct screen *screen_with_summary(struct arena *a, struct screen *lines, const struct live_spec *spec);
-/* Whether out is a terminal on which lines can be erased and drawn again. */
+/* Whether out is a terminal on which lines can be erased and redrawn. */
 bool screen_is_live(FILE *out);
-/* Prints JSON Lines: first the version record, then each event as it is in the journal. */
+/* Prints JSON Lines: first the version record, then each event in the format of the journal. */
 struct screen *screen_json(struct arena *a, FILE *out);
 
 /* The text that is shown for an event. Parts of this text can come from other programs, and `text` can have several lines. */
@@ -40,14 +40,14 @@ struct event_words {
     const char *more; /* printed after `text` in brackets; or NULL */
 };
 struct event_words event_words(struct arena *a, const struct event *e, const struct run *r, bool verbose);
-/* Whether the step is a wait that timed out. Its message then contains the expression of the wait. This expression is useful only for the author of the
- * runbook. */
+/* Whether the step is a wait that timed out. The message of the step then contains the expression of the wait. This expression is useful only for the author of
+ * the runbook. */
 bool wait_ran_out(const struct item *it, const char *message);
 /* Appends the line that screen_plain prints for an event. Appends nothing if the event is not shown. */
 void event_line(const struct event *e, const struct run *r, struct style style, bool verbose, struct buf *out);
 /* Appends the commands to continue or roll back a failed or interrupted run, one on each line. Appends nothing if no command applies. */
 void next_print(const struct run *r, struct buf *out);
-/* Returns one text for each item that the actions have kept, such as a copy of a folder. */
+/* Returns one text for each action that has left data for the operator, such as a copy of a folder. */
 const struct val *kept_texts(struct arena *a, const struct run *r);
 /* Prints the version record, with which all JSON Lines output begins. */
 void json_version(FILE *out);

@@ -21,7 +21,7 @@ struct style {
 struct style style_for(FILE *out, const char *mode);
 /* Returns the maximum number of columns in a line: 80 if the width is unknown, and never less than 20. */
 size_t style_width(struct style s);
-/* Returns how many columns a text in UTF-8 takes. Each character counts as one column. */
+/* Returns how many columns a UTF-8 text occupies. Each character counts as one column. */
 size_t style_columns(const char *s, size_t len);
 /* Appends text in the style `look` and makes its control characters visible. Adds spaces until the text has at least `width` columns. Returns the number of
  * columns without these spaces. */

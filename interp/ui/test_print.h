@@ -19,7 +19,7 @@ struct test_report {
     struct coverage *const *coverages;
     size_t ncoverages;
     int min_coverage;          /* in percent; 0: no minimum */
-    bool verbose;              /* list all branches that were not visited, not only the first ones */
+    bool verbose;              /* list all branches that were not visited, not only the first 20 */
 };
 
 struct test_format {

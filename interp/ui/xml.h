@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 
-/* Appends s as the text of an element or an attribute. Makes control characters visible, because XML cannot contain most of them (XML 1.0, section
+/* Appends s as the text of an element or an attribute. Makes control characters visible, because XML cannot contain most control characters (XML 1.0, section
  * 2.2). */
 void xml_add(struct buf *out, const char *s);
 
