@@ -1,4 +1,4 @@
--- Tests the functions that run containers, load images and recognize good backups. The engine is a mock whose answers each test chooses.
+-- Tests the functions that run containers, load images and recognize valid backups. The engine is a mock, and each test chooses its answers.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -154,7 +154,7 @@ test("a container that has never started is removed, and nothing has happened", 
   same(false, r.unknown) same(nil, r.exit) same(true, removed(ctx))
 end)
 
--- Returns a ctx with a mock file system. `files`: contents by path; `last`: the number of changes before an interruption; archive: result of ctx.archive.
+-- Returns a ctx with a mock file system. files (contents by path), last (number of changes before an interruption), archive (result of ctx.archive).
 local function disk(files, last, archive)
   local function change() last = last - 1 if last < 0 then error("interrupted", 0) end end
   return { run = { id = "r1" }, now = function() return 7 end, sha256 = function(path) return files[path] end, archive = function() return archive end,

@@ -1,4 +1,4 @@
--- Tests the pure parts of stdlib/dtr: effects, outcomes, rules and events, including their effect on a split brain.
+-- Tests the pure parts of stdlib/dtr: effects, outcomes, rules and events, including the cases that cause a split brain.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -11,8 +11,8 @@ local list = E.list
 local letters = { "aaa10e1c15b6", "bbb20e1c15b6", "ccc30e1c15b6", "ddd40e1c15b6", "eee50e1c15b6", "fff60e1c15b6", "abc70e1c15b6" }
 local a, b, c, d, e = table.unpack(letters)
 
--- cluster("aaabb", { cut = true, down = {…}, sick = {…} }): returns a state with a replica on node1, node2, … for each letter. cut: replicas with
--- different letters cannot reach each other; down: the replicas that do not answer; sick: the unhealthy replicas.
+-- cluster("aaabb", { cut = true, down = {…}, sick = {…} }): returns a state with one replica for each letter, on node1, node2, … With `cut`, replicas with
+-- different letters cannot reach each other. `down` lists the replicas that do not answer, and `sick` lists the unhealthy replicas.
 local function cluster(sides, o)
   o = o or {}
   local s = { version = "2.7.6", cut = o.cut or false, replicas = {}, gone = {}, nodes = {} }
@@ -38,7 +38,7 @@ local function fits(state)
   return state
 end
 
--- Applies an action's effect, or one of its other outcomes, to a copy of the state. Returns the copy and the result of that function.
+-- Applies an action's effect, or one of its other outcomes, to a copy of the state. Returns the copy and the result of the applied function.
 local function act(state, name, with, outcome)
   local after = E.copy(state)
   local fn = outcome and dtr[name].outcomes[outcome] or dtr[name].effect
@@ -120,7 +120,7 @@ test("an unhealthy replica stays unhealthy when other replicas change", function
   same(false, s.dtr.quorum.held)
 end)
 
--- ---- a cut between three and two replicas: joining before or after the two are removed -----------------------------
+-- ---- a network cut (3 and 2 replicas): joining before or after the minority is removed -----------------------------
 
 test("a replica that joins the minority of a network cut causes a split brain", function()
   local whole = cluster("aaabb")

@@ -1,5 +1,5 @@
--- Tests how the actions of DTR call its tool, and when they succeed. The tool is a mock that records its calls. Each test gives the states that
--- DTR has, one after the other.
+-- Tests how the actions of DTR call DTR's tool, and when the actions succeed. The tool is a mock that records its calls. Each test gives
+-- the sequence of DTR's states.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -28,7 +28,7 @@ local function state(...)
   return d
 end
 
--- Runs an action. o: looks (the states that it observes; the last one is repeated), tool (result of docker.run), archive (result of ctx.archive), site
+-- Runs an action. o: looks (the states that the action observes; the last state repeats), tool (result of docker.run), archive (result of ctx.archive), site
 -- (replaces ctx.site), old ("running" or "exited": a container of the tool exists already).
 -- → { outputs | failed, unknown, calls (of the tool), words (arguments of the first call), kept (backups), deleted (paths), seconds }
 local function run(name, with, o)

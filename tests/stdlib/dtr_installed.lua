@@ -1,4 +1,4 @@
--- Tests how the probe dtr.cluster decides whether DTR is installed, and how it recognizes MSR and other products.
+-- Tests how the probe dtr.cluster decides whether DTR is installed, and how the probe recognizes MSR and other products.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -1,5 +1,5 @@
--- Tests the timer that starts a stopped engine again if quorate is killed. The timer's scripts run in the shells of this machine. The start commands
--- only write to a file.
+-- Tests the timer that starts a stopped engine again if quorate is killed. The timer's scripts run in the shells of this machine. The commands that would start
+-- the engine only write to a file.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -1,5 +1,5 @@
--- Mocks of a swarm's Docker engines, with a virtual clock. This file also returns the library's functions for swarms, so that tests can call them with these
--- mocks.
+-- Mocks of a swarm's Docker engines, with a virtual clock. This file also returns the library's functions for swarms, so that tests can run these functions
+-- on the mocks.
 
 local H = require "harness"
 local swarm = H.family("swarm")
@@ -11,8 +11,8 @@ local function ok(body) return { ok = true, status = 200, body = body } end
 local function no(status, message) return { ok = false, status = status, message = message, sent = true } end
 local dead = { ok = false, failure = "connect", message = "connection refused", sent = false }
 
--- answers[node][path] is the answer to GET. answers[node]["METHOD path"] is the answer to another method. An answer can be a function that gets the time in s
--- and returns the answer. The engines of all other nodes refuse connections.
+-- answers[node][path] is the answer to GET. answers[node]["METHOD path"] is the answer to another method. An answer can be a function that receives the time
+-- in s and returns the answer. The engines of all other nodes refuse connections.
 local function world(answers, names)
   local now, ctx, calls = 1000000000000, { nodes = {}, run = {} }, list{}
   for _, n in ipairs(names) do ctx.nodes[n] = { name = n, address = "10.0.0." .. n:match("%d+") } end

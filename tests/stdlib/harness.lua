@@ -97,7 +97,7 @@ for _, kind in ipairs{ "action", "probe", "func", "capability", "finding", "rule
   E[kind] = function(decl) decl.kind = kind return decl end
 end
 
--- Returns lib.lua of another family. A test can replace it in H.libs.
+-- Returns lib.lua of another family. A test can put a replacement in H.libs.
 H.libs = {}
 function E.library(name) return H.libs[name] or H.family(name).lib end
 
@@ -108,7 +108,7 @@ local function run(path, env)
   return chunk and chunk()
 end
 
--- Returns the file of each definition in the modules of a family.
+-- Returns a map from the name of each definition to the module file that contains the definition. dir: the folder of a family.
 local function list_modules(dir)
   local files, ls = {}, assert(io.popen("ls '" .. dir:gsub("'", "'\\''") .. "'"))
   for name in ls:lines() do
@@ -139,7 +139,7 @@ local function definition(dir, env, modules, member)
   error(dir .. " has no definition '" .. member .. "'")
 end
 
--- Returns a family of the library. Each member is loaded when it is first used.
+-- Returns a family of the library. Each definition is loaded when it is first used.
 function H.family(name)
   local env, modules = setmetatable({}, { __index = E }), {}
   local dir = H.root .. "/stdlib/" .. name .. "/"
@@ -161,7 +161,7 @@ setmetatable(E, { __index = function(_, name)
   return E[name]
 end })
 
--- Compares a value with a probe's schema. Returns nil if the value fits, or a description of the first mismatch.
+-- Compares a value with a probe's schema. Returns nil if the value matches, or a description of the first mismatch.
 function H.misfit(schema, v, path)
   path = path or "the value"
   if not schema or E.type(v) == "unobserved" then return nil end

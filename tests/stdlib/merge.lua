@@ -6,7 +6,7 @@ local engines = require "engines"
 local swarm, merge, ok, nodes, manager, three, m3 = engines.swarm, H.family("merge"), engines.ok, engines.nodes, engines.manager, engines.three, engines.m3
 local E, test, same = H.env, H.test, H.same
 
--- node1 leads a forced cluster. node2 and node3 continue the old swarm, whose leader is node2.
+-- node1 is the leader of a forced new cluster. node2 and node3 are still in the old swarm, whose leader is node2.
 local function split()
   return { node1 = manager(1, { 1 }, nodes({ 1 }, 1)), node2 = manager(2, m3, nodes(m3, 2, { 1 })), node3 = manager(3, m3, nodes(m3, 2, { 1 })) }
 end

@@ -1,5 +1,5 @@
--- Tests how services are read from an engine and written back. Every setting must be kept. Like a real engine, the mock ignores a setting if the API version
--- of the request or of the engine is too old for it (https://github.com/moby/moby/blob/master/daemon/server/router/swarm/helpers.go).
+-- Tests how quorate reads services from an engine and writes them back. No setting may be lost. Like a real engine, the mock ignores a setting if the API
+-- version of the request or of the engine is too old (https://github.com/moby/moby/blob/master/daemon/server/router/swarm/helpers.go).
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -8,7 +8,7 @@ local no_leader, three, m3 = engines.no_leader, engines.three, engines.m3
 local E, test, same = H.env, H.test, H.same
 local list = E.list
 
--- ---- plans: effects fit the schema, and lead to the goal of the runbook --------------------------------------------------
+-- ---- plans: effects match the schema, and lead to the goal of the runbook ------------------------------------------------
 
 local function lost(members, alive)
   local answers, names = {}, {}
@@ -110,7 +110,7 @@ test("a service is unbalanced if a free node has at least two tasks fewer than a
   same(2, s.services.web.spread.b)
 end)
 
--- ---- rules, events and outcomes, with good and bad changes --------------------------------------------------------------
+-- ---- rules, events and outcomes, with safe and unsafe changes -----------------------------------------------------------
 
 local function st(s, attested) return { swarm = s, attested = attested } end
 local function whole(members, alive)
@@ -171,7 +171,7 @@ test("without a leader, only engines with an error show an unhealthy node", func
   assert(ailment(s):find("two swarms with one ID have two leaders", 1, true))
 end)
 
--- Applies an action's effect, or one of its other outcomes, to a copy of the state. Returns the copy and the result of that function.
+-- Applies an action's effect, or one of its other outcomes, to a copy of the state. Returns the copy and the result of the applied function.
 local function act(s, name, with, outcome, attested)
   local after = st(E.copy(s), attested)
   local fn = outcome and swarm[name].outcomes[outcome] or swarm[name].effect

@@ -4,8 +4,8 @@ package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.p
 local H = require "harness"
 local swarm, test, same = H.family("swarm"), H.test, H.same
 
--- Three managers and a worker. Their machines have new addresses (10.0.1.x), and the managers reach each other at the old addresses. `change` can change the
--- state.
+-- Three managers and a worker. Their machines have new addresses (10.0.1.x), and the managers reach each other at the old addresses. The function `change`
+-- can edit the state.
 local function state(change)
   local s = { cluster = { id = "c" }, quorum = { held = true, voters = 3, needed = 2, answering = 3 }, leader = "id1", leaders = {}, split = false,
               engines = {}, managers = {}, nodes = {}, services = {} }

@@ -1,4 +1,4 @@
--- Tests which ports and addresses an engine keeps when a new cluster is forced, or when it joins again.
+-- Tests which ports and addresses an engine keeps when a new cluster is forced, or when the engine joins again.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -6,7 +6,7 @@ local mocks = require "mocks/engines"
 local test, same, list = H.test, H.same, H.env.list
 local swarm = H.family("swarm")
 
--- Returns the addresses of an engine. state: the content of its docker-state.json, or nil. network: its network `ingress`.
+-- Returns the addresses of an engine. state: the content of its docker-state.json, or nil. network: the engine's network `ingress`.
 local function read(state, network)
   local logs = 0
   local files = { ["/d/swarm/docker-state.json"] = state, ["/d/swarm/certificates/swarm-node.crt"] = "BEGIN CERTIFICATE-----aWQx-----END" } -- aWQx is "id1"

@@ -1,4 +1,4 @@
--- Tests the pure parts of backing up, restoring, exporting and recreating a swarm, and the commands of their actions. The commands are only recorded.
+-- Tests the pure parts of backing up, restoring, exporting and recreating a swarm, and the commands of these actions. Most tests only record the commands.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -25,7 +25,7 @@ test("an archive can contain the swarm folder or only its files, and other archi
   same(nil, swarm.lib.archive_root{ "/var/lib/docker/swarm/docker-state.json" })
 end)
 
--- ---- which manager can be stopped without the loss of the quorum ----------------------------------------------------------
+-- ---- which manager can be stopped without losing the quorum ---------------------------------------------------------------
 
 local function three(down)
   local s = { managers = {}, engines = {}, leader = "id1", quorum = { held = true, voters = 3 }, cluster = { autolock = "off" }, nodes = {}, services = {}, leaders = {} }

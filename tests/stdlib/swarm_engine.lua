@@ -1,4 +1,4 @@
--- Tests how the engine of a manager is stopped and started: the checks before the stop, and the timer that starts the engine
+-- Tests how quorate stops and starts the engine of a manager: the checks before the stop, and the timer that starts the engine
 -- again.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path

@@ -7,7 +7,7 @@ local list = H.env.list
 
 local now = "2026-03-01T12:00:00Z"
 
--- A healthy swarm of three managers. `change` gets the state and can change it.
+-- A healthy swarm of three managers. The function `change` receives the state and can edit it.
 local function state(change)
   local s = { cluster = { id = "c" }, quorum = { held = true, voters = 3, needed = 2, answering = 3 }, leader = "id1", leaders = {}, split = false,
               engines = {}, managers = {}, nodes = {}, services = {} }
@@ -32,7 +32,7 @@ end
 local all = { "two_swarms", "clones", "no_quorum", "quorum_unknown", "even_managers", "engine_error", "locked", "manager_unavailable", "worker_unavailable",
               "other_swarm", "stale_record", "wrong_address", "certificate", "clock", "disk", "tasks_missing", "uneven_tasks" }
 
--- Returns all findings of a swarm, as "code severity: what", one in each line.
+-- Returns all findings of a swarm, as "code severity: what", one per line.
 local function only(change)
   local lines = {}
   for _, code in ipairs(all) do

@@ -1,4 +1,4 @@
--- Tests swarm.unlock and swarm.renew_certificates with mocks of engines, and the findings that suggest them.
+-- Tests swarm.unlock and swarm.renew_certificates with mocks of engines, and the findings that suggest these actions.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -7,7 +7,7 @@ local swarm, ok, no, world, nodes, manager, m3, three = engines.swarm, engines.o
 local test, same = H.test, H.same
 local list = H.env.list
 
--- The engine of node3 is locked until it gets the key `right`. The swarm's current key is NEW. `sent` lists the keys that node3 has received.
+-- The engine of node3 is locked until it receives the key `right`. The swarm's current key is NEW. `sent` lists the keys that node3 has received.
 local function locked(right, file)
   local sent, open = {}, false
   local answers = { node1 = manager(1, m3, nodes(m3, 1)), node2 = manager(2, m3, nodes(m3, 1)), node3 = manager(3, m3, nodes(m3, 1)) }
@@ -60,7 +60,7 @@ test("if no key fits, the engine stays locked, and no key is in the message", fu
   same(nil, text:find("OLD", 1, true) or text:find("NEW", 1, true))
 end)
 
--- A swarm whose CA has the configuration `ca` and this subject, in base64. The default is CN=swarm-ca. `posted` gets the value of ForceRotate in each update.
+-- A swarm whose CA has the configuration `ca` and the subject `subject` (in base64, default CN=swarm-ca). `posted` collects ForceRotate of each update.
 local function swarm_with(ca, posted, subject)
   local answers, rotated = { node1 = manager(1, { 1 }, nodes({ 1 }, 1)) }, false
   answers.node1["/swarm"] = function()
@@ -96,7 +96,7 @@ test("a CA that was given to the swarm is not replaced", function()
   same(0, #posted)
 end)
 
--- The finding about the certificate of node2, which has expired. `error`: what its engine reports. `state`: the state of the node in the swarm.
+-- Returns the finding about the expired certificate of node2. `error`: the error that node2's engine reports. `state`: the state of the node in the swarm.
 local function expired(state, error)
   local s = { engines = { node2 = { answers = true, local_state = error and "error" or "active", error = error, cert_expires = "2026-02-28T00:00:00Z" } },
               nodes = { id2 = { name = "node2", state = state } } }

@@ -9,7 +9,7 @@ local list = E.list
 
 -- ---- old records -----------------------------------------------------------------------------------------------------
 
--- node2 has the node ID `new` now, and its record `old` is down. `record` and `engine` change them.
+-- node2 has the node ID `new` now, and its record `old` is down. `record` overrides fields of the old record, and `engine` overrides fields of the engine.
 local function rejoined(record, engine)
   local s = { managers = {}, nodes = { old = { name = "node2", host = "node2", role = "worker", in_raft = false, state = "down", labels = {}, ghost = true } },
               engines = { node2 = { answers = true, node_id = "new", host = "node2", swarm_dir = "unknown", members = {} } } }

@@ -1,4 +1,4 @@
--- Tests how the probe swarm.cluster reads the answers of engines, and which changes the actions refuse.
+-- Tests how the probe swarm.cluster reads the answers of engines, and which changes the actions reject.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -122,7 +122,7 @@ test("a failed request for the services is repeated", function()
   same("web 0/2", swarm.underreplicated_services(probe({ node1 = a }, { "node1" }))[1])
 end)
 
--- ---- actions that refuse a change -------------------------------------------------------------------------------------
+-- ---- actions that reject a change -------------------------------------------------------------------------------------
 
 local function refused(name, answers, with, words)
   local ctx, calls = world(answers, three)

@@ -1,4 +1,4 @@
--- Tests why the tasks of a service do not run. The engine's messages in these tests were seen on Docker Engine 20.10.24.
+-- Tests how quorate explains why the tasks of a service do not run. The engine's messages in these tests were seen on Docker Engine 20.10.24.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -7,7 +7,7 @@ local tasks, list = H.family("tasks").lib, H.env.list
 
 local node3 = { Spec = { Role = "worker", Availability = "active", Labels = { ssd = "yes" } } }
 
--- The problems of the service `web`, as "kind tasks what | next", one in each line. `template`: its TaskTemplate. `its`: its tasks. o: update (state of its
+-- Returns the problems of the service `web`, as "kind tasks what | next", one per line. `template`: its TaskTemplate. `its`: its tasks. o: update (state of its
 -- update), mode, ports, others (services and their tasks), nodes (changed nodes, by number).
 local function problems(template, its, o)
   o = o or {}

@@ -54,7 +54,7 @@ local function fits(state)
   return state
 end
 
--- Applies an action's effect, or one of its other outcomes, to a copy of the state. Returns the copy and the result of that function.
+-- Applies an action's effect, or one of its other outcomes, to a copy of the state. Returns the copy and the result of the applied function.
 local function act(state, name, with, outcome)
   local after = E.copy(state)
   with.image = with.image or image

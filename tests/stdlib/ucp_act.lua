@@ -1,5 +1,5 @@
--- Tests how the actions of UCP call its tool, and when they succeed. The tool is a mock that records its calls. Each test gives the states that UCP has, one
--- after the other.
+-- Tests how the actions of UCP call UCP's tool, and when the actions succeed. The tool is a mock that records its calls. Each test gives
+-- the sequence of UCP's states.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -25,7 +25,7 @@ local function state(version, nodes, o)
 end
 local well, old, none = state("3.2.5", { "node1", "node2" }), state("3.1.4"), state(nil, { "node1", "node2" })
 
--- Runs an action. o: looks (the states that it observes; the last one is repeated), tool (answers by command), archive (result of ctx.archive), nodes
+-- Runs an action. o: looks (the states that the action observes; the last state repeats), tool (answers by command), archive (result of ctx.archive), nodes
 -- (answer to GET /nodes; false: no leader), swarm (.Swarm of GET /info), ucp (answer to GET /containers/ucp/json), keep (why the backup cannot be kept).
 -- → { outputs | failed, unknown, calls (of the tool), words (arguments of the last call), kept (backups), removed (files and containers), seconds }
 local function run(name, with, o)

@@ -41,7 +41,7 @@ local function record(i, role, state, o)
            ManagerStatus = role == "manager" and { Addr = "10.0.0." .. i .. ":2377" } or nil }
 end
 
--- Returns the engine of a node with MKE 3.8.10, and the services of its swarm. o: as for `manager`.
+-- Returns the engine of a node that runs MKE 3.8.10, and the services of its swarm. o: as for `manager`.
 local function mke(i, role, o)
   local there = listing("ucp-3.8", "mirantis/", "3.8.10", role)
   local e = manager("id" .. i, { plain = true, error = o and o.error, remote = o and o.remote })
@@ -57,7 +57,7 @@ local agent = { Spec = { Name = "ucp-agent", TaskTemplate = { ContainerSpec = { 
 --   pings                    for each node number, an HTTP status or false
 --   login                    the HTTP status of the login
 --   site                     the site
---   other_name               whether UCP's certificate has another name
+--   other_name               whether UCP's certificate is for a different host name
 --   front                    for each path, the answer at UCP's URL in the site
 local function look(engines, o)
   o = o or {}
@@ -228,7 +228,7 @@ end)
 
 -- ---- whether UCP is installed -----------------------------------------------------------------------------------------------
 
--- Checks that the probe does not decide whether UCP is installed. → the state
+-- Checks that the probe does not decide whether UCP is installed. Returns the state.
 local function undecided(doubt, words, engines, o)
   local u = look(engines, o)
   same("unobserved", E.type(u.installed))

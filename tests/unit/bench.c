@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* ---- the library of the tests ---- */
+/* ---- the library for the tests ---- */
 
 static const char *const library[][2] = {
     {"stdlib/demo/cluster.lua",
@@ -356,7 +356,7 @@ static void plan_text(struct bench *b, const struct plan *p) {
     buf_done(&out);
 }
 
-/* Resumes the run from its journal, like a new process. */
+/* Resumes the run from its journal, as a new process would. */
 static int take_up(struct setting *s, const struct exec_spec *was, struct store *store, bool first) {
     struct store_record *records;
     size_t n;

@@ -12,7 +12,7 @@ struct bench {
     const char *world;        /* YAML of the cluster's state: "demo: {…}" */
     const char *inputs;       /* YAML map, or NULL */
     const char *attested;     /* YAML list, or NULL */
-    /* Lines "PATH ATTEMPT WORD", or NULL: all actions succeed. ATTEMPT 0: every attempt. WORD says how the action ends:
+    /* Lines "PATH ATTEMPT WORD", or NULL: all actions succeed. ATTEMPT 0: every attempt. WORD sets how the action ends:
      *   failed, unknown   The action has this outcome and makes no change.
      *   unknown-but-done  The outcome is unknown, but the action has made its change.
      *   late              The action succeeds, and its change becomes visible 5 s later.
@@ -24,7 +24,7 @@ struct bench {
     const char *const *event; /* injected events "STEP:EVENT=CHOICE", …, NULL; or NULL */
     const char *deny;         /* "yes": the operator denies all approvals */
     int64_t answer_after;     /* virtual ms until the operator answers a question */
-    const char *meanwhile;    /* changes of the state before the answer, as a YAML map, path → value; or NULL */
+    const char *meanwhile;    /* state changes that happen before the operator answers, as a YAML map (path → value), or NULL */
     int64_t stall;            /* virtual ms that one slow probe takes. The slow probe is the first one that starts 2 s or more into the run */
     bool live;                /* like a real run, use a recent state before an action instead of a new probe */
     int parallel;             /* default 4 */

@@ -41,7 +41,7 @@ static int address_of(int fd, struct sockaddr_in *at) {
     return getsockname(fd, (struct sockaddr *)at, &len);
 }
 
-/* Finds two free ports for each member. All these ports are bound at the same time, so no port is found twice. */
+/* Finds two free ports for each member. The function binds all these ports at the same time, so it never picks a port twice. */
 static void pick_ports(struct etcd_kit *k) {
     int fds[2 * max];
     for (size_t i = 0; i < 2 * k->n; i++) {

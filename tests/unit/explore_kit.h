@@ -8,7 +8,7 @@
 
 static const char world_probe[] = "return probe { summary = 'Numbers', schema = { type = 'map', keys = { x = { type = 'integer' }, y = { type = 'integer' },\n"
                                   "  z = { type = 'integer' }, word = { type = 'string' } } }, run = function() return {} end }";
-/* `done` compares the number with the old number, which `before` has stored. */
+/* `done` compares the current number with the number that `before` has stored. */
 static const char world_add[] =
     "return action { summary = 'Add', describe = 'add ${by} to ${to}',\n"
     "  inputs = { to = { type = 'string', required = true }, by = { type = 'integer', default = 1 } }, outputs = { sum = { type = 'integer' }, id = { type = 'string' } },\n"
@@ -17,7 +17,7 @@ static const char world_add[] =
     "  effect = function(state, with) state.demo[with.to] = state.demo[with.to] + with.by; return { sum = state.demo[with.to] } end,\n"
     "  run = function() end }";
 /* An action with three additional outcomes. `twice` succeeds, but acts twice. `half` fails, but changes the word. `never` is possible only if z is not 0.
- * `done` cannot find out whether the action has happened. */
+ * `done` cannot determine whether the action has happened. */
 static const char world_risk[] =
     "return action { summary = 'Risk', inputs = { to = { type = 'string', required = true } }, changes = { 'demo' }, membership = 'm',\n"
     "  effect = function(state, with) state.demo[with.to] = state.demo[with.to] + 1 end,\n"

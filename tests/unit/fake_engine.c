@@ -17,7 +17,7 @@ struct fake_engine {
     pthread_t thread;
     int listener, stop[2];
     char path[108];
-    char volume[2048]; /* body of the request that has created the volume; "": there is no volume. Only the engine's thread uses this field */
+    char volume[2048]; /* body of the request that created the volume, or "" if there is no volume. Only the engine's thread uses this field */
 };
 
 static void reply(int fd, int status, const char *body) {

@@ -173,7 +173,7 @@ static void act(void *ud) {
     for (size_t i = 0; s->takeover && i < s->nops; i++)
         if (&s->ops[i] != op && s->ops[i].holds && !cluster_lock_lost(s->ops[i].lock))
             fail_msg("seed %llu: operator %d acts, but operator %d may act, too", s->seed, op->id, s->ops[i].id);
-    /* An operator may make a change only if it really has the lock on a majority of the engines, or if a minority was approved. */
+    /* An operator may make a change only if it really holds the lock on a majority of the engines, or if lock.minority was approved. */
     if (!op->approved && !s->takeover && really_held(s, op) < lock_majority(s->n))
         fail_msg("seed %llu: operator %d acts with %zu of %zu engines", s->seed, op->id, really_held(s, op), s->n);
     s->acted++;

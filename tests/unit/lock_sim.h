@@ -1,4 +1,4 @@
-/* lock_sim.h: simulates in virtual time how several operators take the lock on engines that answer late or not at all. */
+/* lock_sim.h: simulates in virtual time how several operators acquire the lock. The engines answer late or not at all. */
 #ifndef UNIT_LOCK_SIM_H
 #define UNIT_LOCK_SIM_H
 
@@ -13,10 +13,10 @@ struct sim_engine {
     struct lock_holder holder; /* token NULL: there is no volume */
     int by;                    /* ID of the operator that has created the volume */
     int removals, removals_by_others;
-    long refuses;              /* refuses all requests with this status; 0: none */
+    long refuses;              /* HTTP status with which the engine rejects all requests; 0: the engine rejects no request */
     int64_t slow;              /* additional ms for each answer */
     bool no_leader;            /* answers 500 for a missing volume, as a manager without a leader does from API 1.42 on (see io/cluster_lock_ask.c) */
-    bool plugin_hangs;         /* a request for a missing volume gets no answer, and blocks all requests except the list of volumes for a minute */
+    bool plugin_hangs;         /* a request for a missing volume gets no answer, and for a minute the engine answers only requests for the list of volumes */
     int64_t busy_until;        /* time when the minute of `plugin_hangs` ends */
     char hangs;                /* the requests that get no answer: G for the volume by its name, L for the list of volumes; 0: none */
     int64_t freed;             /* time when the volume was last removed */
@@ -54,7 +54,7 @@ struct sim {
     struct message *messages;
 };
 
-extern const char *const nowhere[]; /* an empty list of nodes: according to its journal, the resumed run had no lock on any node */
+extern const char *const nowhere[]; /* an empty list of nodes, for a resumed run whose journal records no lock on any node */
 
 /* Starts a simulation. The same seed always gives the same simulation. */
 void sim_begin(struct sim *s, unsigned long long seed);
@@ -63,10 +63,10 @@ void sim_run(struct sim *s);
 void sim_end(struct sim *s);
 uint64_t below(struct sim *s, uint64_t n); /* a random number from 0 to n-1 */
 void set_engines(struct sim *s, size_t n);
-void add_name(struct sim *s, size_t engine); /* adds another name for an engine: the next of n1, n2, … */
-/* Adds an operator that takes the lock at the time `starts`, makes changes for a while and releases the lock. */
+void add_name(struct sim *s, size_t engine); /* gives the engine an additional node name, which is the next unused name in n1, n2, … */
+/* Adds an operator that acquires the lock at the time `starts`, makes changes for a while and releases the lock. */
 void add_operator(struct sim *s, const char *run, bool resume, int64_t starts);
-/* Puts the lock of a run on all engines, as if its process had died. */
+/* Puts the lock of a run on all engines, as if the run's process had died. */
 void leave_lock(struct sim *s, const char *run);
 
 /* on_done is a cluster_lock_fn that sets a bool. wait_done waits until the bool is set, and then clears it. */

@@ -56,7 +56,7 @@ static bool ends_so(struct instances *p, const struct now *from, const struct no
     return happened(p, from, t, false);
 }
 
-/* Continues the search after an action that gave no answer. If possible, `done` finds out from the state whether the action has happened. */
+/* Continues the search after an action whose answer was lost. If possible, `done` determines from the state whether the action has happened. */
 static bool no_answer(struct instances *p, const struct now *from, const struct now *s, int item, struct naive_world w) {
     const struct naive_step *st = p->fans[p->items[item].fan].step;
     enum end end = END_UNKNOWN;
@@ -116,7 +116,7 @@ static bool wait_ends(struct instances *p, const struct now *s, int item) {
     t.item[item].effected = true;
     p->by = f->step->id;
     const bool now = naive_holds(p, &t, f->list, f->step->wait);
-    if ((!now || p->path) && !happened(p, s, t, false)) /* a run checks the condition only every few seconds, so a parallel action can make it false again */
+    if ((!now || p->path) && !happened(p, s, t, false)) /* a run polls the condition, so a parallel action can make the condition false between two checks */
         return false;
     return (!now || ends_so(p, s, s, item, t.w, END_OK, true)) && ends_so(p, s, s, item, s->w, END_FAILED, false);
 }
@@ -149,7 +149,7 @@ static bool settled(struct instances *p, const struct now *s, int item) {
     const enum end end = (enum end)s->item[item].end;
     t.item[item].end = undone.item[item].end = END_NONE;
     naive_item_done(p, &t, item, end);
-    if (end == END_OK) { /* a parallel action may have undone the change, so the run treats the action as failed */
+    if (end == END_OK) { /* a parallel action may have reverted the change, so the run treats the action as failed */
         naive_item_done(p, &undone, item, END_FAILED);
         if (!happened(p, s, undone, false))
             return false;
@@ -162,7 +162,7 @@ static bool is_member(const struct instances *p, int item) {
     return st->kind == NAIVE_RISK || st->member;
 }
 
-/* Whether the top-level steps have ended as on the path. */
+/* Whether the top-level steps have the outcomes that the path specifies. */
 static bool ends_as(const struct instances *p, const struct now *s) {
     bool same = true;
     for (int i = 0; i < p->of->root.n; i++)
@@ -170,7 +170,7 @@ static bool ends_as(const struct instances *p, const struct now *s) {
     return same;
 }
 
-/* First calls naive_follow() until no change is left. After that, tries each action and each wait that can come next. */
+/* First calls naive_follow() until it makes no more changes. After that, tries each action and each wait that can come next. */
 static bool go_on(struct instances *p, struct now s) {
     int ask = -1, active = 0, members = 0, waits = 0;
     while (naive_follow(p, &s, &ask))

@@ -37,7 +37,7 @@ struct naive_step {
     int id;
     enum naive_kind kind;
     enum naive_var to;             /* NAIVE_ADD, NAIVE_RISK: the variable that the action changes */
-    struct naive_value by;         /* NAIVE_ADD: what it adds to the variable */
+    struct naive_value by;         /* NAIVE_ADD: the amount that the action adds to the variable */
     bool member;                   /* NAIVE_ADD: the action changes the membership (NAIVE_RISK always does) */
     bool effect;                   /* NAIVE_COMMAND, NAIVE_WAIT: the step has an effect */
     bool effect_word;              /* the effect changes the word, not effect_var */
@@ -68,7 +68,7 @@ struct naive_plan {
 
 enum naive_rule { RULE_CAP, RULE_BAD_END, RULE_EVEN };
 struct naive_result {
-    int length[NAIVE_RULES];       /* fewest changes that break the rule, or 0 if the rule holds. A broken RULE_EVEN (checked at the end) has 1 */
+    int length[NAIVE_RULES];       /* fewest changes that break the rule, or 0 if the rule holds. RULE_EVEN is checked at the end, so its value is 0 or 1 */
     size_t leaves;
 };
 
@@ -82,7 +82,7 @@ struct naive_path { /* one run of a plan */
         struct naive_world w;      /* the state after the change */
     } changes[NAIVE_ITEMS];
     int nchanges;
-    enum end ends[NAIVE_LIST];     /* how the top-level steps ended */
+    enum end ends[NAIVE_LIST];     /* the outcomes of the top-level steps */
 };
 
 /* Sets *ret to whether a possible run has exactly the changes and step outcomes of `path`. Returns false if more than `most` runs must be tried. */

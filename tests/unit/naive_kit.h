@@ -29,7 +29,7 @@ static inline const struct runbook *naive_load(struct kit *k, const struct naive
     return kit_demo(k, naive_text(k->a, p), ret);
 }
 
-/* The number in this environment variable, or else the default. */
+/* Returns the number in this environment variable, or `otherwise` if the variable is unset or empty. */
 static inline uint64_t naive_setting(const char *name, uint64_t otherwise) {
     const char *s = getenv(name);
     return s && *s ? strtoull(s, NULL, 10) : otherwise;

@@ -79,7 +79,7 @@ static bool list_over(const struct instances *p, const struct now *s, int list, 
     for (int i = l->first; i < l->first + l->n; i++) {
         const struct fan_of *f = &p->fans[i];
         const bool opened = f->n && s->item[f->first].status == ITEM_OVER && !s->item[f->first].dropped;
-        const bool already = s->fan[i].end == END_SKIPPED && opened; /* by its `unless` */
+        const bool already = s->fan[i].end == END_SKIPPED && opened; /* skipped because its `unless` holds */
         if (l->first_of && s->fan[i].status == FAN_OVER && (s->fan[i].end == END_OK || s->fan[i].end == END_UNKNOWN || already)) {
             *ret = already ? END_OK : s->fan[i].end;
             return true;
@@ -132,7 +132,7 @@ void naive_item_done(const struct instances *p, struct now *s, int item, enum en
     const struct fan_of *f = &p->fans[p->items[item].fan];
     if (end == END_OK && f->step->verify.test && !naive_holds(p, s, f->list, f->step->verify)) {
         if (!is_modelled(f->step)) {
-            s->item[item].status = ITEM_OPEN; /* go_on() tries both answers */
+            s->item[item].status = ITEM_OPEN; /* go_on() tries both results of `verify` */
             return;
         }
         end = END_FAILED;
@@ -200,7 +200,7 @@ static bool is_act(const struct naive_step *st) {
     return st->kind <= NAIVE_COMMAND;
 }
 
-/* Starts an item. An action only becomes ready here, and can begin later. Its `unless` is checked when it begins. */
+/* Starts an item. An action only becomes ready here, and can begin later. The action's `unless` is checked when the action begins. */
 static void item_turn(const struct instances *p, struct now *s, int item) {
     const struct item_of *it = &p->items[item];
     const struct fan_of *f = &p->fans[it->fan];
@@ -219,7 +219,7 @@ static void item_turn(const struct instances *p, struct now *s, int item) {
     }
 }
 
-/* Returns the next item of an open fan that may begin, or -1. */
+/* Returns the next item that may begin in an open fan, or -1. */
 static int next_item(const struct instances *p, const struct now *s, int fan) {
     const struct fan_of *f = &p->fans[fan];
     int busy = 0, failed = 0;

@@ -4,7 +4,7 @@
 
 #include "naive.h"
 
-/* A fan is a step with all its items. A step without for_each and try_each has a single item. */
+/* A fan is a step with all its items. A step that has neither for_each nor try_each has a single item. */
 struct list {
     int owner;    /* index of the item that contains the list, or -1 */
     int first, n; /* index of the first fan, and number of fans */
@@ -40,7 +40,7 @@ enum item_status { ITEM_NEW, ITEM_READY, ITEM_ACTING, ITEM_WAITING, ITEM_INSIDE,
 struct now {
     struct naive_world w;
     int events, length;
-    int at; /* the number of changes in plan.path that were made */
+    int at; /* how many changes of `path` the run has made */
     struct {
         unsigned char status, end;
         bool blocked;
@@ -48,7 +48,7 @@ struct now {
     struct {
         unsigned char status, end;
         bool dropped; /* skipped because its `if` had become false before it began */
-        bool effected; /* the effect of the wait has happened, but did not make its condition true */
+        bool effected; /* the effect of the wait has happened, but did not make the wait's condition true */
         int attempt, by, was;
     } item[NAIVE_ITEMS];
 };
@@ -57,7 +57,7 @@ struct now {
  * list, or -1. */
 int naive_lists(struct instances *p, const struct naive_list *l, int owner, int value, bool first_of);
 int naive_value_of(const struct instances *p, const struct now *s, int item, struct naive_value v);
-/* Evaluates an expression that is not TEST_UNKNOWN. list: the list whose steps it can test. */
+/* Evaluates an expression that is not TEST_UNKNOWN. The expression can refer to the steps of `list`. */
 bool naive_holds(const struct instances *p, const struct now *s, int list, struct naive_expr e);
 void naive_fan_ends(struct now *s, int fan, enum end end, bool blocked);
 /* Ends an attempt after `verify` was checked. The item can still be retried or rescued. */

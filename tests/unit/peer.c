@@ -18,8 +18,8 @@ struct client {
     int fd;
     char *text;
     size_t len;
-    bool waits; /* its request was read completely */
-    int meets;  /* N of meet/N */
+    bool waits; /* the server has read the client's whole request */
+    int meets;  /* N from the path …/meet/N */
     size_t counted; /* number of received bytes, if the body is counted but not stored */
 };
 

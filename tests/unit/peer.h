@@ -1,4 +1,4 @@
-/* peer.h: an HTTP server on a unix socket, in a thread, for tests of code that talks to engines.
+/* peer.h: an HTTP server on a unix socket, in a thread, for tests of code that sends requests to engines.
  *
  *   …/version        API versions up to 1.41      …/silent      reads the request and never answers
  *   …/echo           200, the request's body      …/status/N    status N, {"message": "status N"}
@@ -12,10 +12,10 @@ struct peer;
 
 struct peer *peer_start(const char *path);
 void peer_stop(struct peer *p);
-/* Requests read so far, without those for /version. */
+/* The number of requests that the server has read, excluding requests for /version. */
 int peer_requests(const struct peer *p);
-/* The first words of the last request, such as "POST /v1.41/echo", and its body. After …/count, the body is not stored, and the text is "an archive" or
- * "something". */
+/* The first words of the last request, such as "POST /v1.41/echo", and its body. After …/count, the body is not stored, and peer_last returns
+ * "an archive" or "something". */
 const char *peer_last(const struct peer *p);
 const char *peer_last_body(const struct peer *p);
 

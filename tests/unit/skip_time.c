@@ -7,7 +7,7 @@
 
 static atomic_int skipped;
 
-/* Replaces the function of the C library for the whole process, including shared libraries. */
+/* Replaces the C library's clock_gettime for the whole process, including shared libraries. */
 int clock_gettime(clockid_t id, struct timespec *t) {
     const int rc = (int)syscall(SYS_clock_gettime, id, t);
     if (!rc && (id == CLOCK_MONOTONIC || id == CLOCK_MONOTONIC_RAW || id == CLOCK_MONOTONIC_COARSE || id == CLOCK_BOOTTIME))

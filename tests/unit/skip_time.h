@@ -1,5 +1,5 @@
 /* skip_time.h: lets a test skip time. For example, a test sets a timeout of a minute, waits until the peer has read the request, and then skips the minute. The
- * test then needs no real minute, and the load of the machine cannot change the order of events. */
+ * test then does not wait for a real minute, and the load of the machine cannot change the order of events. */
 #ifndef UNIT_SKIP_TIME_H
 #define UNIT_SKIP_TIME_H
 

@@ -121,7 +121,7 @@ static inline void wait_for_requests(struct lab *lab, int n) {
         turn_briefly(lab->world.loop);
 }
 
-/* Runs an action. When the engine has read this number of requests, skips 60 s, so that the task or a call in it times out. */
+/* Runs an action. After the engine has read `requests` requests, the function skips 60 s. The task or one of its calls then times out. */
 static inline void act_until_timeout(struct lab *lab, const char *body, int64_t timeout_ms, int requests) {
     begin(lab, TASK_CHANGE, body, NULL, timeout_ms);
     wait_for_requests(lab, requests);

@@ -9,7 +9,7 @@ static void book(struct kit *k, const char *name, const char *body) {
 
 static const char reads_demo[] = "state: { demo: { probe: demo.cluster } }\n";
 
-/* "kind name: message", one line each. */
+/* Returns the advice as lines of the form "kind name: message". */
 static const char *told(struct kit *k, struct loader *ld, struct model *m) {
     const struct advisor *ad = advise_load(ld);
     size_t n;

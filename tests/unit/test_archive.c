@@ -1,4 +1,4 @@
-/* An archive that was cut off, damaged or lengthened must never be accepted as complete. */
+/* quorate must never accept an archive as complete if the archive is truncated, is damaged or has extra data at its end. */
 #include "io/archive.h"
 
 #include <setjmp.h>
@@ -167,7 +167,7 @@ static void a_complete_gzipped_tar_is_read_to_its_end(void **state) {
     assert_int_equal(r.entries, 2);
 }
 
-/* `cat a.gz b.gz`, pigz and bgzip write gzip files with several members (RFC 1952, section 2.2). */
+/* A gzip file can have several members (RFC 1952, section 2.2), for example after `cat a.gz b.gz`. */
 static void a_gzip_file_can_have_several_members(void **state) {
     struct bench *b = *state;
     tar_two(b);
@@ -266,7 +266,7 @@ static void a_damaged_gzip_is_refused(void **state) {
     const char *path = gzipped(b, put(b, "t.tar", b->data, b->len));
     struct stat st;
     assert_int_equal(stat(path, &st), 0);
-    damage(path, st.st_size - 8); /* its checksum */
+    damage(path, st.st_size - 8); /* the checksum of the gzip member */
     assert_refused(b, path);
 }
 

@@ -1,4 +1,4 @@
-/* An arena returns zeroed, aligned memory at a fixed address, and frees all its memory at once. */
+/* An arena returns zeroed, aligned memory that never moves, and frees all its memory at once. */
 #include "base/arena.h"
 
 #include <setjmp.h>
@@ -133,7 +133,7 @@ static void without_memory_the_process_ends_with_status_9_and_a_message(void **s
     int ends[2], status;
     char text[512] = "";
     assert_int_equal(pipe(ends), 0);
-    struct arena *a = arena_new(); /* created before fork(), so that valgrind does not report it as lost in the child */
+    struct arena *a = arena_new(); /* created before fork(), so that valgrind does not report the arena as leaked in the child */
     const pid_t pid = fork();
     if (!pid) {
         dup2(ends[1], STDERR_FILENO);

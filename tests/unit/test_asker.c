@@ -1,5 +1,5 @@
-/* Questions on a terminal: to attest a machine, the operator types its name. A machine that quorate never tried to reach needs two answers. --yes attests no
- * machine. */
+/* Questions on a terminal: to attest a machine, the operator types the machine's name. If quorate never tried to reach the machine, the operator
+ * must answer twice. --yes does not attest any machine. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -44,7 +44,7 @@ static void on_text(void *ud, unsigned events) {
     p->answers++;
 }
 
-/* Asks on a new terminal, where these answers are typed. */
+/* Asks the question on a new terminal, and types these answers. */
 static struct person put(const struct question *q, const char *const *answers) {
     struct person p = {.answers = answers};
     struct arena *a = arena_new();

@@ -1,4 +1,4 @@
-/* Tests the two output streams of a container. They can arrive together, in pieces of any size. They can be cut off, refused, or far larger than memory. */
+/* Tests the two output streams of a container. The streams can be interleaved, split into pieces of any size, truncated, refused or larger than memory. */
 #include "base/sha256.h"
 #include "io/attach.h"
 #include "skip_time.h"
@@ -22,7 +22,7 @@
 
 #include <cmocka.h>
 
-/* ---- an engine that can only attach. The name of the container chooses its behaviour ---- */
+/* ---- a mock engine that serves the streams of containers. The container's name selects the engine's behaviour ---- */
 
 struct server {
     pthread_t thread;
@@ -368,8 +368,8 @@ static void a_container_that_does_not_start_is_reported_with_the_reason(void **s
     assert_false(b->started);
 }
 
-/* After the engine has reported the end of the container, the client waits for 3 s without output. This function skips these 3 s. If the client reads the
- * answer only after the skip, it waits for 3 s of real time. */
+/* After the engine has reported the end of the container, the client waits until no output has arrived for 3 s. This function skips these 3 s. If the client
+ * reads the engine's answer only after the skip, the client waits for 3 s of real time. */
 static void skip_quiet_time(struct bench *b, atomic_bool *answered) {
     while (!atomic_load(answered))
         turn_briefly(b->loop);
@@ -467,7 +467,7 @@ struct to_cancel {
 
 static void cancel(void *ud) {
     const struct to_cancel *c = ud;
-    if (!c->bench->over) /* the connection can end in the same turn of the loop in which this timer fires */
+    if (!c->bench->over) /* the connection can end in the same iteration of the loop in which this timer fires */
         attach_cancel(c->attach);
 }
 

@@ -1,4 +1,4 @@
-/* Tests the description of a machine that the operator reads before an attestation. The text must be complete, and must not repeat a fact. */
+/* Tests the text that describes a machine to the operator before an attestation. The text must be complete, and must not repeat a fact. */
 #include "plan_kit.h"
 
 #include "plan/attest.h"
@@ -41,7 +41,7 @@ static void the_name_of_a_machine_that_was_never_tried_is_needed_twice(void **st
     s->is_world = true;
     assert_string_equal(attest_names(k->a, s, members), "node2,bare,other");
     assert_string_equal(attest_names(k->a, NULL, members), "node2,bare,other");
-    assert_false(attest_untried(site_none(k->a), "local")); /* reached through DOCKER_HOST */
+    assert_false(attest_untried(site_none(k->a), "local")); /* quorate reaches this machine through DOCKER_HOST */
     assert_true(attest_untried(site_none(k->a), "other"));
 }
 

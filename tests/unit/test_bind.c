@@ -1,4 +1,4 @@
-/* Binding: inputs and probes are evaluated after the values that they read. Each probe runs once, and each error is reported once. */
+/* Binding: quorate evaluates an input or a probe after all values on which it depends. Each probe runs once, and each error is reported once. */
 #include "plan_kit.h"
 
 struct binding {
@@ -121,7 +121,7 @@ static void no_probe_runs_if_its_inputs_are_invalid(void **state) {
         {"a: { type: integer }", "{\"b\":1}", "unknown input 'b' of x/t", 1},
         {"abc: { type: integer }", "{\"acb\":1}", "did you mean 'abc'?", 1},
         {"a: { type: integer }", "{\"a\":\"x\"}", "must be an integer", 1},
-        /* no second error for an input that depends on the invalid one */
+        /* no second error for an input that depends on the invalid input */
         {"a: { type: integer }, b: { type: integer, default: '${{ inputs.a + 1 }}' }", "{\"a\":\"x\"}", "must be an integer", 1},
         {"a: { type: integer, required: true }, b: { type: integer, required: true }", NULL, "the input 'b'", 2},
         {"a: { type: integer, default: '${{ \"x\" }}' }", NULL, "while computing the default of the input 'a' of x/t", 1},

@@ -1,4 +1,4 @@
-/* The last message of a failed run must name the step that made it fail. */
+/* The last message of a failed run must name the step that made the run fail. */
 #include "bench.h"
 
 #include <setjmp.h>
@@ -13,7 +13,7 @@
 #define TOUCH(id) "{ id: " id ", uses: demo.touch }"
 #define LIST(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-/* Runs the steps with these injected failures. The last message must begin with the name of the step. */
+/* Runs the steps with these injected failures. The last message must begin with the name `step`. */
 static void assert_blames(const char *steps, const char *const *fail, const char *step) {
     struct bench b = {.world = "demo: { n: 1 }\n", .runbook = steps, .fail = fail};
     bench_run(&b);

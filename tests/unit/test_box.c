@@ -44,7 +44,7 @@ static void the_length_of_texts_counts_as_work(void **state) {
     static const char *const tries[] = {"(function() local s = string.rep(\"x\", 1 << 20) for i = 1, 100000 do local t = s .. i end end)()",
                                         "(function() local s = string.rep(\"x\", 1 << 20) for i = 1, 100000 do s:upper() end end)()"};
     struct sandbox *usual = k->sandbox;
-    k->sandbox = sandbox_new(&(struct sandbox_limits){.instructions = 1000000}); /* the loops exceed this limit only because the length of strings counts */
+    k->sandbox = sandbox_new(&(struct sandbox_limits){.instructions = 1000000}); /* the loops exceed this limit only because string lengths are counted */
     assert_string_equal(kit_eval(k, NULL, "#(string.rep(\"x\", 1 << 20) .. 1)"), "1048577");
     for (size_t i = 0; i < 2; i++) {
         assert_string_equal(kit_eval(k, NULL, tries[i]), "error");

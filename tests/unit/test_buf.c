@@ -1,4 +1,4 @@
-/* Buffers: they grow up to a limit, and always end with a zero byte. */
+/* Buffers grow up to a limit, and always end with a zero byte. */
 #include "base/buf.h"
 
 #include <setjmp.h>

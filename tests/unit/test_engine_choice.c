@@ -1,4 +1,4 @@
-/* Without a site file, quorate uses the engine that the docker client would use. The expected URLs were compared with docker 28.2.2. */
+/* Without a site file, quorate uses the engine that the docker client would use. The expected URLs were seen with the docker client 28.2.2. */
 #include "io/engine_choice.h"
 
 #include "io/endpoint.h"
@@ -16,7 +16,7 @@
 
 #include <cmocka.h>
 
-/* SHA-256 of "prod", the folder of this context */
+/* SHA-256 of "prod". The folder of the context "prod" has this name. */
 #define PROD "6754af9632a2745e85c293e5aac0863370d9bd3330b9938c00cadfd215227d77"
 
 struct kit {

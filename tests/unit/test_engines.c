@@ -164,7 +164,7 @@ static void the_newest_common_api_version_is_used(void **state) {
     forget(&c);
 }
 
-/* From API 1.42 on, a manager also asks the swarm for volumes. This takes up to 20 s if the swarm has no leader (see io/cluster_lock_ask.c). */
+/* From API 1.42 on, a manager also asks the swarm for volumes. That request takes up to 20 s if the swarm has no leader (see io/cluster_lock_ask.c). */
 static void volumes_are_requested_with_an_api_version_before_1_42_if_the_engine_supports_one(void **state) {
     static const char *const cases[][3] = {{"1.24", "1.51", "/v1.41/volumes/x"}, {"1.44", "1.51", "/v1.51/volumes/x"}, {"1.12", "1.39", "/v1.39/volumes/x"}};
     struct bench *b = *state;
@@ -305,7 +305,7 @@ static void an_engine_that_does_not_answer_uses_up_the_time_limit_of_the_call(vo
     char want[400];
     add(b, "n", b->to_nobody, b->to_mute);
     const int64_t from = loop_now(b->loop);
-    start(b, &c, "n", "/hello", 4000); /* less than the 5 s that each endpoint has for its answer */
+    start(b, &c, "n", "/hello", 4000); /* less than the 5 s that quorate waits for the answer of each endpoint */
     while (!wire_connections(b->mute))
         turn_briefly(b->loop);
     assert_false(c.over);
@@ -386,7 +386,7 @@ static void a_lost_endpoint_is_replaced_during_the_call(void **state) {
     call(b, &c, "n", "/hello", 0);
     assert_ok(&c, "hello");
     assert_int_equal(wire_requests(b->unix_socket), 1);
-    w = wire_start(&(struct wire_spec){.path = path}); /* quorate keeps the second endpoint while it works, and does not try the first endpoint */
+    w = wire_start(&(struct wire_spec){.path = path}); /* while the second endpoint works, quorate does not try the first endpoint again */
     call(b, &c, "n", "/hello", 0);
     assert_int_equal(wire_requests(b->unix_socket), 2);
     wire_stop(w);
@@ -626,7 +626,7 @@ static void an_ssh_connection_that_has_ended_is_replaced_during_the_call(void **
     while (b->sshd)
         assert_true(loop_once(b->loop));
     assert_true(sshd_run(b));
-    for (int i = 0; i < 3 && (!i || c.r.failure != HTTP_OK); i++) /* a call can fail if the loss is noticed only after its request was sent */
+    for (int i = 0; i < 3 && (!i || c.r.failure != HTTP_OK); i++) /* a call can fail if quorate sends the request before it detects the lost connection */
         call(b, &c, "n", "/hello", 20000);
     assert_ok(&c, "hello");
     forget(&c);

@@ -1,4 +1,4 @@
-/* Diagnostics: they name the place, the error, accepted values and the next step. Diagnostics are printed in order, without control characters. */
+/* Diagnostics name the place, the error, accepted values and the next step. Diagnostics are printed in order, without control characters. */
 #include "base/err.h"
 
 #include <setjmp.h>
@@ -238,7 +238,7 @@ static void visible_text_keeps_letters_and_escapes_control_characters(void **sta
         {"\xd8\x9c\xe2\x81\xa6", "\\u061c\\u2066"}, /* characters that change the writing direction */
         {"\xc0\x80\xed\xa0\x80", "\\xc0\\x80\\xed\\xa0\\x80"}, /* overlong, surrogate */
         {"\xf5\x80\x80\x80", "\\xf5\\x80\\x80\\x80"},
-        {"\xe2\x82", "\\xe2\\x82"},                 /* cut off */
+        {"\xe2\x82", "\\xe2\\x82"},                 /* truncated */
         {"###[x] ##", "#\\x23#[x] ##"},             /* a command to GitHub's runner (ActionCommand.cs in github.com/actions/runner) */
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -1,4 +1,4 @@
-/* The journal in a real etcd: records stay in order, an append is stored completely or not at all, and only one process writes to a run. Members fail, too. */
+/* The journal in a real etcd: records stay in order, an append is atomic, and only one process writes to a run. Some tests stop etcd members. */
 #include "etcd_kit.h"
 #include "store/store.h"
 
@@ -24,7 +24,7 @@ struct lab {
     int64_t patience_ms, lease_ms;
 };
 
-/* All tests use the same etcd. All its members run when a test begins. */
+/* All tests use the same etcd. All its members are running when a test begins. */
 static struct etcd_kit *kit;
 
 static int begin(void **state) {
@@ -271,7 +271,7 @@ static void only_one_process_can_own_a_run_and_the_error_names_this_process(void
     struct store *s = open_store(lab), *t = open_store(lab);
     const struct store_owner *by;
     ok(lab, s->ops->own(s, "held", lab->err));
-    ok(lab, s->ops->own(s, "held", lab->err)); /* a process can take its own run again */
+    ok(lab, s->ops->own(s, "held", lab->err)); /* a process can acquire the lock of its own run again */
     ok(lab, s->ops->create(s, "held", lab->err));
     assert_false(t->ops->own(t, "held", lab->err));
     const char *said = errors(lab);
@@ -284,12 +284,12 @@ static void only_one_process_can_own_a_run_and_the_error_names_this_process(void
     ok(lab, t->ops->owner(t, "held", lab->a, &by, lab->err));
     assert_null(by);
     ok(lab, t->ops->own(t, "held", lab->err));
-    t->ops->close(t); /* closing the store releases the run */
+    t->ops->close(t); /* closing the store releases the lock of the run */
     ok(lab, s->ops->own(s, "held", lab->err));
     s->ops->close(s);
 }
 
-/* Starts a child process that takes the run, and waits until the child holds it. */
+/* Starts a child process that acquires the lock of the run, and waits until the child holds the lock. */
 static pid_t child_that_holds(struct lab *lab, const char *run, int64_t lease_ms) {
     int said[2];
     assert_int_equal(pipe(said), 0);
@@ -352,7 +352,7 @@ static void an_owner_without_a_lease_can_continue_if_no_other_process_has_taken_
     ok(lab, s->ops->own(s, "slept", lab->err));
     ok(lab, s->ops->create(s, "slept", lab->err));
     append(lab, s, "slept", "{\"n\":1}");
-    /* Revoke the lease, as if the machine had slept until the lease ended. */
+    /* Revoke the lease, as if the machine had slept until the lease expired. */
     const struct store_owner *by;
     assert_int_equal(system(arena_printf(lab->a, "ETCDCTL_API=3 etcdctl --endpoints %s lease list -w fields >/dev/null && for l in $(ETCDCTL_API=3 etcdctl --endpoints %s lease list | sed 1d); do "
                                                  "ETCDCTL_API=3 etcdctl --endpoints %s lease revoke $l >/dev/null; done",
@@ -414,7 +414,7 @@ static void a_member_that_does_not_answer_in_time_is_skipped(void **state) {
     const int64_t since = loop_now(lab->loop);
     append(lab, s, "frozen", "{\"n\":1}");
     assert_string_equal(lab->message, "");
-    assert_in_range(loop_now(lab->loop) - since, 0, 15000); /* a member has 2 s to answer. With a timeout of 30 s, the run would lose its lease */
+    assert_in_range(loop_now(lab->loop) - since, 0, 15000); /* the timeout for a member is 2 s. With a timeout of 30 s, the run would lose its lease */
     assert_non_null(strstr(lab->notes, "skipped the journal's etcd member "));
     append(lab, s, "frozen", "{\"n\":2}");
     etcd_kit_freeze(kit, 0, false);

@@ -1,6 +1,6 @@
 #define _GNU_SOURCE 1 /* accept4 */
 
-/* Requests and answers are lost on the way to etcd. A repeated request must take effect only once. */
+/* A proxy between quorate and etcd drops requests and answers. A repeated request must take effect only once. */
 #include "etcd_kit.h"
 #include "skip_time.h"
 #include "store/store.h"
@@ -21,7 +21,7 @@
 
 #include <cmocka.h>
 
-/* ---- a proxy that loses chosen requests and answers ---- */
+/* ---- a proxy that drops selected requests and answers ---- */
 
 enum loss { PASS, LOSE_REQUEST, LOSE_ANSWER };
 
@@ -68,7 +68,7 @@ static void transfer(struct proxy *p, int client) {
         atomic_store(&p->pattern, atomic_load(&p->pattern) >> 2);
     char *version = strstr(text, "HTTP/1.1");
     if (want && loss != LOSE_REQUEST && version) {
-        memcpy(version, "HTTP/1.0", 8); /* so that the answer ends with the connection */
+        memcpy(version, "HTTP/1.0", 8); /* so that etcd closes the connection after the answer (RFC 9112, section 9.3) */
         struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK), .sin_port = htons((uint16_t)p->upstream)};
         const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         if (connect(fd, (struct sockaddr *)&at, sizeof at) == 0 && send(fd, text, n, MSG_NOSIGNAL) == (ssize_t)n) {

@@ -55,7 +55,7 @@ static void a_rule_that_was_already_broken_does_not_make_a_plan_unsafe(void **st
 
 static void an_action_with_an_unknown_outcome_is_checked_before_a_retry(void **state) {
     struct kit *k = *state;
-    /* A retry would add 3 a second time. There is no retry, because `done` says that the action has happened. */
+    /* A retry would add 3 a second time. There is no retry, because `done` reports that the action has happened. */
     assert_string_equal(verdict(k, "  - { id: a, uses: demo.add, with: { to: x, by: 3 }, retry: { attempts: 3, delay: 1s } }\n"), "safe");
 }
 
@@ -111,7 +111,7 @@ static void alternatives_are_explored_in_order_and_only_after_a_failure(void **s
 
 static void no_alternative_follows_an_unknown_outcome(void **state) {
     struct kit *k = *state;
-    /* quorate cannot find out whether demo.risk has happened. So `two` begins only if `one` has certainly failed, and x is still 0. */
+    /* quorate cannot determine whether demo.risk has happened. So `two` begins only if `one` has certainly failed, and x is still 0. */
     assert_string_equal(verdict(k, "  - id: f\n    first_of:\n"
                                    "      - { id: one, uses: demo.risk, with: { to: x } }\n"
                                    "      - { id: two, uses: demo.add, with: { to: x, by: 3 } }\n"), "safe");
@@ -133,7 +133,7 @@ static void independent_steps_are_explored_in_every_order(void **state) {
 
 static void an_input_is_evaluated_when_its_step_begins(void **state) {
     struct kit *k = *state;
-    /* If b and c begin at the same time, each adds 1, and x becomes 3. If c begins after the end of b, it adds 2, and x becomes 4. */
+    /* If b and c begin at the same time, each adds 1, and x becomes 3. If c begins after the end of b, c adds 2, and x becomes 4. */
     const char *two = "  - { id: a, uses: demo.add, with: { to: x } }\n"
                       "  - { id: b, needs: [a], uses: demo.add, with: { to: x, by: \"${{ state.demo.x }}\" } }\n"
                       "  - { id: c, needs: [a], uses: demo.add, with: { to: x, by: \"${{ state.demo.x }}\" } }\n";
@@ -290,7 +290,7 @@ static void a_broken_rule_makes_a_plan_unsafe_although_a_limit_was_reached(void 
     explored_free(e);
 }
 
-/* Limits the address space of this process, so that it is too small for the exploration but large enough for everything else. */
+/* Limits the address space of this process, so that only the exploration runs out of memory. */
 static void exploration_ends_without_an_error_if_the_machine_has_no_memory_left(void **state) {
     struct kit *k = *state;
     struct rlimit old, small;

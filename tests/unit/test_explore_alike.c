@@ -8,7 +8,7 @@
 
 /* ---- a small library ---- */
 
-/* The event says that all six choices are equivalent. This claim is wrong on purpose: the rule forbids one of the choices. So a broken rule shows that
+/* The event declares that all six choices are equivalent. This claim is wrong on purpose: the rule forbids one of the choices. So a broken rule shows that
  * exploration has tried this choice. */
 static const char lose[] = "return event { summary = 'one is lost', needs = { 'demo' },\n"
                            "  when = function(state) if state.demo.word ~= '' then return false end\n"
@@ -44,7 +44,7 @@ static void the_first_and_the_last_of_equivalent_choices_are_explored(void **sta
 static void choices_that_the_plan_names_are_explored(void **state) {
     assert_false(is_safe(*state, "one3", "  - { id: a, title: about one3, uses: demo.add, with: { to: y, by: 2 } }\n"));
     assert_false(is_safe(*state, "one3", "  - { id: a, title: about id3, uses: demo.add, with: { to: y, by: 2 } }\n"));
-    /* the expression does not contain the name, but its value does */
+    /* the expression does not contain the name, but the value of the expression does */
     assert_false(is_safe(*state, "one3", "  - { id: a, uses: demo.note, with: { who: \"${{ 'one' .. 1 + 2 }}\" } }\n"));
     assert_true(is_safe(*state, "one4", "  - { id: a, uses: demo.note, with: { who: \"${{ 'one' .. 1 + 2 }}\" } }\n"));
 }

@@ -26,7 +26,7 @@ static void compare(struct kit *k, const struct naive_plan *p, const struct naiv
         for (int r = 0; r < NAIVE_RULES; r++)
             if (!strcmp(e->breaches[i].rule->name, rule_names[r]))
                 got[r] = e->breaches[i].finally ? 1 : (int)e->breaches[i].length;
-    if (e->limit || memcmp(got, want->length, sizeof got)) { /* print the plan here, because cmocka would cut a long message */
+    if (e->limit || memcmp(got, want->length, sizeof got)) { /* print the plan here, because the plan may be too long for a failure message */
         fprintf(stderr, "%sstate.demo: %s, events: %d\nexplored:%s%s\nnaive:   %s\n%s\n", body, demo, p->events, told(k->a, got),
                 e->limit ? ", up to a limit" : "", told(k->a, want->length), kit_verdict(k, e));
         fail_msg("exploration and naive.c differ: QUORATE_SEED=%llu QUORATE_PLANS=1", (unsigned long long)seed);
@@ -37,7 +37,7 @@ static void compare(struct kit *k, const struct naive_plan *p, const struct naiv
     explored_free(e);
 }
 
-/* Each plan has its own seed, so QUORATE_SEED=N QUORATE_PLANS=1 repeats it. */
+/* Each plan has its own seed, so QUORATE_SEED=N QUORATE_PLANS=1 repeats the plan. */
 static void random_plans_have_the_same_broken_rules_in_a_simple_recursion(void **state) {
     (void)state;
     const uint64_t first = naive_setting("QUORATE_SEED", 1);

@@ -184,7 +184,7 @@ static enum trial rehearse(struct kit *k, const struct naive_plan *p, uint64_t s
     return TRIAL_SAME;
 }
 
-/* Each plan has its own seed, so QUORATE_SEED=N QUORATE_PLANS=1 repeats it. */
+/* Each plan has its own seed, so QUORATE_SEED=N QUORATE_PLANS=1 repeats the plan. */
 static void each_disturbed_rehearsal_takes_a_way_that_a_simple_recursion_finds(void **state) {
     (void)state;
     const uint64_t first = naive_setting("QUORATE_SEED", 1), wanted = naive_setting("QUORATE_PLANS", getenv("QUORATE_FEW") ? 50 : 500);

@@ -1,4 +1,4 @@
-/* Files are read up to a limit, and replaced atomically. */
+/* quorate reads files up to a size limit, and replaces files atomically. */
 #include "value/file.h"
 
 #include <dirent.h>
@@ -169,7 +169,7 @@ static void a_write_replaces_the_file_and_leaves_no_temporary_file(void **state)
     assert_string_equal(get(k, at(k, "f"))->text, "second");
     assert_int_equal(entries(k), 1);
     char text[32] = "";
-    assert_int_equal(read(old, text, sizeof text), 17); /* a process that has the old file open can still read all of it */
+    assert_int_equal(read(old, text, sizeof text), 17); /* a process that has the old file open can still read the whole old file */
     assert_string_equal(text, "first, and longer");
     close(old);
 }

@@ -213,7 +213,7 @@ static void an_unreadable_folder_is_reported(void **state) {
     put(t, "a.lua", "x");
     struct rlimit before;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
-    const int next = dup(0); /* only the outer folder gets a descriptor. Permissions would not stop root from reading the inner folder */
+    const int next = dup(0); /* the limit leaves one descriptor, for the outer folder. The test cannot use permissions, because it may run as root */
     close(next);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){.rlim_cur = (rlim_t)next + 1, .rlim_max = before.rlim_max}), 0);
     const bool ok = add(t, "");
@@ -237,7 +237,7 @@ static void an_unreadable_link_is_reported(void **state) {
 
 static void a_folder_that_contains_too_much_is_refused(void **state) {
     const struct tree *t = *state;
-    for (int i = 0; i < 3; i++) { /* three links to the folder itself: each level has three times as many names */
+    for (int i = 0; i < 3; i++) { /* three links to the folder itself: each level has three times as many names as the level above */
         char name[16];
         snprintf(name, sizeof name, "loop%d", i);
         assert_int_equal(symlink(".", path_of(t, name)), 0);

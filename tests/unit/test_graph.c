@@ -21,7 +21,7 @@ static void a_step_without_needs_waits_for_the_step_before_it(void **state) {
     assert_string_equal(needs(k, kit_step(rb, "a")), "");
     assert_string_equal(needs(k, kit_step(rb, "b")), "a");
     assert_string_equal(needs(k, kit_step(rb, "c")), "");
-    assert_string_equal(needs(k, kit_step(rb, "d")), "a c"); /* each step once, although `needs` can name it twice */
+    assert_string_equal(needs(k, kit_step(rb, "d")), "a c"); /* the list has each step once, even if `needs` names a step twice */
     assert_string_equal(needs(k, kit_step(rb, "e")), "b");
     const struct step *a = kit_step(rb, "a");
     assert_int_equal(a->nusers, 2);
@@ -67,7 +67,7 @@ static void a_cycle_is_reported_in_the_order_of_its_steps(void **state) {
     struct kit *k = *state;
     assert_null(kit_load(k, "steps:\n"
                             "  - { id: start, needs: [], command: [x] }\n"
-                            "  - { id: behind, needs: [c], command: [x] }\n" /* needs a step of the cycle, but is not part of it */
+                            "  - { id: behind, needs: [c], command: [x] }\n" /* needs a step of the cycle, but is not part of the cycle */
                             "  - { id: a, needs: [c, start], command: [x] }\n"
                             "  - { id: b, needs: [a], command: [x] }\n"
                             "  - { id: c, needs: [b], command: [x] }\n"));

@@ -1,4 +1,4 @@
-/* Tests HTTP with faulty peers: the reported error, the time, and whether the request may have reached the peer. */
+/* Tests HTTP with faulty peers: the reported error, the duration, and whether the request may have reached the peer. */
 #include "base/arena.h"
 #include "io/http.h"
 #include "io/process.h"
@@ -101,7 +101,7 @@ static void run(struct bench *b, struct http_spec spec) {
     wait_for(b);
 }
 
-/* Checks that the request is still active after `before` seconds, and has timed out after `more` further seconds. */
+/* Checks that the request is still running after `before` seconds, and has timed out after `more` further seconds. */
 static void run_out_of_time(struct bench *b, int before, int more) {
     skip_seconds(before);
     for (int i = 0; i < 10; i++)
@@ -369,7 +369,7 @@ static void many_requests_at_the_same_time_are_all_answered(void **state) {
     free(each);
 }
 
-/* ---- ends ---- */
+/* ---- cancelling and freeing ---- */
 
 static void a_cancelled_request_reports_this_in_the_next_turn(void **state) {
     struct bench *b = *state;

@@ -21,7 +21,7 @@ static const char *convert(struct kit *k, struct input in, const struct site *si
 static void each_type_accepts_its_own_texts(void **state) {
     struct kit *k = *state;
     static const struct {
-        const char *type, *text, *json; /* json "": refused */
+        const char *type, *text, *json; /* json is "" if the text must be rejected */
     } cases[] = {
         {"string", "a b", "\"a b\""},          {"string", "=1.10", "\"1.10\""},
         {"integer", "3", "3"},                 {"integer", "-3", "-3"},
@@ -56,7 +56,7 @@ static void each_type_accepts_its_own_texts(void **state) {
         const char *got = convert(k, (struct input){.type = cases[i].type}, NULL, cases[i].text);
         if (strcmp(got, cases[i].json))
             fail_msg("%s '%s': %s instead of %s\n%s", cases[i].type, cases[i].text, got, cases[i].json, kit_errors(k));
-        assert_int_equal(k->err->nerrors != 0, !*cases[i].json); /* there is an error exactly if the value is refused */
+        assert_int_equal(k->err->nerrors != 0, !*cases[i].json); /* there is an error if and only if the value is rejected */
         k->err = err_new(k->a);
     }
 }

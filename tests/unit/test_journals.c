@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 /* exports: a folder of exported runs. journals: SQLite files; killed.db has its records in a WAL. facts: one line for each run. UPDATE=1 writes missing facts,
- * so use it only when this test is built from the commit of the release. */
+ * so set UPDATE only when this test is built from the commit of the release. */
 static const struct corpus {
     const char *folder, *exports, *journals[3], *facts;
     int min_runs;
@@ -24,7 +24,7 @@ static const struct corpus {
 };
 enum { max_file = 8 << 20, statuses = 132 /* 0: the run has no end, else 1 + exit status */ };
 
-/* Files of the folder hide those of the current library. */
+/* Files in the folder override files of the current library that have the same name. */
 static struct loader *loader_of(struct kit *k, const char *folder) {
     const char *hooks = arena_printf(k->a, "%s/hooks", folder);
     k->files = files_new(k->a);

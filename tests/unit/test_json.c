@@ -1,4 +1,4 @@
-/* JSON: valid texts are read, an error names the place of a fault, and printed JSON is valid. */
+/* JSON: the parser accepts valid texts and reports the place of each error. Printed JSON is valid. */
 #include "value/json.h"
 
 #include <math.h>

@@ -155,7 +155,7 @@ static void a_capability_reads_the_state(void **state) {
     model_free(m);
 }
 
-/* An expression that names a capability must call it. Without the call, the value would be the capability itself, which always counts as true. */
+/* If an expression names a capability, quorate must call the capability. Otherwise the value would be the capability itself, which always counts as true. */
 static void a_capability_is_called_even_without_parentheses(void **state) {
     struct kit *k = *state;
     kit_file(k, "stdlib/swarm/quorum.lua", "return capability { needs = { \"swarm\" }, holds = function(state) return state.swarm.held end }");
@@ -346,7 +346,7 @@ static void shipped_files_use_shipped_definitions(void **state) {
                                           "stdlib/swarm/ready.lua", "return func(function() return \"site\" end)",
                                           "stdlib/swarm/split.lua", "return action { run = function() end }",
                                           "stdlib/swarm/mine.lua", "return func(function() return swarm.ready() .. \" \" .. swarm.found() .. \" \" .. swarm.ask() end)", NULL});
-    /* quorate resolves the name of an action according to the runbook that uses the name. */
+    /* quorate resolves the name of an action depending on whether the runbook is shipped or belongs to the site. */
     const struct source *shipped = files_read(k->files, "runbooks/r.yaml", k->err), *other = source_new(k->a, "runbooks/r.yaml", "uses: swarm.leave", 17);
     const struct def *d = library_get(k->lib, "swarm.leave", DEF_ACTION, mark_at(shipped, 6, 11), k->err);
     assert_true(d && !d->own);
@@ -356,11 +356,11 @@ static void shipped_files_use_shipped_definitions(void **state) {
     assert_ptr_equal(d, library_get(k->lib, "swarm.leave", DEF_ACTION, mark_none(), k->err));
     assert_int_equal(k->err->nwarnings, 1);
     assert_has(kit_errors(k), "runbooks/r.yaml:1:7: warning: swarm/leave.lua replaces quorate's definition of swarm.leave");
-    /* quorate resolves the name of a function according to the calling file. An old name always means the shipped definition. */
+    /* quorate resolves the name of a function depending on whether the calling file is shipped. An old name always means the shipped definition. */
     assert_string_equal(kit_eval(k, NULL, "swarm.mine()"), "\"site ours ours\"");
     assert_string_equal(kit_eval(k, NULL, "swarm.call_mine()"), "error");
     assert_has(kit_errors(k), "'swarm.mine' is defined in the site's library, but quorate's own files cannot use that library");
-    /* In an expression, quorate resolves the name according to the runbook. */
+    /* In an expression, quorate resolves the name depending on whether the runbook is shipped. */
     const struct mark places[] = {mark_none(), mark_at(shipped, 6, 11), mark_at(other, 6, 11)};
     for (size_t i = 0; i < 3; i++) {
         struct expr *e;

@@ -1,4 +1,4 @@
-/* Tests how quorate judges the engines' answers about the lock. Several operators begin at the same time, on engines that answer late or not at all.
+/* Tests how quorate evaluates the engines' answers about the lock. Several operators begin at the same time, on engines that answer late or not at all.
  * QUORATE_SEED sets the first seed, QUORATE_TRIALS the number of trials. */
 #include "fake_engine.h"
 #include "lock_sim.h"
@@ -15,7 +15,7 @@
 
 /* ---- the verdict ---- */
 
-/* Makes an answer for each character of spec: a, b, …: this run has the lock; '.': free; '-': silent; '=': another name of the same engine. */
+/* Makes an answer for each character of spec. A letter names the run that holds the lock. '.' is free, '-' is no answer, and '=' is an alias of an engine. */
 static size_t answers_of(const char *spec, const char *us, struct lock_answer *ret) {
     static const char *const runs[] = {"a", "b", "c", "d"};
     size_t n = 0;
@@ -160,7 +160,7 @@ static bool is_told_left(const struct sim *s, const struct operator *op, size_t 
     return false;
 }
 
-/* Each operator that has not crashed must know which engines still have its volume. The operator can know this only if no request arrives after its timeout. */
+/* Each operator that has not crashed must know which engines still have its volume. This check is valid only if no request arrives after its timeout. */
 static void all_left_is_known(struct sim *s) {
     const int64_t until = loop_now(s->loop) + 60000;
     while (loop_now(s->loop) < until && loop_once(s->loop)) {

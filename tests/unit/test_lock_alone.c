@@ -22,7 +22,7 @@ static void run_for(struct sim *s, int64_t ms) {
     }
 }
 
-/* Adds an operator that never starts, and returns its cluster_lock for the test to use. held: the operator resumes a run that had the lock on these nodes. */
+/* Adds an operator that never starts, and returns its cluster_lock for the test to use. held: the operator resumes a run that held the lock on these nodes. */
 static struct cluster_lock *add_idle(struct sim *s, const char *run, const char *const *held) {
     add_operator(s, run, held != NULL, 100 * 3600 * 1000);
     struct operator *op = &s->ops[s->nops - 1];
@@ -115,7 +115,7 @@ static void unlock_keeps_a_lock_that_was_replaced_after_the_question(void **stat
     wait_done(&s, &done);
     struct cluster_lock *resumes = add_idle(&s, "a", nowhere);
     assert_int_equal(take_now(&s, resumes), LOCK_HELD);
-    cluster_lock_break(unlocks, "a", on_done, &done); /* the operator confirms `unlock` only now */
+    cluster_lock_break(unlocks, "a", on_done, &done); /* the operator confirms `unlock` at this late point */
     wait_done(&s, &done);
     run_for(&s, 10000);
     assert_null(cluster_lock_lost(resumes));
@@ -210,7 +210,7 @@ static void after_a_long_sleep_the_engines_are_asked_before_a_change(void **stat
 
 /* ---- an engine with two names in the inventory ---- */
 
-/* Creates two engines. The first engine has the names n1 and n3. Random delays decide which of its names is asked first. */
+/* Creates two engines. The first engine has the names n1 and n3. Random delays decide which of these names receives a request first. */
 static void twice(struct sim *s, unsigned long long seed) {
     sim_begin(s, seed);
     s->quick = true;

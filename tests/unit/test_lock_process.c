@@ -46,7 +46,7 @@ static void a_process_is_alive_even_if_it_runs_another_copy_of_the_program(void 
     unlink(path); /* as if a newer version was installed */
     rmdir(dir);
     assert_int_equal(lock_process(&h), OWNER_ALIVE);
-    h.pid = getpid(); /* as if another process had received its ID */
+    h.pid = getpid(); /* as if another process had reused the process ID */
     assert_int_equal(lock_process(&h), strcmp(process, lock_own_process(a)) ? OWNER_GONE : OWNER_ALIVE);
     h.pid = pid;
     kill(pid, SIGKILL);
@@ -59,7 +59,7 @@ static void the_processes_of_another_machine_with_the_same_name_are_unknown(void
     (void)state;
     struct arena *a = arena_new();
     char *process = arena_strdup(a, lock_own_process(a));
-    process[0] ^= 1; /* another boot */
+    process[0] ^= 1; /* a different boot ID */
     struct lock_holder h = {.run = "r", .user = "u", .host = lock_own_host(a), .token = "t", .process = process, .pid = 0x3ffffff0};
     if (strrchr(process, ' ')[1]) { /* the machine has an ID, so the lock is certainly from an earlier boot of this machine */
         assert_int_equal(lock_process(&h), OWNER_GONE);
@@ -74,8 +74,8 @@ static void the_processes_of_another_machine_with_the_same_name_are_unknown(void
     arena_free(a);
 }
 
-/* Containers on a machine have the same boot ID, but their own process IDs (pid_namespaces(7)). So a process ID from another container does not identify a
- * process here. */
+/* Containers on one machine can have separate process IDs (pid_namespaces(7)). So even with the same boot ID, a process ID from another container does not
+ * identify a process in this container. */
 static void process_ids_of_another_namespace_are_unknown(void **state) {
     (void)state;
     struct arena *a = arena_new();
@@ -91,7 +91,7 @@ static void process_ids_of_another_namespace_are_unknown(void **state) {
         assert_int_equal(owner_life(&o), OWNER_ELSEWHERE);
         o.pid = getpid();
         assert_int_equal(owner_life(&o), OWNER_ELSEWHERE);
-        o.started++; /* another process has this ID here */
+        o.started++; /* another process has this ID in our namespace */
         assert_int_equal(owner_life(&o), OWNER_ELSEWHERE);
     }
     arena_free(a);

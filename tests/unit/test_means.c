@@ -1,4 +1,4 @@
-/* Programs, files and endpoints that a plan needs. quorate must refuse the plan if a step can never run because one of them is missing. */
+/* Programs, files and endpoints that a plan needs. quorate must refuse the plan if a step can never run because a program, file or endpoint is missing. */
 #include "plan_kit.h"
 
 static bool has_program(const char *name) {

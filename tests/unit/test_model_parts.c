@@ -30,7 +30,7 @@ static const char *all_parts(struct kit *k, const struct model *m) {
     return s;
 }
 
-/* Effects, and the state that each must produce. */
+/* Effects, and the state that each effect must produce. */
 static const struct {
     const char *body, *then;
 } effects[] = {

@@ -1,4 +1,4 @@
-/* Plans: each line names the expected result of a step, and how certain it is. Planning changes nothing. */
+/* Plans: each line names the prediction for a step, and how certain the prediction is. Planning changes nothing. */
 #include "plan_kit.h"
 
 /* Plans a runbook on a state. Returns NULL on an error. */
@@ -162,7 +162,7 @@ static void an_action_does_not_start_if_its_attestations_are_not_known(void **st
     kit_file(k, "stdlib/demo/force.lua", "return action { summary = 'Force', run = function() end,\n"
                                          "  attests = function(state) return state.demo.n > 1 and { n2 = 'it does not answer' } or {} end }");
     const struct plan *p = make(k, "steps:\n  - { id: a, uses: demo.force }\n", silent, NULL, NULL);
-    assert_non_null(p); /* the fact can be known when the run reaches the step */
+    assert_non_null(p); /* the fact may be known by the time the run reaches the step */
     assert_has(p->lines[0].why, "whether demo.force needs an attestation");
     struct model *m = model_new(k->sandbox);
     const struct val *missing = NULL;

@@ -1,4 +1,4 @@
-/* Child processes: their input, output and descriptors. A timeout must end the child with its whole process group. */
+/* Child processes: their input, output and descriptors. A timeout must end the child and its whole process group. */
 #include "base/arena.h"
 #include "io/process.h"
 #include "skip_time.h"
@@ -101,7 +101,7 @@ static void sh(struct bench *b, const char *script, struct process_spec spec) {
     run(b, spec);
 }
 
-/* The state in /proc/PID/stat, such as 'T' for stopped and 'Z' for a zombie. 0: the process does not exist */
+/* The state in /proc/PID/stat, such as 'T' for stopped and 'Z' for a zombie. See proc(5). Returns 0 if the process does not exist. */
 static char state_of(pid_t pid) {
     char path[64], text[256] = "";
     snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
@@ -286,7 +286,7 @@ static void lines_are_reported_one_by_one_and_the_last_needs_no_line_end(void **
 
 /* ---- timeouts: SIGTERM, then SIGKILL after a grace period ---- */
 
-enum { long_grace = 60000 }; /* in ms. If a command ends within this time, SIGTERM has ended it, not SIGKILL */
+enum { long_grace = 60000 }; /* in ms. If a command ends within this time, the cause is SIGTERM, not SIGKILL */
 
 static void a_timeout_ends_the_command_with_its_whole_process_group(void **state) {
     struct bench *b = *state;

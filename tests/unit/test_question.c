@@ -1,4 +1,4 @@
-/* Tests changes of the cluster that happen while a question is open or a long step runs. */
+/* Tests changes of the cluster that happen while quorate waits for the operator's answer, or while a long step is running. */
 #include "bench.h"
 
 #include <setjmp.h>

@@ -1,4 +1,4 @@
-/* Secrets must not leave the process: in any encoding, inside any text, and in pieces of any size. */
+/* quorate must mask a secret in any encoding and inside any text, even if the text arrives in pieces. */
 #include "base/redact.h"
 
 #include "base/redact_scan.h"
@@ -58,12 +58,12 @@ static uint32_t roll(struct kit *k, uint32_t n) {
     return n ? (uint32_t)(k->seed >> 33) % n : 0;
 }
 
-/* ---- forms ---- */
+/* ---- encodings ---- */
 
 static void secrets_with_an_escape_character_are_found(void **state) {
     struct kit *k = *state;
     secret("long\x1bsecret");
-    static const char *const texts[] = {"long\x1bsecret", "$'long\\Esecret'", "$'long\\esecret'", "$'long\\033secret'", "long\\u001bsecret"}; /* \E: `printf %q` of bash */
+    static const char *const texts[] = {"long\x1bsecret", "$'long\\Esecret'", "$'long\\esecret'", "$'long\\033secret'", "long\\u001bsecret"}; /* \E: see bash(1) */
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         assert_null(strstr(masked(k, texts[i]), "secret"));
         assert_non_null(strstr(masked(k, texts[i]), "***"));
@@ -83,12 +83,12 @@ static void secrets_are_found_in_every_encoding(void **state) {
         {"%70%C3%A4%73%73%20%77%22%6F%72%64%27%24%3C%26%3E%5C", "***"},                    /* URL in which even the letters are escaped */
         {"%2570%25C3%25A4ss%2520w%2522ord%2527%2524%253C%2526%253E%255C", "***"},          /* URL, encoded twice */
         {"{\"p\":\"p\xc3\xa4ss w\\\"ord'$<&>\\\\\"}", "{\"p\":\"***\"}"},                  /* JSON */
-        {"{\"p\":\"p\\u00e4ss w\\\"ord'$\\u003c\\u0026\\u003e\\\\\"}", "{\"p\":\"***\"}"}, /* JSON as Go writes it */
+        {"{\"p\":\"p\\u00e4ss w\\\"ord'$\\u003c\\u0026\\u003e\\\\\"}", "{\"p\":\"***\"}"}, /* JSON, <&> escaped (https://pkg.go.dev/encoding/json#Marshal) */
         {"{\\\"p\\\":\\\"p\xc3\xa4ss w\\\\\\\"ord'$<&>\\\\\\\\\\\"}", "{\\\"p\\\":\\\"***\\\"}"}, /* JSON inside a string of JSON */
         {"?filters=%7B%22p%22%3A%22p%C3%A4ss%20w%5C%22ord%27%24%3C%26%3E%5C%5C%22%7D", "?filters=%7B%22p%22%3A%22***%22%7D"}, /* JSON in a URL */
         {"{&quot;p&quot;:&quot;p\xc3\xa4ss w\\&quot;ord&#x27;$&lt;&amp;&gt;\\\\&quot;}", "{&quot;p&quot;:&quot;***&quot;}"}, /* JSON inside HTML */
-        {"X-Registry-Auth: eyJwIjoicMOkc3Mgd1wib3JkJyRcdTAwM2NcdTAwMjZcdTAwM2VcXCJ9", "X-Registry-Auth: eyJwIjoi***J9"}, /* as Docker's client sends it */
-        {"X-Registry-Auth: eyJwIjoicMOkc3Mgd1wib3JkJyQ8Jj5cXCJ9", "X-Registry-Auth: eyJwIjoi***J9"}, /* as other clients send it */
+        {"X-Registry-Auth: eyJwIjoicMOkc3Mgd1wib3JkJyRcdTAwM2NcdTAwMjZcdTAwM2VcXCJ9", "X-Registry-Auth: eyJwIjoi***J9"}, /* JSON in base64, <&> escaped */
+        {"X-Registry-Auth: eyJwIjoicMOkc3Mgd1wib3JkJyQ8Jj5cXCJ9", "X-Registry-Auth: eyJwIjoi***J9"}, /* JSON in base64, <&> not escaped */
         {"'p\xc3\xa4ss w\"ord'\\''$<&>\\'", "'***'"},                                      /* quoted for a shell, in five ways */
         {"'p\xc3\xa4ss w\"ord'\"'\"'$<&>\\'", "'***'"},
         {"\"p\xc3\xa4ss w\\\"ord'\\$<&>\\\\\"", "\"***\""},
@@ -99,8 +99,8 @@ static void secrets_are_found_in_every_encoding(void **state) {
         {"70c3a473732077226f726427243c263e5c", "***"},
         {"70C3A473732077226F726427243C263E5C", "***"},
         {"00000000: 70c3 a473 7320 7722 6f72 6427 243c 263e  p..ss w\"ord'$<&>", "00000000: 70c3 a473 7320 7722 6f72 6427 243c 263e  p..ss w\"ord'$<&>"}, /* incomplete */
-        {" 70 c3 a4 73 73 20 77 22 6f 72 64 27 24 3c 26 3e 5c 0a", " *** 0a"},           /* od */
-        {"00  70 c3 a4 73 73 20 77 22  6f 72 64 27 24 3c 26 3e  5c", "00  ***"},         /* hexdump */
+        {" 70 c3 a4 73 73 20 77 22 6f 72 64 27 24 3c 26 3e 5c 0a", " *** 0a"},           /* format of od(1) */
+        {"00  70 c3 a4 73 73 20 77 22  6f 72 64 27 24 3c 26 3e  5c", "00  ***"},         /* format of hexdump(1) */
         {"SHA=70:C3:A4:73:73:20:77:22:6F:72:64:27:24:3C:26:3E:5C:00", "SHA=***:00"},
         {"p\\xc3\\xa4ss w\\x22ord'$<&>\\x5c", "***"},                                      /* quorate's own escapes */
         {"p\xc3\xa4ss word", "p\xc3\xa4ss word"},
@@ -361,7 +361,7 @@ static void random_secrets_are_found_in_random_encodings_at_random_places(void *
     }
 }
 
-/* Masks a stream in pieces, like process.c and attach.c. The end of each piece is kept for the next piece. */
+/* Masks a stream in pieces, like process.c and attach.c. The test holds back the end of each piece, and masks it together with the next piece. */
 static void a_stream_in_pieces_of_any_size_reveals_no_secret(void **state) {
     struct kit *k = *state;
     printf("# seed %llu\n", (unsigned long long)k->seed);
@@ -411,7 +411,7 @@ static void a_text_can_be_cut_inside_a_secret_without_revealing_it(void **state)
         assert_in_range(len - redact_tail(json, len), 1, 2);
 }
 
-/* These texts make a simple search quadratic. The time limit is generous, because a quadratic search would take minutes. */
+/* These texts make a naive search take quadratic time. The time limit is generous, because a quadratic search would take minutes. */
 static void the_time_grows_linearly_with_the_text(void **state) {
     struct kit *k = *state;
     char s[2001] = "";

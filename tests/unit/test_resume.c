@@ -319,7 +319,7 @@ static void interrupted_and_refused_steps_can_be_skipped(void **state) {
     bench_run(&b);
     assert_status(&b, 0);
     bench_free(&b);
-    b = (struct bench){.world = WORLD, .runbook = b.runbook, .deny = "yes", .resumes = 1, .done = a}; /* --done refuses a step that has never begun */
+    b = (struct bench){.world = WORLD, .runbook = b.runbook, .deny = "yes", .resumes = 1, .done = a}; /* --done rejects a step that has never begun */
     bench_run(&b);
     assert_status(&b, 9);
     assert_non_null(strstr(b.text, "--done a: "));

@@ -7,8 +7,8 @@ struct lab {
     struct kit *k;
     struct task_world world;
     struct runner *runner;
-    bool cancels; /* cancel the command when it has printed a line */
-    int skips;    /* seconds to skip when it has printed a line */
+    bool cancels; /* cancel the command after it has printed a line */
+    int skips;    /* seconds to skip after the command has printed a line */
     bool over;
     enum outcome outcome;
     bool has_outputs;

@@ -74,7 +74,7 @@ static void a_changed_order_is_reported(void **state) {
 
 #define NODE(path, node) "{\"path\":\"" path "\",\"will\":\"run\",\"known\":\"probed\",\"with\":{\"node\":\"" node "\"}}"
 
-/* A saved plan hides secrets. So two items whose names are secrets have the same path in the file. */
+/* A saved plan hides secrets. So if the names of two items are secrets, both items have the same path in the file. */
 static void lines_with_the_same_path_are_compared_in_order(void **state) {
     struct kit *k = *state;
     const char *plan = "[" NODE("join[***]", "n1") "," NODE("join[***]", "n2") "]";

@@ -1,4 +1,4 @@
-/* After a step, a run waits for the predicted change and compares it with the observed change. The tests run in virtual time. */
+/* After a step, a run waits for the predicted change and compares the prediction with the observed change. The tests run in virtual time. */
 #include "bench.h"
 
 #include <setjmp.h>
@@ -65,7 +65,7 @@ static void a_step_fails_after_its_settling_time_if_no_change_appears(void **sta
     bench_free(&b);
 }
 
-/* If the step counted as failed, quorate could repeat it while its first change is still pending. */
+/* If the step counted as failed, quorate could repeat the step while the change of the first attempt is still pending. */
 static void a_step_has_an_unknown_outcome_while_its_change_is_pending(void **state) {
     (void)state;
     static const char *const outcomes[] = {"a:silent", "a:half"};
@@ -160,7 +160,7 @@ static void a_rule_that_was_already_broken_does_not_stop_the_run(void **state) {
 static void a_predicted_change_is_not_checked_against_the_rules_again(void **state) {
     (void)state;
     RUN(.runbook = HEAD GROW, .world = "demo: { n: 1, voters: 2, members: { p: { name: x }, q: { name: y } } }\n");
-    assert_status(&b, 0); /* the plan has already predicted the broken rule, and the operator has accepted it */
+    assert_status(&b, 0); /* the plan has already predicted the broken rule, and the operator has accepted the risk */
     bench_free(&b);
 }
 

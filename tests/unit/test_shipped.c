@@ -72,7 +72,7 @@ static int handed_on(const struct runbook *rb, const char *name) {
     return n;
 }
 
-/* If a runbook only forwards an input, then every called runbook with an input of the same name must receive it. */
+/* If a runbook only forwards an input, then every called runbook with an input of the same name must receive the value. */
 static void inputs_are_passed_to_all_used_runbooks_that_have_them(void **state) {
     struct shipped s = shipped_open(*state);
     int handed = 0;

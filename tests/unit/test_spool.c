@@ -1,5 +1,5 @@
-/* The spool keeps records that quorate could not append to the journal. Only the owner can read the spool file. Later, each record goes to the journal once, in
- * order. Also tests exported runs. */
+/* The spool keeps records that quorate could not append to the journal. Only the owner can read the spool file. Later, quorate appends each record to the
+ * journal once, in order. This file also tests exported runs. */
 #include "store/run_transfer.h"
 #include "store/spool.h"
 
@@ -136,8 +136,8 @@ static void a_journal_with_other_records_is_not_changed_and_the_spool_is_kept(vo
     assert_int_equal(access(spool_path(lab->a, "r"), F_OK), 0);
 }
 
-/* While this machine could not reach the journal, another machine has resumed the run. So the journal begins with the same records as the spool, but its later
- * records differ. */
+/* While this machine could not reach the journal, another machine has resumed the run. So the journal begins with the same records as the spool, but the
+ * later records differ from the spool's records. */
 static void a_conflict_is_found_in_any_record(void **state) {
     struct lab *lab = *state;
     static const char *const kept[] = {"{\"n\":1}", "{\"n\":2}", "{\"n\":3}"}, *const other[] = {"{\"other\":1}"};
@@ -214,7 +214,7 @@ static void a_run_id_that_leaves_the_folder_is_refused(void **state) {
     assert_true(store_is_run_id("20260301-120000-0a1b"));
 }
 
-/* ---- the holder of a run ---- */
+/* ---- the owner of a run ---- */
 
 static void a_run_in_a_file_has_one_owner_and_is_free_after_its_death(void **state) {
     struct lab *lab = *state;
@@ -246,7 +246,7 @@ static void a_run_in_a_file_has_one_owner_and_is_free_after_its_death(void **sta
     assert_null(by);
     ok(lab, s->ops->own(s, "r", lab->err));
     struct store *t = another(lab);
-    assert_false(t->ops->own(t, "r", lab->err)); /* a second connection of the same process cannot take the run either */
+    assert_false(t->ops->own(t, "r", lab->err)); /* a second connection of the same process cannot acquire the lock of the run either */
     errors(lab);
     s->ops->disown(s, "r");
     ok(lab, t->ops->own(t, "r", lab->err));

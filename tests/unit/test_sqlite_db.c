@@ -1,4 +1,4 @@
-/* A reader cannot lock a database in a read-only folder, but another user can still write to it. */
+/* In a read-only folder, quorate reads the database without locks. Another user can still write to the database, and quorate must detect the change. */
 #define _GNU_SOURCE 1 /* setresuid */
 
 #include "store/sqlite_db.h"
@@ -17,7 +17,7 @@ static void a_reader_without_locks_notices_a_writer(void **state) {
     enum { unprivileged_user = 65534 };
     char dir[] = "/tmp/quorate-db-XXXXXX";
     const uid_t user = getuid();
-    if (!user) /* drop root's rights, because root can write to every folder */
+    if (!user) /* drop privileges, because root can write to every folder (capabilities(7)) */
         assert_int_equal(setresuid(unprivileged_user, unprivileged_user, -1), 0);
     assert_non_null(mkdtemp(dir));
     struct arena *a = arena_new();

@@ -1,4 +1,4 @@
-/* Names of steps in tests and rehearsals: which instances they mean, and which names are invalid. */
+/* Names of steps in tests and rehearsals: which step instances a name matches, and which names are invalid. */
 #include "plan_kit.h"
 
 #include "run/step_name.h"
@@ -46,7 +46,7 @@ static void only_steps_of_the_runbook_are_accepted(void **state) {
     assert_int_equal(resolve(k, rb, ""), 0);
 }
 
-/* A name with a malformed bracket matches no step instance. If it were accepted, a test that expects "this step never begins" would always pass. */
+/* A name with a malformed bracket matches no step instance. If quorate accepted the name, a test that expects "this step never begins" would always pass. */
 static void a_name_with_an_invalid_bracket_is_refused(void **state) {
     struct kit *k = *state;
     const struct runbook *rb = kit_load(k, STEPS);

@@ -196,7 +196,7 @@ static void a_batch_is_stored_completely_or_not_at_all(void **state) {
     struct store *s = with_run(lab, "r");
     append(lab, s, "r", "1", NULL);
     settle(lab, 1);
-    /* This trigger refuses the second record of the next batch. */
+    /* This trigger rejects the second record of the next batch. */
     sqlite3 *db;
     assert_int_equal(sqlite3_open(lab->path, &db), SQLITE_OK);
     assert_int_equal(sqlite3_exec(db, "CREATE TRIGGER t BEFORE INSERT ON records WHEN NEW.json = 'bad' BEGIN SELECT RAISE(ABORT, 'not that'); END", NULL,
@@ -466,7 +466,7 @@ static void a_damaged_journal_is_reported_and_not_read_as_an_empty_run(void **st
     s->ops->close(s);
     free(big);
     FILE *f = fopen(lab->path, "r+");
-    fseek(f, 4096, SEEK_SET); /* keep the first page, which has the names of the tables */
+    fseek(f, 4096, SEEK_SET); /* keep the first page. The test assumes that this page has the names of the tables */
     for (int i = 0; i < 20000; i++)
         fputs("garbage ", f);
     fclose(f);

@@ -1,5 +1,5 @@
-/* Each allocation of SQLite fails in turn. Confirmed records must be stored, reading must give all records or an error, and the journal must open
- * afterwards. */
+/* Each allocation of SQLite fails in turn. Confirmed records must be stored. A read must return all records or an error. quorate must be able to
+ * open the journal afterwards. */
 #include "store/store.h"
 
 #include <setjmp.h>
@@ -18,7 +18,7 @@
 static sqlite3_mem_methods real;
 static atomic_long left; /* number of allocations until one fails; 0: none fails */
 
-/* Every n-th allocation is tested. SQLite 3.40.1 makes about 1100 allocations while a run is written. */
+/* Returns n, so that the test fails every n-th allocation. Writing a run takes about 1100 allocations (seen on SQLite 3.40.1). */
 static long step(void) {
     return getenv("QUORATE_FEW") ? 7 : 1;
 }

@@ -134,7 +134,7 @@ static void journals_from_before_saved_plans_can_store_used_plans(void **state) 
     s->ops->close(s);
 }
 
-/* Runs in a child process. Returns 0 if this process got the plan, 1 if another run has used it, and 2 on an error. */
+/* Runs in a child process. Returns 0 if this process got the plan, 1 if another run has used the plan, and 2 on an error. */
 static int race(struct lab *lab, int round, int me, int gate) {
     char go;
     struct loop *loop = loop_new(clock_system());
@@ -164,7 +164,7 @@ static void only_one_of_several_processes_gets_a_plan(void **state) {
                 _exit(race(lab, round, i, gate[0]));
             }
         close(gate[0]);
-        close(gate[1]); /* starts all children */
+        close(gate[1]); /* unblocks all child processes */
         for (int i = 0; i < racers; i++) {
             int status;
             assert_int_equal(waitpid(pids[i], &status, 0), pids[i]);

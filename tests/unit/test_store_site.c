@@ -92,7 +92,7 @@ static struct store *open_journal(struct journal *j) {
     return s;
 }
 
-/* Starts a run and takes the lock of the site for it. */
+/* Starts a run and acquires the lock of the site for the run. */
 static bool take(struct journal *j, struct store *s, const char *site, const char *run, struct site_taker *ret_by) {
     ok(j, s->ops->own(s, run, j->err));
     return s->ops->take_site(s, store_site_id(j->a, site), run, ret_by, j->err);
@@ -127,7 +127,7 @@ static void a_site_has_one_run_at_a_time(void **state) {
     u->ops->close(u);
 }
 
-/* Starts a process that takes the lock of the site for the run. */
+/* Starts a process that acquires the lock of the site for the run. */
 static pid_t start_holder(struct journal *j, const char *run) {
     int said[2];
     char c = 0;
@@ -196,7 +196,7 @@ static void a_resumed_run_gets_its_site_again(void **state) {
     s->ops->close(s);
 }
 
-/* The machine of the first run has slept until its lease in etcd has ended. Meanwhile, a second run has taken the lock of the site. */
+/* The machine of the first run has slept until its lease in etcd has expired. Meanwhile, a second run has acquired the lock of the site. */
 static void a_run_that_has_lost_the_site_can_append_nothing(void **state) {
     struct journal *j = *state;
     struct store *s = open_journal(j), *t = open_journal(j);
@@ -215,7 +215,7 @@ static void a_run_that_has_lost_the_site_can_append_nothing(void **state) {
     t->ops->close(t);
 }
 
-/* The lease has ended, as if the machine had slept. The process continues its step, and takes a new lease only when it appends a record. */
+/* The lease has expired, as if the machine had slept. The process continues its step, and requests a new lease only when it appends a record. */
 static void a_process_of_this_machine_keeps_the_site_without_a_lease(void **state) {
     struct journal *j = *state;
     struct store *s = open_journal(j);

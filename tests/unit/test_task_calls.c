@@ -27,7 +27,7 @@ static void an_empty_table_is_sent_as_a_map_and_a_text_unchanged(void **state) {
     assert_value(lab, "\"plain\"");
 }
 
-/* Removes null values from maps. Engines are written in Go, which reads null like a missing key (https://pkg.go.dev/encoding/json#Unmarshal). */
+/* Removes null values from maps. quorate assumes that an engine reads null like a missing key, as Go does (https://pkg.go.dev/encoding/json#Unmarshal). */
 static const struct val *without_null(struct arena *a, const struct val *v) {
     if (v->kind != VAL_LIST && v->kind != VAL_MAP)
         return v;
@@ -40,7 +40,7 @@ static const struct val *without_null(struct arena *a, const struct val *v) {
     return r;
 }
 
-/* The files have the `Spec` that real engines returned for a service with nearly all settings (GET /services/NAME; see tests/lab/service.jq). */
+/* The JSON files contain the `Spec` that real engines returned for a service with nearly all settings (GET /services/NAME; see tests/lab/service.jq). */
 static void a_service_is_written_without_a_change(void **state) {
     static const char *const versions[] = {"20.10.24", "26.1.5", "28.5.2"};
     struct lab *lab = *state;
@@ -96,7 +96,7 @@ static void an_answer_can_be_written_to_a_file_that_only_its_owner_can_read(void
     act(lab, arena_printf(lab->k->a, "local r = ctx.docker('node1'):get('/status/404', { to = '%s' }) return { r.ok, r.message, r.bytes == nil }", lab->file));
     assert_value(lab, "[false,\"status 404\",true]");
     assert_int_equal(stat(lab->file, &st), 0);
-    assert_int_equal(st.st_size, 0); /* the body of an answer with an error status is not written to the file */
+    assert_int_equal(st.st_size, 0); /* if the answer has an error status, quorate does not write the body to the file */
 }
 
 static void a_refusal_has_the_message_of_the_engine(void **state) {
@@ -285,7 +285,7 @@ static void the_free_disk_space_can_be_read_over_ssh(void **state) {
     static const struct {
         const char *df, *value;
     } cases[] = {
-        /* 50 of 1000 blocks are reserved for root: they are neither used nor free */
+        /* 50 of the 1000 blocks are reserved, so they count as neither used nor free */
         {"echo 'Filesystem 1024-blocks Used Available Capacity Mounted on'; echo '/dev/sda1 1000 920 30 97% /'", "{\"free\":30720,\"total\":1024000}"},
         {"echo 'Filesystem 1024-blocks Used Available Capacity Mounted on'; echo 'pool - - - - /'", "\"the output of df does not contain the disk space of /var\""},
         {"echo 'df: /var: No such file or directory' >&2; exit 1", "\"df: /var: No such file or directory\""},

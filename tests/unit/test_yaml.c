@@ -16,7 +16,7 @@
 struct doc {
     struct arena *arena;
     struct err *err;
-    const struct val *val; /* NULL: refused */
+    const struct val *val; /* NULL: the text was rejected */
 };
 
 static struct doc read_limited(const char *text, size_t len, const struct yaml_limits *limits) {
@@ -386,7 +386,7 @@ static void very_large_documents_are_refused_quickly(void **state) {
     static const struct {
         const char *head, *unit;
         size_t bytes;
-        const char *code; /* NULL: any result is accepted if it comes quickly */
+        const char *code; /* NULL: the test accepts any result, but parsing must be fast */
     } cases[] = {
         {"", "a: 1\n", 20 << 20, "too-large"},
         {"", "[", 1 << 18, "too-deep"},

@@ -1,4 +1,4 @@
-/* Printed YAML must read back as the same value, and printing must always give the same text. */
+/* Parsing printed YAML must give the original value. The same value must always be printed as the same text. */
 #include "value/json.h"
 #include "value/yaml.h"
 #include "value/yaml_print.h"
@@ -67,7 +67,7 @@ static void goes_round(struct arena *a, const struct val *v) {
     assert_string_equal(printed(a, back), s);
 }
 
-/* Prints and reads the value in all places: alone, in a map, in a list, as a key, and deep inside other values. */
+/* Prints and parses the value in all places: alone, in a map, in a list, as a key, and deep inside other values. */
 static void everywhere(struct arena *a, const struct val *v) {
     struct val *m = val_map_new(a), *l = val_list_new(a), *deep = val_map_new(a);
     val_map_set(a, m, "plain", v);

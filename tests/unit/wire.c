@@ -19,7 +19,7 @@ struct client {
     int fd;
     char *text;
     size_t len;
-    bool once;  /* the connection is closed at its next request */
+    bool once;  /* the server closes the connection when the next request arrives */
     bool stuck; /* the connection gets no more answers */
 };
 

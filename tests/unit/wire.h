@@ -28,9 +28,9 @@ struct wire *wire_start(const struct wire_spec *spec);
 void wire_stop(struct wire *w);
 int wire_port(const struct wire *w);
 int wire_connections(const struct wire *w);
-int wire_requests(const struct wire *w); /* without /version and /_ping */
+int wire_requests(const struct wire *w); /* excluding requests for /version and /_ping */
 int wire_looks(const struct wire *w);    /* requests for /version */
-/* A port on loopback that refuses connections until this process ends. The port is bound, so no other program gets it. */
+/* Returns a loopback port that refuses connections until this process ends. This process binds the port, so no other program can use it. */
 int wire_dead_port(void);
 /* A free port on loopback, for a server that cannot choose a port itself. Another program can take the port first. */
 int wire_free_port(void);

@@ -1,12 +1,12 @@
 # kit.sh: functions for the sessions in this folder. The functions run a site with one hook, and print only the stable parts of the output.
 # shellcheck shell=bash
 
-site() { # GRANTED: the site grants these words to h.lua
+site() { # GRANTED: the permissions that the site grants to h.lua
     mkdir -p lib
     printf '%s\n' 'site: x' 'nodes: { n1: { engine: "unix:///nowhere.sock" } }' 'library: [lib]' "hooks: { h.lua: [$1] }" >site.yaml
 }
 
-book() { # ALLOW FORM: the runbook asks for these words; the step is FORM
+book() { # ALLOW FORM: the permissions that the runbook requests, and the keys of its only step
     printf '%s\n' 'runbook: r' 'version: 1.0.0' 'title: R' "hooks: [ { file: h.lua, allow: [$1] } ]" 'steps:' "  - { id: a, $2 }" >lib/r.yaml
 }
 
@@ -17,7 +17,7 @@ go() {
     return $status
 }
 
-# act ALLOW GRANTED BODY: an action of the site's own, whose run is BODY.
+# act ALLOW GRANTED BODY: runs a hook that is an action. BODY is the body of its `run` function.
 act() {
     site "$2"
     book "$1" 'uses: hooks.h'
@@ -25,12 +25,12 @@ act() {
     go
 }
 
-# free BODY: an action that needs no permission.
+# free BODY: runs an action that has no permissions.
 free() {
     act '' '' "$1"
 }
 
-# pure BODY: a func of the site's own, called by an expression of the plan.
+# pure BODY: runs a runbook with an expression that calls a hook. The hook is a `func` with this body.
 pure() {
     site ''
     book '' 'command: [echo, "${{ hooks.h(1) }}"]'
@@ -38,7 +38,7 @@ pure() {
     go
 }
 
-# whole TEXT: the hook's file.
+# whole TEXT: like `pure`, but TEXT is the whole file of the hook.
 whole() {
     site ''
     book '' 'command: [echo, "${{ hooks.h(1) }}"]'
@@ -46,7 +46,7 @@ whole() {
     go
 }
 
-# yaml TEXT: a runbook that is checked.
+# yaml TEXT: runs `quorate check` on a runbook with this text.
 yaml() {
     printf '%s\n' "$1" >r.yaml
     quorate check r.yaml

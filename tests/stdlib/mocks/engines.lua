@@ -4,8 +4,8 @@ local H = require "harness"
 local E, list = H.env, H.env.list
 local mocks = {}
 
--- Answers the scripts of engine_control for a machine m, with the keys timer (its state), pids (text with the engine's process IDs) and why (why the search for
--- these processes fails). Returns nil for all other commands.
+-- Answers the scripts of engine_control for the machine m. m has the keys timer (state of the timer), pids (text with the engine's process IDs) and why (why
+-- the search for these processes fails). Returns nil for all other commands.
 function mocks.scripted(m, c)
   if c.argv[1] ~= "sh" then return nil end
   if c.argv[3]:find("quorate-timer", 1, true) then
@@ -25,7 +25,7 @@ end
 
 -- Runs an action. answers[node]["METHOD path"] is a body, a function(body) → body, or { status, message }.
 -- o: machine (see scripted), exec (answers by the first word of the command), files (texts by path).
--- → { outputs | failed, unknown, asked (changing requests), words (commands), logs, last (body of the last changing request) }
+-- → { outputs | failed, unknown, asked (write requests), words (commands), logs, last (body of the last write request) }
 function mocks.act(def, with, answers, o)
   local got, now = { asked = {}, words = {}, logs = {} }, 0
   local ctx = { run = { id = "r1" }, nodes = {} }

@@ -1,4 +1,4 @@
--- Builds the answers of engines and managers from tests/standin/listings, whose names come from public pages.
+-- Builds the answers of engines and managers from tests/standin/listings. Those files name the public sources of their data.
 
 local H = require "harness"
 local list = H.env.list

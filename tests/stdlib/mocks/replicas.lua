@@ -1,4 +1,4 @@
--- Builds the answers of engines and replicas of DTR, and runs the probe dtr.cluster on them.
+-- Builds the answers of Docker engines and DTR replicas, and runs the probe dtr.cluster on these answers.
 
 local H = require "harness"
 local dtr = H.family("dtr")
@@ -46,7 +46,7 @@ end
 -- Runs the probe. engines: by node, { containers =, volumes = (false: refused), log =, answers = (other bodies, by path) }, or false if the engine does not
 -- answer.
 -- replicas: by "address:port", { ping = HTTP status, error = text of the ping, status = body of cluster_status, or an HTTP status }.
--- o: nobody (the site has no UCP), dtr (of the site), login (answer to the login), ucp (answer of UCP), certified (the host name in DTR's certificate).
+-- o: nobody (the site has no UCP), dtr (replaces site.dtr), login (answer to the login), ucp (answer of UCP), certified (the host name in DTR's certificate).
 function mocks.world(engines, replicas, o)
   o = o or {}
   local asked = {}

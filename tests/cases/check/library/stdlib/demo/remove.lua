@@ -1,4 +1,4 @@
--- Takes members away.
+-- Removes members.
 return action {
   summary = "Remove members",
   inputs = { ids = { type = "list", items = "string", required = true, description = "their IDs" } },
