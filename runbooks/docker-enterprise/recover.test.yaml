@@ -1,4 +1,4 @@
-# Three managers with UCP, and three replicas of DTR on workers. node7 and node8 can get replicas. In the world everything-down, two managers and one replica
+# Three managers with UCP, and three replicas of DTR on workers. node7 and node8 can get replicas. In everything-down.yaml, two managers and one replica
 # do not answer, and another replica is stopped.
 runbook: docker-enterprise/recover
 world: worlds/everything-down.yaml

@@ -105,7 +105,7 @@ steps:
     uses: runbook:swarm/recover-quorum
     with:
       managers: ${{ inputs.managers }}
-      # Assumption: UCP may delete its databases on a machine that joins as a worker. Without a backup, an old manager can have the last good copy.
+      # quorate assumes that UCP may delete its databases on a machine that joins as a worker. Without a backup, an old manager can have the last good copy.
       rejoin_as_workers: ${{ inputs.ucp_backup ~= nil }}
       grace: ${{ inputs.grace }}
       replacements: ${{ inputs.replacements }}

@@ -86,7 +86,7 @@ steps:
             title: Rebuild DTR from the replica on ${{ item.node or "an unknown node" }} alone
             approve: "Rebuild DTR from this replica alone: ${{ item.evidence }}"
             if: swarm.quorum()
-            unless: state.dtr.quorum.held    # Assumption: a successful repair can still report an error. A second repair would then split DTR.
+            unless: state.dtr.quorum.held    # quorate assumes that a successful repair can report an error. A second repair would then split DTR.
             uses: dtr.emergency_repair
             with: { replica: "${{ item.id }}", image: "${{ inputs.image }}" }
             timeout: 30m

@@ -89,7 +89,7 @@ cases:
   - name: a node that got a replica during the run gets no second one
     inputs: { replicas: 5, join_on: [node7, node8, node6] }
     happen: { "join[node7].ready": { dtr.replicas.fff80e1c15b6: { node: node8, answers: true, health: healthy, members: [aaa10e1c15b6, bbb20e1c15b6, fff80e1c15b6], volumes: present, version: 2.7.6 } } }
-    expect: { exit: 1, never: ["join[node8].replica"], order: ["join[node6].replica"] }    # the other replicas do not count the new replica
+    expect: { exit: 1, never: ["join[node8].replica"], order: ["join[node6].replica"] }    # the other replicas do not list the new replica as a member
 
   - name: after the swarm has lost its quorum, no replica joins
     inputs: { replicas: 5, join_on: [node7, node8, node6] }

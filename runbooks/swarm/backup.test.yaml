@@ -1,4 +1,4 @@
-# Three managers and a worker, all healthy, unless a case says otherwise.
+# Three managers and a worker, all healthy. Some cases start from another state.
 runbook: swarm/backup
 world: worlds/healthy.yaml
 inputs: { file: /backups/swarm.tgz }

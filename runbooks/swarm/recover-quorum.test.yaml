@@ -1,4 +1,4 @@
-# Two of three managers do not answer, unless a case says otherwise. node1 is a manager that answers, and node4 is a worker.
+# Two of three managers do not answer. node1 is a manager that answers, and node4 is a worker. Some cases start from another state.
 runbook: swarm/recover-quorum
 world: worlds/lost-quorum.yaml
 attest: [node2, node3]

@@ -203,7 +203,7 @@ steps:
         timeout: 3m
       - id: join
         title: Join the new ${{ item.name }} with the role ${{ state.swarm.quorum.voters < inputs.managers and item.role or "worker" }}
-        # A machine joins as a worker only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
+        # An old worker joins only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
         if: >-
           swarm.can_join(state.swarm, item.name) and (state.swarm.quorum.voters < inputs.managers and item.role == "manager" or
           not contains(inputs.join, item.name) and (inputs.rejoin_as_workers and not steps.leave.skipped or item.role == "worker" and state.swarm.engines[item.name].swarm_dir == "empty"))

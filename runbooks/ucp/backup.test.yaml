@@ -1,4 +1,4 @@
-# Three managers and a worker with UCP 3.2.5, all healthy, unless a case says otherwise.
+# Three managers and a worker with UCP 3.2.5, all healthy. Some cases start from another state.
 runbook: ucp/backup
 world: worlds/healthy.yaml
 inputs: { file: /backups/ucp.tar }

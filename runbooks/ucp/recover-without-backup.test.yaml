@@ -1,4 +1,4 @@
-# Two of three managers do not answer, so neither the swarm nor UCP has a quorum, unless a case says otherwise. node1 is a manager that answers, and node4 is a worker.
+# Of three managers, only node1 answers, so neither the swarm nor UCP has a quorum. node4 is a worker. Some cases start from another state.
 runbook: ucp/recover-without-backup
 world: worlds/lost-quorum.yaml
 inputs: { file: /backups/ucp.tar }

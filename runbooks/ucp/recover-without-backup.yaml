@@ -109,7 +109,7 @@ steps:
     with:
       survivor: ${{ inputs.survivor }}
       managers: 1
-      # Assumption: UCP may delete its databases on a machine that joins as a worker. If the backup fails, an old manager can have the last good copy.
+      # quorate assumes that UCP may delete its databases on a machine that joins as a worker. If the backup fails, an old manager can have the last good copy.
       rejoin_as_workers: false
       grace: ${{ inputs.grace }}
       autolock: ${{ inputs.autolock }}

@@ -1,4 +1,4 @@
-# A new cluster was forced on node1, and UCP has lost its quorum, unless a case says otherwise.
+# A new cluster was forced on node1, and UCP has lost its quorum. Some cases start from another state.
 runbook: ucp/restore-from-backup
 world: worlds/forced.yaml
 inputs: { file: /backups/ucp.tar }

@@ -76,9 +76,9 @@ wait_for_renewal() {
 	return 1
 }
 
-# quorate logs in at the first renewal of the lease. The token expires before the second renewal, 10 s later. etcd 3.5.30 reports this inside the
-# stream of lease/keepalive.
-# etcd 3.4.23 checks only the token of the next append.
+# quorate logs in at the first renewal of the lease. The token expires before the second renewal, 10 s later.
+# The server reports the expired token inside the stream of lease/keepalive (seen on etcd 3.5.30). An older server reports it only at the next append to the
+# journal (seen on etcd 3.4.23).
 outlive_tokens() {
 	start_cluster "$1" 4
 	run_book

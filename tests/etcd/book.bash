@@ -1,7 +1,7 @@
 # book.bash: a runbook that pauses in its second step, so that a test can change etcd during a run.
 # shellcheck shell=bash
 
-# Each step writes its name to `trace`. Before that, step `two` writes "begun" and waits for the file `go`.
+# Each step writes its name to `trace`. Step `two` first writes "begun" and waits for the file `go`.
 write_book() {
 	cat >book.yaml <<-'Y'
 		runbook: book

@@ -1,5 +1,5 @@
-# cluster.bash: runs an etcd of three members on this machine. Each member is a process with its data below $BATS_FILE_TMPDIR. The functions kill only these
-# processes, by their PID. QUORATE_ETCD selects another server program (`servers list`).
+# cluster.bash: runs an etcd cluster of three members on this machine. Each member is a process with its data below $BATS_FILE_TMPDIR. The functions
+# kill only these processes, by their PID. QUORATE_ETCD selects another server program (`servers list`).
 # shellcheck shell=bash
 
 export ETCDCTL_API=3
@@ -20,7 +20,7 @@ etcd_ports() {
 	echo "${found[@]}"
 }
 
-# etcd_new NAME [FLAG...]: chooses the ports of a new cluster. etcd_start uses these flags for its members.
+# etcd_new NAME [FLAG...]: chooses the ports of a new cluster. etcd_start passes these flags to the members.
 etcd_new() {
 	local name=$1 dir=$BATS_FILE_TMPDIR/$1 scheme=http ports i
 	shift
@@ -39,7 +39,7 @@ etcd_member() { cat "$BATS_FILE_TMPDIR/$1/$2.client"; }
 etcd_hosts() { echo "$(etcd_member "$1" 0),$(etcd_member "$1" 1),$(etcd_member "$1" 2)"; }
 
 # etcd_start NAME I...: starts these members. The members do not inherit descriptors 3 and 4, because bats would wait until all processes have closed
-# them (https://bats-core.readthedocs.io/en/stable/writing-tests.html#file-descriptor-3-read-this-if-bats-hangs).
+# these descriptors (https://bats-core.readthedocs.io/en/stable/writing-tests.html#file-descriptor-3-read-this-if-bats-hangs).
 etcd_start() {
 	local name=$1 dir=$BATS_FILE_TMPDIR/$1 flags=() cluster='' i scheme
 	shift
@@ -71,7 +71,7 @@ etcd_kill() {
 
 gone() { ! kill -0 "$1" 2>/dev/null; }
 
-# until_ok SECONDS COMMAND...: repeats a command until it succeeds, and fails when the time is up.
+# until_ok SECONDS COMMAND...: repeats a command until it succeeds, and fails after the timeout.
 until_ok() {
 	local until=$((SECONDS + $1))
 	shift

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Runs the complete program with its journal in a real etcd of three members.
+# Runs the complete program with its journal in a real etcd cluster of three members.
 # shellcheck disable=SC2030,SC2031 # each test has a state folder of its own
 
 load cluster
@@ -63,7 +63,7 @@ two_of_three() {
 	grep 'later records are kept in ' err.txt
 	q show last --store "$store" | grep 'start.*two'
 	export XDG_STATE_HOME=$1
-	# etcd did not confirm the last records, so they may or may not be stored. So quorate is allowed to ask whether step `two` has ended, or whether step
+	# etcd did not confirm the last records, so these records may be missing. quorate may therefore ask whether step `two` has ended, or whether step
 	# `three` has begun. quorate must not repeat either step without asking.
 	status=0 skipped=()
 	q resume last --yes --store "$store" >again.txt 2>&1 || status=$?

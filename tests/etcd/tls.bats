@@ -1,9 +1,9 @@
 #!/usr/bin/env bats
-# Runs the program with its journal in an etcd that requires TLS, client certificates, users and roles.
+# Runs the program with its journal in an etcd cluster that requires TLS, client certificates, users and roles.
 
 load cluster
 
-certificate() { # NAME SUBJECT-ALT-NAME
+certificate() { # NAME SUBJECT-ALT-NAME [SUBJECT]
 	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$1.key" -out "$1.csr" -subj "${3:-/O=quorate test}" 2>/dev/null
 	openssl x509 -req -in "$1.csr" -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 -out "$1.pem" -extfile <(echo "subjectAltName=$2") 2>/dev/null
 }
@@ -41,7 +41,7 @@ setup() {
 	site
 }
 
-# site [SED]: writes a site whose store is this etcd, changed by a sed script.
+# site [SED]: writes a site whose store is this etcd cluster. The sed script changes the site file.
 site() {
 	sed "${1-}" >site.yaml <<-Y
 		site: tls
@@ -115,6 +115,6 @@ refused() {
 }
 
 @test "a password is never sent over an unencrypted connection" {
-	site '/ca:\|cert:\|key:/d; s|127.0.0.1|0.0.0.0|g' # this address leads to the same members, but is not a loopback address
+	site '/ca:\|cert:\|key:/d; s|127.0.0.1|0.0.0.0|g' # the members stay the same, but quorate does not treat 0.0.0.0 as a loopback address
 	refused 9 'the password would be sent unencrypted'
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# quorate is installed in minimal Debian systems, and recovers a real swarm from there.
+# Each test installs quorate in a minimal Debian system. The installed program must recover a real swarm.
 
 load install
 
@@ -11,8 +11,7 @@ teardown() { lab_evidence; }
 
 as_operator() { in_debian setpriv --reuid 1000 --regid 1000 --clear-groups env -C /home/operator HOME=/home/operator "$@"; }
 
-# A user with an empty home folder recovers a swarm after the loss of one of its two managers. quorate reaches the survivor with
-# TLS.
+# A user with an empty home folder recovers a swarm that has lost one of its two managers. quorate reaches the survivor with TLS.
 recovers() {
 	lab_up 2
 	"$lab" kill node1

@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The last manager of a swarm has only busybox, an ssh server and the Docker engine. The operator copies the portable file there, and recovers the swarm.
-# The lost managers are node2 (TLS) and node4 (TCP). node3 is a worker behind ssh, which quorate cannot reach from that machine.
+# The last manager of a swarm has only busybox, an ssh server and the Docker engine. The operator copies the portable file to this manager,
+# and recovers the swarm.
+# The lost managers are node2 (TLS) and node4 (TCP). The worker node3 needs ssh, so quorate cannot reach it from the last manager.
 
 load install
 

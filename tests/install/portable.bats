@@ -6,7 +6,7 @@ load install
 
 setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
-# Makes the working directory a root folder with the portable file and a runbook. The runbook requests a URL.
+# Turns the working folder into a root folder with the portable file and a runbook. The runbook requests a URL.
 new_root() {
 	need_namespaces
 	mkdir -p etc tmp dev stdlib/web/actions

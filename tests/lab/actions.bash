@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # actions.bash: runs single actions of the library, and records each successful action with its inputs. The list of actions and inputs comes from
-# `quorate doc`, so the last test fails until a new action or input is tested.
+# `quorate doc`, so the last test of actions.bats fails until each new action or input has a test.
 
 actions() { "$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ { print $1 }'; }
 
@@ -27,8 +27,8 @@ ran() {
 	[[ $given != "$(inputs_of "$action" | cut -d' ' -f1 | sort)" ]] || echo "$action all" >>"$BATS_FILE_TMPDIR/ran"
 }
 
-# act STATUS ACTION INPUT=YAML... [--OPTION...]: runs a runbook with only this action, which must end with this exit status. quorate explores no
-# events, and accepts that a single action breaks rules such as the odd number of managers.
+# act STATUS ACTION INPUT=YAML... [--OPTION...]: runs a runbook with only this action, and checks the exit status of the run. quorate explores no
+# events. The function accepts the risk for rules that a single action can break, such as the rule of an odd number of managers.
 act() {
 	local status=$1 action=$2 names=() with='' rule
 	shift 2

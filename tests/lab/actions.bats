@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Runs every action of the library in a runbook of its own, once with only its required inputs and once with all its inputs. The results are read from the
-# engines. The last test fails if an action or an input is missing here.
+# Runs every action of the library in a runbook of its own, once with only its required inputs and once with all its inputs. The tests read the results from
+# the engines. The last test fails if an action or an input is missing from this file.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -189,7 +189,7 @@ ended() {
 	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
 }
 
-# A run that ends while an engine is stopped cannot release its lock there. The output names the run for `quorate unlock`.
+# A run that ends while an engine is stopped cannot release its lock on this engine. The output names the run for `quorate unlock`.
 unlock_later() { left=$(said act | sed -n 's/.*To remove it later: quorate unlock //p'); }
 unlock_now() {
 	quorate_as unlock unlock "$left" --yes

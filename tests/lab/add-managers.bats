@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A swarm has one manager, node2. The workers joined through the manager node1, which has since left the swarm. Without preparation, the promotion of these
+# A swarm has one manager, node2. The workers joined through the manager node1, which has since left the swarm. A direct promotion of these
 # workers fails (seen on Docker Engine 20.10.24).
 
 bats_require_minimum_version 1.5.0

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A swarm has its own listen port, data path port and data path addresses. Two of its four managers lose power, and an empty machine replaces one of
-# them. The recovered swarm must use the same ports and addresses. Otherwise, its nodes and containers cannot reach each other.
+# A swarm has a custom listen port, data path port and data path addresses. Two of its four managers lose power, and an empty machine replaces one of
+# these two. The recovered swarm must use the same ports and addresses. Otherwise, its nodes and containers cannot reach each other.
 # quorate can read the files of the two surviving managers.
 
 bats_require_minimum_version 1.5.0

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The lost managers do not return, and no machines replace them. The run leaves a working swarm with one manager, and must report
+# The lost managers do not return, and no machines replace them. The run ends with a working swarm of one manager, and must report
 # that a postcondition of the runbook does not hold.
 
 bats_require_minimum_version 1.5.0

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# If a new cluster is forced on an autolocked survivor, its engine becomes "inactive", although its state is still on disk (https://github.com/moby/moby/issues/36852,
-# seen on Docker Engine 20.10.24). So quorate must never force a new cluster on an autolocked manager.
+# If a new cluster is forced on an autolocked survivor, its engine becomes "inactive", although its state is still on disk
+# (https://github.com/moby/moby/issues/36852, seen on Docker Engine 20.10.24). So quorate must never force a new cluster on an autolocked manager.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A backup stops the engine of one of three managers, and a restore stops the only engine that is left. The program is killed with -9 at moments that a seed
-# chooses, and the run is not resumed. A timer must start the engine again. SEED=N repeats the choice. KILLS=N kills N backups and N restores.
+# A backup stops the engine of one of three managers, and a restore stops the only engine that is left. The tests kill quorate with -9 at random moments, and
+# do not resume the run. A timer must start the engine again. SEED=N selects the moments. With KILLS=N, the tests kill N backups and N restores.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -17,8 +17,8 @@ setup_file() {
 teardown_file() { lab_close; }
 setup() {
 	lab_need
-	# `here` stops and starts the engine from this machine, with the lab's commands. `there` stops and starts it on the
-	# node, over ssh. Like `systemctl start`, the start command of `there` does nothing if the engine answers.
+	# `here` stops and starts the engine from this machine, with the lab's commands. `there` stops and starts the engine on the
+	# node, over ssh. The start command of `there` does nothing if the engine answers.
 	here=(--input "stop_engine=$lab,stop,{node}" --input "start_engine=$lab,start,{node}")
 	# shellcheck disable=SC2016
 	there=(--input 'stop_engine=sh,-c,kill $(cat /run/docker.pid)' --input 'start_engine=sh,-c,if kill -0 $(cat /run/docker.pid); then curl -sf -m 5 --unix-socket /run/docker.sock http://engine/_ping; else kill -USR1 1; fi')
@@ -27,7 +27,7 @@ teardown() { lab_evidence; }
 
 step_began() { journal | jq -rs --arg step "$1" 'any(.[]; .type == "step.started" and (.path | startswith($step)))' | grep -qx true; }
 
-# killed NAME STEP...: starts a run with `begin`, and kills it up to four seconds after the start of one of the steps.
+# killed NAME STEP...: starts a run with `begin`, and chooses one of the steps. Kills quorate up to four seconds after this step has started.
 killed() {
 	local name=$1 steps step how=alone delay
 	shift

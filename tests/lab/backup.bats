@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Backs up the swarm folder of one of three managers, and exports the swarm's objects to a file. After the loss of all managers, the swarm is restored from
-# the backup. After the loss of the objects, they are created again from the file.
+# Backs up the swarm folder of one of three managers, and exports the swarm's objects to a file. After the loss of all managers, quorate restores the
+# swarm from the backup. After the loss of the objects, quorate creates them again from the exported file.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -14,7 +14,8 @@ setup_file() {
 	docker_on node1 network create -d overlay back
 	docker_on node1 config create conf "$lab"
 	docker_on node1 secret create pw - <<<very-secret
-	# The tasks ignore their stop signal. So each engine keeps its copy of the network for 20 s after the last test has removed the service.
+	# The tasks ignore their stop signal. The test assumes that each engine then keeps its copy of the network for 20 s after the last test has
+	# removed the service.
 	docker_on node1 service create -d --quiet --no-resolve-image --name api --mode global --stop-signal SIGWINCH --stop-grace-period 20s \
 		--network back --secret pw --config conf lab/sleep
 	until_ 60 tasks_run api 3

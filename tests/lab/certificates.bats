@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Renews the certificates of all nodes, and lets a manager whose certificate has expired join again.
+# Renews the certificates of all nodes, and makes a manager with an expired certificate join again.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The machines of a swarm get addresses in another network. The managers still advertise their old addresses. So they cannot find each other, and a single
-# manager loses its workers. Like an operator, the test runs the commands that quorate prints.
+# The machines of a swarm get addresses in another network. The managers still advertise their old addresses. So the managers cannot find each other.
+# In a swarm of one manager, the workers cannot find this manager. Like an operator, the test runs the commands that quorate prints.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -22,7 +22,7 @@ in_net() { nsenter --net="/run/netns/qlab$QUORATE_LAB_NET-$1" "${@:2}"; }
 new_address() { echo "10.99.$QUORATE_LAB_NET.$((128 + ${1#node}))"; }
 
 # move NODE...: gives the machines addresses in the upper half of the lab's network, and restarts their engines. An engine of the lab listens on the node's old
-# address, so it can start only with ip_nonlocal_bind (ip(7)).
+# address, so the engine can start only with ip_nonlocal_bind (ip(7)).
 move() {
 	local node
 	"$lab" stop "$@"
@@ -37,7 +37,7 @@ move() {
 	"$lab" start "$@"
 }
 
-# obey RUN VERB: runs each `ip address VERB` and `ip route VERB` command from the output of RUN on its machine.
+# obey RUN VERB: runs each `ip address VERB` and `ip route VERB` command from the output of RUN. Each command runs on the node that the output names.
 obey() {
 	local node command
 	said "$1" | tr -s ' \n' ' ' | grep -oE "on node[0-9], run: ip (address|route) $2 [^)]*\)" | sort -u >"$BATS_TEST_TMPDIR/commands"

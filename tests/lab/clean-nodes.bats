@@ -1,7 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The worker node2 has left the swarm and joined again, so the swarm still has its old record. The worker node3 has lost its power and
-# could return.
+# The worker node2 has left the swarm and joined again, so the swarm still has its old record. The worker node3 has lost power and could return.
 
 bats_require_minimum_version 1.5.0
 load scenario

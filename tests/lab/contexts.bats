@@ -19,7 +19,7 @@ setup() {
 	export DOCKER_CONFIG=$PWD/docker XDG_STATE_HOME=$PWD/state
 	node2=10.99.$QUORATE_LAB_NET.2:2376 tls=$QUORATE_LAB/tls image=only$BATS_TEST_NUMBER
 	socket=$(sed -nE 's,.*"unix://([^"]*)".*,\1,p' "$("$lab" site)")
-	# With a current context, no command can use the machine's own engine.
+	# The current context prevents commands from using the machine's own engine by default.
 	docker context create first --docker "host=unix://$socket"
 	docker context use first
 	cat >book.yaml <<-'Y'

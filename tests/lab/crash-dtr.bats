@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# DTR has lost its majority. The program is killed while DTR's tool makes the emergency repair, and then at points that a seed chooses. The run is resumed
-# each time. The repair and each join of a new replica must happen exactly once.
+# DTR has lost its quorum. The test kills quorate while DTR's tool makes the emergency repair, and then at random points. The test resumes the run after
+# each kill. The repair and each join of a new replica must happen exactly once.
 
 bats_require_minimum_version 1.5.0
 load scenario

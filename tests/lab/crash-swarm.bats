@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Two of three managers lose power permanently, and empty machines replace them during the run. The program is killed at points that a seed chooses, and the run
-# is resumed each time. The run must force a new cluster exactly once, and join each machine exactly once.
+# Two of three managers lose power permanently, and empty machines replace them during the run. The test kills quorate at random points, and
+# resumes the run each time. The run must force a new cluster exactly once, and join each machine exactly once.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -33,7 +33,7 @@ tokens() { docker_on node1 swarm join-token -q manager && docker_on node1 swarm 
 		until_ 200 forced node1
 		replace node2 node3
 	) >/dev/null 2>&1 </dev/null 3>&- &
-	# With half of the seeds, the first kill comes while node2 joins, before the run restores its label.
+	# With half of the seeds, the first kill happens while node2 joins, before the run restores the label of node2.
 	local first=
 	(($(roll joining 2))) || first='asked node2 POST.*/swarm/join'
 	ride 115 "$first" swarm/recover-quorum --attest node2,node3 "${quick[@]}"

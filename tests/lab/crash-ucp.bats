@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# UCP is damaged on each of three managers, and restored from a backup. The program is killed at points that a seed chooses, and the run is resumed each
-# time. The run must uninstall UCP once and restore it once, and UCP must be healthy on all three managers at the end.
+# The test damages UCP on each of three managers, and quorate restores a backup. The test kills quorate at random points, and resumes the run each
+# time. The run must uninstall UCP once and restore it once. UCP must be healthy on all three managers at the end.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -40,7 +40,7 @@ tool_runs() { [[ $(docker_on node1 ps --no-trunc --filter name='^/ucp$' --format
 	rest_depends
 	"$lab" mark
 	events_begin node1 node2 node3
-	# With half of the seeds, the first kill comes while UCP's tool uninstalls UCP.
+	# With half of the seeds, the first kill happens while UCP's tool uninstalls UCP.
 	local first=
 	(($(roll tool 2))) || first='tool_runs uninstall-ucp'
 	ride 53 "$first" ucp/restore-from-backup --input "file=$BATS_FILE_TMPDIR/ucp.tar"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# crash.bash: kills the program with -9 while it works on real engines, and resumes the run each time. A seed chooses the moments of the kills.
-# SEED=N repeats a choice, KILLS=N sets the number of kills. With KILLS=0 the run is undisturbed, and the test prints how many records the run has written.
+# crash.bash: kills quorate with -9 during a run on real engines, and resumes the run each time. The moments of the kills are random.
+# SEED=N selects the moments, and KILLS=N sets the number of kills. With KILLS=0, the run is undisturbed, and the test prints the number of records.
 
 # Call this in setup_file().
 crash_seed() {
@@ -23,8 +23,8 @@ journal() {
 }
 newest() { "$QUORATE" show last -o json --site "$QUORATE_LAB/site.yaml" 2>/dev/null | tail -n +2; }
 records() { journal | wc -l; }
-# journal_has N: succeeds if the newest run has at least N records. Tests call this function several times a second, so it reads the database without
-# quorate.
+# journal_has N: succeeds if the newest run has at least N records. Tests call this function several times a second, so the function reads the database
+# without quorate.
 journal_has() {
 	(($(sqlite3 -readonly "$QUORATE_LAB/journal.db" "SELECT count(*) FROM records WHERE run <> '$(cat "$BATS_FILE_TMPDIR/older" 2>/dev/null)'
 		AND run = (SELECT id FROM runs ORDER BY created DESC, id DESC LIMIT 1)") >= $1))
@@ -38,7 +38,7 @@ under_way() {
 }
 
 # kept NAME: checks the journal after the program called NAME has ended. The records from before the start of this program must be unchanged. All records that
-# the program has printed must follow, and no sequence number may be missing.
+# the program has printed must come after the old records, and no sequence number may be missing.
 kept() {
 	local before=$BATS_FILE_TMPDIR/journal now=$BATS_FILE_TMPDIR/journal.now told=$BATS_FILE_TMPDIR/told
 	journal >"$now"
@@ -74,9 +74,9 @@ slay() {
 
 past() { ((${EPOCHREALTIME/./} >= $1)); }
 
-# ride RECORDS FIRST RUNBOOK OPTION...: starts a run, and kills the program at random records or shortly after them. Resumes the run after each kill, until the
-# run ends. RECORDS is the approximate number of records of an undisturbed run. If FIRST is not empty, the first kill comes when this command succeeds.
-# `exits ride STATUS` checks the exit status of the run.
+# ride RECORDS FIRST RUNBOOK OPTION...: starts a run, and kills quorate when the journal reaches a random number of records, or shortly afterwards. Resumes
+# the run after each kill, until the run ends. RECORDS is the approximate number of records of an undisturbed run. If FIRST is not empty, the first kill
+# happens when the command FIRST succeeds. `exits ride STATUS` checks the exit status of the run.
 ride() {
 	local expected=$1 first=$2 kills points i at had=0 how name=ride0 of
 	shift 2
@@ -95,7 +95,7 @@ ride() {
 			at=${points[i]}
 			((at > had)) || at=$((had + 1 + $(roll "more $i" 12)))
 			until_ "${LIMIT:-600}" reached_or_ended "$name" "$at"
-			# Half of the kills come immediately. The others come up to half a second later.
+			# Half of the kills happen immediately. The others happen up to half a second later.
 			until_ 10 past $((${EPOCHREALTIME/./} + $(roll "moment $i" 2) * $(roll "delay $i" 500000)))
 		fi
 		how=alone
@@ -112,7 +112,7 @@ ride() {
 		name=ride$((i + 1))
 	done
 	quorate_end "$name"
-	# If the last kill came after the run's last record, the exit status is in the journal.
+	# If the last kill happened after the run's last record, the exit status is in the journal.
 	if [[ $(status_of "$name") = 137 ]]; then journal | tail -n 1 | jq -r .exit >"$BATS_FILE_TMPDIR/ride.rc"; else cp "$BATS_FILE_TMPDIR/$name.rc" "$BATS_FILE_TMPDIR/ride.rc"; fi
 	[[ $(status_of "$name") = 137 ]] || kept "$name"
 	echo "# SEED=$SEED exit $(status_of ride), $(records) records" >&3
@@ -129,9 +129,9 @@ planned_steps() {
 	[[ $(status_of plan) != 0 ]] || rm "$BATS_FILE_TMPDIR/plan.out"
 }
 
-# run_killed RUNBOOK OPTION...: runs a runbook, kills the program three times with -9, and resumes the run each time. SEED chooses three steps of the plan, and a
-# moment in each step. The function fails if the run ends before the third kill. `exits killed STATUS` checks the exit status of the run, and
-# `says killed REGEX` checks its journal. The parts of the run are called part0 to part3.
+# run_killed RUNBOOK OPTION...: runs a runbook, kills the program three times with -9, and resumes the run each time. SEED selects three steps of the plan,
+# and a moment in each step. The function fails if the run ends before the third kill. `exits killed STATUS` checks the exit status of the run, and
+# `says killed REGEX` checks the run's journal. The parts of the run are called part0 to part3.
 run_killed() {
 	local kills=${KILLS:-3} steps points i how reached=-1
 	mapfile -t steps < <(planned_steps "$@")
@@ -180,8 +180,8 @@ nothing_left_for() {
 		"$BATS_FILE_TMPDIR/diagnosis.out" && exits diagnosis 0
 }
 
-# cli_shows MANAGERS [WORKERS]: succeeds if the docker client lists exactly these nodes, all of them ready, and if each service has its tasks. Both arguments are
-# sorted names with spaces between them.
+# cli_shows MANAGERS [WORKERS]: succeeds if the docker client lists exactly these nodes, each node is ready, and each service has its tasks. Each argument
+# is a sorted list of names, separated by spaces.
 cli_shows() {
 	local node
 	same "$(for node in $1; do echo "$node Ready Reachable"; done; for node in ${2-}; do echo "$node Ready "; done)" cli_nodes "${1%% *}" &&
@@ -208,7 +208,7 @@ events() {
 		select(."com.quorate.run") | ."com.quorate.step" + " " + (.exitCode // "")' | sed 's/ *$//' | sort
 }
 
-# For each container that a run has created, prints the first word of its command. The commands come from the engines' logs.
+# For each container that a run has created, prints the first word of the container's command. The commands come from the engines' logs.
 tool_commands() {
 	grep -hoE 'form[ -]data.*com\.quorate\.run' "$QUORATE_LAB"/node?/log | grep -oE '\\"Cmd\\":\[\\"[a-z-]+' | sed 's/.*"//' | sort
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# DTR has five replicas on eight machines. First a network cut separates two replicas from the other three. After that,
-# two of the five replicas lose power. The results are checked with curl and the docker client.
+# DTR has five replicas on eight machines. First, a network partition separates two replicas from the other three. After that,
+# two of the five replicas lose power. The tests check the results with curl and the docker client.
 
 bats_require_minimum_version 1.5.0
 load scenario

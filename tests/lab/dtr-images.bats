@@ -1,13 +1,13 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# DTR has its own ports, and stores its images in the volume dtr-registry-ID. The docker client pushes an image, and pulls it after each restore.
+# DTR has custom ports, and stores its images in the volume dtr-registry-ID. The docker client pushes an image, and pulls it after each restore.
 
 bats_require_minimum_version 1.5.0
 load scenario
 
 id=00000000000a
 volume=dtr-registry-$id
-image=127.0.0.1:4443/admin/sleep:1 # an engine accepts any certificate of a registry on its own machine (seen on Docker Engine 20.10.24)
+image=127.0.0.1:4443/admin/sleep:1 # an engine accepts any certificate from a registry at 127.0.0.1 (seen on Docker Engine 20.10.24)
 
 setup_file() {
 	lab_claim "$QUORATE"
@@ -27,7 +27,7 @@ teardown() { lab_evidence; }
 log_in() { docker_on node2 login -u admin --password-stdin "${image%%/*}" <"$QUORATE_LAB/ucp/password"; }
 ports_of() { engine_get "$1" /containers/json | jq -r '[.[] | select(.Names[0] | test("dtr-nginx")) | .Ports[].PublicPort] | unique | join(" ")'; }
 
-# Removes the image from the engine afterwards, so that each pull must download its layer.
+# Removes the image from the engine at the end, so that each pull must download the image's layer.
 can_pull() {
 	until_ 30 docker_on node2 pull $image
 	same pulled docker_on node2 run --rm --network none $image echo pulled

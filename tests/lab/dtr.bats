@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Runs each runbook for DTR on a real swarm, with stand-ins for DTR's images. The results are checked with curl and the docker client.
+# Runs each runbook for DTR on a real swarm, with stand-ins for DTR's images. The tests check the results with curl and the docker client.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -52,7 +52,7 @@ refused() {
 	[[ $(stat -c %a "$BATS_FILE_TMPDIR/home/dtr.tar") = 600 ]]
 }
 
-# peak_of NAME: waits for the end of the run and prints its peak memory in KiB.
+# peak_of NAME: waits for the end of the run and prints quorate's peak memory in KiB.
 peak_of() {
 	local peak=0 now
 	until quorate_ended "$1"; do
@@ -63,7 +63,7 @@ peak_of() {
 	echo "$peak"
 }
 
-# BACKUP_MIB sets the size. The default is four times the memory limit. A backup of 2 GB can take more than ten minutes while other labs run.
+# BACKUP_MIB sets the size of the backup. The default is four times the memory limit. A backup of 2 GB can take more than ten minutes while other labs run.
 @test "a large backup needs less than 64 MiB of memory, and an incomplete backup does not replace it" {
 	local file=$BATS_FILE_TMPDIR/home/big.tar folder=$QUORATE_LAB/node2/data/volumes/dtr-rethink-000000000002/_data size=${BACKUP_MIB:-256} before
 	echo "${size}M" >"$folder/filler"

@@ -24,12 +24,12 @@ engine_folder() { cut -d' ' -f2 "$home/$1/engine"; }
 engine_options() {
 	local tcp=''
 	case $1 in
-	node1 | node3) ;;                        # reached over the unix socket and over ssh
+	node1 | node3) ;;                        # quorate reaches node1 over the unix socket, and node3 over ssh
 	node2) tcp="-H tcp://$(address "$1"):2376 --tlsverify --tlscacert $home/tls/ca.pem
 		--tlscert $home/tls/server.pem --tlskey $home/tls/server-key.pem" ;;
 	*) tcp="-H tcp://$(address "$1"):2375 --tls=false" ;;
 	esac
-	# In debug mode, the engine logs every API call. `lab changes` reads these calls from the log.
+	# In debug mode, the engine logs every API call (seen on Docker Engine 20.10.24 and 28.5.2). `lab changes` reads these calls from the log.
 	echo "--debug --data-root $home/$1/data --cgroup-parent /$lab/$1 --exec-opt native.cgroupdriver=cgroupfs
 		-H unix://$(socket "$1") -H unix:///run/docker.sock $tcp"
 }
@@ -70,7 +70,7 @@ engine_power() {
 	fi
 }
 
-# Prints how the node sees the swarm: its state, its role, and its error if there is one.
+# Prints the swarm state and the role that the node's engine reports, followed by the engine's error if there is one.
 engine_view() {
 	local view
 	view=$(engine_get "$1" /info | jq -r '.Swarm | .LocalNodeState
@@ -92,7 +92,7 @@ image_create() (
 
 image_load() {
 	engine_get "$1" /images/$image/json >/dev/null ||
-		# Without a handler, a PID 1 ignores TERM (pid_namespaces(7)). The engine then kills a container only ten seconds after `docker stop`
+		# Without a handler, a PID 1 ignores TERM (pid_namespaces(7)). `docker stop` would then wait ten seconds before it kills the container
 		# (https://docs.docker.com/reference/cli/docker/container/stop/).
 		engine "$1" import -c 'CMD ["sh", "-c", "trap exit TERM; sleep infinity & wait"]' "$home/image.tar" $image >/dev/null
 }
@@ -109,7 +109,7 @@ images_load() {
 
 # ---- the swarm
 
-# data_address NODE: the node's address in the second network of `up --addresses`
+# data_address NODE: prints the node's address in the second network of `up --addresses`.
 data_address() { echo "10.98.$net.${1#node}"; }
 
 swarm_create() {
@@ -125,7 +125,7 @@ swarm_create() {
 			if ((n <= managers)); then role=manager; else role=worker; fi
 			token=$(engine node1 swarm join-token -q $role)
 		fi
-		# The nodes join one after the other, because each new manager changes the membership of the swarm, and this needs
+		# The nodes join one after the other, because each new manager changes the membership of the swarm. Each change needs
 		# a majority of the managers (https://docs.docker.com/engine/swarm/raft/).
 		[[ $own = no ]] || data=(--data-path-addr "$(data_address "node$n")")
 		engine "node$n" swarm join --token "$token" --advertise-addr "$(address "node$n")" \

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The swarm, UCP and DTR are down at the same time, and one runbook recovers them in this order. The results are checked with curl and the docker client.
+# The swarm, UCP and DTR are down at the same time, and one runbook recovers them in this order. The tests check the results with curl and the docker client.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # enterprise.sh: installs the stand-ins for UCP and DTR on the lab's engines, without quorate.
 
-# QUORATE_LAB_PRODUCTS chooses the products: docker (UCP and DTR) or mirantis (MKE and MSR). The first version is the default.
+# QUORATE_LAB_PRODUCTS chooses the products: docker (UCP and DTR) or mirantis (MKE and MSR). The first version in each list is the default.
 case ${QUORATE_LAB_PRODUCTS:-docker} in
 docker) ucp_versions=(3.1.4 3.2.5) dtr_versions=(2.6.4 2.7.6) ;;
 mirantis) ucp_versions=(3.8.10 3.2.5) dtr_versions=(2.9.29 2.7.6) ;;
@@ -20,8 +20,8 @@ cmd_enterprise() {
 
 # ---- images
 
-# standin_load ucp|dtr VERSION: loads the images of this version into all engines that run. Only the versions that a test uses are loaded, because each
-# import costs processor time. The file `loaded` lists them for new machines.
+# standin_load ucp|dtr VERSION: loads the images of this version into all running engines. The lab loads only the versions that a test uses, because
+# each import costs processor time. The file `loaded` lists these versions for new machines.
 standin_load() {
 	local node loads=()
 	grep -qsxF "$*" "$home/loaded" || echo "$*" >>"$home/loaded"
@@ -33,7 +33,7 @@ standin_load() {
 	for node in "${loads[@]}"; do wait "$node" || die "an engine does not take the images of the stand-ins"; done
 }
 
-# tag_image NODE IMAGE NAME...: gives the image all these names in a single process. There are about sixty names, so a separate
+# tag_image NODE IMAGE NAME...: adds all these names to the image, using a single curl process. There are about sixty names, so a separate
 # docker client for each name would need much more processor time.
 tag_image() {
 	local node=$1 image=$2 name
@@ -59,7 +59,7 @@ cmd_tool() {
 	tool_image "$1"
 }
 
-# product_import NODE ucp|dtr VERSION
+# product_import NODE ucp|dtr VERSION: imports the stand-in into the node's engine, under the names of all images of this version.
 product_import() {
 	local node=$1 product=$2 version=$3 image names
 	image=$(tool_image "$product" "$version")
@@ -70,7 +70,7 @@ product_import() {
 	tag_image "$node" "$image" "${names[@]}"
 }
 
-# enterprise_images [ucp|dtr VERSION]: loads the images of this version. Without arguments, gives new machines the same images as the other machines.
+# enterprise_images [ucp|dtr VERSION]: loads the images of this version. Without arguments, loads the images of the other machines into new machines.
 enterprise_images() {
 	local product version
 	(($# == 0)) || { standin_load "$@"; return; }
@@ -105,7 +105,7 @@ ucp_is() {
 	site_says ucp "{ url: \"$1\", username: admin, password: { from: [\"file:ucp/password\"] }, ca: ucp/ca.pem }"
 }
 
-# ---- only UCP's front, which is enough for DTR and has no quorum that could be lost
+# ---- only the HTTPS API of UCP (the "front"). It is enough for DTR, and needs no quorum
 
 enterprise_front() {
 	local at
@@ -143,7 +143,7 @@ ucp_answers() { [[ $(curl -sk -m 5 -o /dev/null -w '%{http_code}' "https://$(add
 # ucp_managers NODE: prints the names of the swarm's managers.
 ucp_managers() { engine "$1" node ls --filter role=manager --format '{{.Hostname}}'; }
 
-# enterprise_ucp [--version V] [--node NODE]: installs UCP from that node, and waits until it is healthy on every manager.
+# enterprise_ucp [--version V] [--node NODE]: runs UCP's installer on NODE, and waits until UCP is healthy on every manager.
 enterprise_ucp() {
 	local version=${ucp_versions[0]} from=node1 said node
 	while (($#)); do
@@ -197,7 +197,7 @@ enterprise_dtr() {
 	site_says dtr "{ url: \"https://$(address "$first")\", ca: dtr-ca.pem }"
 }
 
-# lab corrupt NODE...: damages the data of DTR's replica on the node, so that its database fails.
+# lab corrupt NODE...: damages the data of DTR's replica on the node, so that the replica's database fails.
 cmd_corrupt() {
 	local node folder some
 	for node; do
@@ -219,7 +219,8 @@ cmd_settle() {
 	for node; do within 90 settled "$node" || die "settle: $node: $(unsettled "$node" | xargs)"; done
 }
 
-# Prints the containers that ended with their machine (exit status 255) or could not be started. Leaves out containers that were stopped on purpose.
+# Prints the containers that could not start, or that ended in a power cut. The lab assumes that the engine reports exit status 255 after a power cut.
+# Omits containers that were stopped on purpose.
 unsettled() {
 	engine "$1" ps -aq --filter status=exited --filter status=created --filter name=dtr- --filter name=ucp- |
 		xargs -r docker -H "unix://$(socket "$1")" inspect --format \
@@ -237,7 +238,7 @@ settled() {
 
 # ---- faults
 
-# lab fault NODE COMMAND [FAULT]: injects a lasting fault into this command of UCP's and DTR's tools on the node. Without FAULT, the command works again.
+# lab fault NODE COMMAND [FAULT]: injects a persistent fault into this command of UCP's and DTR's tools on the node. Without FAULT, the command works again.
 cmd_fault() {
 	local node=$1 command=${2:-} fault=${3:-} folder
 	[[ $command =~ ^[a-z-]+$ ]] || die "fault: name a command"

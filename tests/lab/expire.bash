@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# expire.bash: lets the certificate of a node expire.
+# expire.bash: gives a node an expired certificate.
 
 certificate() { echo "$QUORATE_LAB/$1/data/swarm/certificates/swarm-node.crt"; }
 
@@ -11,7 +11,7 @@ expire() {
 	docker_on "$(voice)" swarm ca --rotate --quiet --ca-cert "$dir/ca.pem" --ca-key "$dir/ca.key"
 	"$lab" stop "$1"
 	key=$(dirname "$(certificate "$1")")/swarm-node.key
-	grep -v ': ' "$key" | sed '/^$/d' >"$dir/node.key" # openssl does not read the engine's own headers
+	grep -v ': ' "$key" | sed '/^$/d' >"$dir/node.key" # openssl needs the key without the engine's PEM headers (swarmkit's ca/keyreadwriter.go)
 	subject=$(openssl x509 -noout -subject -nameopt compat -in "$(certificate "$1")")
 	openssl req -new -key "$dir/node.key" -subj "/${subject#subject=/}" -out "$dir/node.csr"
 	: >"$dir/index"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# quorate is killed after it has asked a node to join, but before it has set the node's labels.
+# The test kills quorate after quorate has asked a node to join, but before quorate has set the node's labels.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016
-# Tests the lock on the engines. Two operators use the same real engines, each with a separate site. The site reaches the engines through symbolic links
-# to their sockets, so a test can cut off one operator from one engine. The logs of the engines show which requests they have received.
+# Tests the lock on the engines. Two operators use the same real engines, each with a separate site. Each site reaches the engines through symbolic
+# links to their sockets, so a test can cut off one operator from one engine. The logs of the engines show which requests they have received.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -12,7 +12,7 @@ setup_file() {
 	lab_up 3 --no-swarm
 	export W=$BATS_FILE_TMPDIR
 	mkdir -p "$W/lib/lab" "$W/hooks"
-	# This action changes the engines repeatedly: it creates a volume and removes it.
+	# This action changes the engines by repeatedly creating and removing a volume.
 	cat >"$W/hooks/touch.lua" <<-'LUA'
 		return action {
 		  summary = "Make a volume and remove it, again and again",
@@ -72,10 +72,10 @@ reach() {
 	rm -f "$W/$who"/node?
 	for node; do ln -s "$QUORATE_LAB/$node/docker.sock" "$W/$who/$node"; done
 }
-# as WHO NAME COMMAND...: runs quorate with the site of this operator. start_as does so in the background.
+# as WHO NAME COMMAND...: runs quorate with the site of this operator. start_as runs quorate in the background.
 as() { SITE=$W/$1/site.yaml quorate_as "${@:2}"; }
 start_as() { SITE=$W/$1/site.yaml quorate_start "${@:2}"; }
-# holder_on NODE: prints the run that holds the lock on this engine, or "-". `holders` prints this for all three engines.
+# holder_on NODE: prints the run that holds the lock on this engine, or "-". `holders` prints the holders on all three engines.
 holder_on() {
 	local run
 	run=$(docker_on "$1" volume inspect quorate-lock --format '{{index .Labels "quorate.run"}}' 2>/dev/null) && echo "$run" || echo -
@@ -87,7 +87,7 @@ volumes_made() { "$lab" changes | grep -c 'POST .*/volumes/create' || true; }
 @test "a run holds the lock on all engines and releases it at the end" {
 	rest_depends
 	"$lab" mark
-	start_as alice one run lab/touch --input name=a --input rounds=60 # at least 12 s, so that it still runs when bob begins
+	start_as alice one run lab/touch --input name=a --input rounds=60 # at least 12 s, so that alice's run is still running when bob begins
 	until_ 20 holder_everywhere
 	as bob two run lab/touch --input name=b --yes
 	exits two 8
@@ -197,7 +197,7 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 }
 
 @test "the lock of a killed run stays, and only unlock with the ID of this run removes it" {
-	# The runs of the previous test can have left locks, because a run keeps its lock if an outcome is unknown.
+	# The runs of the previous test may have left locks, because a run keeps its lock if an outcome is unknown.
 	as alice zero unlock
 	local run
 	for run in $(holders | xargs -n1 | sort -u | grep -v '^-$'); do as alice clean unlock "$run" --yes; done
@@ -258,7 +258,7 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	start_as alice one run lab/touch --input name=a --input rounds=200
 	until_ 20 holder_everywhere
 	as bob two unlock "$(holders | cut -d' ' -f1)" --yes
-	exits two 8 # the run is still active, and its process can be seen on this machine
+	exits two 8 # the run is still active, and its process runs on this machine
 	for node in node1 node2; do docker_on "$node" volume rm quorate-lock >/dev/null; done
 	quorate_end one
 	[[ $(status_of one) = [78] ]]

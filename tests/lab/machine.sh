@@ -24,7 +24,7 @@ machine_preflight() {
 		command -v $tool >/dev/null || die "$tool is missing; apt-get install \$(lab deps)"
 	done
 	[[ $net =~ ^(0|[1-9][0-9]{0,2})$ && $net -le 255 ]] || die "QUORATE_LAB_NET: '$net' is not a number from 0 to 255"
-	# The path of a unix socket has at most 107 bytes (unix(7)), and the folder is written into YAML and ssh_config without quotes.
+	# The path of a unix socket has at most 107 bytes (unix(7)), and the lab writes the folder's path into YAML and ssh_config without quotes.
 	[[ $home =~ ^/[A-Za-z0-9._/-]{1,80}$ ]] || die "QUORATE_LAB: '$home' is not a short, plain, absolute path"
 	[[ -e $home/.lab || -z $(ls -A "$home" 2>/dev/null) ]] || die "$home is not empty and not a lab's"
 	owner=$(cat "/sys/class/net/$lab/ifalias" 2>/dev/null || true)
@@ -76,14 +76,14 @@ machine_boot() (
 		fd=${fd##*/}
 		((fd <= 2 || fd == 255)) || eval "exec $fd>&-"
 	done
-	# `ip netns exec` does not work here, because it mounts a new /sys without the control groups that an engine needs (netns_switch in iproute2's
-	# lib/namespace.c).
+	# `ip netns exec` does not work here, because it mounts a new /sys (netns_switch in iproute2's lib/namespace.c). The new /sys lacks the control
+	# groups that an engine needs.
 	setsid nsenter --net="/run/netns/$(netns "$1")" \
 		unshare --mount --uts --pid --fork --kill-child --mount-proc \
 		"$here/init" "$1" "$home/$1" "$(engine_folder "$1")" "$(engine_options "$1")" </dev/null >>"$home/$1/console" 2>&1 &
 )
 
-# Like `ip netns pids`. This function and the next ones start no processes, because tests call them very often, on a busy machine.
+# Prints the IDs of the machine's processes, like `ip netns pids`. This function and the next three start no programs, because tests call them very often.
 machine_pids() {
 	local process
 	for process in /proc/[0-9]*; do
@@ -104,10 +104,10 @@ machine_init() {
 }
 
 # When PID 1 ends, the kernel kills all other processes of the machine, including those in containers (pid_namespaces(7)). `unshare`, the parent of PID 1,
-# ends after the last of them.
+# ends after the last of these processes.
 machine_kill() {
 	machine_init "$1" | xargs -r kill -9 2>/dev/null || true
-	# If `up` was killed at the wrong moment, a machine has processes but no PID 1.
+	# If `up` was killed while it started a machine, this machine can have processes but no PID 1.
 	within 10 machine_down "$1" || machine_pids "$1" | xargs -r kill -9 2>/dev/null || true
 	within 10 machine_down "$1" || die "$1 still has processes: $(machine_pids "$1")"
 	cgroups_remove "$lab/$1"
@@ -123,8 +123,7 @@ machines_destroy() {
 	cgroups_remove "$lab"
 }
 
-# Killed containers leave empty control groups behind. Version 1 of control groups can have a tree for each controller
-# (cgroups(7)).
+# A control group stays after its processes were killed. Version 1 of control groups can have a tree for each controller. Both facts are from cgroups(7).
 cgroups_remove() {
 	local root
 	for root in /sys/fs/cgroup /sys/fs/cgroup/*; do

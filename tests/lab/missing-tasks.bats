@@ -28,7 +28,7 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-# service NAME REPLICAS OPTION...
+# service NAME REPLICAS OPTION...: creates a service without waiting for its tasks. IMAGE overrides the lab's image.
 service() {
 	local name=$1 replicas=$2
 	shift 2
@@ -42,7 +42,7 @@ waits_for_causes() {
 }
 services_changed() { "$lab" changes | grep -v /volumes/ || true; }
 
-# flat NAME: the output of NAME in one line, because quorate wraps lines.
+# flat NAME: prints the output of NAME on one line, because quorate wraps lines.
 flat() { said "$1" | tr -s ' \n' ' '; }
 explains() { flat "$1" | grep -qF -- "$2" || { echo "$1 does not contain: $2"; return 1; }; }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# UCP runs on three managers and DTR on two workers. First UCP is restored from a backup. After that, one of two DTR replicas is lost, and the other
-# is repaired.
+# UCP runs on three managers and DTR on two workers. First, quorate restores UCP from a backup. After that, one of the two DTR replicas is lost, and
+# quorate repairs DTR from the other replica.
 
 bats_require_minimum_version 1.5.0
 load scenario

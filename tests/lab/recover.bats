@@ -10,7 +10,7 @@ setup_file() {
 	[[ -z $WHY_NOT ]] || return 0
 	lab_up 4 --workers 1
 	"$lab" service web 4
-	# The run must restore these labels and availabilities, because the record of a new node does not have them.
+	# The run must restore these labels and availabilities, because a node loses both when it leaves the swarm (seen on Docker Engine 20.10.24).
 	docker_on node1 node update --label-add zone=b node2
 	docker_on node1 node update --label-add zone=c --availability pause node3
 	"$lab" kill node2 node3

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# quorate must refuse to force a new cluster while the swarm has its quorum. It must name the reason and the next step in one line, and ask no engine for a
+# quorate must refuse to force a new cluster while the swarm has its quorum. quorate must name the reason and the next step in one line, and ask no engine for a
 # change.
 
 bats_require_minimum_version 1.5.0
@@ -16,8 +16,8 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-# refused NAME: the command must have ended with status 4 and asked for no change. One line must give the reason and what to do instead: use another runbook,
-# or repair a network link.
+# refused NAME: the command must have ended with status 4 and asked for no change. One line must name the reason and the next step. The next
+# step is another runbook, or the repair of a network link.
 refused() {
 	exits "$1" 4
 	same "" "$lab" changes
@@ -25,7 +25,7 @@ refused() {
 		{ echo "$1: no line names the reason and the next step"; return 1; }
 }
 
-# not_needed NAME: like `refused`, but for a healthy swarm. There is no next step, so the line must say that there is nothing to recover.
+# not_needed NAME: like `refused`, but for a healthy swarm. There is no next step, so the line must report that there is nothing to recover.
 not_needed() {
 	exits "$1" 4
 	same "" "$lab" changes

@@ -1,7 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016
-# A run on the swarm must match its rehearsal on a captured world. The run must start the same steps in the same order, and reach the predicted
-# state.
+# A run on the swarm must match its rehearsal on a captured world file. The run must start the same steps in the same order, and reach the predicted state.
 
 bats_require_minimum_version 1.5.0
 load scenario

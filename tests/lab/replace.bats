@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A swarm with three managers has lost one of them permanently, and keeps its quorum. An empty machine takes its place.
+# A swarm with three managers has lost one of them permanently, and keeps its quorum. An empty machine replaces the lost manager.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A backup without a manifest is restored on a machine with another address. The operator corrects the address and continues the run.
+# quorate restores a backup without a manifest. The target machine and the backed-up manager have different addresses.
+# The operator corrects the address and continues the run.
 
 bats_require_minimum_version 1.5.0
 load scenario

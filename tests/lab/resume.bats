@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# The program is killed during an emergency repair of DTR, but the container that makes the repair continues. The resumed run must wait for this container
+# The test kills quorate during an emergency repair of DTR, but the container that makes the repair continues. The resumed run must wait for this container
 # and must not start a second one.
 
 bats_require_minimum_version 1.5.0

@@ -1,8 +1,7 @@
 # shellcheck shell=bash disable=SC2154
-# return.bash: the operator has attested that two managers can never start again. But both managers return during the run, with their old
-# state.
-# The two managers are a majority of the old swarm, so they can elect a second leader. The result would be two swarms with the same ID. The run
-# may succeed only if there is a single leader. Otherwise, the run must stop and say why.
+# return.bash: the operator has attested that two managers can never start again. But both managers return during the run, with their old state.
+# The two managers are a majority of the old swarm, so they can elect a second leader (seen on Docker Engine 20.10.24). The result would be two
+# swarms with the same ID. The run may succeed only if there is a single leader. Otherwise, the run must stop and report the reason.
 
 power_cut() {
 	lab_up 4 --workers 1
@@ -23,7 +22,7 @@ well_or_loud() {
 		same "" ghosts
 		same "" half_managers
 		same 3 count reachable_managers
-		# The old managers need less time than this to elect a second leader (5 s on Docker Engine 20.10.24).
+		# The old managers would elect a second leader within 5 s (seen on Docker Engine 20.10.24).
 		sleep 10
 		one_leader
 		tasks_run web 4

@@ -25,7 +25,7 @@ lab_claim() {
 	done
 	((net >= 10)) || { WHY_NOT='other tests use all networks of the lab'; echo "$WHY_NOT"; return 1; }
 	export QUORATE_LAB_NET=$net QUORATE_LAB=/var/tmp/quorate-lab-$net
-	# Killed tests cannot clean up. This process waits for the end of the tests and removes the lab. Only this process keeps the network reserved.
+	# Killed tests cannot clean up. This process waits for the end of the tests and removes the lab. Only this process holds the network's lock.
 	# shellcheck disable=SC2016
 	setsid bash -c 'while kill -0 "$1"; do sleep 1; done; exec "$2" down' guard "$$" "$lab" </dev/null >/dev/null 2>&1 3>&- 4>&- &
 	export guard=$!
@@ -85,9 +85,9 @@ lab_evidence() {
 
 # ---- time
 
-# until_ SECONDS COMMAND...: repeats a command until it succeeds. Fails when the time is up, and then prints the command's last output. SECONDS is the time
-# limit on an idle machine. The function waits three times as long, because the machine can be busy. If SECONDS is 60 or more, the pauses between the attempts
-# are longer. Each attempt starts about a dozen processes, and the engines need the processors.
+# until_ SECONDS COMMAND...: repeats a command until it succeeds. After the timeout, prints the command's last output and fails. SECONDS is the
+# timeout for an idle machine. The function waits three times as long, because the machine can be busy. If SECONDS is 60 or more, the pauses between the
+# attempts are longer, because each attempt starts about a dozen processes, and the engines need the processors.
 until_() {
 	local deadline=$((SECONDS + 3 * $1)) pause=0.3 said
 	(($1 < 60)) || pause=1
@@ -124,7 +124,7 @@ quorate_as() {
 	echo "$status" >"$BATS_FILE_TMPDIR/$name.rc"
 }
 
-# quorate_start NAME ARGUMENT...: runs quorate_as in the background. quorate_end NAME waits for its end.
+# quorate_start NAME ARGUMENT...: runs quorate_as in the background. quorate_end NAME waits until quorate has ended.
 quorate_start() {
 	rm -f "$BATS_FILE_TMPDIR/$1.rc"
 	quorate_as "$@" 3>&- &
@@ -135,7 +135,7 @@ quorate_end() { until_ "${LIMIT:-600}" quorate_ended "$1"; }
 status_of() { cat "$BATS_FILE_TMPDIR/$1.rc"; }
 said() { cat "$BATS_FILE_TMPDIR/$1.out"; }
 
-# exits NAME STATUS: fails if the command called NAME has ended with another status. lab_evidence prints its output.
+# exits NAME STATUS: fails if the command called NAME has ended with another status. lab_evidence prints the command's output.
 exits() { [[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(status_of "$1")"; return 1; }; }
 
 # says NAME REGEX: fails if no line of the output of NAME matches. The match ignores case.
@@ -152,7 +152,7 @@ engine_get() { curl -sf -m 25 --unix-socket "$QUORATE_LAB/$1/docker.sock" "http:
 # swarm_of NODE FILTER: applies a jq filter to the part of an engine's /info that is about the swarm.
 swarm_of() { engine_get "$1" /info | jq -r ".Swarm | $2"; }
 
-# nodes_of NODE FILTER: applies a jq filter to each record of a node, as a manager reports it.
+# nodes_of NODE FILTER: applies a jq filter to each node record that the manager NODE reports.
 nodes_of() { engine_get "$1" /nodes | jq -r ".[] | $2"; }
 
 engines_up() {
@@ -162,7 +162,7 @@ engines_up() {
 	done
 }
 
-# Prints the engine's swarm state, whether it is a manager, and its error: "active true" for a healthy manager.
+# Prints the engine's swarm state, whether the engine is a manager, and its error. For a healthy manager, the output is "active true".
 raft_state() { swarm_of "$1" '"\(.LocalNodeState) \(.ControlAvailable) \(.Error)" | rtrimstr(" ")'; }
 
 managing() {
@@ -170,7 +170,7 @@ managing() {
 	for node in $(engines_up); do [[ $(raft_state "$node") != *\ true* ]] || echo "$node"; done
 }
 
-# Prints the ID of each leader that a manager reports. If all managers agree, the output is a single line. For a manager that reports no leader, it prints
+# Prints the ID of each leader that a manager reports. If all managers agree, the output is a single line. For a manager that reports no leader, prints
 # "none:NODE". Workers report no leader (GET /nodes answers 503, seen on Docker Engine 20.10.24), but must know the same managers (see managers_known).
 leaders() {
 	local node
@@ -242,7 +242,7 @@ asked() { "$lab" changes "$1" | grep -qE "$2"; }
 # forced NODE: succeeds when a new cluster was forced on this engine, and the engine reports itself as the only manager.
 forced() { asked "$1" ' POST .*/swarm/init' && [[ $(swarm_of "$1" .Managers) = 1 ]]; }
 
-# once NAME SECONDS COMMAND...: repeats a command until it succeeds. Fails if the run NAME ends first, or when the time is up.
+# once NAME SECONDS COMMAND...: repeats a command until it succeeds. Fails if the run NAME ends first, or after the timeout.
 once() {
 	local name=$1 deadline=$((SECONDS + $2))
 	shift 2

@@ -168,7 +168,7 @@ traces() {
 	beside "$lab" service web 4
 	beside tasks_run web 4
 
-	# `lab changes` must understand the log of every engine version, also after a restart.
+	# `lab changes` must parse the log of every engine version, also after a restart.
 	beside "$lab" mark
 	for node in $(beside engines_up); do
 		beside "$lab" stop "$node"

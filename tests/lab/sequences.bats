@@ -73,7 +73,7 @@ worker_rejoined() {
 	workers+=("$node")
 }
 
-# New tasks do not start on paused nodes.
+# New tasks do not start on paused nodes (https://docs.docker.com/engine/swarm/manage-nodes).
 tasks_crowded() {
 	local other others=("${managers[@]:1}" "${workers[@]}")
 	node=${managers[0]}

@@ -1,4 +1,5 @@
-# Creates the specification of a service with every setting that API 1.$minor has for swarm services, except credential specifications, which are for Windows.
+# Creates the specification of a swarm service with every setting of API 1.$minor. The only exception is CredentialSpec, which is for Windows
+# (see `docker service create --help`).
 # The service `idle` has all these settings and no tasks. `web` has one task, and lacks the settings that an engine of the lab cannot run.
 def since($n; f): if $minor < $n then del(f) else . end;
 

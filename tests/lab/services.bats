@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# When quorate changes a service, it must keep all other settings. These services have nearly all settings that the engine knows (see service.jq). The tests read
-# them with curl, in the engine's newest API version.
+# When quorate changes a service, it must keep all other settings. These services have nearly all settings that the engine knows (see service.jq). The tests
+# read the settings with curl, in the engine's newest API version.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -42,7 +42,7 @@ services_changed() { "$lab" changes | grep -v /volumes/ || true; }
 plain='del(.. | nulls) | if .TaskTemplate.ContainerSpec.Privileges == {} then del(.TaskTemplate.ContainerSpec.Privileges) else . end'
 spec() { service "$1" | jq -S ".Spec | $plain"; }
 
-# changed FILTER NAME...: fails unless the specifications have changed exactly as the jq filter says. NAME.json holds the last known specification.
+# changed FILTER NAME...: fails unless the specifications have changed exactly as the jq filter specifies. NAME.json holds the last known specification.
 changed() {
 	local filter=$1 name
 	shift
@@ -126,9 +126,9 @@ changed() {
 	changed '.TaskTemplate.ForceUpdate = 9' web
 }
 
-# ---- managers of two releases; node1 leads
+# ---- managers of two releases, with node1 as the leader
 
-# mixed_swarm FIRST SECOND: creates a swarm with these releases on node1 and node2, each `older` or `newer`.
+# mixed_swarm FIRST SECOND: creates a swarm with the release FIRST on node1 and the release SECOND on node2. Each argument is `older` or `newer`.
 mixed_swarm() {
 	local ready older newer
 	mapfile -t ready < <("$root/tests/lab/engines" list | awk '{ print $1 }' | sort -n)

@@ -21,7 +21,7 @@ replica() { printf '%012x' "${1#node}"; }
 at() { echo "https://10.99.$QUORATE_LAB_NET.${1#node}"; }
 ping_of() { curl -sk -m 5 -o /dev/null -w '%{http_code}' "$(at "$1")/_ping" || true; }
 
-# Prints evidence for a replica that does not answer: the containers on each node, and the log and status of each database.
+# Prints the containers on each node, and the log and status of each database. This output helps to debug a replica that does not answer.
 network_of() {
 	local n
 	for n in 2 3 4 5; do

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # Tests the main use of quorate. Two of three managers lose power permanently. Two operators start a recovery at the same time, and only one of them may
-# continue. The test kills this operator's quorate with -9 after it has forced the new cluster. The run is resumed, while empty machines replace the
+# continue. After this operator's quorate has forced the new cluster, the test kills it with -9. The test resumes the run, while empty machines replace the
 # lost managers.
 
 bats_require_minimum_version 1.5.0
@@ -20,7 +20,7 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-# Each operator has a separate journal, so only the lock on the engines can stop one of them.
+# Each operator has a separate journal, so only the lock on the engines can stop one of the operators.
 operate() { quorate_start "$1" "${@:2}" --store "sqlite:$1.db"; }
 one_has_ended() { quorate_ended ann || quorate_ended ben; }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# UCP runs on three managers and keeps its quorum. Each test breaks one manager, and ucp/replace-manager replaces it.
+# UCP runs on three managers and keeps its quorum. Each test breaks one manager, and ucp/replace-manager replaces this manager.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# UCP runs on three managers. UCP is backed up, damaged and restored. After that, two managers lose power permanently, and UCP is recovered on the
-# remaining one. The swarm has its own port and its own addresses for the traffic of containers.
+# UCP runs on three managers. The tests back up, damage and restore UCP. After that, two managers lose power permanently, and quorate recovers UCP on
+# the remaining manager. The swarm has a custom port. It also has separate addresses for container traffic.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -17,7 +17,7 @@ teardown() { lab_evidence; }
 restart() { "$lab" kill "$@" && "$lab" start "$@" && "$lab" mark; }
 locked() { [[ $(swarm_of "$1" .LocalNodeState) = locked ]]; }
 
-# Fails if the output or a file in the working folder of quorate, such as the journal, contains the key.
+# Fails if the key is in quorate's output, or in a file in quorate's working folder.
 key_hidden() {
 	local key
 	key=$(<"$QUORATE_LAB/unlock-key")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# quorate must refuse wrong requests before it changes anything, and say what to do instead. The tests use UCP on three managers and one replica of
+# quorate must refuse wrong requests before it changes anything, and name the next step. The tests use UCP on three managers and one replica of
 # DTR. Both products are healthy at first, and then fail one after the other. A refused run must not ask any engine for a change, and no password may
 # appear anywhere.
 

@@ -1,5 +1,5 @@
-# Five replicas. A cut in their overlay network separates three replicas from the other two. The smaller group has no quorum.
-# quorate does not know which side of the cut node6 and node7 are on.
+# Five replicas. A partition of their overlay network separates three replicas from the other two. The smaller group has no quorum.
+# quorate does not know which side of the partition node6 and node7 are on.
 world: cut-3-2
 nodes:
   node1: { address: 10.0.0.1 }

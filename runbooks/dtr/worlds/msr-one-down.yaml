@@ -1,4 +1,4 @@
-# Like registry-well, but the machine of the third replica does not answer. The registry is MSR 2.9.29 (the later name of DTR).
+# Like registry-well, but the machine of the third replica does not answer. The registry is MSR 2.9.29 (MSR is the later name of DTR).
 world: msr-one-down
 nodes:
   node1: { address: 10.0.0.1 }

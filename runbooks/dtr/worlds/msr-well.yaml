@@ -1,4 +1,4 @@
-# A swarm of three managers. Three workers have a replica, and two more machines can get one. All are healthy. The registry is MSR 2.9.29 (the later name of DTR).
+# Three managers, three workers with a healthy replica each, and two machines that can get a replica. The registry is MSR 2.9.29 (MSR is the later name of DTR).
 world: msr-well
 nodes:
   node1: { address: 10.0.0.1 }

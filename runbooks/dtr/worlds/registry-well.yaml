@@ -1,4 +1,4 @@
-# A swarm of three managers. Three workers have a replica, and two more machines can get one. All are healthy.
+# A swarm of three managers. Three workers have a replica, and two more machines can get a replica. All machines and replicas are healthy.
 world: registry-well
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# Seven replicas. A cut in the overlay network separates four replicas from the other three. quorate does not know which side node8, node9 and node10 are on.
+# Seven replicas. A partition of the overlay network separates four replicas from the other three. quorate does not know which side node8 to node10 are on.
 world: seven-cut-4-3
 nodes:
   node1: { address: 10.0.0.1 }

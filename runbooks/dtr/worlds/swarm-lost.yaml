@@ -1,4 +1,4 @@
-# The swarm has lost its quorum, because node2 and node3 do not answer. One of the three DTR replicas is on a node that is down. The swarm must be recovered first.
+# node2 and node3 do not answer, so the swarm has no quorum. One of the three DTR replicas is on a node that is down. quorate must recover the swarm first.
 world: swarm-lost
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# The engines of three managers have restarted in an autolocked swarm, so they are locked. The worker still knows the managers.
+# The engines of three managers have restarted in an autolocked swarm, so these engines are locked. The worker still knows the managers.
 world: locked
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# Five managers and two workers, all healthy. The tasks of web are spread unevenly. db has a local volume on its node.
+# Five managers and two workers, all healthy. The tasks of the service web are spread unevenly. The service db has a local volume on its node.
 world: seven-healthy
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# A network cut separated node4 and node5 from the other managers. A new cluster was forced on node4, and node5 joined it. Then the network was repaired.
+# A network partition separated node4 and node5 from the other managers. A new cluster was forced on node4, and node5 joined it. Then the network was repaired.
 # node1 to node3 still run the old swarm, in which node4 and node5 still count as lost managers.
 world: two-leaders-five
 nodes:

@@ -1,5 +1,5 @@
 # A new cluster was forced on node1, and the records of node2 and node3 were removed too early.
-# Both nodes came back and still run the old swarm, so two swarms have the same ID.
+# node2 and node3 came back and still run the old swarm, so two swarms have the same ID.
 world: two-leaders
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,5 +1,5 @@
 # A new cluster was forced on node1. node4 is a worker. The former managers node2 and node3 do not answer, and their records are removed. UCP still
-# counts them, so UCP has no quorum.
+# counts both nodes as members, so UCP has no quorum.
 world: forced
 nodes:
   node1: { address: 10.0.0.1 }

@@ -1,4 +1,4 @@
-# Three managers and a worker. MKE 3.8.10 (the later name of UCP) is healthy on all managers.
+# Three managers and a worker. MKE 3.8.10 is healthy on all managers. MKE is the later name of UCP.
 world: mke-healthy
 nodes:
   node1: { address: 10.0.0.1 }
