@@ -65,8 +65,8 @@ static bool add_folder(struct app *c, const char *dir, const char *const *prefix
     return ok;
 }
 
-/* Adds the folders in the site's `library`. A folder can contain runbooks (NAME.yaml) and definitions (FAMILY/NAME.lua, or NAME.lua for a hook). So each file
- * is added under both prefixes. */
+/* Adds the folders in the site's `library`. A folder can contain runbooks (NAME.yaml) and definitions (FAMILY/NAME.lua, or NAME.lua for a hook). So this
+ * function adds each file under both prefixes. */
 static bool add_site_folders(struct app *c) {
     static const char *const prefixes[] = {"runbooks/", "stdlib/", NULL};
     bool ok = true;
@@ -150,7 +150,7 @@ static const char *runtime_dir(struct app *c) {
     return arena_printf(c->arena, "%s/quorate-%ld", base && *base ? base : "/tmp", (long)getpid());
 }
 
-/* Chooses the engine that the docker client would use. Keeps an engine that the command has already chosen. Does nothing with a site file. */
+/* Chooses the engine that the docker client would use. Keeps an engine that the command has already chosen. Does nothing if there is a site file. */
 static bool choose_engine(struct app *c) {
     if (c->site->src)
         return true;
@@ -174,7 +174,7 @@ static void add_engines(struct app *c) {
     }
 }
 
-/* Sets the time with which findings are evaluated. This is the time in the world file, or else the current time. */
+/* Sets the time that findings use as the current time. Uses `at` of the world file if this key exists, or else the system clock. */
 static void set_now(struct app *c) {
     struct buf b = BUF_INIT;
     time_print(&b, clock_system()->wall_ms(clock_system()));

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Finds out which machine each name of --attest means, and whether the attestation counts. */
+/* Matches each name of --attest with a machine, and checks whether the attestation is valid. */
 
 /* A word that the user can type for a machine. `label` is the name of the machine in plans and attestations. */
 struct name {
@@ -29,7 +29,7 @@ static void add_name(struct names *all, const char *label, const char *word) {
     all->items[all->n++] = (struct name){label, word};
 }
 
-/* "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". An address without port and brackets stays the same. */
+/* "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". Returns an address unchanged if it has neither a port nor brackets. */
 static const char *without_port(struct arena *a, const char *addr) {
     const char *colon = addr ? strrchr(addr, ':') : NULL;
     if (addr && *addr == '[')
@@ -37,7 +37,8 @@ static const char *without_port(struct arena *a, const char *addr) {
     return colon && strchr(addr, ':') == colon ? arena_strndup(a, addr, (size_t)(colon - addr)) : addr;
 }
 
-/* Adds the members in a part of the state. Each member has an ID. It can also have a name in the site, a host name and an address. */
+/* Adds the names of the members that a part of the state lists. Each member has an ID. A member can also have a name in the site, a host name and an
+ * address. */
 static void add_members(struct names *all, const struct val *part) {
     static const char *const lists[] = {"managers", "nodes", "gone"};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
@@ -71,7 +72,7 @@ static bool known_names(struct app *c, const struct runbook *rb, const struct mo
     return true;
 }
 
-/* Returns the label of the machine that a word means, or NULL. *ret_other: the label of another machine that the word could also mean, or NULL. */
+/* Returns the label of the machine that matches a word, or NULL. *ret_other: the label of another machine that also matches the word, or NULL. */
 static const char *label_of(const struct names *all, const char *word, const char **ret_other) {
     const char *found = NULL;
     *ret_other = NULL;
@@ -109,8 +110,8 @@ static size_t times(const struct val *list, const char *name) {
     return n;
 }
 
-/* Returns the machines whose attestation counts. If quorate never tried to reach a machine, the user must name it twice. An attestation from the saved plan
- * always counts. */
+/* Returns the machines whose attestation is valid. If quorate never tried to reach a machine, the user must name the machine twice. An attestation from the
+ * saved plan is always valid. */
 static const struct val *counted(struct app *c, const struct names *all) {
     const struct val *words = typed(c);
     struct val *labels = val_list_new(c->arena), *list = val_list_new(c->arena);
@@ -129,7 +130,7 @@ static const struct val *counted(struct app *c, const struct names *all) {
 
 const struct val *attest_given(struct app *c) {
     struct names all;
-    (void)known_names(c, NULL, NULL, &all); /* known_names cannot fail without a state */
+    (void)known_names(c, NULL, NULL, &all); /* known_names can only fail if it gets a state */
     return counted(c, &all);
 }
 

@@ -51,7 +51,7 @@ static const struct val *state(struct app *c, const struct observed *o) {
         const struct seen *s = &o->parts[i];
         if (s->val && !s->val->secret)
             val_map_set(a, out, s->part.name, without_secrets(a, s->val));
-        else if (s->how == SEEN_UNOBSERVED) /* leave out SEEN_UNASKED, because a missing input says nothing about the cluster */
+        else if (s->how == SEEN_UNOBSERVED) /* omit SEEN_UNASKED, because a missing input is not a fact about the cluster */
             val_map_set(a, out, s->part.name, val_unobserved(a, s->why));
     }
     const struct val *more = c->world ? val_get(c->world, "state") : NULL; /* with --world, also copy the parts that no runbook reads */

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { most_errors = 5000 }; /* maximum number of errors for the formats that programs read */
+enum { most_errors = 5000 }; /* maximum number of errors in machine-readable output formats */
 
 /* Stores in ret->diags the messages that were added to c->err after `last`, or all messages if last is NULL. */
 static void found_since(struct app *c, const struct diag *last, struct checked *ret) {
@@ -23,7 +23,7 @@ int cmd_check(struct app *c) {
     c->err->advice = true;
     if (c->opt.output && strcmp(c->opt.output, "text") != 0)
         c->err->max = most_errors;
-    const bool language = app_language(c); /* without the site and the library, no runbook can be read */
+    const bool language = app_language(c); /* quorate needs the site and the library to load a runbook */
     if (language)
         hooks_check_site(&c->loader, c->err);
     for (int i = 0; i < c->argc; i++) {

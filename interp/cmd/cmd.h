@@ -47,7 +47,7 @@ enum {
     OPT_SOURCE = 262144,
 };
 
-/* One invocation of the program. app_language, app_world and app_engines prepare the parts that a command needs, and app_close frees these parts. */
+/* One invocation of the program. app_language, app_world and app_engines initialize the fields that a command needs. app_close frees these fields. */
 struct app {
     struct arena *arena;
     struct err *err;
@@ -72,7 +72,7 @@ struct app {
     struct loop *loop;
     struct http *http;
     struct engines *engines;
-    struct engine_spec choice; /* without a site file: the engine that the docker client or --from chooses. Otherwise empty */
+    struct engine_spec choice; /* without a site file: the engine that the docker client or --from selects. Empty with a site file */
     struct task_world task_world;
     struct runner *runner;
     const struct val *world; /* the content of the world file of --world, or NULL */
@@ -124,7 +124,6 @@ bool app_require_http(struct app *c);
 void app_close(struct app *c);
 /* Prints the messages in c->err to standard error. Returns the exit status for the errors, or 0 without errors. */
 int app_report(struct app *c);
-/* Whether the output format is JSON (-o json). */
 bool prints_json(const struct app *c);
 /* Returns the URL of the journal. The URL comes from --store or from the site, or is the default. *ret_mark is the position of the URL in the site
  * file, for errors. */
@@ -134,9 +133,9 @@ const char *app_store(struct app *c, struct mark *ret_mark);
 
 /* Parses and checks the text of a world file. */
 bool world_parse(struct arena *a, const struct source *src, const struct val **ret, struct err *err);
-/* Checks the content of a world file, or of a world in a test file. named: the world must have a name. */
+/* Checks the content of a world file, or a simulated cluster that a test file contains. named: the key `world` with the cluster's name is required. */
 bool world_check(const struct val *world, bool named, struct err *err);
-/* Returns a site that has the nodes of a world and no engines. The inputs, the library, UCP and DTR come from the real site, which can be NULL. */
+/* Returns a site that has the nodes of a simulated cluster and no engines. The inputs, the library, UCP and DTR come from the real site, which can be NULL. */
 struct site *world_site(struct arena *a, const struct val *world, const struct site *real);
 /* These functions return the values of `site` and `run` for expressions. */
 const struct val *site_seen(struct arena *a, const struct site *s, const struct val *nodes);
@@ -149,14 +148,14 @@ const struct val *run_seen(struct arena *a, const struct val *attested, bool reh
  * - file:PATH is a file. PATH is relative to the folder of the site file. Without a site file, PATH is relative to the working directory.
  * - command:WORD WORD … is the output of a command. The command runs without a shell, in the folder of the site file or in the working directory.
  * - prompt is a question on the terminal.
- * If the source does not exist, *ret is NULL, and the list `tried` gets the reason. An empty environment variable and an empty answer on the terminal
- * count as missing sources. If the source exists but is unreadable or has no usable secret, returns false with an error in c->err. A secret is not
- * usable if it is empty, contains a NUL byte, or cannot be masked, for example because it is too short. `what` names the secret in messages, such as
- * "the input 'password'". */
+ * If the source does not exist, *ret is NULL, and the list `tried` gets the reason. An empty environment variable and an empty answer on the terminal count as
+ * missing sources. If the source exists but is unreadable or has no usable secret, returns false with an error in c->err. A secret is not usable if it is empty
+ * or contains a NUL byte. A secret is also not usable if quorate cannot mask it, for example because it is too short. `what` names the secret in messages, such
+ * as "the input 'password'". */
 bool secret_from(struct app *c, const char *what, const char *from, struct val *tried, const char **ret);
 /* Works like secret_from, but does not mask the value, because it is not secret. */
 bool secret_from_plain(struct app *c, const char *what, const char *from, struct val *tried, const char **ret);
-/* Reads the secret from the first source that has a value. *ret is NULL if no source has a value. `from` ends with NULL. This function reads the
+/* Reads the secret from the first source that has a value. *ret is NULL if no source has a value. `from` ends with NULL. quorate uses this function for the
  * passwords of UCP and of the journal. */
 bool secret_find(struct app *c, const char *what, const char *const *from, struct val *tried, const char **ret);
 /* If `from` is env:NAME, removes the variable from the environment, so that child processes do not inherit it. secret_from still finds the value of
@@ -168,14 +167,15 @@ void secret_hide(struct app *c, const char *from);
 /* Returns the value of `site` for tasks. Tasks also get the CA certificates and the TLS settings of UCP and DTR, which expressions do not see. On
  * failure, returns false with an error in c->err. */
 bool credentials(struct app *c, const struct val **ret);
-/* Reads the password of UCP and adds it to the value of `site` for tasks. Does nothing with --world, or if the runbook uses neither UCP nor DTR, so that the
- * user types no unnecessary password. rb: NULL if the command runs all probes. Call this function after app_world. If probes will run, calls app_require_http
- * first. On failure, returns false with an error in c->err. */
+/* Reads the password of UCP and adds it to the value of `site` for tasks. Reads no password with --world, or if the runbook uses neither UCP nor DTR. So the
+ * user does not have to type an unnecessary password. rb: NULL if the command runs all probes. Call this function after app_world. If probes will run, calls
+ * app_require_http first. On failure, returns false with an error in c->err. */
 bool credentials_for(struct app *c, const struct runbook *rb);
 
 /* ---- journal.c ---- */
 
-/* Opens the journal at the URL of app_store, or a temporary journal in memory for a rehearsal. On failure, returns false with an error in c->err.
+/* Opens the journal at the URL that app_store returns. In a rehearsal, opens a temporary journal in memory instead. On failure, returns false with an error in
+ * c->err.
  * - JOURNAL_WRITE creates the journal if necessary. JOURNAL_WRITE needs c->loop.
  * - JOURNAL_LOOK only reads the journal. If the journal does not exist or is empty, *ret is NULL.
  * - JOURNAL_READ works like JOURNAL_LOOK, but also prints a message if *ret is NULL. */
@@ -186,24 +186,24 @@ const char *journal_others(struct app *c);
 
 /* ---- attest.c ---- */
 
-/* Returns the machines that --attest names. quorate has not observed the state yet, so a name that matches no node of the site is returned as the user typed
- * it. If quorate never tried to reach a machine, the user must name it twice. An attestation from the saved plan always counts. */
+/* Returns the machines that --attest names. quorate has not observed the state yet, so this function returns a name unchanged if it matches no node of the
+ * site. If quorate never tried to reach a machine, the user must name the machine twice. An attestation from the saved plan is always valid. */
 const struct val *attest_given(struct app *c);
-/* Finds the machines that --attest names, among the nodes of the site and the members in the observed state. Stores these machines in run.attested.
- * If an engine did not answer, also stores the reason in its node of the site. */
+/* Finds the machines that --attest names, among the nodes of the site and the members in the observed state. Stores these machines in run.attested. If an
+ * engine did not answer, also stores the reason in the field `unreached` of the engine's node. */
 bool attest_observed(struct app *c, const struct runbook *rb, const struct model *state);
-/* Adds an error for each name of --attest that matches no machine, or several machines. A name can match a node of the site or a member in the state. It can
- * also match a member that needs an attestation according to the plan or `asked` ({member: …}). plan and asked can be NULL. If the plan is refused, adds
+/* Adds an error for each name of --attest that matches no machine, or several machines. A name can match a node of the site or a member in the state. A name
+ * can also match a member for which the plan needs an attestation, or a key of the map `asked`. plan and asked can be NULL. If the plan is refused, adds
  * warnings instead of errors. */
 bool attest_known(struct app *c, const struct runbook *rb, const struct model *state, const struct plan *plan, const struct val *asked);
 
 /* ---- inputs.c ---- */
 
-/* Returns the inputs for a runbook. The command line has priority over the file of --inputs, and this file has priority over the site. An input
- * without a value is read from the sources in its `from`. */
+/* Returns the inputs for a runbook. The command line has priority over the file of --inputs, and this file has priority over the site. If an input still has no
+ * value, this function reads the sources in the input's `from`. */
 bool inputs_given(struct app *c, const struct runbook *rb, const struct val **ret);
 
-/* Returns the inputs of a saved plan. A saved plan does not contain secrets, so they are read again from their sources. */
+/* Returns the inputs of a saved plan. A saved plan does not contain secrets, so this function reads the secrets again from their sources. */
 bool inputs_saved(struct app *c, const struct runbook *rb, const struct val **ret);
 
 /* ---- explore.c ---- */
@@ -217,7 +217,7 @@ struct prepared {
     const struct runbook *rb;
     struct model *state;   /* the observed state */
     struct bind *bind;
-    const struct plan *plan; /* the plan, with the result of its exploration. A refused plan is not explored */
+    const struct plan *plan; /* the plan, with the result of its exploration. quorate does not explore a refused plan */
     struct explored *explored; /* the result of the exploration, or NULL. `plan` refers to this result */
     const struct val *given;   /* the inputs without the defaults of the runbook */
 };
@@ -229,7 +229,7 @@ struct prepare_spec {
     struct explore_limits limits;
     const char *const *accepted; /* names of the rules that the plan is allowed to break, ended by NULL; or NULL */
     bool resumed; /* see struct bind_spec */
-    bool fails; /* list the possible failures, and the runbooks that apply after them. This can take as long as the exploration itself */
+    bool fails; /* list the possible failures, and the runbooks that apply after them. This search can take as long as the exploration */
 };
 /* Computes the inputs and observes the state. ret->plan gets the inputs and the observed state, but no plan lines. On failure, returns false with an
  * error in err. */
@@ -238,18 +238,18 @@ bool prepare_bind(struct arena *a, const struct prepare_spec *spec, struct prepa
 bool prepare_plan(struct arena *a, const struct prepare_spec *spec, struct prepared *ret, struct err *err);
 /* Explores the plan. If the plan is refused, does nothing and sets *ret to NULL. */
 bool prepare_explore(struct arena *a, const struct prepare_spec *spec, const struct prepared *p, struct explored **ret, struct err *err);
-/* Returns a copy of the plan that has the result of the exploration. */
+/* Returns a copy of the plan. The copy refers to the result of the exploration. */
 const struct plan *plan_with(struct arena *a, const struct plan *p, const struct explored *e);
 void prepared_free(struct prepared *p);
-/* Returns the reason why the plan must not be carried out, or NULL. A plan is refused if a capability or a precondition is false or cannot be checked. It is
- * also refused if an image, a program or a file is missing, or if the plan can break a rule. */
+/* Returns the reason why the plan must not be carried out, or NULL. A plan is refused if a capability or a precondition is false or cannot be checked. A plan
+ * is also refused if an image, a program or a file is missing, or if the plan can break a rule. */
 const char *plan_refusal(struct arena *a, const struct plan *p);
 /* Loads a runbook, and makes and explores its plan with the options of the command line. On failure, returns
  * false with an error in c->err. */
 bool prepare(struct app *c, const char *name, struct prepared *ret);
 
-/* Observes the state and makes the plan again, with the same inputs. *ret_same: the observed state has not changed, so the new plan was not
- * explored. */
+/* Observes the state and makes the plan again, with the same inputs. *ret_same: the observed state has not changed, so this function has not explored the new
+ * plan. */
 bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, struct prepared *ret);
 
 /* ---- lock.c ---- */
@@ -261,19 +261,19 @@ struct lock_before {
     bool alone; /* the journal shows that no other process on any machine works on this run */
 };
 struct execution;
-/* Takes the lock on the engines, or in the journal if the site has no engines. Does nothing in a rehearsal, or if no step of the runbook needs the lock. If
- * another run could still change the cluster, asks the operator whether to continue. This happens, for example, if quorate can lock only a minority of the
- * engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The function has then printed the reason,
- * or has added it to c->err. */
+/* Acquires the lock on the engines. If the site has no engines, acquires the lock in the journal. Does nothing in a rehearsal, or if no step of the runbook
+ * needs the lock. If another run could still change the cluster, asks the operator whether to continue. For example, this question appears when quorate can
+ * lock only a minority of the engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The function
+ * has then printed the reason, or has added it to c->err. */
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e);
-/* Releases the lock, unless the run keeps it for a later resume. Prints the engines from which the lock could not be removed. */
+/* Releases the lock, unless the run keeps it for a later resume. Prints the engines from which quorate could not remove the lock. */
 void lock_end(struct app *c, struct execution *e);
-/* Whether the word is the name of a question about the lock that --approve can answer. */
+/* Whether the word names a question about the lock. Returns true only for the questions that --approve can answer. */
 bool lock_is_question(const char *word);
 
 /* ---- run.c ---- */
 
-/* Returns the name of the user who started quorate, also through sudo, or NULL if the name is unknown. */
+/* Returns the name of the user who started quorate, or NULL if the name is unknown. Prefers SUDO_USER to USER. */
 const char *user_name(void);
 
 struct execution {
@@ -297,7 +297,7 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
 struct asker *asker_of(struct app *c);
 /* Prints a message and returns the exit status of a run that was interrupted before it started. */
 int interrupted_before(struct app *c);
-/* Sets run.id. Call this function before the inputs are computed, because their defaults can use run.id. */
+/* Sets run.id. Call this function before you compute the inputs, because their defaults can use run.id. */
 void run_identify(struct app *c, const char *id);
 /* Carries out the plan with the screens and options of the command line. Returns the exit status. */
 int execute(struct app *c, struct execution *e);
@@ -310,8 +310,8 @@ extern const struct here this_machine;
 
 /* Finds a run in the store by its ID. The word "last" means the newest run. */
 bool find_run(struct app *c, struct store *s, const char *word, const char **ret_id);
-/* Returns all records of a run. If the journal could not be reached during the run, adds the records that this machine has kept, and prints a note.
- * If the kept records contradict the journal, leaves them out and prints the reason. If `whole` is set, a contradiction is an error instead. */
+/* Returns all records of a run. Also adds the records that are only in the spool file (store/spool.h), and prints a note about them. If the spool file
+ * conflicts with the journal, omits the spooled records and prints the reason. If `whole` is set, a conflict is an error instead. */
 bool read_records(struct app *c, struct store *s, const char *id, bool whole, struct store_record **ret, size_t *ret_n);
 bool read_events(struct app *c, struct store *s, const char *id, struct event ***ret, size_t *ret_n);
 /* Adds the error for a run without records. Either the process of the run ended before the first record, or the run has only just begun. */
@@ -328,37 +328,39 @@ void correct_ends(struct app *c, struct event **events, size_t n);
 /* Inserts the texts of `list` before the words in w. */
 void words_from(struct app *c, struct words *w, const struct val *list);
 
-/* Calls app_language. If the command's argument is a saved plan, also reads the runbook and the options from the plan. Checks that the site has not changed
- * since the plan was made. Without --world, also checks that no run has used the plan. A file is a saved plan if its name ends with .plan or .json, or if it
- * begins with the key "quorate-plan". */
+/* Calls app_language. If the command's argument is a saved plan, also reads the runbook and the options from the plan. For a saved plan, checks that the site
+ * has not changed since the plan was made. Without --world, also checks that no run has used the plan. A file is a saved plan if its name ends with .plan or
+ * .json, or if it begins with the key "quorate-plan". */
 bool saved_begin(struct app *c);
 /* Checks that the runbooks and the library have not changed since the saved plan was made. If a file has changed, returns false with errors (code
  * plan-stale). Call this function before probing. rb: NULL if the runbook could not be read. For a missing runbook, the error also names the folder
  * where the plan was made. Without a saved plan, only checks that rb is not NULL. */
 bool saved_sources(struct app *c, const struct runbook *rb);
-/* Compares the saved plan with a new plan. Returns 0 if the plans are the same, or without a saved plan. If the plans differ, prints the differences
- * and returns EXIT_MOVED. */
+/* Compares the saved plan with a new plan. Returns 0 if the plans are the same, or if there is no saved plan. If the plans differ, prints the differences and
+ * returns EXIT_MOVED. */
 int saved_moved(struct app *c, const struct prepared *p);
 /* Works like saved_moved, but compares the new plan with an earlier plan of this process. */
 int saved_moved_since(struct app *c, const struct prepared *then, const struct prepared *now);
-/* Checks that the plan can be saved to --out, before the user waits for the probes. */
+/* Checks that quorate can write the file of --out. Call this function before probing, so that the user sees the error immediately. */
 bool saved_writable(struct app *c);
 bool saved_write(struct app *c, const struct prepared *p, const char **ret_id);
 
 /* ---- git.c ---- */
 
 /* Returns {commit, clean[, rev]} for the journal and for saved plans. Returns NULL without a commit, or if git fails.
- * - commit: the commit of --rev, or the checked-out commit of the runbook's file. For a runbook without a file, the commit of the site file.
- * - clean: true if quorate has compared the runbook, the library and the site file with their commits, and found no difference. A site file outside git
- *   is ignored. */
+ * - commit: the commit of --rev, or the checked-out commit of the repository that contains the runbook. If the runbook is not a file on disk, quorate uses the
+ *   repository of the site file.
+ * - clean: true if quorate has compared the runbook, the library and the site file with their commits, and found no difference. With --rev, quorate compares
+ *   only the site file. quorate ignores a site file that is not in a git repository. */
 const struct val *git_of(struct app *c, const struct runbook *rb);
 /* Checks the requirements of the site (`require:`). The runbook, the library and the site file must be the same as in their commits. With `signed: true`, git
  * verify-commit must also accept these commits. If a requirement is not met, returns false with an error (code git-required). The caller must then run nothing,
  * not even the site's probes. */
 bool git_required(struct app *c, const struct runbook *rb);
-/* Creates a repository in a folder that is not in a repository yet. Returns NULL, or the reason for a failure. */
+/* Creates a git repository, unless the folder is already inside a repository. Returns NULL on success, or else the reason for the failure. */
 const char *git_init(struct arena *a, const char *dir);
-/* Adds the files of a folder from the commit of --rev, once under each prefix (the list ends with NULL). Does not change the work tree. */
+/* Reads the files of a folder from the commit of --rev. Adds each file to c->files once under each prefix. `prefixes` ends with NULL. Does not change the work
+ * tree. */
 bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, struct mark at);
 
 /* ---- test_file.c ---- */

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Prints completion scripts for shells, from the same tables as --help. To complete names of runbooks and runs, the scripts call quorate. */
+/* Prints completion scripts for shells. The scripts and --help use the same tables. To complete names of runbooks and runs, the scripts call quorate. */
 
 static void add_output(struct buf *b, const struct command_info *cmd) {
     for (const char *const *w = output_words(cmd); *w; w++)
@@ -84,7 +84,7 @@ static void add_zsh_option(struct buf *b, const struct command_info *cmd, const 
     buf_adds(b, "' \\\n");
 }
 
-/* The script works as the file _quorate in $fpath, and with `source`. */
+/* Users can install the script as the file _quorate in a folder of $fpath, or load the script with `source`. */
 static void zsh(struct buf *b) {
     buf_printf(b, "#compdef quorate\n%s", name_functions);
     buf_adds(b, "_quorate_names() { compadd -- ${(f)\"$($1)\"} || _files; }\n"

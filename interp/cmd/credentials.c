@@ -39,7 +39,7 @@ static bool is_enterprise(const char *family) {
     return !strcmp(family, "ucp") || !strcmp(family, "dtr"); /* quorate also uses the account in `ucp` for DTR */
 }
 
-/* Whether the text contains this word, also in comments. */
+/* Whether the text contains this word. Also searches the comments of the text. */
 static bool mentions(const struct source *src, const char *word) {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
     const size_t n = strlen(word);
@@ -91,7 +91,7 @@ bool credentials_for(struct app *c, const struct runbook *rb) {
     struct val *tried = val_list_new(a);
     if (!secret_find(c, what, u->password_from, tried, &secret))
         return false;
-    if (!secret) { /* tasks continue without the password as far as possible */
+    if (!secret) { /* only warn, because some tasks do not need the password */
         struct diag *d = err_warn(c->err, mark_none(), "no-password", "quorate did not find %s", what);
         for (size_t i = 0; i < val_len(tried); i++)
             diag_note(c->err, d, "%s", val_cstr(val_at(tried, i)));

@@ -19,7 +19,7 @@ struct diagnosis {
                                     The entry "state" means that quorate has probed nothing */
     bool anything;               /* quorate has tried to probe at least one part */
     const struct finding *first; /* see findings_first */
-    const char *how; /* the options that select the same site, library and world in a suggested command */
+    const char *how; /* options for suggested commands. They select the current site, library and world file */
 };
 
 /* ---- one line about a layer ---- */
@@ -172,7 +172,7 @@ static void list_wrong(struct app *c, struct diagnosis *d) {
             if (d->found.list[k].fault && !strcmp(d->found.list[k].layer, s->part.name) && !names_has(list, d->found.list[k].code))
                 val_list_add(c->arena, list, val_str(c->arena, d->found.list[k].code));
     }
-    if (!d->anything) /* monitoring must not see exit status 0 if nothing was probed */
+    if (!d->anything) /* monitoring must not see exit status 0 if quorate has probed nothing */
         val_list_add(c->arena, list, val_str(c->arena, "state"));
     d->wrong = list;
 }

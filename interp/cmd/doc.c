@@ -150,7 +150,7 @@ static size_t list_runbooks(struct app *c, const char *family) {
     return listed;
 }
 
-/* Prints a name and a summary. The summary of a function can begin with its name and arguments, as in "best_survivor(swarm) → …". The name is printed
+/* Prints a name and a summary. The summary of a function can begin with its name and arguments, as in "best_survivor(swarm) → …". This function prints the name
  * only once. */
 static void list_entry(struct arena *a, const char *name, const char *summary) {
     static const char arrow[] = " → ";
@@ -173,14 +173,15 @@ static size_t list_kind(struct arena *a, const char *const *names, const struct 
             continue;
         if (!listed++) {
             out_adds(stdout, first ? "" : "\n");
-            out_printf(stdout, "library: %s\n", title); /* the scripts of completion.c read the runbooks above the first line that begins with "library" */
+            /* in the scripts of completion.c, the first line that begins with "library" ends the list of runbooks */
+            out_printf(stdout, "library: %s\n", title);
         }
         list_entry(a, names[i], defs[i] ? val_get_str(defs[i]->decl, "summary", "") : "");
     }
     return listed;
 }
 
-/* Lists all runbooks and definitions of a family. family NULL: lists all families, but leaves out rules, events, and functions that are not `public`.
+/* Lists all runbooks and definitions of a family. family NULL: lists all families, but omits findings, rules, events, and functions that are not `public`.
  * Returns the number of entries. */
 static size_t list(struct app *c, const char *family) {
     static const struct {
@@ -221,7 +222,7 @@ static void unknown(struct app *c, const char *name) {
     diag_note(c->err, d, "to list all names of a family, such as swarm: quorate doc swarm");
 }
 
-/* Returns the Lua file with the helpers of a family if the name is FAMILY.lib, such as "swarm.lib", or else NULL. */
+/* For a name of the form FAMILY.lib, such as "swarm.lib", returns the Lua file with the family's helpers. Otherwise returns NULL. */
 static const struct source *helpers_of(struct app *c, const char *name) {
     const size_t n = strcspn(name, ".");
     const char *file = arena_printf(c->arena, "stdlib/%.*s/lib.lua", (int)n, name);

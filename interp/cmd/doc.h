@@ -4,7 +4,7 @@
 
 #include "cmd/cmd.h"
 
-/* ---- doc_print.c: prints texts in 80 columns, with visible control characters ---- */
+/* ---- doc_print.c: wraps texts at 80 columns, and makes control characters visible ---- */
 
 void doc_heading(const char *text);
 void doc_text(const char *text);
@@ -12,7 +12,7 @@ void doc_text(const char *text);
 void doc_beside(size_t column, const char *left, const char *text);
 /* Prints a name with its type or arguments, such as "timeout" and ": DURATION", and a text beside them. */
 void doc_entry(size_t indent, const char *name, const char *args, const char *text);
-/* Prints a key of a file, and the keys inside it. */
+/* Prints a key of a file format, and its nested keys. */
 void doc_field(size_t indent, const struct field *f);
 /* Prints all keys of a table. */
 void doc_fields(size_t indent, const struct field *fields);
@@ -44,7 +44,7 @@ void doc_source(const struct def *d);
 /* Prints the functions in a family's lib.lua, each with the comment above it. */
 void doc_helpers(struct arena *a, const char *family, const struct source *src);
 
-/* A function, or a table of functions such as `json`, that expressions and Lua files use without the name of a family. */
+/* A global function, or a global table of functions such as `json`. Expressions and Lua files use these names without the name of a family. */
 struct doc_function {
     const char *name, *args, *text;
     const char *example; /* an expression that is true, or NULL */

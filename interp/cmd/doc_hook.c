@@ -39,7 +39,7 @@ void doc_ctx(void) {
         doc_entry(2, h->name, "", h->text);
     doc_heading("values of `failure`");
     for (size_t i = HTTP_RESOLVE; i < sizeof failures / sizeof *failures; i++)
-        if (failures[i]) /* `run` never sees "cancelled": it ends with its step */
+        if (failures[i]) /* omit "cancelled", because the function `run` ends when its step is cancelled */
             doc_entry(2, http_failure_name((enum http_failure)i), "", failures[i]);
     doc_heading("if a change fails");
     doc_text("Your `run` decides how the step ends. ctx.fail(text) reports that nothing was changed. If something may have changed, use "

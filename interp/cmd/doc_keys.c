@@ -47,7 +47,7 @@ void doc_schema(void) {
 
 /* ---- steps ---- */
 
-/* The keys of a step, in groups. The groups are in the order in which authors need them. Keys that are in no group are printed with the last group. */
+/* The keys of a step, in groups. The groups are in the order in which authors need them. doc_step_keys prints the remaining keys with the last group. */
 static const struct {
     const char *title;
     const char *keys[9];

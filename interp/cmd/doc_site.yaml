@@ -4,7 +4,7 @@ nodes:
     # The URLs of the engine. quorate tries them in this order. Without a URL,
     # quorate knows that the machine exists, but never tries to reach it.
     engine: ["tcp://10.0.0.1:2376", "ssh://root@10.0.0.1"]
-    address: 10.0.0.1            # other nodes use this address
+    address: 10.0.0.1            # other nodes reach this node at this address
     tls: { ca: ca.pem, cert: cert.pem, key: key.pem }   # for tcp://
     ssh: { config: ssh_config }  # for ssh://, as in `ssh -F`
     labels: { dtr: "true" }      # for runbooks, as site.nodes.node1.labels

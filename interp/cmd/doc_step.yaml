@@ -13,7 +13,7 @@ steps:
     with: { service: "${{ item }}" }
     retry: { attempts: 3, delay: 10s }
 
-  # A wait.
+  # A step that waits until a condition is true.
   - id: settled
     title: Wait until every service has its tasks
     wait_for: all(state.swarm.services, function(s) return s.running >= s.desired end)

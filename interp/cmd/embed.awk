@@ -3,7 +3,7 @@
 BEGIN {
     print "/* Made by interp/cmd/embed.awk. */"
     print "#include \"cmd/embedded.h\"\n"
-    # .popsection restores the section, because the compiler does not know about the change.
+    # .popsection restores the previous section. quorate assumes that the compiler does not notice a change of the section inside __asm__.
     print "#define FILE_DATA(n, path)                                                                                        \\"
     print "    __asm__(\".pushsection .rodata\\nembedded_\" #n \":\\n.incbin \\\"\" path \"\\\"\\n\"                              \\"
     print "            \"embedded_\" #n \"_end:\\n.byte 0\\n.popsection\\n\");                                                   \\"

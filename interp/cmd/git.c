@@ -35,10 +35,10 @@ static void take(void *ud, const struct process_result *r) {
     w->why = arena_strndup(w->arena, w->said, strcspn(w->said, "\n"));
 }
 
-/* Runs git and waits until git has ended. Uses a separate loop with the real clock, because the time of c->loop is virtual in a rehearsal. */
+/* Runs git and waits until git has ended. Uses a separate loop with the real clock, because c->loop has a virtual clock in a rehearsal. */
 static struct answer ask_with(struct arena *a, const char *const *argv, const char *input, size_t len) {
-    /* GIT_NO_REPLACE_OBJECTS: ignore the replacements of `git replace` (manual page git-replace(1)), because the signature of a commit does not cover
-     * them */
+    /* GIT_NO_REPLACE_OBJECTS makes git ignore the objects that `git replace` substitutes (manual page git-replace(1)). The signature of a commit does not cover
+     * these objects */
     static const char *const env[] = {"GIT_NO_REPLACE_OBJECTS=1", "GIT_TERMINAL_PROMPT=0", "LC_ALL=C", NULL};
     struct loop *loop = loop_new(clock_system());
     struct answer w = {.arena = a, .why = "", .said = ""};
@@ -79,7 +79,8 @@ static const char *head_of(struct arena *a, const char *dir, const char **why) {
     return NULL;
 }
 
-/* Parses an entry of ls-tree -r -z: "MODE TYPE ID\tNAME". Returns false for symbolic links, submodules and files that quorate does not read. */
+/* Parses an entry of ls-tree -r -z: "MODE TYPE ID\tNAME" (git-ls-tree(1)). Returns false for symbolic links, submodules and files that quorate does not
+ * read. */
 static bool wanted(const char *entry, const char **ret_id, const char **ret_name) {
     const char *tab = strchr(entry, '\t');
     if (strncmp(entry, "100", 3) || !tab || strstr(tab, "/.") || tab[1] == '.' || !files_sees(tab + 1))
@@ -93,8 +94,8 @@ static bool wanted(const char *entry, const char **ret_id, const char **ret_name
     return true;
 }
 
-/* Reads one answer of cat-file --batch: "ID blob SIZE\n", the text, "\n". Moves *at to the next answer. Returns NULL if the answer has another
- * form. */
+/* Parses one answer of cat-file --batch. An answer consists of "ID blob SIZE\n", the text, and "\n" (git-cat-file(1)). Advances *at to the next answer. Returns
+ * NULL if the answer has another form. */
 static const struct source *next_blob(struct arena *a, const struct answer *w, size_t *at, const char *commit, const char *name) {
     const char *head = w->text + *at, *size = *at < w->len ? strstr(head, " blob ") : NULL, *line = *at < w->len ? strchr(head, '\n') : NULL;
     if (!size || !line || size > line)
@@ -181,8 +182,8 @@ static const char *difference(struct arena *a, const struct source *src, const c
 }
 
 /* Returns the first file or folder of the library that differs from its commit or could not be compared. *why is the reason. Returns NULL if all files are the
- * same. Compares the texts, because `git status` can miss changes. `git status` leaves out ignored files, and files that are marked as unchanged (manual page
- * git-update-index(1)). quorate reads each file only once, so it runs exactly the text that was compared. */
+ * same. Compares the texts, because `git status` can miss changes. `git status` omits ignored files (git-status(1)), and files that are marked as unchanged
+ * (git-update-index(1)). quorate reads each file only once, so it runs exactly the text that it has compared. */
 static const char *changed_file(struct app *c, const struct folder *f, const char **why) {
     struct map *committed = map_new(c->arena);
     for (; f->dir; f++) {
@@ -225,7 +226,7 @@ static bool is_file(struct app *c, const struct runbook *rb) {
     return !strcmp(hex, rb->digest);
 }
 
-/* Whether the site file is the same as in its commit. The site file can be in another repository than the runbook. */
+/* Whether the site file is the same as in its commit. The site file and the runbook can be in different repositories. */
 static bool site_is_clean(struct app *c) {
     const char *why, *commit = c->site_text ? head_of(c->arena, path_dir(c->arena, c->site_text->name), &why) : NULL;
     return !commit || !difference(c->arena, c->site_text, commit);
@@ -305,9 +306,9 @@ static struct diag *failed(struct app *c, struct mark at, const char *dir, const
     return err_add(c->err, at, "git", "quorate cannot read the folder '%s' from the commit '%s': %s", dir, c->opt.rev, why && *why ? why : "git gave no reason");
 }
 
-/* Finds the commit of --rev in the repository of a folder. All folders must have the same commit. */
+/* Finds the commit of --rev in the repository of a folder. In all folders, --rev must resolve to the same commit. */
 static bool resolve(struct app *c, const char *dir, struct mark at) {
-    /* with --end-of-options, --rev cannot pass an option to git (gitcli(7)). With ^{commit}, git only accepts names that lead to a commit
+    /* with --end-of-options, --rev cannot pass an option to git (gitcli(7)). With ^{commit}, git only accepts names that resolve to a commit
      * (gitrevisions(7)) */
     const char *const argv[] = {"git", "-C", dir, "rev-parse", "--verify", "--end-of-options", arena_printf(c->arena, "%s^{commit}", c->opt.rev), NULL};
     const struct answer w = ask_with(c->arena, argv, NULL, 0);

@@ -12,14 +12,14 @@
 
 /* Prints plans and runs as HTML pages. */
 
-/* The size limit of a report, which must fit into a mail or a ticket. Above the limit, the report shows fewer details. */
+/* These numbers set the size limit of a report, because a report must fit into an email or a ticket. If a report exceeds the limit, quorate omits details. */
 enum { bytes_per_step = 600, min_steps = 100 };
 
 bool prints_html(const struct app *c) {
     return c->opt.output && !strcmp(c->opt.output, "html");
 }
 
-/* Calls the library's function PART.drawing. Without this function, uses the value itself as the drawing if it has `members` and `quorum`. */
+/* Calls the library's function PART.drawing. If the library does not have PART.drawing, a value with `members` and `quorum` is its own drawing. */
 static const struct val *describe_part(void *ud, const char *part, const struct val *value) {
     struct app *c = ud;
     struct arena *a = c->arena;
@@ -32,7 +32,7 @@ static const struct val *describe_part(void *ud, const char *part, const struct 
     const struct def *function = library_get(c->lib, name, DEF_FUNC, mark_none(), errors);
     const struct val *drawing = NULL;
     struct model *state = model_new(c->sandbox);
-    model_set(state, part, redacted(a, value)); /* mask first, because the function could return a piece of a secret, which masking would not find */
+    model_set(state, part, redacted(a, value)); /* mask first, because PART.drawing could return a piece of a secret, which quorate could not recognize later */
     const enum call_result result = function ? model_call_on_part(state, function, part, a, &drawing, errors) : CALL_ERROR;
     model_free(state);
     if (result == CALL_OK && (val_get(drawing, "members") || val_get(drawing, "groups") || val_get(drawing, "notes")))

@@ -77,8 +77,8 @@ static bool take_word(struct app *c, const struct runbook *rb, const struct foun
     return true;
 }
 
-/* Reads one source of `from`. If the source has no value, *ret is NULL. For a secret, the reason is then added to the list `tried`. Values that are not secret
- * are parsed as YAML, except values from the environment or the terminal. */
+/* Reads one source of `from`. If the source has no value, *ret is NULL. For a secret, the function then adds the reason to the list `tried`. Parses a value as
+ * YAML if it is not secret and comes from a file or a command. */
 static bool take_source(struct app *c, const struct input *in, const char *from, struct val *tried, const struct val **ret) {
     const char *what = arena_printf(c->arena, "the input '%s'", in->name), *s = NULL;
     const bool env = !strncmp(from, "env:", 4), file = !strncmp(from, "file:", 5);
@@ -135,8 +135,8 @@ static bool take_from(struct app *c, const struct input *in, const struct found 
 
 /* ---- saved plans, which contain the source of a secret, but not its value ---- */
 
-/* Whether the secret can be read again when the plan is carried out. If not, adds an error. Values from the command line or from standard input cannot
- * be read again. */
+/* Whether quorate can read the secret again when it carries out the plan. If not, adds an error. quorate cannot read a value again from the command line or
+ * from standard input. */
 static bool can_be_found_again(struct app *c, const char *name, const char *where) {
     if (strcmp(where, "argument") && strcmp(where, "argument:-") && strcmp(where, "inputs:-"))
         return true;

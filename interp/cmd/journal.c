@@ -13,7 +13,7 @@ static void on_note(void *ud, const char *text) {
     }
 }
 
-/* Adds the certificates and the account of the site's journal to spec. Adds nothing for a URL from --store. */
+/* Copies the certificates and the account for the journal from the site file to spec. Adds nothing for a URL from --store. */
 static bool access_of(struct app *c, struct store_spec *spec) {
     const struct site_store *a = c->opt.store || !c->site ? NULL : c->site->store_access;
     if (!a)

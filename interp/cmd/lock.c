@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* ---- taking the lock ---- */
+/* ---- acquiring the lock ---- */
 
 static void interrupted(void *ud, int signo) {
     (void)signo;
@@ -52,7 +52,7 @@ static void answered(void *ud, bool yes, const char *how) {
 
 static void ask(struct app *c, struct asker *asker, const struct question *q, struct lock_waiting *w) {
     w->asking = true;
-    w->yes = false; /* if the question is interrupted, `answered` is not called */
+    w->yes = false; /* if a signal interrupts the question, the asker does not call `answered` */
     asker->ask(asker, q, answered, w);
     lock_wait(c, w);
     w->asking = false;
@@ -111,7 +111,7 @@ static const struct val *told(struct app *c, const struct cluster_lock *k, const
     return m;
 }
 
-/* Appends the engines from which the lock could not be removed. */
+/* Appends the engines from which quorate could not remove the lock. */
 static void add_left(const struct cluster_lock *k, struct buf *b) {
     size_t n;
     const struct lock_answer *answers = cluster_lock_answers(k, &n);

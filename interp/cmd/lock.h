@@ -1,4 +1,4 @@
-/* lock.h: functions with which the commands take, release, show and remove the lock of a site. */
+/* lock.h: functions with which the commands acquire, release, show and remove the lock of a site. */
 #ifndef CMD_LOCK_H
 #define CMD_LOCK_H
 
@@ -8,7 +8,7 @@
 /* ---- waiting on the loop ---- */
 
 struct lock_waiting {
-    struct app *c; /* a signal sets c->interrupted; NULL: no signal handler uses this struct */
+    struct app *c; /* a signal sets c->interrupted. NULL if no signal handler uses this struct */
     struct cluster_lock *lock;
     bool over;
     bool asking; /* quorate waits for the answer to a question, so a signal must end the wait */
@@ -31,7 +31,7 @@ bool lock_approved(struct app *c, const char *name, const struct buf *text, bool
 
 /* ---- lock_site.c: the lock of a site without engines, in its journal ---- */
 
-int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct execution *e); /* has the same results as lock_begin */
+int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct execution *e); /* returns the same values as lock_begin */
 int unlock_site(struct app *c, const char *run_id); /* run_id NULL: only shows the holder */
 
 /* ---- unlock.c ---- */
@@ -40,20 +40,20 @@ int unlock_site(struct app *c, const char *run_id); /* run_id NULL: only shows t
  * the user approves. Otherwise prints the reason and returns the exit status. */
 int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiting *w);
 
-/* ---- lock_show.c: texts about the lock. Control characters in names and errors from engines become visible ---- */
+/* ---- lock_show.c: texts about the lock. If a text from an engine has control characters, these functions make them visible ---- */
 
 void lock_say(const struct buf *b); /* prints to standard error */
 void lock_visible(struct buf *b, const char *s);
 void lock_add_name(struct buf *b, const char *name, bool first);
 const char *lock_own_host(struct arena *a);
-const char *lock_own_process(struct arena *a); /* returns the text that identifies this process in the labels of the lock, or "" on failure */
+const char *lock_own_process(struct arena *a); /* returns the ID of this process for the labels of the lock, or "" on failure */
 void lock_show_holder(struct app *c, const struct lock_holder *h, struct buf *b); /* appends the holder and the age of its lock, without a line end */
-/* Appends a line for each holder, with the nodes on which it has the lock. */
+/* Appends a line for each holder. The line lists the nodes that this holder has locked. */
 void lock_show_holders(struct app *c, const struct lock_answer *answers, size_t n, struct buf *b);
 void lock_add_same(const struct lock_answer *answers, size_t n, struct buf *b); /* appends " (node3 is another name of node1)" */
 void lock_show_silent(const struct lock_answer *answers, size_t n, struct buf *b);
-/* Appends three commands, which show, continue and unlock the run of the first holder. If the holder's run is unknown, appends
- * the command that removes the volume of the lock. */
+/* Appends three commands: `show`, `resume` and `unlock` for the run of the first holder. If the holder's run is unknown, appends the command that removes the
+ * volume of the lock. */
 void lock_show_way(const struct lock_answer *answers, size_t n, struct buf *b);
 /* Returns whether the holder's process still runs, has ended, or cannot be checked from this machine. */
 enum owner_life lock_process(const struct lock_holder *h);

@@ -46,9 +46,9 @@ const char *lock_own_host(struct arena *a) {
     return owner_self(a, 0, "")->host;
 }
 
-/* Returns "BOOT SPACE STARTED MACHINE": the ID of the boot, the PID namespace, the start time of the process, and the ID of the machine. With this
- * text, another quorate process on the same machine can check whether this process still runs. The ID of the machine is necessary, because several
- * machines can have the same host name. */
+/* Returns "BOOT SPACE STARTED MACHINE". The words are the boot ID, the PID namespace, the start time of the process, and the ID of the machine. With this text,
+ * another quorate process on the same machine can check whether this process still runs. The ID of the machine is necessary, because several machines can have
+ * the same host name. */
 const char *lock_own_process(struct arena *a) {
     const struct store_owner *self = owner_self(a, 0, "");
     return *self->boot && *self->space ? arena_printf(a, "%s %s %lld %s", self->boot, self->space, (long long)self->started, self->machine)

@@ -21,7 +21,7 @@ static void add_broken_off(const struct store_owner *by, struct buf *b) {
     const struct lock_holder h = holder_of(by);
     buf_adds(b, "  ");
     lock_describe(&h, b);
-    /* etcd only shows that a process on another machine has not renewed its lease in time */
+    /* for a process on another machine, quorate only knows that the process has not renewed its lease in etcd */
     buf_adds(b, owner_life(by) == OWNER_GONE ? "\nIts process has ended, but" : "\nIts process has ended or cannot reach the journal, and");
     buf_adds(b, " a step could be half done or still running.\nTo continue that run: quorate resume ");
     lock_visible(b, by->run);
@@ -87,7 +87,7 @@ int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct executi
     if (last.owner && !own)
         warn_of(c, last.owner);
     e->site = site;
-    e->broke_off = own; /* the warning about the earlier part of this run stays valid until the run has ended */
+    e->broke_off = own; /* if this run was interrupted before, the journal must warn other runs until this run has ended */
     e->locked = locked(c, "held", arena_printf(c->arena, "held in the journal %s. Runs with another journal do not see this lock", s->url), NULL);
     return 0;
 }
@@ -137,7 +137,7 @@ static int free_site(struct app *c, struct store *s, const char *site, const str
     struct site_taker now;
     if (status)
         return status;
-    /* become the owner of the run first, so that no other process can resume the run at the same time */
+    /* acquire the run first, so that no other process can resume the run at the same time */
     if (!s->ops->own(s, run_id, c->err))
         return EXIT_DONE;
     if (!s->ops->take_site(s, site, run_id, &now, c->err))

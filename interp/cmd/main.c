@@ -101,7 +101,7 @@ const struct option_info option_infos[] = {
 };
 enum { noptions = sizeof option_infos / sizeof *option_infos - 1 };
 
-/* The output formats of each command. The last entry is for all commands that have no entry of their own. */
+/* The output formats of each command. The last entry is the default. */
 static const struct {
     const char *command;
     const char *words[6];
@@ -112,7 +112,7 @@ static const struct {
     {"rehearse", {"text", "json", "html", NULL}},
     {"report", {"markdown", "html", NULL}},
     {"capture", {"yaml", "json", NULL}},
-    {"", {"text", "json", NULL}}, /* all other commands */
+    {"", {"text", "json", NULL}},
 };
 
 const char *const *output_words(const struct command_info *cmd) {
@@ -190,8 +190,8 @@ static bool take_option(struct app *c, const struct command_info *cmd, const str
     return true;
 }
 
-/* Adds the rest of a list of names to --attest. The shell splits "--attest node2, node3" into two words, so node3 is among the arguments. next: the
- * word after a value that ends with a comma. quorate treats this word as a name only if the command has too many arguments. */
+/* Moves the remaining names of --attest from the arguments to the option. In "--attest node2, node3", node3 is a separate word, which getopt treats as an
+ * argument. next: the word after a value that ends with a comma. quorate treats this word as a name only if the command has too many arguments. */
 static void take_names(struct app *c, const struct command_info *cmd, const char *next) {
     for (int i = 0; next && i < c->argc && cmd->max_args >= 0 && c->argc > cmd->max_args;) {
         if (c->argv[i] != next) {
@@ -253,7 +253,7 @@ const struct command_info *command_named(const char *name) {
     return NULL;
 }
 
-/* Whether the value of an option is one of the accepted words. Returns true if the option was not used. */
+/* Whether the value of an option is one of the accepted words. Returns true if the user did not give the option. */
 static bool word_known(const char *what, const char *word, const char *const *accepted) {
     for (const char *const *w = accepted; *w; w++)
         if (!word || !strcmp(word, *w))
@@ -266,16 +266,16 @@ static bool word_known(const char *what, const char *word, const char *const *ac
 }
 
 /* Opens /dev/null for each standard stream that is closed. Otherwise, a file such as the journal could get the file descriptor of the stream. quorate would
- * then write its output into that file. Every use of the stream must still fail, so standard input is opened write-only, and an output stream is opened
+ * then write its output into that file. Every use of the stream must still fail, so this function opens standard input write-only, and an output stream
  * read-only. */
 static void streams_taken(void) {
     for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
         if (fcntl(fd, F_GETFD) < 0)
-            (void)open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY); /* open() returns the lowest free number (POSIX), which is fd */
+            (void)open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY); /* fd is the lowest free number, so open(2) returns fd */
 }
 
-/* Returns the exit status. If standard output could not be written, prints an error, and never returns 0. A program that reads the output must know
- * that a part is missing. */
+/* Returns the exit status. If quorate could not write to standard output, prints an error and returns a status other than 0. A program that reads the output
+ * must know that the output is incomplete. */
 static int told(int status) {
     if (!fflush(stdout) && !ferror(stdout))
         return status;

@@ -5,9 +5,10 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Prints manual pages in the format of groff_man(7), from the same tables as --help. */
+/* Prints manual pages in the format of groff_man(7). The pages and --help use the same tables. */
 
-/* Appends a line of text. roff would replace some characters by typographic ones, which users could not copy into a shell (groff_char(7)). */
+/* Appends a line of text, and escapes special characters. Otherwise roff would replace them with typographic characters (groff_char(7)), which users could not
+ * paste into a shell. */
 static void add_line(struct buf *b, const char *macro, const char *text) {
     static const char special[] = "-'\"`\\^~";
     static const char *const escapes[] = {"\\-", "\\(aq", "\\(dq", "\\(ga", "\\e", "\\(ha", "\\(ti"};

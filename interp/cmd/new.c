@@ -23,8 +23,8 @@ static const char *stem_of(struct app *c, const char *file) {
     return NULL;
 }
 
-/* Returns the name of the runbook: its path below the last folder `runbooks` in `stem`, or else the name of the file. Returns NULL with an error if
- * this name is not valid. */
+/* Returns the name of the runbook. The name is the part of `stem` after the last folder `runbooks`. Without this folder, the name is the last component of
+ * `stem`. Returns NULL with an error if this name is not valid. */
 static const char *name_of(struct app *c, const char *stem) {
     static const char folder[] = "runbooks/", letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_/";
     const char *last = strrchr(stem, '/'), *name = last ? last + 1 : stem;
@@ -37,7 +37,7 @@ static const char *name_of(struct app *c, const char *stem) {
     return NULL;
 }
 
-/* Writes an embedded file to path, and replaces NAME in its `runbook: NAME` by the name of the runbook. */
+/* Writes an embedded file to path. In the line `runbook: NAME`, replaces NAME with the name of the runbook. */
 static bool write_from(struct app *c, const char *embedded, const char *name, const char *path) {
     static const char hole[] = "runbook: NAME\n";
     const struct embedded_file *f = embedded_files;

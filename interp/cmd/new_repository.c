@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Returns the path of an embedded file in the new repository, or NULL if the file does not belong there. */
+/* Returns the path of an embedded file in the new repository, or NULL if the file is not part of the skeleton. */
 static const char *skeleton_path(const struct embedded_file *f) {
     static const char prefix[] = "interp/cmd/skeleton/";
     return strncmp(f->name, prefix, sizeof prefix - 1) ? NULL : f->name + sizeof prefix - 1;
@@ -30,7 +30,7 @@ bool repository_check_folder(struct app *c, const char *dir) {
     return !c->err->nerrors;
 }
 
-/* Creates the missing folders above a file, and appends their paths to `created`. */
+/* Creates the missing parent folders of a file, and appends their paths to `created`. */
 static bool create_parents(struct app *c, const char *path, struct val *created) {
     for (const char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
         const char *folder = arena_strndup(c->arena, path, (size_t)(slash - path));

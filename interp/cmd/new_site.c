@@ -17,7 +17,8 @@
 /* The timeouts of GET /info and GET /nodes. Without a leader, GET /nodes can take over 20 s (seen on Docker Engine 20.10.24), so quorate stops waiting
  * earlier. */
 static const int64_t info_ms = 20 * 1000, nodes_ms = 10 * 1000;
-static const size_t most_at_once = 50; /* number of machines. Each machine can need two ssh processes, and all processes must connect in time */
+/* maximum number of machines that quorate tries at the same time. Each machine can need two ssh processes, and all processes must connect before the timeout */
+static const size_t most_at_once = 50;
 
 struct search {
     struct app *c;
@@ -67,7 +68,7 @@ static void wait_all(struct search *s) {
     }
 }
 
-/* Returns the name of the engine for this URL of the machine. Adds the engine if necessary. */
+/* Returns the name under which c->engines has the URL m->ways[way]. Adds the URL to c->engines if necessary. */
 static const char *engine_of(struct search *s, const struct machine *m, size_t way) {
     const char *name = arena_printf(s->c->arena, "%s#%zu", m->id, way);
     if (!engines_has(s->c->engines, name)) {
@@ -115,8 +116,8 @@ static void judge(struct search *s, struct machine *m, size_t way, const struct 
     }
 }
 
-/* Tries to reach the machines that were not tried yet, at most 50 at the same time. The answers can add further machines. Returns false if there was no
- * machine to try. */
+/* Sends requests to at most 50 machines that quorate has not tried to reach yet. The answers can list more machines. Returns false if there was no machine to
+ * try. */
 static bool try_new(struct search *s) {
     const size_t n = s->all.n;
     struct answer *(*answers)[max_ways] = arena_alloc(s->c->arena, (n + 1) * sizeof *answers);
@@ -205,7 +206,7 @@ static void print_table(const struct machines *all, struct buf *out) {
     }
 }
 
-/* Returns the name of the file or folder, without its ending. If this name is empty, "-" or "site", returns "swarm-of-" and the name of the first machine. */
+/* Returns the name of the file or folder, up to its first dot. If this name is empty, "-" or "site", returns "swarm-of-" and the name of the first machine. */
 static const char *site_name(struct arena *a, const char *target, const struct machine *first) {
     const char *base = target;
     for (const char *p = target; *p; p++)

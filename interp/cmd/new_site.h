@@ -9,7 +9,7 @@ enum { max_ways = 4 };
 
 struct machine {
     const char *id;             /* ID of the node, or "" if the engine reports no ID */
-    const char *host, *address; /* NULL: unknown. Also NULL for an address that other machines cannot use, such as 127.0.0.1 */
+    const char *host, *address; /* NULL if unknown. `address` is also NULL if other machines cannot use it, as with 127.0.0.1 */
     bool manager;
     const struct val *labels;   /* can be NULL */
     const char *name;           /* the name in the site file, which machines_name sets */
@@ -31,8 +31,8 @@ struct machines {
 struct machine *machines_add_info(struct machines *all, const struct val *info);
 /* Adds all nodes from a manager's answer to GET /nodes. */
 void machines_add_nodes(struct machines *all, const struct val *nodes);
-/* Adds possible URLs of a machine, with the scheme, user, port and path of `from`, the URL of the first engine. If `from` is a unix:// URL, adds ssh://
- * and tcp:// URLs. tls: these tcp:// URLs use port 2376, not 2375. */
+/* Adds possible URLs of a machine. `from` is the URL of the first engine. The new URLs have the scheme, user, port and path of `from`. If `from` is a unix://
+ * URL, adds ssh:// and tcp:// URLs. tls: these tcp:// URLs use port 2376, not 2375. */
 void machine_find_ways(const struct machines *all, struct machine *m, const struct endpoint *from, bool tls);
 /* Removes the old node of each machine that has joined the swarm again. A node counts as old if a new node answers at its address. */
 void machines_leave_out_old(struct machines *all);
@@ -45,8 +45,8 @@ struct tls_files {
     bool insecure;               /* do not check certificates */
 };
 bool tls_is_used(const struct tls_files *tls);
-/* Appends the text of the site file. If an engine did not answer, a comment above it gives the reason. missing: a sentence that explains why machines could be
- * missing, or NULL. */
+/* Appends the text of the site file. If an engine did not answer, a comment above its node gives the reason. missing: a sentence that explains why machines
+ * could be missing, or NULL. */
 void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out);
 
 #endif

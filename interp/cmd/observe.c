@@ -77,7 +77,7 @@ static size_t choose(struct app *c, const struct advisor *ad, struct choice **re
 }
 
 /* If a layer is missing in the world file or the site, returns the reason. Otherwise returns NULL. Without `ucp` in the site, quorate probes neither UCP nor
- * DTR, because it needs the account in `ucp` for both. */
+ * DTR, because both probes need the account in `ucp`. */
 static const char *absent(struct app *c, const char *part, bool for_plans) {
     if (c->world)
         return val_get(val_get(c->world, "state"), part) ? NULL : "the world file does not have this part";
@@ -106,7 +106,7 @@ static void answer(struct app *c, struct model *state, struct seen *s, const str
 static void ask_with(struct app *c, struct observed *o, struct seen *s, const struct runbook *rb) {
     struct err *faults = err_new(c->arena), *outer = c->err;
     const struct val *given = NULL;
-    c->err = faults; /* an error in the inputs does not fail the command. The error becomes the reason why this part is missing */
+    c->err = faults; /* an error in the inputs does not fail the command. The error becomes the reason why this part has no value */
     (void)inputs_given(c, rb, &given);
     c->err = outer;
     struct model *scratch = model_clone(o->state); /* the inputs can depend on other parts. The results of their probes go into this copy of the state */

@@ -21,16 +21,17 @@ struct seen {
 };
 
 struct observed {
-    struct model *state;  /* the observed state; parts with SEEN_UNOBSERVED or SEEN_UNASKED are marked as unobserved, and absent parts are missing */
+    struct model *state;  /* parts with SEEN_UNOBSERVED or SEEN_UNASKED have an unobserved value. The state omits parts with SEEN_ABSENT */
     struct seen *parts;   /* sorted by layer */
     struct part *decls;   /* the parts in the form that advise_on needs */
     size_t n;
-    const char *skipped;  /* the part that quorate has skipped, with the reason; or NULL */
+    const char *skipped;  /* a message that explains why quorate has not checked the backups, or NULL */
 };
 
-/* Observes each part of the state that a runbook reads, only once. If runbooks use different probes for a part, prefers the probe FAMILY.cluster, such as
- * swarm.cluster. Also runs the library's other FAMILY.cluster probes if they need no inputs. A failed probe is a result, not an error. The caller must free the
- * state. for_plans: also probes the swarm of a site without engines, because plans need this part. */
+/* Observes all parts of the state that the runbooks read. Observes each part only once. If runbooks use different probes for a part, prefers the probe
+ * FAMILY.cluster, such as swarm.cluster. Also runs the library's other FAMILY.cluster probes if they need no inputs. If a probe fails, its part gets
+ * SEEN_UNOBSERVED, and the function adds no error. The caller must free the state. for_plans: also probes the swarm of a site without engines, because plans
+ * need this part. */
 struct observed observe_all(struct app *c, const struct advisor *ad, bool for_plans);
 
 #endif

@@ -7,7 +7,7 @@
 
 /* ---- plan.c ---- */
 
-/* Works like prepare, but also shows a line on the terminal while the user waits. */
+/* Works like prepare, but also shows a line on the terminal while quorate probes and plans. */
 bool prepare_watched(struct app *c, const char *name, struct prepared *ret);
 /* Returns the command that carries out the plan. The command includes all necessary attestations. For a refused plan, returns a command that shows more
  * details: diagnose, or plan with -v. word: the runbook or the saved plan, as the user typed it. */
@@ -22,22 +22,22 @@ const char *picture_text(struct app *c, const struct model *state, const char *p
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command);
 /* Appends the short form of the plan (ui/plan_screen.h). command: the next command for the user, or NULL if quorate starts the run next. */
 void plan_show(struct app *c, const struct prepared *p, const char *command, struct style style, struct buf *out);
-/* Returns the screen for a run: the format of -o json or -o html, a live screen on a terminal without -v, or else plain lines. */
+/* Returns the screen for a run. With -o json or -o html, the screen prints that format. Otherwise, a terminal gets a live screen unless -v is set. In all other
+ * cases, the screen prints plain lines. */
 struct screen *screen_for(struct app *c, const struct execution *e);
 
 /* ---- html.c ---- */
 
-/* Whether the output format is HTML (-o html). */
 bool prints_html(const struct app *c);
 void html_print_plan(struct app *c, const struct plan *p, const char *command);
 void html_print_report(struct app *c, struct event *const *events, size_t n); /* n must be at least 1 */
-/* Returns a screen that prints the report when the run has ended. A rehearsal needs this screen, because it keeps no journal. */
+/* Returns a screen that prints the report when the run has ended. A rehearsal needs this screen, because a rehearsal does not save its journal. */
 struct screen *html_screen_new(struct app *c);
 
 /* ---- typed.c ---- */
 
-/* Returns the command line for another command. Copies each option of the current command if the other command accepts it, except --yes, -v, -o, --color, --out
- * and --detailed-exitcode. word: the argument of the other command, or NULL. attest: more machines for --attest, or NULL. */
+/* Returns the command line for another command. Copies the options of the current command that the other command accepts. Never copies --yes, -v, -o, --color,
+ * --out and --detailed-exitcode. word: the argument of the other command, or NULL. attest: more machines for --attest, or NULL. */
 const char *typed_as(struct app *c, const char *command, const char *word, const char *attest);
 
 #endif

@@ -29,7 +29,7 @@ const char *next_command(struct app *c, const struct plan *p, const char *word) 
     if (plan_refusal(c->arena, p))
         return arena_printf(c->arena, "%s -v", typed_as(c, "plan", word, NULL));
     const char *command = c->world ? "rehearse" : "run", *attest = attest_names(c->arena, c->site, plan_attests_all(c->arena, p));
-    const char *yes = c->world ? " --yes" : ""; /* a rehearsal changes nothing, so --yes is safe. With --yes, it needs no terminal */
+    const char *yes = c->world ? " --yes" : ""; /* a rehearsal changes nothing, so --yes is safe. With --yes, the rehearsal needs no terminal */
     if (!c->opt.out && !c->saved)
         return arena_printf(c->arena, "%s%s", typed_as(c, command, word, attest), yes);
     /* a saved plan stores most options, so the command does not repeat them */
@@ -53,7 +53,7 @@ static bool save(struct app *c, const struct prepared *p, const char *word, bool
 
 int cmd_plan(struct app *c) {
     struct prepared p;
-    const char *word = c->argv[0]; /* keep the word, because saved_begin replaces a saved plan in argv[0] by its runbook */
+    const char *word = c->argv[0]; /* copy argv[0], because saved_begin replaces the name of a saved plan with the name of its runbook */
     if (!saved_writable(c) || !saved_begin(c) || !app_world(c, false) || !prepare_watched(c, c->argv[0], &p)) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;

@@ -22,7 +22,7 @@ static bool bind_all(struct arena *a, struct runner *r, struct bind *b, struct e
     }
 }
 
-/* Computes the inputs and observes the state. On failure, returns false with an error in err, and p->state is freed. */
+/* Computes the inputs and observes the state. On failure, frees p->state and returns false with an error in err. */
 static bool observe(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
     *p = (struct prepared){.rb = spec->rb, .state = model_new(spec->ld->sandbox), .given = spec->given};
     const struct bind_spec bind = {.ld = spec->ld, .rb = p->rb, .given = spec->given, .state = p->state, .site = spec->site, .run = spec->run,
@@ -57,7 +57,7 @@ bool prepare_bind(struct arena *a, const struct prepare_spec *spec, struct prepa
     return true;
 }
 
-/* Makes the plan for the observed state. On failure, returns false with an error in err, and p->state is freed. */
+/* Makes the plan for the observed state. On failure, frees p->state and returns false with an error in err. */
 static bool plan_observed(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
     const struct plan_spec plan = {.ld = spec->ld, .bind = p->bind, .rb = p->rb, .state = p->state, .site = spec->site, .run = spec->run};
     if (plan_make(a, &plan, &p->plan, err))
@@ -88,7 +88,7 @@ const struct plan *plan_with(struct arena *a, const struct plan *p, const struct
     return whole;
 }
 
-/* Explores the plan. On failure, returns false with an error in err, and p->state is freed. */
+/* Explores the plan. On failure, frees p->state and returns false with an error in err. */
 static bool explore_whole(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
     sandbox_many_states(spec->ld->sandbox); /* only the exploration and the search for runbooks evaluate many states */
     const bool explored = prepare_explore(a, spec, p, &p->explored, err);
@@ -125,8 +125,8 @@ const char *plan_refusal(struct arena *a, const struct plan *p) {
     return NULL;
 }
 
-/* Makes and explores the plan. Evaluates --attest twice. First, the names are matched with the machines in the observed state. Then they are compared with the
- * attestations that the plan needs. */
+/* Makes and explores the plan. Evaluates --attest twice. First matches the names with the machines in the observed state. After planning, compares the names
+ * with the attestations that the plan needs. */
 static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepared *p) {
     if (!observe(c->arena, spec, p, c->err))
         return false;
@@ -145,7 +145,7 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
 }
 
 bool prepare(struct app *c, const char *name, struct prepared *ret) {
-    c->loader.cache = map_new(c->arena); /* the site does not change any more, and explore_advise loads the same runbooks again */
+    c->loader.cache = map_new(c->arena); /* cache the runbooks, because explore_advise loads them again. The site no longer changes */
     struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .site = c->site_val, .run = c->run_val,
                                 .fails = c->opt.verbose || prints_json(c)}; /* only -v and JSON show the possible failures */
     return explore_options(c, &spec.limits, &spec.accepted) &&

@@ -9,7 +9,7 @@
 
 /* ---- new risks, which --yes does not approve ---- */
 
-/* Returns the risk of a step as text, or NULL. Ignores the steps inside the step. */
+/* Returns the risk of a step as text, or NULL. Ignores nested steps. */
 static const char *step_risk(struct arena *a, const struct step *st) {
     const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
     if (destroys)
@@ -19,7 +19,7 @@ static const char *step_risk(struct arena *a, const struct step *st) {
     return st->approve ? "needs an approval" : NULL;
 }
 
-/* Returns the first risk of a step or of the steps inside it, or NULL. */
+/* Returns the first risk of a step or of its nested steps, or NULL. */
 static const char *nested_risk(struct arena *a, const struct step *st) {
     const char *risk = step_risk(a, st);
     for (size_t i = 0; !risk && i < st->nchildren; i++)
@@ -32,15 +32,16 @@ static const char *nested_risk(struct arena *a, const struct step *st) {
     return risk;
 }
 
-/* The plan has no details about steps that run only after a failure, or about runbooks that are planned later. So assume that all steps inside them run. */
+/* The plan has no details about steps that run only after a failure, or about runbooks that are planned later. So this function assumes that all their nested
+ * steps run. */
 static const char *line_risk(struct arena *a, const struct plan_line *l) {
     if (l->will == WILL_ELSE || l->arrival)
         return nested_risk(a, l->step);
     return l->will == WILL_RUN || l->will == WILL_MAYBE ? step_risk(a, l->step) : NULL;
 }
 
-/* Two lines have the same key if they have the same action, inputs and certainty. If the inputs are known, the key has no path, because another step can
- * run the same action. */
+/* Two lines have the same key if they have the same action, the same inputs and the same `will`. If the inputs are known, the key omits the path of the step,
+ * because another step can run the same action. */
 static const char *line_key(struct arena *a, const struct plan_line *l, enum will will) {
     struct buf b = BUF_INIT;
     const bool known = l->step->def && l->with && !plan_has_unknown(l->with);
@@ -51,7 +52,7 @@ static const char *line_key(struct arena *a, const struct plan_line *l, enum wil
     return key;
 }
 
-/* counts: key → the number of lines in the old plan that have no match in the new plan yet. */
+/* counts: maps each key to the number of old plan lines that do not match a new plan line yet. */
 static bool take_match(struct map *counts, const char *key) {
     size_t *count = map_get(counts, key);
     if (!count || !*count)

@@ -1,12 +1,12 @@
-/* replan.h: makes the plan again after a run has taken the lock. While quorate plans, machines can return and other runs can change the cluster. */
+/* replan.h: makes the plan again after a run has acquired the lock. While quorate plans, machines can return and other runs can change the cluster. */
 #ifndef CMD_REPLAN_H
 #define CMD_REPLAN_H
 
 #include "cmd/cmd.h"
 
 /* Returns 0 if the run can begin. *p is then the newest plan. Otherwise prints the reason or adds it to c->err, and returns the exit status. If the plan has
- * changed, shows the new plan and asks for approval. --yes does not approve a plan that destroys more data, has a new command or needs a new attestation. A
- * saved plan is never replaced. word: the runbook, as the user typed it. */
+ * changed, shows the new plan and asks for approval. --yes does not approve a plan that destroys more data, has a new command or needs a new attestation. This
+ * function never replaces a saved plan. word: the runbook, as the user typed it. */
 int replan(struct app *c, const char *word, struct prepared *p, struct execution *e);
 
 /* ---- saved.c ---- */

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-/* Prints a report about a run in Markdown, for people who were not there. Does not need the runbook, because the runbook may have changed after the
- * run. Texts from other sources are in code spans, so that they cannot become links, mentions, HTML, headings or lists. */
+/* Prints a report about a run in Markdown, for people who did not watch the run. Does not need the runbook, because the runbook may have changed after the run.
+ * The report puts the texts from the journal into code spans, so that they cannot become links, mentions, HTML, headings or lists. */
 
 static size_t longest_run(const char *s, char of) {
     size_t most = 0, n = 0;
@@ -55,7 +55,7 @@ static void add_value(struct buf *b, const char *what, const struct val *v) {
     buf_done(&text);
 }
 
-/* "2026-12-17T06:01:27Z" */
+/* Returns a text such as "2026-12-17T06:01:27Z". */
 static const char *time_of(struct arena *a, int64_t at) {
     struct buf b = BUF_INIT;
     time_print(&b, at);

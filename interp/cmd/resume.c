@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Continues a run or rolls it back. Reads the records of the run, checks that its runbook still matches them, observes the state again, and calls
- * `execute`. */
+/* Continues a run or rolls it back. Reads the records of the run, and checks that the runbook still matches these records. Then observes the state again and
+ * calls `execute`. */
 
 struct taken {
     const char *id;
@@ -60,7 +60,7 @@ static bool can_go_on(struct app *c, const struct taken *t) {
     return false;
 }
 
-/* Returns the accepted risks whose rules still exist in the library. A rule that does not exist any more cannot be broken. */
+/* Returns the accepted risks whose rules still exist in the library. A run cannot break a rule that no longer exists. */
 static const struct val *known_rules(struct app *c, const struct val *names) {
     struct val *known = val_list_new(c->arena);
     for (size_t i = 0; i < val_len(names); i++)
@@ -101,7 +101,7 @@ static bool same_site(struct app *c, const struct taken *t) {
     return false;
 }
 
-/* Whether the runbook still has all steps that have begun, without changes. *ret_which: a step that is missing or different, or NULL. */
+/* Whether all steps that have begun are still in the runbook and are unchanged. *ret_which: a step that is missing or different, or NULL. */
 static bool fits(struct app *c, const struct taken *t, const char **ret_which) {
     struct run *r = run_new(c->arena, t->id, t->rb);
     *ret_which = NULL;
@@ -226,8 +226,8 @@ static const char *last_id(struct arena *a, const char *path) {
     return dot ? dot + 1 : id;
 }
 
-/* Checks that each name in --approve is a step or a question about the lock. Without this check, quorate would ignore a misspelt name. Checks only the IDs,
- * because the items of the steps are not known yet. */
+/* Checks that each name in --approve is a step or a question about the lock. Without this check, quorate would ignore a misspelt name. Checks only the ID of
+ * each step, because quorate does not know the items of the steps yet. */
 static bool approved_known(struct app *c, const struct runbook *rb) {
     enum { max = 1000 };
     const char *names[max];
@@ -266,7 +266,8 @@ static int go_on(struct app *c, struct taken *t, struct execution *e) {
     return execute(c, e);
 }
 
-/* Checks the names of --attest. If the run has already asked about a member, accepts its name even if neither the site nor the state has this member. */
+/* Checks the names of --attest. If the run has already asked about a member, accepts the name of this member. The member need not be in the site or in the
+ * state. */
 static bool attested_known(struct app *c, struct taken *t) {
     struct val *asked = val_map_new(c->arena);
     for (size_t i = 0; i < t->n; i++) {

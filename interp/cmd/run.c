@@ -136,7 +136,7 @@ static int execute_new(struct app *c, const char *word, struct prepared *p) {
     return status;
 }
 
-/* Prints the plan before the first question, if there is a terminal for questions. */
+/* Prints the plan before the first question. Does nothing unless standard input is a terminal. */
 static void show_plan(struct app *c, const struct prepared *p) {
     const bool on_stdout = isatty(STDOUT_FILENO) && !prints_json(c);
     struct buf b = BUF_INIT;
@@ -171,7 +171,7 @@ static bool inject(struct app *c, const struct prepared *p, struct injections **
 
 static int plan_and_execute(struct app *c) {
     struct prepared p;
-    const char *word = c->argv[0]; /* keep the word, because saved_begin replaces a saved plan in argv[0] by its runbook */
+    const char *word = c->argv[0]; /* copy argv[0], because saved_begin replaces the name of a saved plan with the name of its runbook */
     struct injections *injections;
     bool ok = saved_begin(c) && app_world(c, true);
     if (ok)

@@ -55,8 +55,8 @@ static bool records_known(struct app *c, const struct moved *m) {
     return c->err->nerrors == errors;
 }
 
-/* Compares the run in the file with the journal. Returns 1 if the journal has the same records, and 0 if it has the run without records. Returns -1 if the
- * records differ, or after an error. */
+/* Compares the run in the file with the journal. Returns 1 if the journal has the same records. Returns 0 if the run in the journal has no records yet. Returns
+ * -1 if the records differ, or after an error. */
 static int compare(struct app *c, struct store *s, const struct moved *m) {
     struct store_record *records;
     size_t n;

@@ -59,8 +59,7 @@ static bool is_plan(const char *word) {
     return ends_with(word, ".plan") || ends_with(word, ".json") || begins_as_plan(word);
 }
 
-/* Limits the number of values, because each value needs memory. Without this limit, a file with only brackets would need many times its size in
- * memory. */
+/* Limits the number of values, because each value needs memory. Without this limit, a file with only brackets would need far more memory than its own size. */
 static bool has_few_values(const struct source *src) {
     size_t n = 0;
     for (size_t i = 0; i < src->len; i++)
@@ -159,8 +158,7 @@ static bool site_same(struct app *c) {
     return false;
 }
 
-/* Checks early that no run has used the plan. Another run can still use the plan after this check, so the store checks again when the run is
- * created. */
+/* Checks early that no run has used the plan. Another run can still use the plan after this check, so the store checks again when it creates the run. */
 static bool still_free(struct app *c) {
     struct store *store;
     const char *run = NULL;
@@ -305,7 +303,8 @@ static void print_json(struct app *c, const char *id, const struct saved_change 
     out_json(stdout, m, JSON_COMPACT);
 }
 
-/* Returns the reasons why the new plan is refused. The caller shows these reasons instead of changed lines, because a refused plan has no lines. */
+/* Stores in *ret the reasons why the new plan is refused, and returns their number. The caller shows these reasons instead of changed lines, because a refused
+ * plan has no lines. */
 static size_t refusals(struct app *c, const struct plan *p, const struct saved_change **ret) {
     struct saved_change *out = arena_array(c->arena, struct saved_change, p->npre + 1);
     size_t n = 0;

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 /* Reads secrets from their sources. If a source does not exist, the caller tries the next source. A source that exists but cannot be used causes an error,
- * because quorate must not silently use another password. Buffers that contained a secret are overwritten. */
+ * because quorate must not silently use another password. These functions overwrite each buffer that contained a secret. */
 
 enum { patience_ms = 60 * 1000, max_words = 32 };
 
@@ -23,7 +23,7 @@ struct looking {
     const char *what; /* the name of the secret in messages, such as "the input 'password'" */
     const char *from; /* the current source */
     struct val *tried; /* the reason for each source without a value */
-    bool is_plain;     /* the value is not secret, so it is not masked */
+    bool is_plain;     /* the value is not secret, so quorate does not mask it */
 };
 
 static bool unusable(const struct looking *l, const char *why) {
@@ -37,7 +37,7 @@ static bool absent(const struct looking *l, const char *why) {
     return true;
 }
 
-/* Returns a copy of the text without trailing newlines, and overwrites the buffer. Adds the value to the secrets that are masked, unless `plain` is set. */
+/* Copies the text to *ret without trailing newlines, and overwrites the buffer. Registers the value for masking, unless l->is_plain is set. */
 static bool take(const struct looking *l, char *text, size_t len, const char **ret) {
     const size_t all = len;
     const char *why = NULL;
@@ -89,7 +89,7 @@ static bool from_env(const struct looking *l, const char *name, const char **ret
 
 static bool from_file(const struct looking *l, const char *word, const char **ret) {
     const char *path = path_join(l->c->arena, l->c->site ? l->c->site->dir : ".", word);
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK); /* with O_NONBLOCK, open() does not wait for the writer of a FIFO (POSIX) */
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK); /* with O_NONBLOCK, open() does not wait for the writer of a FIFO (fifo(7)) */
     if (fd < 0)
         return errno == ENOENT ? absent(l, "the file does not exist") : unusable(l, strerror(errno));
     struct stat st;
@@ -136,8 +136,8 @@ static void command_over(void *ud, const struct process_result *r) {
         explicit_bzero(r->out.data, r->out.len);
 }
 
-/* Runs a command and reads its output. Starts the command without a shell, in the folder of the site. Spaces and tabs separate the words of the
- * command. Uses a separate loop with the real clock, because the time of c->loop is virtual in a rehearsal. */
+/* Runs a command and reads its output. Starts the command without a shell, in the folder of the site. Spaces and tabs separate the words of the command. Uses a
+ * separate loop with the real clock, because c->loop has a virtual clock in a rehearsal. */
 static bool from_command(const struct looking *l, const char *text, const char **ret) {
     struct arena *a = l->c->arena;
     const char *argv[max_words + 1] = {NULL};

@@ -17,7 +17,7 @@ static const char *find_last(const char *s, const char *text) {
     return last;
 }
 
-/* Returns the full stop after the first sentence, or NULL. Sentences in brackets do not count. */
+/* Returns the full stop after the first sentence, or NULL. Ignores full stops inside parentheses. */
 static const char *find_sentence_end(const char *s) {
     for (int depth = 0; *s; s++) {
         depth += (*s == '(') - (*s == ')');
@@ -27,7 +27,7 @@ static const char *find_sentence_end(const char *s) {
     return NULL;
 }
 
-/* Reads a word, which can have spaces between single quotes. */
+/* Reads a word. Spaces inside single quotes belong to the word. */
 static const char *read_word(struct arena *a, const char **s) {
     struct buf b = BUF_INIT;
     for (bool quoted = false; **s && (quoted || **s != ' '); ++*s)

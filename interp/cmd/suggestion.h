@@ -10,8 +10,8 @@ struct suggestion {
     const char *command;
 };
 
-/* Returns false unless the message has the form "REASON. CONDITION: quorate run|plan RUNBOOK [--input NAME=VALUE]…". The command gets the user's site,
- * library and world. If RUNBOOK is `rb`, the command also gets the user's attestations and other inputs. verb: plan, run or rehearse. */
+/* Returns false unless the message has the form "REASON. CONDITION: quorate run|plan RUNBOOK [--input NAME=VALUE]…". The command gets the user's site, library
+ * and world file. If RUNBOOK is `rb`, the command also gets the user's attestations and other inputs. verb: plan, run or rehearse. */
 bool suggestion_parse(struct app *c, const struct runbook *rb, const char *message, const char *verb, struct suggestion *ret);
 
 #endif

@@ -8,7 +8,7 @@
 
 struct trial;
 
-/* A file with test cases. test_load has read the file and has made all checks that need no run. */
+/* A file with test cases. test_load has read the file and has checked it without running a case. */
 struct test_file {
     const char *name;           /* for messages */
     const char *dir;            /* the folder of the file, on disk or in the tree of embedded files */
@@ -33,7 +33,7 @@ struct tester {
     void *ud;
 };
 
-/* One test case, with a separate world, loop and clock. */
+/* One test case, with its own simulated cluster, loop and clock. */
 struct trial {
     struct tester *t;
     const struct test_file *f;
@@ -52,7 +52,7 @@ struct trial {
     const char *message;
     const char **begun; /* paths of the started steps, in order */
     size_t nbegun, capbegun;
-    /* the differences from the expectation; allocated in the program's arena */
+    /* the failed expectations, allocated in the program's arena */
     const char **faults;
     size_t nfaults;
 };
@@ -64,9 +64,9 @@ bool test_find(struct tester *t);
 
 /* ---- test_file.c ---- */
 
-/* Parses the text of a test file, loads its runbook, and makes all checks that need no run. */
+/* Parses the text of a test file, loads its runbook, and checks the file without running a case. */
 bool test_load(struct tester *t, const struct source *src, struct test_file *f);
-/* Returns the world at the start of a case. written: the value of `world`, which is a file name or the world itself. */
+/* Returns the simulated cluster at the start of a case. written: the value of `world`, which is the name or the content of a world file. */
 bool test_world(struct tester *t, const struct test_file *f, const struct val *written, const struct val **ret);
 /* Returns the value of a key in the case. If the case does not have the key, returns the value that the file sets for all cases. */
 const struct val *test_value(const struct test_file *f, const struct val *kase, const char *key);

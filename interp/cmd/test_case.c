@@ -63,7 +63,7 @@ static bool change_world(struct trial *x, const struct val *set, struct err *err
     return ok;
 }
 
-/* Creates the site, the world, the loop and the clock. If the test file has an error, returns false with the error in x->t->c->err. */
+/* Creates the site, the simulated cluster, the loop and the clock. If the test file has an error, returns false with the error in x->t->c->err. */
 static bool set_up(struct trial *x) {
     struct app *c = x->t->c;
     struct arena *a = x->arena;
@@ -85,7 +85,7 @@ static bool set_up(struct trial *x) {
     x->loop = loop_new(&x->clock.base);
     x->runner = runner_world(a, x->loop, c->sandbox, val_get(world, "state"));
     x->injections = injections_new(a);
-    bool ok = val_get(x->kase, "world") || change_world(x, val_get(x->f->doc, "set"), c->err); /* the file's `set` only applies to the file's world */
+    bool ok = val_get(x->kase, "world") || change_world(x, val_get(x->f->doc, "set"), c->err); /* a case with its own `world` ignores the file's `set` */
     ok = change_world(x, val_get(x->kase, "set"), c->err) && ok;
     ok = add_failures(x, c->err) && ok;
     ok = add_events(x, c->err) && ok;
@@ -146,8 +146,8 @@ static void answer_due(void *ud) {
     an->done(an->ud, an->yes, an->yes ? "the case" : "denied");
 }
 
-/* Answers a question of the run. `approve` in the test file answers approvals. Attestations are always denied, because the case has to list them in
- * `attest`. Answers arrive through the loop, like the answers of a user. */
+/* Answers a question of the run. `approve` in the test file is the answer to each request for approval. This function denies each request for an attestation,
+ * because the case must list its attestations in `attest`. Answers arrive through the loop, like the answers of a user. */
 static void answer(struct asker *k, const struct question *q, answer_fn *done, void *ud) {
     struct answerer *me = (struct answerer *)k;
     struct answer *an = arena_new_of(me->trial->arena, struct answer);

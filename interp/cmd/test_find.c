@@ -15,7 +15,7 @@ static bool is_test(const char *name) {
     return len && (!strcmp(name + len, suffix) || !strcmp(name + len, ".test.yml"));
 }
 
-/* Returns the path of the tests beside a runbook file, also if they do not exist. Returns NULL if the word is not the path of a YAML file. */
+/* Returns the path of the test file for a runbook file, even if the test file does not exist. Returns NULL if the word is not the path of a YAML file. */
 static const char *tests_beside(struct arena *a, const char *word) {
     const size_t len = path_stem_len(word);
     return len ? path_yaml(a, arena_printf(a, "%.*s.test", (int)len, word)) : NULL;
@@ -101,8 +101,8 @@ static bool add_all_embedded(struct tester *t) {
     return ok;
 }
 
-/* Adds the test files if the command line has no arguments. Searches the site's folders, or else the folders of --library or QUORATE_LIBRARY. Without
- * any folder, uses the tests in the binary. */
+/* Adds the test files if the command line has no arguments. Searches the site's folders, or else the folders of --library or QUORATE_LIBRARY. If no folder is
+ * set, uses the embedded tests. */
 static bool add_default(struct tester *t) {
     struct app *c = t->c;
     const char *env = getenv("QUORATE_LIBRARY");

@@ -99,8 +99,8 @@ static bool judge_verdict(struct trial *x) {
     return true;
 }
 
-/* Whether the name in an expectation means the step instance at path. If a top-level step has this ID, the name means only that step. Inner steps with the same
- * ID do not match. */
+/* Whether the name in an expectation matches the step instance at path. If the name is the ID of a top-level step, the name matches only that step. Nested
+ * steps with the same ID do not match. */
 static bool is_named(const struct trial *x, const char *name, const char *path) {
     const struct step *root = x->f->rb->root;
     const size_t len = strcspn(name, "[.");
@@ -120,7 +120,7 @@ static const char *planned(const struct trial *x, const char *name, const char *
         const char *will = will_name(l->will);
         if (!is_named(x, name, l->path))
             continue;
-        if (l->will == WILL_EACH && !strcmp(will, want)) /* this line stands for the whole list */
+        if (l->will == WILL_EACH && !strcmp(will, want)) /* this line of the plan covers all items of the step */
             return will;
         if (l->will != WILL_EACH && (!seen || !strcmp(seen, want)))
             seen = will;

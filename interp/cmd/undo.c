@@ -39,7 +39,7 @@ static const char *title_of(struct event *const *events, size_t n, const char *p
 static void undo_steps(const struct item *it, struct buf *out) {
     for (size_t i = 0; i < it->fan->step->nundo; i++) {
         const struct step *st = it->fan->step->undo[i];
-        const struct val *what = val_get(st->doc, "title"); /* the title in the runbook. Its expressions are evaluated only when the step runs */
+        const struct val *what = val_get(st->doc, "title"); /* the title in the runbook. quorate evaluates its expressions only when the step runs */
         what = what ? what : val_get(st->doc, "uses");
         what = what ? what : val_get(st->doc, "command");
         buf_printf(out, "      %s  ", st->id);
@@ -55,8 +55,8 @@ static bool is_unknown(const struct item *it) {
 
 static bool may_end_well(const struct item *it);
 
-/* Whether this step of a group can still count as successful, even if the run begins no further step. Running steps and steps with an unknown outcome may have
- * succeeded. */
+/* Whether this step of a group can still count as successful. Assumes that the run begins no further step. Running steps and steps with an unknown outcome may
+ * have succeeded. */
 static bool may_do(const struct fan *f) {
     size_t failed = 0, never = 0;
     bool any = false;
@@ -83,7 +83,7 @@ static bool may_end_well(const struct item *it) {
     return it->fan->step->kind == STEP_FIRST_OF ? well > 0 : well == it->nfans;
 }
 
-/* Appends the steps that a rollback undoes. Returns their number. The number includes steps whose outcome is still unknown. */
+/* Appends a line for each step that a rollback undoes. Returns the number of these steps. The number includes steps whose outcome is still unknown. */
 static size_t list_undone(struct run *r, struct event *const *events, size_t n, struct buf *out) {
     size_t steps = 0;
     struct buf left = BUF_INIT;
@@ -105,7 +105,7 @@ static size_t list_undone(struct run *r, struct event *const *events, size_t n, 
         steps++;
     }
     for (struct item *it; (it = run_undo_next(r)); steps++) {
-        it->outcome = OUT_UNDONE; /* with this outcome, run_undo_next returns the next step. r is only a copy for this list */
+        it->outcome = OUT_UNDONE; /* with this outcome, run_undo_next returns the next step. r is a temporary replay, so the real run does not change */
         buf_printf(out, "  %s  %s\n", it->path, title_of(events, n, it->path));
         undo_steps(it, out);
     }

@@ -62,7 +62,7 @@ bool etcd_fail(struct etcd *s, struct err *err, const char *what, enum etcd_end 
     return false;
 }
 
-/* Call this only on the thread of the loop. */
+/* Call this function only on the thread of the loop. */
 static void tell(struct etcd *s, const char *note) {
     if (note && s->note)
         s->note(s->note_ud, note);
@@ -86,7 +86,7 @@ static void commit(void *ud, const struct batch *b) {
     pthread_mutex_lock(&s->lock);
     struct arena *a = arena_new();
     const char *why = "";
-    etcd_net_patience(s->net, s->spec.patience_ms); /* appends run in the background, so quorate retries them for longer than requests that a user waits for */
+    etcd_net_patience(s->net, s->spec.patience_ms); /* appends run in the background, so they can have a longer retry period than interactive requests */
     if (!etcd_commit(s, a, b, &why))
         queue_break(&s->queue, why);
     etcd_net_patience(s->net, short_patience(&s->spec));

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-static const size_t piece = 512 << 10; /* maximum length of a value. A longer record is stored in pieces */
+static const size_t piece = 512 << 10; /* maximum length of a value, in bytes. quorate splits a longer record into pieces */
 
-/* A key to write. The puts of a batch are written in order. */
+/* A key to write. etcd_commit writes the keys of a batch in order. */
 struct put {
     const char *key, *value;
     size_t len;
@@ -59,8 +59,8 @@ static bool moved(struct etcd *s, struct arena *a, const char *run_id, const str
     return false;
 }
 
-/* Reports that the run has lost the lock of its site. For example, the lease can expire while the machine sleeps or has no network. Another run can then take
- * the lock. Returns false. */
+/* Reports that the run has lost the lock of its site. For example, the lease can expire while the machine sleeps or has no network. Another run can then
+ * acquire the lock. Returns false. */
 static bool lost_site(struct etcd *s, struct arena *a, const char *run_id, const struct etcd_kv *taken, const char **ret_why) {
     struct store_owner by;
     const char *now = "The lock is gone";
@@ -126,7 +126,7 @@ static bool put_some(struct etcd *s, struct arena *a, const struct batch *b, str
         if (now.mod != r->mod || !r->hold || holder.key || tries)
             return moved(s, a, b->run_id, &holder, now.mod == r->mod, ret_why);
         /* The lease has expired, for example because the machine slept or had no network. No other process holds the run or has changed its head, so this
-         * process takes the run again. */
+         * process acquires the run again. */
         const struct store_owner *other = NULL;
         const enum etcd_end held = etcd_hold(s, a, b->run_id, &other, ret_why);
         if (held != ETCD_OK)

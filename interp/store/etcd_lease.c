@@ -20,7 +20,7 @@ struct etcd_lease {
 
 static int64_t new_id(void) {
     struct clock *c = clock_system();
-    const int64_t id = (int64_t)(c->random(c) >> 1); /* positive */
+    const int64_t id = (int64_t)(c->random(c) >> 1); /* the shift makes the ID non-negative */
     return id ? id : 1;
 }
 
@@ -65,7 +65,8 @@ static enum etcd_end grant(struct etcd_net *n, struct arena *a, const struct etc
     const char *body = arena_printf(a, "{\"ID\":\"%" PRId64 "\",\"TTL\":\"%" PRId64 "\"}", l->id, (l->ttl_ms + 999) / 1000);
     const struct val *v;
     const enum etcd_end end = etcd_ask(n, a, "lease/grant", body, strlen(body), &v, ret_why);
-    /* If the lease exists already, an earlier attempt has succeeded, but its answer was lost. No other process uses the same random ID. */
+    /* If the lease exists already, an earlier attempt has succeeded, but its answer was lost. quorate assumes that no other process has chosen the same random
+     * ID. */
     return end == ETCD_REFUSED && strstr(*ret_why, "lease already exists") ? ETCD_OK : end;
 }
 

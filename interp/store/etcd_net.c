@@ -114,7 +114,8 @@ static void post(struct etcd_net *n, const struct member *m, const char *path, c
 
 enum verdict { GOOD, NEXT, FINAL, TOO_LARGE, SIGN_IN };
 
-/* Decides what to do after an answer that reports an error. `codes` is indexed by the status codes of gRPC. */
+/* Decides what to do after an answer that reports an error. The indexes of `codes` are the gRPC status codes DEADLINE_EXCEEDED, UNAVAILABLE and UNAUTHENTICATED
+ * (https://grpc.io/docs/guides/status-codes). */
 static enum verdict refused(const struct val *v, long status, const char **ret_why) {
     static const struct {
         const char *part; /* part of the error message */
@@ -162,7 +163,7 @@ static enum verdict one(struct etcd_net *n, struct arena *a, struct member *m, c
         *ret_why = arena_strdup(a, an.message);
     } else if (!json_parse(a, m->name, an.body.data, an.body.len, &v, err_new(a))) {
         v = NULL;
-        /* the answer may have other data after the error. So read only its first JSON object */
+        /* quorate assumes that other data can follow the error in an answer. So parse only the first JSON object */
         const char *end = memchr(an.body.data, '}', an.body.len);
         if (end && !json_parse(a, m->name, an.body.data, (size_t)(end + 1 - an.body.data), &v, err_new(a)))
             v = NULL;
@@ -214,8 +215,8 @@ static enum verdict sign_in(struct etcd_net *n, struct arena *a, struct member *
     return verdict;
 }
 
-/* Sends the request, and logs in first if the token is missing or was refused. A new token can be refused, too, while an administrator changes several users.
- * So a refused token is never a final error. */
+/* Sends the request, and logs in first if the token is missing or if etcd has rejected it. While an administrator changes several users, etcd can also reject a
+ * new token (see `refused`). So a rejected token is never a final error. */
 static enum verdict ask_member(struct etcd_net *n, struct arena *a, struct member *m, const char *path, const char *body, size_t len, const struct val **ret,
                                const char **ret_why) {
     for (int i = 0; i < max_logins && !atomic_load(&n->stop); i++) {
@@ -232,8 +233,8 @@ static enum verdict ask_member(struct etcd_net *n, struct arena *a, struct membe
     return NEXT;
 }
 
-/* Call this after a member has answered. Reports the members that did not answer. If one member is unreachable, quorate does not report the slow members. They
- * were probably waiting for a leader election. */
+/* Call this function after a member has answered. Reports the members that did not answer. If one member is unreachable, quorate does not report the slow
+ * members. quorate assumes that the slow members were waiting for a leader election. */
 static void note_silent(struct etcd_net *n) {
     bool gone = false;
     for (size_t i = 0; i < n->n; i++)

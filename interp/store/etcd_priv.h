@@ -26,7 +26,7 @@ struct etcd {
     struct etcd_net *net;
     struct etcd_lease *lease; /* the lease of the keys owner/RUN. NULL until this process holds a run */
     struct map *runs;        /* run ID → struct etcd_run */
-    const char *site, *site_run; /* the site that this process has locked, and the run that has this lock. NULL: no site is locked */
+    const char *site, *site_run; /* the site that this process has locked, and the run that holds this lock. NULL: no site is locked */
     int64_t site_mod;        /* revision of the key site/SITE */
     uint64_t session, tokens; /* a random number and a counter, which together make each token unique */
     struct queue queue;      /* the records to append */
@@ -42,7 +42,7 @@ const char *etcd_record_key(struct etcd *s, struct arena *a, const char *run_id,
 const char *etcd_token(struct etcd *s, struct arena *a);
 /* Reads "SEQ TOKEN". Returns false if the head does not exist or has another form. */
 bool etcd_head_parse(const struct etcd_kv *kv, int64_t *ret_seq, const char **ret_token);
-/* Returns advice for the error `why` of etcd, or NULL. */
+/* Returns a hint for the etcd error message `why`, or NULL. */
 const char *etcd_advice(const struct etcd *s, struct arena *a, const char *why);
 bool etcd_fail(struct etcd *s, struct err *err, const char *what, enum etcd_end end, const char *why);
 

@@ -47,7 +47,7 @@ static bool hole(struct etcd *s, struct err *err, const char *run_id, int64_t se
     return false;
 }
 
-/* Reads the records up to the head in several requests. These records never change between the requests. */
+/* Reads the records up to the head in several requests. Separate requests are safe, because quorate never changes these records. */
 static bool read_records(struct etcd *s, const char *run_id, int64_t head, struct arena *a, struct store_record *records, struct err *err) {
     const char *why = "";
     for (int64_t seq = 1; seq <= head;) {
@@ -107,7 +107,7 @@ bool etcd_read(struct store *store, const char *run_id, struct arena *a, struct 
 
 /* ---- the list of runs ---- */
 
-/* Reads the first and the last record of several runs in one request. More requests are needed only if a record is stored in pieces. */
+/* Reads the first and the last record of several runs in one request. Sends more requests only for records that are stored in pieces. */
 static enum etcd_end ends_of(struct etcd *s, struct arena *a, struct store_run *runs, size_t n, const char **ret_why) {
     struct etcd_txn t;
     struct etcd_result res = {0};

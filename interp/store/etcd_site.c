@@ -24,8 +24,8 @@ static enum etcd_end find_taker(struct etcd *s, struct arena *a, const struct et
     return end;
 }
 
-/* Writes the key site/SITE if the revision of this key is still if_mod. *ret_found is the key after the request. *ret_ours: whether this process has written
- * the key. */
+/* Writes the key site/SITE if the revision of this key is still if_mod. *ret_found is the state of the key after the request. *ret_ours: whether this process
+ * has written the key. */
 static enum etcd_end put_taker(struct etcd *s, struct arena *a, const char *key, const char *run_id, int64_t if_mod, struct etcd_kv *ret_found, bool *ret_ours,
                                const char **ret_why) {
     struct clock *clock = clock_system();

@@ -1,5 +1,5 @@
 /* etcd_txn.h: builds and sends etcd transactions, and reads their results. A transaction has conditions. If all conditions are true, etcd carries out the
- * operations in `success`. Otherwise, etcd carries out the reads in `failure`. */
+ * operations in `success`. Otherwise, etcd carries out the reads in `failure` (TxnRequest in etcd's api/etcdserverpb/rpc.proto). */
 #ifndef STORE_ETCD_TXN_H
 #define STORE_ETCD_TXN_H
 
@@ -11,7 +11,7 @@ enum { txn_max_ops = 120, txn_max_bytes = 1 << 20 };
 
 struct etcd_txn {
     struct buf compare, success, failure;
-    size_t ops, bytes; /* number of operations in `success`, and length of the keys and values that they write */
+    size_t ops, bytes; /* number of operations in `success`, and total length of the keys and values that these operations write */
 };
 
 /* A key and its value. If the key does not exist, `key` is NULL. */

@@ -32,7 +32,7 @@ static void answer_due(void *ud) {
     an->done(an->ud, true, NULL);
 }
 
-/* Callers expect this function to return before `done` runs, so the loop calls `done` later. */
+/* Schedules `done` on the loop, because callers expect this function to return before `done` runs. */
 static void none_append(struct store *s, const char *run_id, const char *const *json, size_t n, store_done *done, void *ud) {
     (void)run_id, (void)json, (void)n;
     struct none *x = (struct none *)s;

@@ -101,7 +101,9 @@ enum owner_life owner_life(const struct store_owner *o) {
         const bool gone = (kill((pid_t)o->pid, 0) && errno == ESRCH) || (started >= 0 && o->started >= 0 && started != o->started);
         life = gone ? OWNER_GONE : OWNER_ALIVE;
     } else if (known && !same_boot && *o->machine && !strcmp(o->machine, self->machine) && !strcmp(o->host, self->host)) {
-        life = OWNER_GONE; /* this machine has restarted since the process started. Also compare the host name, because copies of a disk image can have the same ID */
+        /* this machine has restarted since the process started. The host name must also match, because machines that were cloned from one disk image can have
+         * the same machine ID (machine-id(5)) */
+        life = OWNER_GONE;
     }
     arena_free(a);
     return life;

@@ -17,16 +17,16 @@ struct store_owner {
     const char *boot;  /* the machine's boot ID when the process started */
     const char *space; /* PID namespace of the process. In another PID namespace, pid can belong to another process */
     int64_t started;   /* start time of the process, in clock ticks since the boot. If the start time differs, a new process has reused pid */
-    const char *token; /* changes each time the process takes a run or the lock of a site. May be "" */
+    const char *token; /* changes each time the process acquires a run or the lock of a site. May be "" */
 };
 
-/* Describes this process. */
+/* Returns the owner data of this process. */
 const struct store_owner *owner_self(struct arena *a, int64_t since, const char *token);
-/* Describes this process and the run that it works on. */
+/* Works like owner_self, but also sets the run that this process works on. */
 const struct store_owner *owner_of_run(struct arena *a, const char *run_id, int64_t since, const char *token);
 void owner_print(const struct store_owner *o, struct buf *json);
 bool owner_parse(struct arena *a, const char *json, size_t len, struct store_owner *ret);
-/* The run that has the lock of a site. owner NULL: no run has the lock. */
+/* The run that holds the lock of a site. If `owner` is NULL, no run holds the lock. */
 struct site_taker {
     const struct store_owner *owner;
     bool broke_off; /* the run has not ended, but no process works on it now */

@@ -1,5 +1,5 @@
-/* queue.h: appends batches of records to a journal. The loop adds the batches, another thread writes them, and the loop reports the results. The
- * order of the batches never changes. */
+/* queue.h: appends batches of records to a journal. The thread of the loop adds the batches, and another thread writes them. The thread of the loop then
+ * reports the results. The order of the batches never changes. */
 #ifndef STORE_QUEUE_H
 #define STORE_QUEUE_H
 
@@ -27,9 +27,9 @@ struct queue {
     struct batch *waiting, **waiting_end, *under_way;
 };
 
-/* Adds a batch. Stores call this in their append function. Copies the texts. */
+/* Adds a batch. Each store calls this function from its `append`. Copies the texts. */
 void queue_add(struct queue *q, const char *run_id, const char *const *json, size_t n, store_done *done, void *ud);
-/* Call this when a write has failed. All unfinished and later batches fail with this message, which must be a complete text for the user. */
+/* Call this function when a write has failed. All unfinished and later batches fail with this message, which must be a complete text for the user. */
 void queue_break(struct queue *q, const char *message);
 /* Waits until all batches are written. */
 void queue_close(struct queue *q);

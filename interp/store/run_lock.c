@@ -1,4 +1,4 @@
-#define _GNU_SOURCE 1 /* for locks that belong to an open file, not to the process */
+#define _GNU_SOURCE 1 /* for open file description locks, which do not belong to the process (fcntl(2)) */
 
 #include "store/run_lock.h"
 
@@ -42,14 +42,14 @@ static const struct store_owner *read_written(int fd, struct arena *a) {
     return n > 0 && owner_parse(a, text, (size_t)n, o) ? o : NULL;
 }
 
-/* Reads the owner data in a locked file. The file can be empty for a moment, because the holder first locks it and then writes the data. */
+/* Reads the owner data in a locked file. The file can be empty for a moment, because the holder first locks the file and then writes the data. */
 static const struct store_owner *read_owner(int fd, struct arena *a) {
     static const struct store_owner unnamed = {.run = "", .host = "this machine", .user = "", .machine = "", .boot = "", .space = "", .token = ""};
     const struct store_owner *o = read_written(fd, a);
     return o ? o : &unnamed;
 }
 
-/* Whether the path still leads to the open file. A process that releases a run deletes the file of the run. */
+/* Whether the path still refers to the open file. A process that releases a run deletes the file of the run. */
 static bool still_there(int fd, const char *path) {
     struct stat a, b;
     return fstat(fd, &a) == 0 && stat(path, &b) == 0 && a.st_ino == b.st_ino && a.st_dev == b.st_dev;
@@ -173,8 +173,8 @@ void run_locks_drop_all(struct run_locks *h) {
         run_lock_drop(h, h->all->id);
 }
 
-/* Finds out which process wrote the lock file, and whether the file is still locked. A missing file means that the run or site is free. Returns false with
- * errno if the file cannot be read. */
+/* Reads which process wrote the lock file, and checks whether the file is still locked. A missing file means that the run or site is free. If the file cannot
+ * be read, sets errno and returns false. */
 static bool read_holder(const struct run_locks *h, const char *id, struct arena *a, struct site_taker *ret) {
     struct flock lock = whole(F_WRLCK);
     *ret = (struct site_taker){0};

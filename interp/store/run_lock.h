@@ -1,6 +1,6 @@
 /* run_lock.h: lock files for journals that are stored in a file. A lock file records which process of this machine holds a run or the lock of a site. The lock
- * files are in a folder next to the journal. The holder writes its owner data (see owner.h) into the lock file and keeps the file locked. The kernel removes
- * the file lock when the process ends. */
+ * files are in a folder next to the journal. The holder writes its owner data (see owner.h) into the lock file and keeps the file locked. The kernel releases
+ * the file lock when the process ends (fcntl(2)). */
 #ifndef STORE_RUN_LOCK_H
 #define STORE_RUN_LOCK_H
 
@@ -9,11 +9,11 @@
 
 struct run_locks;
 
-/* folder: the path of the folder for these files. The folder is created when it is first needed. */
+/* folder: the path of the folder for these files. quorate creates the folder when it first acquires a lock. */
 struct run_locks *run_locks_new(struct arena *a, const char *folder);
-/* Holds a run. If another process holds the run, returns false and sets *ret_by to that process. The caller must then report the error. */
+/* Acquires a run. If another process holds the run, returns false and sets *ret_by to that process. The caller must then report the error. */
 bool run_lock_take(struct run_locks *h, const char *run_id, const struct store_owner **ret_by, struct err *err);
-/* Takes the lock of a site for a run. See take_site in store.h. */
+/* Acquires the lock of a site for a run. See take_site in store.h. */
 bool run_lock_take_site(struct run_locks *h, const char *site_id, const char *run_id, struct site_taker *ret_by, struct err *err);
 /* Releases a run or the lock of a site, and deletes the file. */
 void run_lock_drop(struct run_locks *h, const char *id);

@@ -4,8 +4,8 @@
  *   … N records as they are in the journal …
  *   {"type":"end","sha256":"…"}           the SHA-256 of all bytes before this line
  *
- * The same records always give exactly the same file. A file of a later version 1.x can have more fields in its first line. Files of other major versions
- * are refused. */
+ * The same run ID and records always produce exactly the same file. A file of a later version 1.x can have more fields in its first line. transfer_parse
+ * rejects files of other major versions. */
 #ifndef STORE_RUN_TRANSFER_H
 #define STORE_RUN_TRANSFER_H
 

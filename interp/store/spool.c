@@ -104,7 +104,7 @@ bool spool_missing(const struct store *s, const char *run_id, struct arena *a, c
 
 /* ---- writing ---- */
 
-/* Syncs the folder, so that the creation or removal of a file survives a power cut. */
+/* Syncs the folder, so that the creation or removal of a file survives a power failure (fsync(2)). */
 static void sync_folder(struct arena *a, const char *path) {
     const int fd = open(path_dir(a, path), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd >= 0) {
@@ -125,7 +125,7 @@ static size_t write_most(int fd, const char *data, size_t len) {
     return at;
 }
 
-/* Appends lines after the first `whole` bytes of the file. Returns how many bytes of complete lines were written and synced. */
+/* Appends lines after the first `whole` bytes of the file. Returns the length, in bytes, of the complete lines that it has written and synced. */
 static size_t add_lines(struct arena *a, const char *path, size_t whole, const struct buf *lines, struct err *err) {
     const int folders = store_make_folders(a, path), fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0 && errno == ENOENT && folders)

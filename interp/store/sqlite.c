@@ -115,7 +115,7 @@ static bool take_plan(struct sqlite *s, const char *run_id, const char *plan_id)
     return false;
 }
 
-/* The caller must have started a transaction that locks out other writers. */
+/* The caller must have started a transaction that blocks other writers. */
 static bool create_and_take(struct sqlite *s, const char *run_id, const char *plan_id, struct err *err) {
     const char *other;
     if (!have_plans(s) || !taker(s, plan_id, err->arena, &other))
@@ -285,7 +285,7 @@ bool sqlite_open(struct arena *a, struct loop *loop, const char *path, const cha
         *ret = NULL;
         if (memory || errno == ENOENT)
             return true;
-        err_add(err, mark_none(), "journal", "cannot read the journal %s: %s", url, strerror(errno)); /* the journal may exist, but quorate cannot read it */
+        err_add(err, mark_none(), "journal", "cannot read the journal %s: %s", url, strerror(errno)); /* the journal may exist, but quorate cannot access it */
         return false;
     }
     if (!memory && !read_only) {
@@ -297,7 +297,8 @@ bool sqlite_open(struct arena *a, struct loop *loop, const char *path, const cha
             return false;
         }
     }
-    char *real = memory ? NULL : realpath(path, NULL); /* a journal must have only one folder for lock files, even if it is opened through a symbolic link */
+    /* a journal must have only one folder for lock files, even if quorate opens it through a symbolic link */
+    char *real = memory ? NULL : realpath(path, NULL);
     if (real)
         path = arena_strdup(a, real);
     free(real);

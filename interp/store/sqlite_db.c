@@ -16,7 +16,7 @@ enum { busy_ms = 5000, wal_tries = 100 };
 struct db {
     struct db_spec spec;
     sqlite3 *sqlite;
-    bool is_unlocked;   /* the database was opened without locks */
+    bool is_unlocked;   /* quorate has opened the database without locks */
     struct stat opened; /* status of the file before quorate opened it without locks */
 };
 
@@ -180,9 +180,9 @@ static void on_bus_error(int signo) {
             "      = free some space, or repair the disk. To continue a run: quorate runs, then quorate resume RUN");
 }
 
-/* SQLite extends the index file by one byte for each page (unixShmMap in src/os_unix.c). On file systems with smaller blocks, the rest of a page is a hole. If
- * the disk is full or broken, a process that writes into a hole gets SIGBUS (mmap(2)). So this function writes to each page before a run starts, without
- * changing the content. */
+/* To extend the index file, SQLite writes only one byte of each page (unixShmMap in src/os_unix.c). If the blocks of the file system are smaller than a page,
+ * the rest of the page is a hole. If the disk is full or broken, a process that writes into a hole gets SIGBUS (mmap(2)). So this function writes to each page
+ * before a run starts, without changing the content. */
 static void fill_index(struct db *db) {
     enum { region = 32768, page = 4096 };
     sqlite3_file *file = NULL;

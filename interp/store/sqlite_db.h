@@ -14,7 +14,7 @@ struct db;
 struct db_spec {
     const char *path;   /* ":memory:" for a database without a file */
     const char *url;    /* the URL of the journal, for messages */
-    int version;        /* the user_version of the format. db_open refuses a database with a later version */
+    int version;        /* the user_version of the format. db_open rejects a database with a later version */
     const char *tables; /* SQL statements that create the tables */
     bool read_only;     /* db_open creates no tables and changes no settings of the database. *ret is NULL if the database is empty */
 };
@@ -23,8 +23,8 @@ bool db_open(struct arena *a, const struct db_spec *spec, struct db **ret, struc
 void db_close(struct db *db);
 /* Adds the last error of SQLite to err, with a hint. Returns false. */
 bool db_fail(struct db *db, struct err *err, const char *what);
-/* Call this function after reading. ok: the statements have succeeded. Returns false with an error if a statement has failed. Also fails if quorate could not
- * lock the database and another process has changed it. */
+/* Call this function after reading. ok: the statements have succeeded. Returns false with an error if a statement has failed. Also fails if quorate has opened
+ * the database without locks, and another process has changed the database. */
 bool db_check_read(struct db *db, bool ok, struct err *err);
 /* Writes the last error of SQLite and the hint into `text`, as one line. */
 void db_failure(struct db *db, const char *what, char *text, size_t size);

@@ -96,7 +96,7 @@ int store_make_folders(struct arena *a, const char *path) {
     int error = 0;
     for (char *p = copy + 1; (p = strchr(p, '/')); p++) {
         *p = 0;
-        if (mkdir(copy, 0700) && errno != EEXIST && !error) /* existing folders stay as they are */
+        if (mkdir(copy, 0700) && errno != EEXIST && !error) /* do not change the mode of an existing folder */
             error = errno;
         *p = '/';
     }

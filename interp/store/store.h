@@ -1,14 +1,14 @@
-/* store.h: the interface of journals. A journal has an append-only log of records for each run.
+/* store.h: the interface of journals. For each run, a journal has an append-only log of records.
  *
  * A record is a JSON text. The store numbers the records of each run (1, 2, …). append works in the background. When append calls `done` with ok, the records
  * are safe on disk. Only then may quorate start the actions that these records announce.
  *
- * The store appends the batches of a run in the order of the calls. Readers see each batch completely or not at all, even if the store must send the batch
- * in several parts. If the connection to the store fails during an append, the store may still have saved the records. In this case, the error message
- * says that the outcome is unknown. Read the run to find out whether the store has the records. After a failed append, all later appends through the same
- * struct store fail, too.
+ * The store appends the batches of a run in the order of the calls. Readers see each batch completely or not at all, even if the store must send the batch in
+ * several parts. If the connection to the store fails during an append, the store may still have saved the records. In this case, the error message reports
+ * this possibility. Read the run to find out whether the store has the records. After a failed append, all later appends through the same struct store fail,
+ * too.
  *
- * Only the process that holds a run (see own) may append records to this run. If two processes try to hold the same run at the same moment, only one process
+ * Only the process that holds a run (see own) may append records to this run. If two processes try to acquire the same run at the same moment, only one process
  * succeeds. With a shared store, the processes may run on different machines. */
 #ifndef STORE_STORE_H
 #define STORE_STORE_H
@@ -27,7 +27,7 @@ struct store_record {
 
 struct store_run {
     const char *id;
-    const char *summary; /* JSON of the run's first record. Together with `last`, this is enough for a list of runs */
+    const char *summary; /* JSON of the run's first record. A list of runs needs only this record and `last` */
     const char *last;    /* JSON of the run's last record */
     int64_t records;
 };
@@ -47,51 +47,51 @@ struct store_ops {
     bool (*read)(struct store *s, const char *run_id, struct arena *a, struct store_record **ret, size_t *ret_n, struct err *err);
     /* Lists all runs, the newest first. */
     bool (*runs)(struct store *s, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err);
-    /* Holds the run until disown, close or the end of the process. The run need not exist yet. If another process holds the run, adds an error that names
-     * the process, its machine and the time (code run-held). To resume a run, first call own, then read.
+    /* Acquires the run. The process then holds the run until it calls disown or close, or until it ends. The run need not exist yet. If another process holds
+     * the run, adds an error (code run-held). The error names that process, its machine, and the time at which it acquired the run. To resume a run, first call
+     * own, then read.
      *
-     * If the holder crashes, the kernel releases a file lock immediately. A lease in etcd expires some time after the last contact with the holder. But a
-     * process on the same machine sees that the holder has ended, and does not wait for the lease. */
+     * If the holder crashes, the kernel releases a file lock immediately (fcntl(2)). A lease in etcd expires about lease_ms after its last renewal. But a
+     * process on the same machine detects that the holder has ended, and does not wait for the lease. */
     bool (*own)(struct store *s, const char *run_id, struct err *err);
     void (*disown)(struct store *s, const char *run_id); /* does nothing if this process does not hold the run */
     /* Finds the process that holds a run. *ret is NULL if the run is free. */
     bool (*owner)(struct store *s, const char *run_id, struct arena *a, const struct store_owner **ret, struct err *err);
     /* The next three functions exist only if `excludes` is set.
      *
-     * Takes the lock of a site for a run that this process holds. Only one run at a time can have the lock of a site. Returns false if another run has the
+     * Acquires the lock of a site for a run that this process holds. Only one run at a time can hold the lock of a site. Returns false if another run holds the
      * lock, and a process still works on that run. *ret_by is then the other run. After an error, returns false with an empty *ret_by. If the previous holder
      * of the lock did not finish, returns true and sets *ret_by to that run. */
     bool (*take_site)(struct store *s, const char *site_id, const char *run_id, struct site_taker *ret_by, struct err *err);
     /* Releases the lock of the site. With broke_off, the journal still names this run, as if the process had died. So the next run can detect that this run did
      * not finish. */
     bool (*give_site)(struct store *s, const char *site_id, bool broke_off, struct err *err);
-    /* Finds the run that has the lock of the site. */
+    /* Finds the run that holds the lock of the site. */
     bool (*site_taker)(struct store *s, const char *site_id, struct arena *a, struct site_taker *ret, struct err *err);
-    void (*close)(struct store *s); /* waits until everything is written */
+    void (*close)(struct store *s); /* waits until the store has written all records */
 };
 
 struct store {
     const struct store_ops *ops;
     const char *url;
-    struct loop *loop; /* NULL: no records can be appended */
+    struct loop *loop; /* NULL: the store cannot append records */
     bool excludes;     /* other processes can use the store, and `own` ensures that only one process uses each run */
-    /* Several machines can use the store, and `own` also detects their processes. If false, another machine may have a copy of the journal, and continue
-     * the run there. */
+    /* Several machines can use the store, and `own` also detects their processes. If false, another machine may have a copy of the journal, and may continue
+     * the run with this copy. */
     bool shared;
 };
 
 struct store_spec {
     const char *url;
     struct mark at;    /* position of the URL, for errors */
-    struct loop *loop; /* NULL: no records can be appended */
+    struct loop *loop; /* NULL: the store cannot append records */
     bool read_only;    /* create nothing. If the file does not exist or is empty, opening the store returns true with *ret = NULL */
     /* The next fields are only for stores on the network. */
     const char *ca, *cert, *key;     /* files, or NULL */
     const char *username, *password; /* may be NULL */
     int64_t patience_ms;             /* how long quorate retries a failed append. Default: 20 s. For other requests: at most 6 s */
     int64_t lease_ms;                /* how long a run stays held after the last contact with its holder. Default: 30 s */
-    /* Called with messages for the user, for example about an etcd member that does not answer. The call comes from the loop or from a function of the store.
-     * May be NULL. */
+    /* Receives messages for the user, for example about an etcd member that does not answer. The loop or a function of the store calls `note`. May be NULL. */
     void (*note)(void *ud, const char *text);
     void *note_ud;
 };
@@ -109,8 +109,8 @@ bool store_append_wait(struct store *s, const char *run_id, const char *const *j
 const char *store_default_url(struct arena *a);
 /* Returns $XDG_STATE_HOME/quorate, or ~/.local/state/quorate. */
 const char *store_state_dir(struct arena *a);
-/* Creates the missing parent folders of a file. Only this user can read the new folders. Returns 0, or the first error. If the caller then gets ENOENT when it
- * creates the file, this first error is the real cause. */
+/* Creates the missing parent folders of a file. Only this user can read the new folders. Returns 0, or the errno of the first failure. If the caller then gets
+ * ENOENT when it creates the file, this first error is the real cause. */
 int store_make_folders(struct arena *a, const char *path);
 /* Whether s is a valid run ID. An ID has at most 100 characters: letters, digits, '.', '_' and '-'. It must not begin with '.' or '-'. So an ID can be the name
  * of a file. */
