@@ -7,7 +7,7 @@ struct entry {
     const char *name, *layer;
     const struct runbook *rb; /* NULL: the runbook has errors */
     const char *fault;        /* the first error, if rb is NULL */
-    bool head; /* rb was loaded with runbook_load_head */
+    bool head; /* runbook_load_head has loaded rb, so rb is incomplete */
 };
 
 struct advisor {
@@ -177,7 +177,7 @@ static void judge(struct arena *a, const struct advisor *ad, const struct runboo
     }
     ret->kind = ADVICE_APPLIES;
     for (size_t i = 0; i < n; i++) {
-        if (!checks[i].held && !checks[i].untold) { /* one precondition that does not hold is enough, even if others cannot be checked */
+        if (!checks[i].held && !checks[i].untold) { /* one false check excludes the runbook, even if other checks lack a fact */
             ret->kind = ADVICE_NOT;
             ret->message = checks[i].message;
             return;
@@ -231,7 +231,7 @@ static bool reads_inputs(const struct expr *e) {
     return false;
 }
 
-/* Returns true only if the runbook certainly does not apply. This check is fast, because it skips the preconditions that read inputs. */
+/* Returns true only if `judge` would certainly not return ADVICE_APPLIES. This check is fast, because it skips the preconditions that read inputs. */
 static bool surely_not(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct advise_spec *spec) {
     const struct scope sc = {.lib = ad->ld->lib, .state = spec->state, .site = spec->site, .run = spec->run};
     if (part_missing(a, rb, spec))

@@ -1,11 +1,11 @@
 /* advise.h: finds the runbooks that apply in a state of the cluster.
  *
- * A runbook applies if its `requires` and all its preconditions hold, with the inputs from the site and the defaults. A runbook that is not a repair
- * gets ADVICE_ANYTIME instead of ADVICE_APPLIES.
+ * A runbook applies if its `requires` and all its preconditions hold. These checks use the inputs from the site and the default values. A runbook that is not a
+ * repair gets ADVICE_ANYTIME instead of ADVICE_APPLIES.
  *
  * Each part of the state is a layer. The name of a runbook begins with its layer: dtr/repair-replicas belongs to the layer dtr. If the runbook does not
- * read that part of the state, the runbook belongs to the highest layer that it reads. Layers are repaired from the lowest to the highest: Swarm, UCP, DTR,
- * then others. */
+ * read that part of the state, the runbook belongs to the highest layer that it reads. quorate suggests repairs in the order of the layers, from the lowest to
+ * the highest: Swarm, UCP, DTR, then other layers. */
 #ifndef PLAN_ADVISE_H
 #define PLAN_ADVISE_H
 
@@ -32,12 +32,12 @@ struct advisor;
 
 /* Loads all runbooks that the loader can find. For runbooks with errors, advise_on returns ADVICE_BROKEN. The result is in the loader's arena. */
 struct advisor *advise_load(struct loader *ld);
-/* Loads only the sections that decide whether a runbook applies (runbook_load_head). This is faster than advise_load, but the result can only be used
- * for advise_names. */
+/* Loads only the sections that decide whether a runbook applies (runbook_load_head). This function is faster than advise_load, but only advise_names can use
+ * the result. */
 struct advisor *advise_load_heads(struct loader *ld);
 
 struct advise_spec {
-    const struct model *state;    /* not changed. A runbook gets ADVICE_UNTOLD if `state` lacks a part that the runbook reads */
+    const struct model *state;    /* read-only. A runbook gets ADVICE_UNTOLD if `state` lacks a part that the runbook reads */
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     /* parts: the parts of `state`, each with the probe that observed the part. A runbook gets ADVICE_UNTOLD if it needs a different probe for one of these
      * parts. NULL: probes are not compared. */
@@ -48,9 +48,10 @@ struct advise_spec {
 /* Returns one advice for each runbook, sorted by layer, then by name. Only the list and its messages stay in the arena, so many calls need little
  * memory. */
 const struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n);
-/* The advice for one runbook. inputs: the values of some inputs; or NULL. Returns NULL if no runbook has this name. The message is in the arena. */
+/* Returns the advice for one runbook. inputs: values that override the site's inputs, or NULL. Returns NULL if no runbook has this name. The message is in the
+ * arena. */
 const struct advice *advise_one(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, const char *name, const struct val *inputs);
-/* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns their number. */
+/* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns the number of names. */
 size_t advise_names(struct arena *a, struct advisor *ad, const struct advise_spec *spec, const char *const **ret);
 
 /* Compares two layers, and returns a number as strcmp does: swarm < ucp < dtr < others by name < NULL. */
@@ -58,7 +59,7 @@ int layer_cmp(const char *a, const char *b);
 /* The display name of a layer, such as "UCP" for "ucp". */
 const char *layer_title(const char *part);
 
-/* *ret: the runbooks without errors. Returns their number. */
+/* *ret: the runbooks without errors. Returns the number of these runbooks. */
 size_t advise_runbooks(const struct advisor *ad, const struct runbook *const **ret);
 
 #endif

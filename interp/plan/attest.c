@@ -91,7 +91,7 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
         const char *name = members->map.pairs[i].key;
         for (int times = attest_untried(s, name) ? 2 : 1; times; times--) {
             buf_adds(&b, b.len ? "," : "");
-            buf_add_visible(&b, name, strlen(name)); /* the name can contain any character, because the machine may have reported it */
+            buf_add_visible(&b, name, strlen(name)); /* the name can contain any character, because it can come from the cluster */
         }
     }
     const char *names = arena_strdup(a, b.data);

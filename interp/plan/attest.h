@@ -1,5 +1,5 @@
-/* attest.h: describes the machines that need an attestation by the operator. An attestation says that a machine cannot come back with its old state, or
- * that nothing needs the old data on its disk. */
+/* attest.h: describes the machines that need an attestation by the operator. With an attestation, the operator confirms that a machine cannot come back with
+ * its old state, or that nothing needs the old data on the machine's disk. */
 #ifndef PLAN_ATTEST_H
 #define PLAN_ATTEST_H
 
@@ -10,10 +10,10 @@
  * machine twice. Returns false for the nodes of a world file, and if s is NULL. */
 bool attest_untried(const struct site *s, const char *member);
 /* Returns a text for the operator: "quorate never tried to reach node3: site.yaml does not name the engine of this machine". members: one name,
- * or several names with commas. */
+ * or several names separated by commas. */
 const char *attest_untried_text(struct arena *a, const struct site *s, const char *members);
-/* Returns "MEMBER (ADDRESS): WHY; tried URL: REASON". why: the reason in the action's `attests`. Leaves out the address or the URL if it
- * is unknown, or if `why` contains it already. */
+/* Returns "MEMBER (ADDRESS): WHY. quorate tried URL: REASON". why: the reason in the action's `attests`. Omits the address if it is unknown, equals the
+ * member's name, or occurs in `why`. Omits the second sentence if no URL has failed, or if `why` contains a URL of the member's engine. */
 const char *attest_text(struct arena *a, const struct site *s, const char *member, const struct val *why);
 /* Replaces each `why` in {member: why} by the result of attest_text. */
 const struct val *attest_texts(struct arena *a, const struct site *s, const struct val *members);
@@ -25,7 +25,7 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
 
 /* Whether an action with these inputs runs on the member itself. The attestation is then about old data on the disk of the member. */
 bool attest_is_used(const struct val *with, const char *member);
-/* Whether two names or addresses are the same. Differences in case and in the spelling of an IPv6 address are ignored. */
+/* Whether two names or addresses are the same. The comparison ignores differences in case and in the notation of an IPv6 address. */
 bool attest_same_name(const char *x, const char *y);
 
 #endif

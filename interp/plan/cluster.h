@@ -1,6 +1,6 @@
 /* cluster.h: the set of all cluster states that the exploration has found. Only the exploration (explore*.c) uses this header.
  *
- * Each state is stored only once. Rules and events are pure functions, so each of them runs only once for a state or a change. The set stores the
+ * Each state is stored only once. Rules and events are pure functions, so each rule or event runs only once for a state or a change. The set stores the
  * results. */
 #ifndef PLAN_CLUSTER_H
 #define PLAN_CLUSTER_H
@@ -20,7 +20,7 @@ struct cluster {
         size_t n, cap;
     } events;
     const struct event_choice **spare; /* events that are not explored, because an equivalent event is explored (alike.h) */
-    size_t nspare, named;     /* named: the result of alike_named when `spare` was last checked */
+    size_t nspare, named;     /* named: the result of alike_named when cluster_events last checked `spare` */
     bool looked;
     const char *picture; /* the state as one line of text. NULL: cluster_picture was not called yet */
 };
@@ -66,7 +66,7 @@ void cluster_set_free(struct cluster_set *s); /* also frees all states in the se
 const struct cluster *cluster_intern(struct cluster_set *s, struct model *m);
 /* Returns the stored value with this content, or NULL if v is NULL. All names in the value count as used (alike.h). */
 const struct val *cluster_val(struct cluster_set *s, const struct val *v);
-/* Returns the same state with these members added to state.attested. members: a map with the names as keys. */
+/* Returns a state that equals c, except that state.attested also contains these members. members: a map with the names as keys. */
 const struct cluster *cluster_attested(struct cluster_set *s, const struct cluster *c, const struct val *members);
 /* The `never` rules that a change breaks, sorted by name. by: the cause of the change, "step" or "event". */
 const struct breach *cluster_judge(struct cluster_set *s, const struct cluster *from, const struct cluster *to, const char *by,

@@ -6,11 +6,11 @@
 /* These limits do not depend on the speed of the machine, so the result is the same on all machines. */
 static const size_t default_states = 200000, default_bytes = (size_t)512 << 20, transitions_per_state = 20;
 static const int64_t default_ms = 10000;
-/* Converts work (sandbox_work) to time. Measured on one core of an AMD EPYC, with a swarm of 100 workers, and with 14 commands that can run in any
- * order. */
+/* The factor that converts work (sandbox_work) to time. The factor was measured with two plans on one core of an AMD EPYC. One plan was for a swarm of 100
+ * workers, and the other plan had 14 commands that can run in any order. */
 static const uint64_t bytes_per_ms = 600000;
-/* Copying the tree of steps is this many times faster than the same amount of work in Lua. Measured with a chain of 1,500 commands, and with 9 commands in
- * any order. */
+/* Copying the tree of steps is this many times faster than the same amount of work in Lua. The factor was measured with a chain of 1,500 commands, and with 9
+ * commands that can run in any order. */
 static const uint64_t copy_speedup = 3;
 
 /* ---- states ---- */
@@ -46,8 +46,8 @@ static void level_free(struct level *l) {
 
 /* ---- one state ---- */
 
-/* Records the rules that the transition has broken. Returns whether all these rules are accepted. If a broken rule is not accepted, the search does not
- * continue from the new state. */
+/* Records the rules that the transition has broken. Returns whether the operator has accepted the risk of all these rules. If the risk of a broken rule is not
+ * accepted, the search does not continue from the new state. */
 static bool judge(struct search *s, const struct cluster *from, uint32_t parent) {
     const struct machine *m = &s->machine;
     size_t n;
@@ -60,7 +60,7 @@ static bool judge(struct search *s, const struct cluster *from, uint32_t parent)
     return go_on;
 }
 
-/* Records the result of a transition, and adds the new state to the search if it was not reached before. */
+/* Records the failures and the broken rules of a transition. Adds the new state to the search, unless the search has reached this state before. */
 static void arrived(struct search *s, const struct node *from) {
     struct machine *m = &s->machine;
     if (m->tells) {
@@ -210,7 +210,7 @@ static void search(struct search *s, bool calm) {
     search_free(s);
 }
 
-/* Puts `finally` rules last, because they often fail as a result of another broken rule. */
+/* Puts `finally` rules last, because a broken `finally` rule is often only a consequence of another broken rule. */
 static const struct explore_breach *by_weight(struct arena *a, const struct explore_breach *all, size_t n) {
     struct explore_breach *sorted = arena_array(a, struct explore_breach, n + 1);
     size_t k = 0;

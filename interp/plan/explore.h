@@ -1,16 +1,16 @@
 /* explore.h: searches all paths that a run of a plan can take, and checks the rules on each path (explicit-state model checking).
  *
- * A state consists of the progress of all steps, the state of the cluster, and the number of events so far. From each state, the search tries every outcome
- * of every step that can start or end. It tries every order of steps that `needs` allows. The search also tries every event that can happen. The limit
- * `events` is the maximum number of events on one path. The search leaves out events that differ only in a name (alike.h). Some failures only prevent other
- * steps from starting. The search leaves out these failures if another path reaches the same state of the cluster. The search continues from each state
- * only once. It tries paths with fewer changes of the cluster first, so it finds the shortest path to a broken rule.
+ * A state of the exploration consists of the progress of all steps, the state of the cluster, and the number of events so far. From each state, the search
+ * tries every outcome of every step that can start or end. The search tries every order of steps that `needs` allows. The search also tries every event that
+ * can happen. The limit `events` is the maximum number of events on one path. The search leaves out events that differ only in a name (alike.h). Some failures
+ * only prevent other steps from starting. The search leaves out these failures if another path reaches the same state of the cluster. The search continues from
+ * each state only once. It tries paths with fewer changes of the cluster first, so it finds the shortest path to a broken rule.
  *
- * The search evaluates expressions at the same points as a run: `if` and `for_each` when the step is reached, `with` when the step starts. If a condition
- * is only known during the run, the search tries both results. For an unknown list, the search tries 0, 1 and 2 items (`bounded`).
+ * The search evaluates expressions at the same points as a run. It evaluates `if` and `for_each` when it reaches the step, and `with` when the step starts. If
+ * a condition is only known during the run, the search tries both results. For an unknown list, the search tries 0, 1 and 2 items (`bounded`).
  *
- * When an action starts, the search assumes that the operator has given all attestations for this action. The search adds these members to state.attested,
- * which events read. */
+ * When an action starts, the search assumes that the operator has given all attestations for this action. The search adds the attested members to
+ * state.attested. The library's events read state.attested. */
 #ifndef PLAN_EXPLORE_H
 #define PLAN_EXPLORE_H
 
@@ -30,8 +30,8 @@ struct explore_breach {
     const char *const *path;   /* the shortest path as lines of text. For a `never` rule, the last line is the forbidden change */
     size_t npath;
     size_t length;             /* how often the cluster changes on this path, including a forbidden change */
-    const char *step;          /* the cause of the forbidden change: the path of a step or the text of an event. NULL for `finally` rules */
-    const char *before, *after; /* the state of the cluster before and after the change, as one line of text. For `finally` rules: at the start and at the end */
+    const char *step;          /* the path of the step, or the text of the event, that caused the forbidden change. NULL for `finally` rules */
+    const char *before, *after; /* one-line texts of the cluster's state before and after the change, or before and after the run for a `finally` rule */
     const struct model *from, *to; /* the states that `before` and `after` describe. Valid until explored_free, and only if explored.own is set */
     bool finally;              /* a `finally` rule that does not hold after a run without failures and events */
     bool accepted;             /* the operator has accepted the risk of this rule, so quorate does not refuse the plan for this rule */
@@ -60,9 +60,9 @@ struct explored {
     size_t ends;             /* the number of states in which no step can start or end */
     int events;              /* the maximum number of events on one path */
     bool safe;               /* no rule was broken, except accepted rules. If `limit` is set, the check was incomplete */
-    bool bounded;            /* an unknown list was tried with 0, 1 and 2 items */
+    bool bounded;            /* the search has tried an unknown list with only 0, 1 and 2 items */
     const char *limit;       /* the limit that the search has reached, such as "200000 states" or "the known facts (REASON)"; or NULL */
-    const struct explore_breach *breaches; /* the broken `never` and `finally` rules, each only once, with the shortest path */
+    const struct explore_breach *breaches; /* one entry for each broken `never` or `finally` rule, with the shortest path */
     size_t nbreaches;
     struct explore_fail *fails;
     size_t nfails;
@@ -79,7 +79,7 @@ struct explore_spec {
     const struct val *site, *run; /* the values of `site` and `run` in expressions. run.attested: the members that are attested already */
     struct explore_limits limits; /* a limit that is 0 gets its default */
     const char *const *accepted;  /* the rules that the operator allows the plan to break: a list of names that ends with NULL; or NULL */
-    bool fails;                   /* list the possible failures in explored.fails. This takes more time */
+    bool fails;                   /* list the possible failures in explored.fails. The exploration then takes more time */
     bool each;                    /* for tests: try all events, even if they differ only in a name (alike.h) */
 };
 

@@ -30,7 +30,7 @@ static const struct val *outputs_of(struct machine *m, const struct item *it, co
     return cluster_val(m->set, outputs_predicted(m->scratch, it, predicted));
 }
 
-/* Determines an unknown outcome. Calls the action's function `done` to find out whether the action has succeeded in the state c. */
+/* Determines an unknown outcome. Calls the action's function `done` to check whether the action has succeeded in the state c. */
 static enum outcome ask_done(struct machine *m, const struct item *it, const struct cluster *c, const struct val **ret_outputs) {
     const struct def *d = it->fan->step->def;
     *ret_outputs = NULL;
@@ -49,7 +49,7 @@ static const char *how_of(struct machine *m, const struct def *d, const char *ou
     return text ? text : arena_printf(m->arena, "ends with the outcome '%s'", outcome);
 }
 
-/* Returns the state after an outcome of the action. outcome NULL: the action succeeds. Returns NULL if the outcome is impossible in the current
+/* Returns the state after an outcome of the action. If `outcome` is NULL, the action succeeds. Returns NULL if the outcome is impossible in the current
  * state, or if the function for the outcome raised an error. If the state cannot be predicted, adds the step to left_out. In that case, returns the current
  * state if the action succeeds, and NULL for other outcomes. */
 static const struct cluster *apply(struct machine *m, const struct item *it, const char *outcome, const struct val **ret_outputs,
@@ -88,7 +88,7 @@ static void action_ends(struct collect *c) {
         return;
     if (!d->fn[FN_EFFECT])
         outputs = NULL;
-    if (done) { /* NULL: the effect says that the action cannot succeed in this state */
+    if (done) { /* NULL: the effect reports that the action cannot succeed in this state */
         if (it->fan->step->neffects)
             done = machine_effects(m, it, done);
         add(c, (struct act_end){.outcome = "ok", .to = done, .end = OUT_OK, .outputs = outputs_of(m, it, outputs)});

@@ -27,7 +27,7 @@ static void add_step(struct reading *r, const char *id) {
 
 static void add_references(void *ud, const struct expr *e) {
     struct reading *r = ud;
-    if (strstr(e->text, "function")) /* a Lua function can hide its reference to the state with `local state = state` */
+    if (strstr(e->text, "function")) /* e->refs can miss a reference to the state inside a Lua function, as in `local state = state` */
         key_add_ptr(&r->key, r->m->at);
     for (size_t i = 0; i < e->nrefs; i++) {
         const char *root = e->refs[i].names[0];

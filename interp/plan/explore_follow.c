@@ -1,6 +1,6 @@
 #include "plan/explore_step.h"
 
-/* Follows the agenda of the tree: starts steps and ends groups until only acts and waits remain. */
+/* Processes the agenda of the tree. The functions in this file start steps and end groups until only acts and waits remain. */
 
 static bool in_fragile_list(const struct fan *f) {
     return f->owner->fan && (item_has_alternatives(f->owner) || item_is_fragile(f->owner));
@@ -108,7 +108,7 @@ static void count_item(struct machine *m, struct item *it) {
     *arena_push(m->scratch, m->quiet, m->nquiet, m->capquiet) = it;
 }
 
-/* Adds the next item to a fan. The fan has room for `parallel` items, so a new item can replace an item that is over. */
+/* Adds the next item to a fan. The fan has room for `parallel` items, so a new item can replace an item that has ended. */
 static void add_item(struct machine *m, struct fan *f) {
     struct item *it = f->items;
     if (f->nitems < (size_t)f->step->parallel)
@@ -148,8 +148,8 @@ static void look_everywhere(struct machine *m, struct item *it) {
     }
 }
 
-/* Ends all quiet acts successfully. Their possible failures are recorded but not explored. The failure of a quiet act only prevents later steps from
- * starting, and the search already covers the states before these steps start. */
+/* Ends all quiet acts successfully. The search records their possible failures, but does not continue after these failures. The failure of a quiet act only
+ * prevents later steps from starting, and the search already covers the states before these steps start. */
 static void pass_quiet(struct machine *m) {
     struct item **quiet = m->quiet;
     const size_t n = m->nquiet;

@@ -250,8 +250,8 @@ static void finish_wait(struct machine *m, struct item *it) {
     }
 }
 
-/* Whether the search can omit the states after this outcome. The outcome must be a failure that only prevents other steps from starting. The search
- * must also reach the same state of the cluster in another way: while the act is still running, or after the act has succeeded. */
+/* Whether the search can omit the states after the outcome e. The outcome must be a failure that only prevents other steps from starting. The search
+ * must also reach the same state of the cluster on another path. On that path, the act is still running or has succeeded. */
 static bool is_covered(const struct machine *m, const struct item *it, const struct act_end *e, const struct act_ends *all) {
     if (e->end == OUT_OK || !only_blocks(it))
         return false;

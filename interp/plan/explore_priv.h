@@ -6,8 +6,8 @@
 
 enum { max_fails = 400 }; /* the maximum number of failures in the result */
 
-/* How a state was first reached. The records of all states are kept until the end. The state itself (struct node) is freed earlier, with its
- * level. */
+/* How a state was first reached. The search keeps the records of all states until the exploration ends. The search frees the state itself (struct node)
+ * earlier, together with the state's level. */
 struct record {
     uint32_t parent;         /* index in search.records. The first record is its own parent */
     uint32_t nnotes;
@@ -50,8 +50,8 @@ struct search {
     const char *error_path;  /* the steps and events that led to the first error, as text. NULL: no error yet */
 };
 
-/* Records a broken rule, unless it was recorded before. parent: the record of the state before the forbidden change. For a `finally` rule: the record of
- * the last state. last: the notes of the transition that broke the rule. */
+/* Records a broken rule, unless it was recorded before. parent: the record of the state before the forbidden change. For a `finally` rule, `parent` is the
+ * record of the last state. last: the notes of the transition that broke the rule. */
 void tell_breach(struct search *s, const struct breach *b, uint32_t parent, const struct note *last, size_t nlast,
                  const struct cluster *from, const struct cluster *to, bool finally);
 /* Records the steps that failed in a transition. */

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Copies and compares the progress of the steps. The result of a finished step or item is compared only if an expression reads this result. So two
+/* Copies and compares the progress of the steps. The comparison includes the result of a finished step or item only if an expression reads this result. So two
  * sequences of steps with the same results lead to the same state. Equal values (cluster_val) and equal paths are stored once, and are compared by
  * address. */
 
@@ -80,7 +80,7 @@ void progress_key(struct key *k, const struct item *it) {
     key_add(k, (uint64_t)inside_outcome(it) << 1 | it->inside_over);
     for (size_t i = 0; i < it->nfans; i++) {
         const struct fan *f = &it->fans[i];
-        /* f->outcome is not part of the key. It only matters through f->result, inside_outcome, and the failed_need of other fans */
+        /* f->outcome is not part of the key. The key already has its consequences: f->result, inside_outcome, and failed_need of other fans */
         key_add(k, (uint64_t)f->status << 1 | (f->status == FAN_WAITING && f->failed_need));
         if (f->result)
             key_add_ptr(k, f->result);

@@ -137,8 +137,8 @@ static void happen(struct machine *m, const struct occurrence *o) {
     m->notes[m->nnotes - 1].event = true;
 }
 
-/* Starts or ends one item. First, machine_settle checks the `if` of each step that can start now. So if only one step can start, no event can
- * happen between its `if` and its start. A real run probes again before an action if the last probe is old (run/refresh_state.c). */
+/* Starts or ends one item. First, machine_settle checks the `if` of each step that can start now. So if only one step can start, no event can happen between
+ * the check of `if` and the start of the step. A real run probes again before an action if the last probe is old (run/refresh_state.c). */
 static void go_on(struct machine *m) {
     struct moves mv = {.n = 0};
     machine_settle(m);

@@ -19,7 +19,7 @@ struct note { /* describes one thing that happened in a transition: the end of a
      * how: a description of the outcome, such as "times out". NULL: the step succeeds, or the note is about an event. */
     const char *step, *how;
     const char *outcome;    /* the outcome of a step that did not succeed, such as "failed"; or NULL */
-    enum outcome end;       /* the result for the run. OUT_OK for a failed step means that the run continues */
+    enum outcome end;       /* the outcome from machine_end. For a failed step, OUT_OK means that the run continues */
     bool event;
     const struct cluster *after; /* the state of the cluster afterwards */
 };
@@ -48,7 +48,7 @@ struct machine {
     struct note *missed;     /* the possible failures that machine_miss has recorded */
     size_t nmissed, capmissed;
     bool tells;              /* machine_miss records failures */
-    bool nowhere;            /* the transition leads to no new state, because the search omits all its outcomes */
+    bool nowhere;            /* the transition leads to no new state, because the search omits all outcomes of the item */
     struct agenda agenda;
     struct item **quiet;    /* quiet acts that can start */
     size_t nquiet, capquiet;
@@ -64,11 +64,11 @@ void machine_init(struct machine *m, const struct explore_spec *spec, struct clu
 void machine_done(struct machine *m);
 /* Sets `root` to the first state, in which no step has started. */
 void machine_start(struct machine *m);
-/* Finds the events that can happen in a state. Must be called once for each state, before the first transition from this state. */
+/* Finds the events that can happen in a state. Call this once for each state, before the first transition from this state. */
 void machine_look(struct machine *m, const struct cluster *at, int events);
-/* Makes one transition: changes m->root, m->at and m->events from one state to the next. Returns false if nothing more can happen. */
+/* Makes one transition, which changes m->root, m->at and m->events from one state to the next. Returns false if nothing more can happen. */
 bool machine_step(struct machine *m);
-/* Records a possible failure of an act or a wait. The result of the exploration lists this failure, even if the search does not continue after it. */
+/* Records a possible failure of an act or a wait. The result of the exploration lists this failure, even if the search does not continue after the failure. */
 void machine_miss(struct machine *m, const struct item *it, const char *how, const char *outcome, enum outcome end, const struct cluster *after);
 /* Returns the current choice, a number from 0 to n-1. n must be at least 1. */
 unsigned machine_choose(struct machine *m, unsigned n);
@@ -77,26 +77,26 @@ bool machine_next(struct machine *m);
 
 /* ---- only for explore_*.c ---- */
 
-/* The result of a step for the run. Returns OUT_OK for a failure that `on_failure` allows. Also returns OUT_OK if a retry, a rescue, another item of
- * try_each or an alternative can still follow. */
+/* Returns the outcome `end`, but replaces OUT_FAILED by OUT_OK if the run can continue after the failure. The run can continue if `on_failure` allows the
+ * failure. It can also continue with a retry, a rescue, another item of try_each or an alternative. */
 enum outcome machine_end(const struct item *it, enum outcome end);
 void machine_note(struct machine *m, const char *step, const char *how, const char *outcome, enum outcome end);
 const char *machine_path(struct machine *m, const char *owner, const struct step *st, const struct val *list, size_t index);
 /* Whether an expression reads the result of the step. */
 bool machine_reads(const struct machine *m, const struct step *st);
 
-/* Whether the run can tolerate a failure, or continue with a rescue or an alternative. This covers failures of this item and of the steps inside it. Other
- * failures only block other steps. */
+/* Whether the run may continue after a failure of this item or of a step inside it. The run continues if it tolerates the failure, or if a rescue or an
+ * alternative follows. All other failures only block later steps. */
 bool item_is_fragile(const struct item *it);
-/* Whether the item is an act that can start, or can be repeated after a failure. */
+/* Whether the item is an act that can start, or that waits for a retry. */
 bool item_is_ready(const struct item *it);
 
 /* explore_state.c */
-/* Makes a deep copy of the tree, without the items that are over. */
+/* Makes a deep copy of the tree, without the items that have ended. */
 struct item *progress_copy(struct arena *a, const struct item *root);
 /* Adds the data of the steps inside an item to the key. Leaves out data that cannot influence the later steps of the run. */
 void progress_key(struct key *k, const struct item *it);
-/* Adds an item's values to the key, if expressions can read these values. */
+/* Adds to the key the values of the item that expressions can read. */
 void item_values_key(struct key *k, const struct item *it);
 
 /* explore_eval.c: evaluates expressions, and stores the results. */
@@ -120,22 +120,22 @@ struct act_ends {
     size_t n;
 };
 const struct act_ends *machine_act_ends(struct machine *m, struct item *it);
-/* The state after the `effect` of the step. Effects that cannot be evaluated are left out. */
+/* Returns the state after the `effect` of the step. Ignores effects that cannot be evaluated. */
 const struct cluster *machine_effects(struct machine *m, const struct item *it, const struct cluster *c);
 
 /* explore_item.c */
-/* Starts an item that is new, or repeats an act. */
+/* Starts a new item, or retries an act. */
 void item_begin(struct machine *m, struct item *it);
 /* Ends an item with the status ITEM_ACTING. Chooses one of its possible outcomes. */
 void item_finish(struct machine *m, struct item *it);
-/* Ends a quiet act successfully, and records its possible failures. Returns false if the inputs of the act are wrong or cannot be computed. */
+/* Ends a quiet act successfully, and records its possible failures. Returns false if the inputs of the act are invalid or cannot be computed. */
 bool item_pass(struct machine *m, struct item *it);
 /* Ends an item after the steps inside it have ended. */
 void item_inside_over(struct machine *m, struct item *it);
 /* explore_follow.c */
-/* Starts steps and ends lists until only acts and waits remain. If only quiet acts remain, ends these too. */
+/* Starts steps and ends groups until only acts and waits remain. If only quiet acts remain, also ends these acts. */
 void machine_settle(struct machine *m);
-/* Ends each item whose inner steps have ended in this transition. Skips an item if an expression reads the state at the end of that item. */
+/* Ends each item whose inner steps have ended in this transition. An item stays open if one of its expressions reads the state after the inner steps. */
 void machine_end_groups(struct machine *m);
 /* Ends an attempt (item_end), and stores the results that expressions read. */
 void machine_end_attempt(struct machine *m, struct item *it, enum outcome end);

@@ -22,8 +22,8 @@ struct look {
 
 /* ---- definitions ---- */
 
-/* The layer of a definition: the highest part that it reads. If a finding reads the part of its own family, such as state.swarm for swarm.no_quorum, that
- * part is the layer.
+/* Returns the layer of a definition. The layer is the highest part of the state that the definition reads. If a finding reads the part of its own family, such
+ * as state.swarm for swarm.no_quorum, that part is the layer.
  * *ret_there: true if quorate has observed all parts that the definition reads. */
 static const char *layer_of(const struct look *k, const struct def *d, bool *ret_there) {
     const struct val *needs = val_get(d->decl, "needs");
@@ -43,7 +43,7 @@ static const char *reason(enum call_result r, const struct call_signal *sig, con
     return r == CALL_ERROR && faults->first ? faults->first->message : sig->text ? sig->text : "the reason is unknown";
 }
 
-/* Loads all definitions of a kind. A definition with errors is reported as a warning. */
+/* Loads all definitions of a kind. Adds a warning for each definition with errors. */
 static size_t defs_of(struct look *k, enum def_kind kind, const struct def *const **ret) {
     size_t n = 0;
     struct err *faults = err_new(k->arena);
@@ -103,7 +103,7 @@ static bool applies(const struct advice *a) {
     return a && (a->kind == ADVICE_APPLIES || a->kind == ADVICE_ANYTIME);
 }
 
-/* Chooses the first repair that applies, or else the last repair. fix: a map or a list of maps. Returns false if a repair has a wrong form. */
+/* Chooses the first repair that applies, or else the last repair. fix: a map or a list of maps. Returns false if a repair is malformed. */
 static bool choose_repair(const struct look *k, const struct val *fix, struct finding *f) {
     const size_t n = val_is(fix, VAL_LIST) ? val_len(fix) : fix != NULL;
     for (size_t i = 0; i < n && !applies(f->repair); i++) {
@@ -116,7 +116,7 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
         if (!f->repair)
             err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist", f->code, runbook);
     }
-    if (f->repair && f->repair->kind == ADVICE_NOT) { /* the runbook does not apply, and its message says what to do instead */
+    if (f->repair && f->repair->kind == ADVICE_NOT) { /* the runbook does not apply, so the message of its failed check becomes the advice */
         f->advice = f->advice ? f->advice : f->repair->message;
         f->refused = f->repair;
         f->repair = NULL;
@@ -126,7 +126,7 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
     return true;
 }
 
-/* Adds one entry from the result of `when`. Returns false if the entry has a wrong form. */
+/* Adds one entry from the result of `when`. Returns false if the entry is malformed. */
 static bool add_entry(struct look *k, const struct def *d, const char *layer, const struct val *v) {
     const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault"));
     struct finding f = {.code = d->name, .layer = layer, .fault = strcmp(severity, "warning") != 0, .what = val_get_str(v, "what", NULL),
@@ -166,7 +166,7 @@ static bool is_quorum(const struct condition *c) {
     return dot && !strcmp(dot, ".quorum");
 }
 
-/* Whether another capability of the same layer describes the fault better. A lost quorum has priority, because it causes other faults. */
+/* Whether another capability of the same layer describes the fault better. A lost quorum has priority, because a lost quorum causes other faults. */
 static bool is_repeated(const struct findings *to, size_t i) {
     const struct condition *c = &to->conditions[i];
     for (size_t n = 0; n < to->nconditions; n++) {

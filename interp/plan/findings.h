@@ -23,7 +23,7 @@ struct finding {
     const char *advice;       /* advice for the operator, or NULL */
     const struct advice *repair; /* the runbook that repairs the fault, and whether this runbook applies now; or NULL */
     const struct advice *refused; /* the runbook for this fault, if one of its preconditions does not hold. `repair` is then NULL */
-    const struct val *inputs; /* the inputs for this runbook, or NULL */
+    const struct val *inputs; /* the inputs for the runbook in `repair` or `refused`, or NULL */
 };
 
 struct findings {

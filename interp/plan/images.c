@@ -8,8 +8,8 @@ static const char *without(const char *text, const char *prefix) {
     return strncmp(text, prefix, n) ? text : text + n;
 }
 
-/* Returns the full name of an image, as Docker engines list it. All spellings of an image have the same full name. lib.full_name in stdlib/docker/lib.lua
- * has the rules and their source. */
+/* Returns the full name of an image. All spellings of an image have the same full name. lib.full_name in stdlib/docker/lib.lua lists the rules, which come from
+ * https://github.com/distribution/reference/blob/main/normalize.go. */
 static const char *full_name(struct arena *a, const char *image) {
     const char *name = without(image, "docker.io/");
     name = name == image ? without(image, "index.docker.io/") : name;

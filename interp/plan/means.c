@@ -11,7 +11,8 @@ struct asked {
     struct plan *plan;
 };
 
-/* Whether the run can continue after a failure in this step. The run can continue if the failure is allowed, or if a rescue or an alternative follows. */
+/* Whether the run can continue after a failure in this step. The run can continue if the step tolerates the failure, or if a rescue or an alternative
+ * follows. */
 static bool is_tolerant(const struct step *st) {
     return st->continue_on_failure || st->nrescue || st->kind == STEP_FIRST_OF || st->try_each || st->max_failures > 0;
 }

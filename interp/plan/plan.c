@@ -195,7 +195,7 @@ const struct val *plan_attests_all(struct arena *a, const struct plan *p) {
 
 /* ---- pre- and postconditions ---- */
 
-/* The message for a check that reads a missing fact. The check's own message would be wrong, because it says that the condition is false. */
+/* The message for a check that reads a missing fact. The check's own message would be wrong, because that message describes a false condition. */
 static const char *not_determined(struct arena *a, const char *what, enum call_result r, const char *why) {
     return arena_printf(a, "quorate cannot determine%s whether %s holds: %s", r == CALL_UNKNOWN ? " before the run" : "", what, why);
 }
@@ -237,7 +237,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
             enum call_result r = expr_test(ld->sandbox, c->expr, scope, a, &o->held, &sig, failed ? err_new(a) : err);
             if (r == CALL_ERROR && !failed)
                 return false;
-            if (r == CALL_ERROR) { /* leaves out this check, because an earlier failed check can be the cause of its error */
+            if (r == CALL_ERROR) { /* omits this check, because an earlier failed check can be the cause of the error */
                 k--;
                 continue;
             }

@@ -1,8 +1,8 @@
-/* plan.h: predicts the steps and the result of a run, for given inputs and a given state of the cluster. The plan is the third of the five main types (val
- * → runbook → plan → event → run). A plan never changes after it was made.
+/* plan.h: predicts the steps and the result of a run, for given inputs and a given state of the cluster. The plan is the third of the five main types (val →
+ * runbook → plan → event → run). A plan never changes after it was made.
  *
  * To make a plan, quorate goes through the steps in the same way as a run, and applies the effect of each step to a model of the state. Each line of
- * the plan has a mark (enum known), which says how reliable the prediction of the line is. The mark of a line is the weakest mark of all facts on which the
+ * the plan has a mark (enum known), which shows how reliable the prediction of the line is. The mark of a line is the weakest mark of all facts on which the
  * prediction depends. */
 #ifndef PLAN_PLAN_H
 #define PLAN_PLAN_H
@@ -21,7 +21,7 @@ enum known {
 };
 const char *known_name(enum known k);
 
-/* The prediction for a step: whether the step runs, or why it does not run. */
+/* The prediction whether a step runs, and the reason if the step does not run. */
 enum will {
     WILL_RUN,
     WILL_SKIP,     /* the step is skipped, because its `if` is false or its list is empty */
@@ -50,11 +50,11 @@ struct plan_line {
     size_t items;             /* WILL_EACH: the number of items */
     bool no_return;           /* the step destroys data that cannot be restored */
     bool arrival;             /* quorate can plan the step's runbook only when the run reaches the step */
-    bool late;                /* a preview: the step belongs to a runbook whose line has `arrival`. Runs and saved plans are not compared with this line */
+    bool late;                /* the line is a preview of a step inside a line with `arrival`. Comparisons with runs and saved plans ignore it */
     const char *refused;      /* only with `arrival`: the precondition that does not hold in the predicted state, or NULL */
     bool holds;               /* the condition of the wait_for is true already */
     bool fails;               /* the step is predicted to fail. `why` has the reason */
-    int64_t timeout_ms;       /* the time limit of a wait_for whose condition is not true yet. 0: the limit is only known during the run */
+    int64_t timeout_ms;       /* the timeout of a wait_for whose condition is not true yet. 0: the timeout is only known during the run */
 };
 
 struct plan_check { /* the result of a precondition, a postcondition or a capability in `requires` */
@@ -77,7 +77,7 @@ struct plan_image {
     const char *node, *image;
     const char *path;         /* the path of a line that needs the image. Lines that certainly run are preferred */
     bool maybe;               /* it is not certain that a step needs the image */
-    bool needed;              /* the image is needed by a step that certainly runs, and a failure of this step ends the run */
+    bool needed;              /* a step that certainly runs needs the image, and a failure of this step ends the run */
     enum image_there there;
 };
 
@@ -120,7 +120,7 @@ struct plan_spec {
 };
 
 /* Returns false only after an error, for example in an expression, in an effect or in the inputs of a step. If a precondition does not hold, the plan is
- * `refused`. A precondition also fails if it reads an unobserved fact. Its message then says why the fact is missing. */
+ * `refused`. A precondition also fails if it reads an unobserved fact. The message of the precondition then explains why the fact is missing. */
 bool plan_make(struct arena *a, const struct plan_spec *spec, const struct plan **ret, struct err *err);
 
 /* If `post` is true, evaluates the postconditions. Otherwise evaluates `requires` and the preconditions. */
@@ -138,7 +138,7 @@ const struct val *names_as_set(struct arena *a, const struct val *list);
 bool rule_is_accepted(const char *const *accepted, const struct def *rule);
 /* *ret_missing: the members that need an attestation before this action and are not in `attested`: {member: why}; or NULL. If the action has no
  * `attests`, *ret_missing is not written. So the caller must set *ret_missing to NULL first. Returns false if `attests` raised an error, or reads a fact
- * that is not known (code unobserved). In a run, the action must not start after such an error. */
+ * that is not known (code unobserved). In a run, the action must not start if this function returns false. */
 bool plan_attests(struct arena *a, const struct step *st, const struct model *state, const struct val *with, const struct val *attested,
                   const struct val **ret_missing, struct err *err);
 /* All members in `attests` and `attests_later`: {member: why}. */
@@ -146,21 +146,21 @@ const struct val *plan_attests_all(struct arena *a, const struct plan *p);
 /* Collects the images that the actions need, and looks for them in state.docker. Leaves out actions whose inputs are only known during the
  * run. */
 void plan_images(struct arena *a, const struct model *state, struct plan *p);
-/* Whether a step certainly runs, and its failure ends the run. A failure ends the run if the failure is not allowed, and no rescue or alternative follows. */
+/* Whether a step certainly runs, and its failure ends the run. A failure ends the run if no step tolerates it, and no rescue or alternative follows. */
 bool plan_is_needed(const struct plan *p, const struct plan_line *l);
-/* Lists the missing images that would make the run fail. The text names the nodes that lack the images, and says how to load the images.
+/* Lists the missing images that would make the run fail. The text names the nodes that lack the images, and explains how to load the images.
  * NULL: no image is known to be missing. */
 const char *plan_image_missing(struct arena *a, const struct plan *p);
 /* Checks that this machine has the programs and files that the steps need. Also checks that quorate can run commands on the nodes of command steps. Adds a
  * problem to means_missing under three conditions: the step certainly runs, its failure ends the run, and no earlier step could create the missing program
- * or file. Otherwise only the `why` of the line reports the problem. here NULL: checks nothing. */
+ * or file. Otherwise only the `why` of the line reports the problem. If `here` is NULL, this function checks nothing. */
 void plan_means(struct arena *a, const struct here *here, const struct val *site, struct plan *p);
 /* Combines means_missing and plan_image_missing in one text. NULL: both are NULL. */
 const char *plan_missing(struct arena *a, const struct plan *p);
 /* Whether a value, or a value inside it, is only known during the run. */
 bool plan_has_unknown(const struct val *v);
-/* Whether unknown values caused these errors of an effect. Either the effect has used an unknown value, or its inputs are only known during the run.
- * Unknown inputs can cause an ordinary Lua error, because a table returns nil for an unknown key. */
+/* Whether unknown values caused these errors of an effect. Either the effect has used an unknown value, or its inputs are only known during the run. Unknown
+ * inputs can cause an ordinary Lua error. For example, an effect fails if it looks up an unknown input in a table and uses the missing entry. */
 bool plan_is_unpredictable(const struct err *errs, const struct val *with);
 /* The path of a step instance below its owner: "OWNER.ID". */
 const char *path_step(struct arena *a, const char *owner, const struct step *st);

@@ -18,7 +18,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     const struct step *st = f->at.fan->step;
     const struct scope sc = eval_scope(&w->ev, f->at);
     const bool maybe = f->maybe && (will == WILL_RUN || will == WILL_WAIT || will == WILL_EACH);
-    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the step's title describes a running item */
+    const bool untitled = st->for_each && (will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT); /* the step's title describes only a running item */
     struct plan_line *l = arena_push(w->arena, w->lines, w->nlines, w->cap);
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late,
@@ -27,7 +27,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
 }
 
 /* Adds the line of a step or an item that runs only if `other` fails. The plan ignores the effect of this step, but the exploration includes the effect. If
- * the step can never run with these inputs, its line says that the step is skipped. For example, a step that restores a backup does not run if the inputs
+ * the step can never run with these inputs, its line shows the step as skipped. For example, a step that restores a backup does not run if the inputs
  * name no backup. */
 static void predict_else(struct prediction *w, const struct frame *f, const char *other) {
     const struct expr *cond = f->at.fan->step->cond;
@@ -62,7 +62,7 @@ static const struct val *unknown_value(struct arena *a, const char *path, const 
     return element ? val_map_with(a, v, "item", element) : v;
 }
 
-/* Adds the lines of the rescue steps of an item with the result r. Returns the result after the rescue. */
+/* Adds the lines of an item's rescue steps. r: the predicted outcome before the rescue. Returns the predicted outcome after the rescue. */
 static struct result predict_rescue(struct prediction *w, struct frame f, struct item *it, struct result r) {
     result_mark(w, it->path, r.known);
     if (after_attempt(it, r.end, NULL) == AFTER_RESCUE) {
@@ -95,7 +95,7 @@ static struct result predict_item(struct prediction *w, const struct frame *f, s
     struct result r = predict_attempt(w, f, it);
     while (after_attempt(it, r.end, NULL) == AFTER_RETRY) {
         item_end(&w->agenda, it, r.end, AFTER_RETRY);
-        w->nlines = at; /* one line stands for all attempts */
+        w->nlines = at; /* the plan has only one line for all attempts */
         r = predict_attempt(w, f, it);
     }
     return st->nrescue && !predict_has_errors(w) ? predict_rescue(w, *f, it, r) : r;
@@ -175,7 +175,7 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
     return fan->winner ? known_worst(f.known, KNOWN_ASSUMED) : fan->outcome == OUT_FAILED ? weakest : f.known;
 }
 
-/* Adds the lines of a step whose `if` or list is only known during the run. The path "PATH[?]" stands for all items of a list. */
+/* Adds the lines of a step whose `if` or list is only known during the run. The path "PATH[?]" represents all items of a list. */
 static enum known predict_undecided(struct prediction *w, struct frame f, struct fan *fan, const char *why) {
     struct item it = fan_make_item(fan, 0, fan->path);
     if (fan->step->for_each) {
@@ -226,7 +226,7 @@ static enum known predict_step(struct prediction *w, struct frame f, struct fan 
 /* ---- lists of steps ---- */
 
 /* In the plan, each step comes after all steps in its `needs`. Other steps keep their order. The search for needed steps is not recursive, because chains
- * of steps can be long. The stack is large enough, because graph_load refuses cycles. */
+ * of steps can be long. The stack is large enough, because graph_load rejects cycles. */
 enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it) {
     struct todo {
         struct fan *fan;

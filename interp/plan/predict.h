@@ -8,7 +8,7 @@
 #include "plan/plan.h"
 #include "steps/keys.h"
 
-/* Adds the lines, the attestations and the postconditions to the plan. ev->state is replaced by the predicted state. Returns false after an error, for
+/* Adds the lines, the attestations and the postconditions to the plan. Replaces ev->state by the predicted state. Returns false after an error, for
  * example in an expression, in an effect or in the inputs of a step. */
 bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p);
 
@@ -35,7 +35,7 @@ struct frame {
     bool late;               /* see plan_line.late */
 };
 
-/* The predicted result of an item. */
+/* The predicted outcome of an item, and the mark of this prediction. */
 struct result {
     enum outcome end; /* OUT_NONE: the outcome is only known during the run, or planning has ended with an error */
     enum known known;
@@ -62,7 +62,7 @@ bool predict_has_errors(const struct prediction *w);
 struct evaluated predict_quietly(const struct prediction *w, const struct frame *f, eval_fn *key);
 /* Adds a line for the step or the item f->at. The address is valid until the next line is added. with: the inputs of the step, or NULL. */
 struct plan_line *line_add(struct prediction *w, const struct frame *f, enum will will, enum known known, const struct val *with);
-/* Adds the lines of the steps inside an item, after item_enter. Returns their outcome. */
+/* Adds the lines of the steps inside an item, after item_enter. Returns the combined outcome of these steps. */
 enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it);
 
 /* ---- predict_step.c ---- */

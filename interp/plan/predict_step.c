@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Each kind of step has its own function, which adds the line and returns the predicted result. at: the index of this line. */
+/* Each kind of step has its own function, which adds the step's line and returns the predicted outcome. The parameter `at` is the index of this line. */
 
 /* ---- the end of an attempt ---- */
 
@@ -14,13 +14,13 @@ static struct result predict_failure(struct prediction *w, size_t at, const char
     return (struct result){OUT_FAILED, known_worst(known, KNOWN_PREDICTED)};
 }
 
-/* Returns the predicted result of a step. The step succeeds unless its `verify` is certainly false. If the facts of `verify` are only known during the run,
- * the plan assumes that `verify` is true. This function ignores errors in `verify`, because the exploration reports them. */
+/* Returns the predicted outcome of a step. The step succeeds unless its `verify` is certainly false. If `verify` reads facts that are only known during the
+ * run, the plan assumes that `verify` is true. This function ignores errors in `verify`, because the exploration reports them. */
 static struct result predict_success(struct prediction *w, const struct frame *f, struct item *it, size_t at, enum known known) {
     const struct step *st = it->fan->step;
     if (predict_has_errors(w))
         return result_open;
-    it->status = ITEM_ACTED; /* the plan retries only attempts with this status, because they have changed the state */
+    it->status = ITEM_ACTED; /* after_attempt chooses a retry only for items with this status */
     result_mark(w, it->path, known);
     const struct evaluated r = predict_quietly(w, f, eval_verify);
     if (r.status == CALL_OK && !r.ok && step_is_modelled(st) && known_expr(w, f, st->verify) != KNOWN_UNKNOWN)
@@ -90,7 +90,7 @@ static const char *false_postcondition(struct prediction *w, struct frame inner,
     return NULL;
 }
 
-/* For groups, first_of and runbooks. bind: the inputs that the steps inside read. */
+/* Predicts an attempt of a group, a first_of or a runbook step. bind: the inputs that the steps inside read. */
 static struct result predict_group(struct prediction *w, const struct frame *f, struct item *it, const struct bind *bind, const struct val *with) {
     const size_t at = w->nlines;
     struct frame inner = *f;
@@ -194,7 +194,7 @@ static bool line_attests(struct prediction *w, struct plan_line *l) {
     const struct val *all = NULL, *named = val_get(w->ev.run, "attested");
     struct err *errs = err_new(w->arena);
     if (!plan_attests(w->arena, l->step, w->ev.state, l->with, NULL, &all, errs)) {
-        l->why = errs->first->message; /* the plan does not need the fact, because the run calls plan_attests again before the action */
+        l->why = errs->first->message; /* the plan does not need the missing fact, because the run calls plan_attests again before the action */
         return !strcmp(errs->first->code, "unobserved") || plan_attests(w->arena, l->step, w->ev.state, l->with, NULL, &all, w->ev.err);
     }
     struct val *missing = val_map_new(w->arena);
@@ -213,8 +213,8 @@ static bool line_attests(struct prediction *w, struct plan_line *l) {
     return true;
 }
 
-/* Applies the effect of an action to the state. Returns the reason if the effect refuses the action, otherwise NULL. *ret_outputs: the outputs that the
- * effect predicts, or NULL. */
+/* Applies the effect of an action to the state. Returns the reason if the effect reports that the action is impossible, otherwise NULL. *ret_outputs: the
+ * outputs that the effect predicts, or NULL. */
 static const char *predict_action(struct prediction *w, struct plan_line *l, const struct val **ret_outputs) {
     const struct def *d = l->step->def;
     const char *refusal = NULL;

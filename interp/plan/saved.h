@@ -2,8 +2,8 @@
  * no I/O.
  *
  * A saved plan is one JSON document. The table `saved_in` in saved.c describes it. The comparison covers only the order of the lines, and `path`,
- * `will`, `with`, `destroys` and `attests` of each line. Titles, reasons and marks (`known`) are ignored, because they can differ between two plans that
- * perform the same actions. In both plans, *** replaces each secret. */
+ * `will`, `with`, `destroys` and `attests` of each line. The comparison ignores titles, reasons and marks (`known`), because they can differ between two plans
+ * that perform the same actions. In both plans, *** replaces each secret. */
 #ifndef PLAN_SAVED_H
 #define PLAN_SAVED_H
 
@@ -41,8 +41,8 @@ struct saved_change {
     /* then, now: the line in the old and in the new plan, such as "run  survivor: node1". NULL: this plan does not have the line. */
     const char *path, *then, *now;
 };
-/* Compares the lines of two plans, and returns the number of differences. attested: a list of names. Attestations for these members are not
- * compared. */
+/* Compares the lines of two plans, and returns the number of differences. attested: a list of members. The comparison ignores the attestations for these
+ * members. */
 size_t saved_changes(struct arena *a, const struct val *then, const struct val *now, const struct val *attested,
                      const struct saved_change **ret);
 

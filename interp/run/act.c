@@ -42,14 +42,14 @@ static void log_handle(struct exec *x, struct pending_event *h) {
         record_event(x, EV_LOG, h->live->item->path, h->live->item->attempt, d);
 }
 
-/* The number of lines is limited, because a program that never stops printing must not fill the journal. */
+/* quorate limits the number of lines, because a program that never stops printing must not fill the journal. */
 static void logged(void *ud, const char *line) {
     struct live *l = ud;
     if (l->lines > max_lines)
         return;
     struct pending_event *h = pending_event_new(l->x, l, log_handle);
     if (l->lines++ < max_lines) {
-        const char *whole = redact_str(h->arena, line); /* secrets are masked before the line is cut, because masking cannot find a secret that was cut */
+        const char *whole = redact_str(h->arena, line); /* mask secrets first, because masking cannot find a truncated secret */
         h->text = arena_strndup(h->arena, whole, strnlen(whole, max_line));
     } else {
         h->text = arena_printf(h->arena, "(the journal keeps only the first %d lines of this attempt)", max_lines);
@@ -90,7 +90,7 @@ void attempt(struct live *l, const struct val *with) {
     predict(l, with, effects);
     l->lines = 0;
     record_event(x, EV_STARTED, it->path, it->attempt + 1, d);
-    /* `with` is copied, because it can be in the scratch arena, which is freed at the end of the turn. */
+    /* The call gets a copy of `with`, because `with` can be in the scratch arena. The executor frees this arena at the end of the turn. */
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt,
                               .with = with ? val_copy(x->arena, with) : NULL, .effect = x->spec->runner->real ? NULL : effects,
                               .timeout_ms = timeout.value->integer, .log = logged, .done = acted, .ud = l};

@@ -10,7 +10,7 @@ void leave_out(struct exec *x, const struct fan *f, bool blocked, const char *wh
     record_event(x, EV_SKIPPED, f->path, 0, d);
 }
 
-/* Opens or skips a step after its wait for other steps has ended. Skips the step in these cases: a needed step blocks it (see fan_blocks),
+/* Opens or skips a step that no longer waits for other steps. Skips the step in these cases: a needed step blocks it (see fan_blocks),
  * `if` is false, the list is empty, or `if` or the list cannot be evaluated. */
 static void open_or_skip(struct exec *x, struct fan *f) {
     struct arena *a = x->scratch;

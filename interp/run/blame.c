@@ -37,7 +37,8 @@ static bool item_counts(const struct run *r, const struct item *it) {
     return counts(r, f);
 }
 
-/* Whether the item itself caused its failure, not a step inside it. For example, a group causes its own failure if its `verify` does not hold. */
+/* Whether the cause of the failure is the item itself, not a step inside the item. For example, a group causes its own failure if its `verify` does not
+ * hold. */
 static bool is_own_end(const struct item *it) {
     return !it->nfans || (it->outcome == OUT_FAILED && !it->inside_failed && !it->rescuing && !it->undoing);
 }

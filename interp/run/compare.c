@@ -12,7 +12,7 @@ enum { told = 4, told_value = 60 }; /* limits for messages. told: maximum number
 
 /* ---- find the differences between two states ---- */
 
-struct comparison { /* keys: the path to the value that is being compared. to: where the differences are added */
+struct comparison { /* keys: the path to the value that is being compared. to: the list that receives the differences */
     struct arena *a;
     struct changes *to;
     const char *keys[max_depth];
@@ -23,7 +23,7 @@ static bool known(const struct val *v) {
     return !v || (!plan_has_unknown(v) && !val_unobserved_why(v));
 }
 
-/* An empty Lua table can be a list or a map, so an empty list and an empty map count as equal. */
+/* quorate uses an empty Lua table for both an empty list and an empty map, so an empty list and an empty map count as equal. */
 static bool both_empty(const struct val *a, const struct val *b) {
     return a && b && a->kind >= VAL_LIST && b->kind >= VAL_LIST && !val_len(a) && !val_len(b);
 }
@@ -54,7 +54,7 @@ static void walk(struct comparison *w, const struct val *schema, const struct va
     const bool emptied = after && after->kind >= VAL_LIST && !val_len(after) && val_is(before, VAL_MAP); /* all values in the map disappear */
     const bool map = emptied || (val_is(after, VAL_MAP) && val_len(after) && !val_unobserved_why(after) && !val_unknown_provider(after));
     if (!map || w->n == max_depth) {
-        /* A removal counts as a change only if the old value was observed. The old value is allowed to have unknown parts. */
+        /* A removal counts as a change only if the old value was observed. The old value may contain unknown values. */
         if (after ? known(before) && known(after) : !val_unobserved_why(before))
             add(w, after);
         return;
@@ -237,7 +237,7 @@ void compare_observed(struct arena *a, const struct changes *c, const struct val
     qsort(ret->list, ret->n, sizeof *ret->list, by_length);
 }
 
-/* Adds the text of a difference to b. Leaves out the contents of maps, because they can be long. */
+/* Adds the text of a difference to b. Omits the contents of maps, because the contents can be long. */
 static void show(struct buf *b, const struct difference *d) {
     buf_printf(b, "state.%s: predicted ", d->path);
     if (!d->predicted)

@@ -1,17 +1,17 @@
 /* compare.h: compares the predicted changes of a step with the state that was observed after the step.
  *
- * Only values that the prediction changes are compared. All other values can change at the same time for other reasons. */
+ * The comparison covers only the values that are predicted to change. All other values can change at the same time for other reasons. */
 #ifndef RUN_COMPARE_H
 #define RUN_COMPARE_H
 
 #include "value/val.h"
 
-/* One value that is predicted to change. A map is split into its values. A list, a new empty map, and a removed map each count as one value. */
+/* One value that is predicted to change. Each value in a map is a separate change. A list, a new empty map, and a removed map each count as one value. */
 struct change {
     const char **keys;           /* the path to the value; keys[0] is the part of the state */
     size_t nkeys;
     size_t appears;              /* if the value is inside a new map: the number of keys in the path of the outermost new map; otherwise 0 */
-    const struct val *predicted; /* NULL: the value vanishes */
+    const struct val *predicted; /* NULL: the value is predicted to disappear */
     bool unordered;              /* the value is a list whose order is not known, because compare_symbols has replaced a name in it */
 };
 
@@ -48,8 +48,8 @@ struct compared {
  * not observed. */
 void compare_observed(struct arena *a, const struct changes *c, const struct val *before, const struct val *parts, struct compared *ret);
 
-/* Returns a text with up to four differences, such as "state.swarm.quorum.voters: predicted 3, observed 4". If there are more differences, the text ends
- * with their count. */
+/* Returns a text with up to four differences, such as "state.swarm.quorum.voters: predicted 3, observed 4". If there are more differences, the text ends with
+ * the number of omitted differences. */
 const char *compare_text(struct arena *a, const struct compared *c);
 
 #endif

@@ -103,7 +103,7 @@ void coverage_plan(struct coverage *c, const struct plan *p) {
         }
 }
 
-/* Returns the path of a step, without items. */
+/* Returns the path of a step without the [ITEM] parts, such as "replace.join". */
 static const char *step_path(struct arena *a, const struct step *st) {
     return st->parent && *st->parent->id ? path_step(a, step_path(a, st->parent), st) : st->id;
 }

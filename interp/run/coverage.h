@@ -26,7 +26,7 @@ struct coverage {
 
 struct coverage *coverage_new(struct arena *a, const struct runbook *rb);
 void coverage_plan(struct coverage *c, const struct plan *p);
-/* Call this after the event e was applied to the run r. l: the outcomes and events that the test asked for, or NULL. */
+/* Call this after the event e was applied to the run r. l: the outcomes and events that the test injects, or NULL. */
 void coverage_event(struct coverage *c, const struct run *r, const struct event *e, struct injections *l);
 /* These two functions do not count unreachable branches. */
 size_t coverage_total(const struct coverage *c);

@@ -1,6 +1,6 @@
 /* engine_internal.h: the interface between the files of the executor (see exec.h). Only files in run/ include this header.
  *
- * The executor keeps the runtime data of an item in a `struct live`, which is not in the journal. */
+ * The executor keeps the runtime data of an item in a `struct live`. The journal does not contain this data. */
 #ifndef RUN_ENGINE_INTERNAL_H
 #define RUN_ENGINE_INTERNAL_H
 
@@ -27,7 +27,7 @@ struct pending_event {
     const char *text;
 };
 
-/* A function that must be called after the journal has stored the events of a turn, for example to begin an action. */
+/* A function that the executor calls after the journal has stored the events of a turn, for example to begin an action. */
 struct command {
     void (*go)(struct live *l, void *arg);
     struct live *live;
@@ -44,7 +44,7 @@ struct live {
     const char *membership;  /* the `membership` of the action while the item occupies a slot (slot.c), or NULL */
     size_t probes;           /* number of probes that have not answered yet */
     live_fn *next;           /* called after all probes have answered, or when the timer expires */
-    int lines;               /* number of lines that the attempt has printed. act.c stops counting after its limit */
+    int lines;               /* number of lines that the attempt has printed. act.c stops counting after max_lines */
     uint64_t timer;
     int64_t deadline;        /* end of a wait or of settling; monotonic ms */
     bool announced;          /* for a wait: quorate has added the note that announces the wait */
@@ -122,7 +122,7 @@ int64_t now_ms(const struct exec *x);
 bool left_behind(const struct exec *x, const struct fan *f);
 /* Whether the run is stopping, or left_behind is true. In both cases, no more items of the step begin in this process. */
 bool closed(const struct exec *x, const struct fan *f);
-/* Stops the run: no more steps begin, and all waits end. Actions that are under way continue. */
+/* Stops the run. No more steps begin, and all waits end. Running actions continue. */
 void run_stop(struct exec *x, const char *why);
 
 /* ---- scope.c: the expressions of an item, and the parts of the state that they read ---- */
@@ -172,13 +172,13 @@ void queue_retry(struct exec *x);
 
 extern const char skipped_by_hand[]; /* if --skip leaves out a step, the recorded reason begins with this text */
 
-/* Applies the recorded events and continues the steps that were under way. Returns false after an error. */
+/* Applies the recorded events and continues the steps that were running. Returns false after an error. */
 bool resume_start(struct exec *x);
 /* In a resumed run, settles an earlier action whose outcome is unknown (ITEM_ACTED). Returns false if the caller must check the state.
  * For this check, the caller uses the action's function `done`, the step's `verify`, or the condition of a wait_for. */
 bool orphan_begin(struct live *l);
-/* Call this after orphan_begin has returned false and the state was checked. Do not call it if the state shows that the action has happened. not_done: the
- * state shows that the action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
+/* Call this after orphan_begin has returned false and the caller has checked the state. Do not call this function if the state shows that the action has
+ * happened. not_done: the state shows that the action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
 void orphan_end(struct live *l, bool not_done, const char *why);
 
 /* ---- unmask.c: secrets in recorded values ---- */
@@ -194,28 +194,28 @@ bool unmask_given(struct exec *x, bool all_observed);
 
 /* Asks the operator whether an action has happened. */
 void ask_fact(struct live *l, const char *text);
-/* Asks for missing attestations and approvals before an action. Returns true if the action must not begin now: a question was asked, or the
- * item has ended with an error. */
+/* Asks for missing attestations and approvals before an action. Returns true if the action must not begin now. In that case, quorate has asked a question, or
+ * the item has ended with an error. */
 bool request_approval(struct live *l, const struct val *with, const char *title);
 /* Adds a note for each required attestation that the operator gave before the run. The note has the facts that quorate knew about the member. */
 void note_attested(struct exec *x);
 
 /* ---- refresh_state.c ---- */
 
-/* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, probes it first. Returns false if
- * there is nothing to check. The caller must then continue with the item. */
+/* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, first probes the cluster. Returns
+ * false if there is nothing to check. The caller must then continue with the item. */
 bool refresh_state(struct live *l);
 
 /* ---- plan_drift.c ---- */
 
-/* Returns a text about the difference between an action and the plan, or NULL. Values that the plan did not know are not compared. */
+/* Returns a text about the difference between an action and the plan, or NULL. Ignores values that were unknown during planning. */
 const char *plan_drift(struct exec *x, const struct item *it, const struct val *with);
 
 /* ---- begin.c ---- */
 
 /* Begins an item in ITEM_NEW, if it can begin now. */
 void begin(struct live *l);
-/* Whether the item must not begin any more, because its step is over or too many items of the list have failed. */
+/* Whether the item must not begin any more, because its step has ended or too many items of the list have failed. */
 bool too_late(const struct item *it);
 /* Whether the item must wait, because the number of running items in its list has reached the limit `parallel`. Items have to wait only in a resumed
  * run, where earlier items can begin again. Items that wait for their next attempt do not block each other. */
@@ -231,7 +231,7 @@ bool plan_late(struct live *l);
 
 /* Waits for an action that an earlier quorate process began. The action may still be running. */
 void follow_act(struct live *l);
-/* Records the start of an attempt, and begins the action after that. The item must have a slot. */
+/* Records the start of an attempt. The action begins after the journal has stored this record. The item must have a slot. */
 void attempt(struct live *l, const struct val *with);
 /* Begins the next attempt of an item in ITEM_RETRYING, if it can begin now. */
 void begin_attempt(struct live *l);
@@ -244,9 +244,9 @@ void predict(struct live *l, const struct val *with, const struct val *effects);
  * recorded before the action began. Commands get no prediction. */
 void predict_then(struct live *l);
 enum seen { SEEN_NONE, SEEN_PENDING, SEEN_SOME, SEEN_ALL };
-/* Returns how much of the predicted change the state shows. If the state does not show the whole change, the answer of the action's function `done`
- * decides: SEEN_NONE for false, SEEN_PENDING for "pending", otherwise SEEN_SOME. Without `done`, one visible value is enough for SEEN_SOME. *ret_text
- * lists the differences, in the scratch arena. */
+/* Returns how much of the predicted change the state shows. If the state does not show the whole change, this function calls the action's function `done`. The
+ * result is then SEEN_NONE for false, SEEN_PENDING for "pending", and otherwise SEEN_SOME. Without `done`, one visible value is enough for SEEN_SOME. *ret_text
+ * lists the differences, and is in the scratch arena. */
 enum seen predict_seen(struct live *l, const char **ret_text);
 /* Returns the name and the message of a rule that the observed change breaks, or NULL. If the operator accepted the risk of a broken rule, only adds a note
  * for that rule. */
@@ -254,9 +254,9 @@ const char *predict_broken_rule(struct live *l);
 
 /* ---- settle.c ---- */
 
-/* Settles an item in ITEM_ACTED: determines an unknown outcome, checks `verify` and the prediction, and ends the item. */
+/* Settles an item in ITEM_ACTED. To settle an item, quorate determines an unknown outcome, checks `verify` and the prediction, and ends the item. */
 void after_act(struct live *l);
-/* Ends a group, a first_of or a runbook after the steps inside are over. Also ends the rescue or undo steps of an item. */
+/* Ends a group, a first_of or a runbook after its inner steps have ended. Also ends the rescue or undo steps of an item. */
 void group_over(struct live *l);
 /* Probes the parts that the step changes, and the parts that its `verify` or its wait_for condition reads. Then calls `next`. */
 void observe_step(struct live *l, live_fn *next);
@@ -276,12 +276,12 @@ void keep_unrecorded(struct exec *x, const struct event *const *events, size_t n
 /* Reports the outcomes of actions that are neither in the journal nor in the spool. */
 void tell_unkept(struct exec *x);
 /* After a failed append, the journal can contain start records for actions that never began. This function records in the spool that these actions did
- * not begin, so that a resume does not ask about them. */
+ * not begin, so that `quorate resume` does not ask the operator about them. */
 void never_begun(struct exec *x, const struct event *const *events, size_t n);
 
 /* ---- locked.c: how the run uses its lock on the engines ---- */
 
-/* Records how quorate took the lock, or why the run has no lock. After this call, the run stops if the lock is lost. */
+/* Records how quorate acquired the lock, or why the run has no lock. After this call, the run stops if the lock is lost. */
 void locked_started(struct exec *x);
 /* Call this before EV_RUN_ENDED. Records whether quorate releases or keeps the lock. quorate keeps the lock if the outcome of a step is unknown. */
 void locked_ending(struct exec *x);
@@ -289,7 +289,7 @@ void locked_ended(struct exec *x);
 
 /* ---- finish.c ---- */
 
-/* Ends the run after all steps are over, or after the run was stopped. If all steps succeeded, checks the postconditions first. */
+/* Ends the run after all steps have ended, or after the run was stopped. If all steps succeeded, checks the postconditions first. */
 void finish(struct exec *x);
 
 #endif

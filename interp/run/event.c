@@ -114,8 +114,8 @@ struct event *event_new(struct arena *a, enum event_type type, int64_t at, const
     return e;
 }
 
-/* The fields in `ours` are never masked, because quorate needs them to read the run again. So if one of these fields has the same text as a secret, this
- * text stays visible. */
+/* quorate never masks the fields in `ours`, because it needs these fields to read the run from the journal. So if one of these fields has the same text as a
+ * secret, this text stays visible. */
 static bool is_ours(const char *key) {
     static const char *const ours[] = {"run", "runbook", "digest", "library", "part", "outcome", "cause", "attest"};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)
@@ -139,7 +139,7 @@ const struct event *event_redacted(struct arena *a, const struct event *e) {
     return out;
 }
 
-/* If the flag `masked` of an event is true, *** in these fields stands for a secret. */
+/* If the flag `masked` of an event is true, each *** in these fields is a masked secret. */
 static const char *const values[] = {"inputs", "items", "with", "before", "outputs", NULL};
 
 bool is_recorded_as(const struct val *now, const struct val *was) {

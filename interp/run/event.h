@@ -29,12 +29,12 @@ struct event {
     enum event_type type;
     int64_t at;             /* wall clock, ms since 1970 */
     const char *path;       /* of a step or a step instance; NULL if the event concerns the whole run */
-    int attempt;            /* number of the attempt, from 1; 0 if the event has none */
-    bool masked;            /* the event was read from a journal, and *** in its values stands for a secret */
+    int attempt;            /* number of the attempt, from 1; 0 if the event does not belong to an attempt */
+    bool masked;            /* the event was read from a journal, and each *** in its values is a masked secret */
     const struct val *data; /* map of the fields that the table in event.c lists for this type */
 };
 
-/* The format of a record. A minor version only adds fields. Records of another major version are refused. Version 1.1 added `masked`. Version 1.2 added
+/* The format of a record. A minor version only adds fields. quorate rejects records of another major version. Version 1.1 added `masked`. Version 1.2 added
  * `texts`, which keeps the spelling of numbers such as 3.10 (val_texts). */
 #define EVENT_FORMAT "1.2"
 
@@ -54,12 +54,12 @@ enum outcome outcome_of(const char *name);
 
 struct event *event_new(struct arena *a, enum event_type type, int64_t at, const char *path, int attempt, const struct val *data);
 /* Returns the event with *** instead of each known secret inside a text. Values that are flagged as secret can stay, because json_print and val_show mask
- * them. Call this before texts are cut, because masking cannot find a secret that was cut. */
+ * them. Call this before you truncate a text, because masking cannot find a truncated secret. */
 const struct event *event_redacted(struct arena *a, const struct event *e);
 /* Whether `now` and `was` have the same text in the format of the journal. was: a value that was read from the journal. If `now` is NULL, it counts as the
  * JSON value null. */
 bool is_recorded_as(const struct val *now, const struct val *was);
-/* Appends the event as one line of JSON, without a line end and with masked secrets. */
+/* Appends the event to `out` as one line of JSON, without a newline. Masks all known secrets. */
 void event_print(const struct event *e, struct buf *out);
 bool event_parse(struct arena *a, const char *json, size_t len, struct event **ret, struct err *err);
 

@@ -172,8 +172,8 @@ static void cancel_go(struct live *l, void *arg) {
         l->x->spec->runner->ops->cancel(l->x->spec->runner, l->item->path);
 }
 
-/* Cancels the actions after a second interrupt. After the journal has failed, turns carry out no commands (struct command), so the actions must be
- * cancelled directly. */
+/* Cancels the actions after a second interrupt. After the journal has failed, turns carry out no commands (struct command), so this function cancels the
+ * actions directly. */
 static void cancel_unrecorded(struct exec *x) {
     for (struct map_iter it = map_iter(x->lives); x->interrupts > 1 && map_next(&it);)
         cancel_go(it.value, NULL);
@@ -189,7 +189,7 @@ static void committed(void *ud, bool ok, const char *message) {
         loop_wake(x->spec->loop);
         return;
     }
-    /* The actions, probes and timers of this turn do not begin. Actions that are already under way continue, and their results go into the spool. */
+    /* The actions, probes and timers of this turn do not begin. Running actions continue, and quorate writes their outcomes to the spool. */
     x->broken = true;
     struct diag *d = err_add(x->err, mark_none(), "journal", "%s", message);
     diag_note(x->err, d, "after this error, no step began, and quorate waited for the running actions");
@@ -216,7 +216,7 @@ static void commit(struct exec *x) {
 }
 
 /* Whether the run must wait before it ends. The run waits for running actions, unsettled actions and unanswered probes. After a second interrupt, or after the
- * journal has failed, the run waits only for actions that are under way. */
+ * journal has failed, the run waits only for running actions. */
 static bool busy(const struct exec *x) {
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
         const struct live *l = it.value;
@@ -226,7 +226,7 @@ static bool busy(const struct exec *x) {
     return false;
 }
 
-/* Call this during a rollback. After all actions are settled, begins the undo steps of the next item. Returns whether the rollback is over. */
+/* Call this during a rollback. After all actions are settled, begins the undo steps of the next item. Returns whether the rollback has ended. */
 static bool undone(struct exec *x) {
     struct run *r = x->run;
     bool waits = x->catching_up || r->undo_now || busy(x);
@@ -296,8 +296,9 @@ static void interrupt_handle(struct exec *x, struct pending_event *h) {
     }
 }
 
-/* When a terminal closes, quorate can get SIGHUP twice: from the shell (bash(1), SIGNALS) and at the end of the shell (exit(3), "Signals sent to other
- * processes"). So a SIGHUP after another interrupt is ignored, because a second interrupt would cancel the actions. */
+/* When a terminal closes, quorate can receive SIGHUP twice. The shell sends one SIGHUP (bash(1), SIGNALS), and the kernel sends another SIGHUP when the shell
+ * exits (exit(3), "Signals sent to other processes"). So quorate ignores a SIGHUP after another interrupt, because a second interrupt would cancel the
+ * actions. */
 static void interrupted(void *ud, int signo) {
     struct exec *x = ud;
     if (signo == SIGHUP && x->interrupts)

@@ -25,7 +25,7 @@ struct question {
     const char *missing;  /* for an attestation: all members that need the same attestation before this step, as a value for --attest */
     bool fact;            /* the question asks for a fact, not for an approval. --yes never answers this kind of question */
     bool action;          /* for a fact: the question is whether the action of a step has happened */
-    bool repeats;         /* for an action: if the answer is no, quorate begins the action again. This does not apply in a rollback */
+    bool repeats;         /* for an action: quorate begins the action again if the answer is no. Always false in a rollback */
 };
 /* how: the source of a yes ("--yes", "--approve", "terminal"), or the reason for a no ("denied on the terminal", ANSWER_NOBODY). If `yes` is false for a
  * question with `fact`, ANSWER_NO means that the operator typed no. Any other text means that there was no clear answer. */
@@ -47,10 +47,10 @@ struct asker {
 struct resume {
     const struct event *const *events; /* all records of the run */
     size_t n;
-    /* Paths of steps, ended by NULL. done: steps that the operator did by hand. A step counts as done only if the state shows its result. skip: steps
-     * to leave out. */
+    /* Lists of step paths, each terminated by NULL. done: steps that the operator did by hand. A step counts as done only if the state shows its result. skip:
+     * steps to leave out. */
     const char *const *done, *const *skip;
-    bool retry;               /* try failed steps again */
+    bool retry;               /* retry the failed steps */
     bool undo;                /* roll the run back */
     const char *how;          /* for undo: how the operator approved the rollback, "--yes" or "terminal" */
     const char *because;      /* for skip: why the steps are skipped, and who decided this */
@@ -71,9 +71,9 @@ struct exec_spec {
     int parallel;                 /* maximum number of actions at a time in the whole run */
     struct explore_limits limits; /* for runbooks that are planned during the run */
     const char *const *accepted;  /* rules whose risk was accepted, ended by NULL; or NULL */
-    struct cluster_lock *lock;          /* the run must hold the lock, and cluster_lock_watch must have been called. NULL: no lock on engines */
+    struct cluster_lock *lock;          /* the run must hold the lock, and cluster_lock_watch must have been called. NULL: the run has no lock on engines */
     bool *broke_off;              /* can be NULL. exec_run sets it to true if an outcome is unknown or may be missing from the journal */
-    const struct val *locked;     /* data for EV_LOCK, or NULL: how the lock was taken, or why the run has no lock */
+    const struct val *locked;     /* data for EV_LOCK, or NULL: how quorate acquired the lock, or why the run has no lock */
     const struct resume *resume;  /* NULL: a new run */
     const char *asked, *folder;   /* asked: the runbook as the command line names it. folder: the working directory. A later `quorate resume` reads both values
                                      from the journal */
@@ -82,10 +82,10 @@ struct exec_spec {
 
 /* Carries out the run and returns the exit status (base/exits.h). The status is 9 if the run could not begin, if the journal failed, or after an internal
  * error. In these cases, err has the reason. After the first SIGINT, SIGTERM or SIGHUP, no more steps begin, and all waits end. A second SIGINT or SIGTERM
- * cancels the actions that are under way. */
+ * cancels the running actions. */
 int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err);
 
-/* Returns a new run ID from the time and a random number: "20260301-120000-3f9a". Run IDs sort by time. */
+/* Returns a new run ID from the time and a random number: "20260301-120000-3f9a". The alphabetical order of run IDs is the order of their times. */
 const char *exec_run_id(struct arena *a, struct clock *c);
 
 #endif

@@ -121,7 +121,7 @@ static const char *complete(struct exec *x, const char *more) {
     return arena_printf(x->scratch, "the run is complete%s%s", more, without);
 }
 
-/* Returns the verdict about the steps. The postconditions are checked later. */
+/* Returns the verdict about the steps. `judge` checks the postconditions later. */
 static struct verdict of_steps(struct exec *x) {
     const struct run *r = x->run;
     return r->root.inside_failed ? failed(x, item_find_refusal(&r->root))

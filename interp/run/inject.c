@@ -34,7 +34,7 @@ static struct injection *append(struct injections *l, struct injection in) {
     return &l->items[l->n++];
 }
 
-/* Reads "STEP" or "STEP#ATTEMPT". */
+/* Parses "STEP" or "STEP#ATTEMPT". */
 static bool step_read(struct arena *a, const char *step, struct injection *in, struct err *err) {
     const char *hash = step_name_find(step, '#');
     in->step = arena_strndup(a, step, (size_t)(hash - step));

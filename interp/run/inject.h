@@ -1,7 +1,7 @@
-/* inject.h: the outcomes and events that a rehearsal or a test asks for.
+/* inject.h: the outcomes and events that a user or a test injects into a rehearsal.
  *
- * Steps are named as in step_name.h. #N selects only attempt N of the step. If several outcomes match an attempt, quorate uses the first outcome with #N.
- * If no matching outcome has #N, quorate uses the first match. */
+ * step_name.h describes the names of steps. #N selects only attempt N of the step. If several outcomes match an attempt, quorate uses the first outcome with
+ * #N. If no matching outcome has #N, quorate uses the first match. */
 #ifndef RUN_INJECT_H
 #define RUN_INJECT_H
 
@@ -17,7 +17,7 @@ struct injection {
                                 NULL: inject_check sets the default */
     const char *event_name, *choice; /* choice: the text of one of the event's choices; NULL: the first choice */
     const struct def *event; /* set by inject_check */
-    const struct val *set;   /* a test can change the state directly, without an event: state path → value */
+    const struct val *set;   /* state path → value. With this map, a test changes the state without an event */
     bool met;                /* the run has reached the step, or the attempt if `attempt` is set */
     bool done;               /* the outcome or event has taken place */
     const char *problem;     /* the reason why the outcome or event could not take place */
@@ -30,9 +30,9 @@ struct injections {
 };
 
 struct injections *injections_new(struct arena *a);
-/* Reads "STEP[#ATTEMPT][:OUTCOME]" or "STEP[#ATTEMPT]:EVENT[=CHOICE]", and adds the outcome or event to l. */
+/* Parses "STEP[#ATTEMPT][:OUTCOME]" or "STEP[#ATTEMPT]:EVENT[=CHOICE]", and adds the outcome or event to l. */
 bool inject_parse(struct injections *l, bool is_event, const char *text, struct mark at, struct err *err);
-/* Adds an outcome or event. step: "STEP[#ATTEMPT]". what: "OUTCOME" or "EVENT[=CHOICE]"; NULL: the default outcome. */
+/* Adds an outcome or event. step: "STEP[#ATTEMPT]". what: "OUTCOME" or "EVENT[=CHOICE]", or NULL for the default outcome. */
 bool inject_add(struct injections *l, bool is_event, const char *step, const char *what, struct mark at, struct err *err);
 /* Adds changes of the state that a test makes when the step begins. set: path below `state` → value. */
 bool inject_set(struct injections *l, const char *step, const struct val *set, struct mark at, struct err *err);

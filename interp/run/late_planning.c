@@ -1,6 +1,6 @@
 #include "run/engine_internal.h"
 
-/* Some runbook steps cannot be planned before the run, because their inputs or a part of the state are not known yet. This happens, for example, while UCP
+/* Some runbook steps cannot be planned before the run, because their inputs or a part of the state are not known yet. For example, this is the case while UCP
  * is down. quorate probes, plans and explores these steps when the run reaches them. */
 
 static const char *broken(struct arena *a, const struct explored *e) {

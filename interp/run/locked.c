@@ -49,7 +49,7 @@ void locked_ending(struct exec *x) {
 }
 
 void locked_ended(struct exec *x) {
-    const bool broken = x->broken; /* after the journal has failed, the journal can lack outcomes */
+    const bool broken = x->broken; /* after a failed append, the journal can lack outcomes */
     if (x->spec->broke_off)
         *x->spec->broke_off = broken || x->run->unknown;
     if (!x->spec->lock)

@@ -9,7 +9,7 @@ static const char *shown(struct arena *a, const struct val *v) {
     return s;
 }
 
-/* In a resumed run, the planned values come from the journal, where secrets are masked. The new values are also masked before the comparison. */
+/* In a resumed run, the planned values come from the journal, where secrets are masked. So this function also masks the new values before the comparison. */
 static bool is_as_planned(const struct exec *x, const struct val *then, const struct val *now) {
     return val_equal(then, now) || (x->spec->resume && now && is_recorded_as(now, then));
 }
@@ -19,7 +19,7 @@ const char *plan_drift(struct exec *x, const struct item *it, const struct val *
     if (!line) {
         const struct plan_line *fan = map_get(x->lines, it->fan->path);
         if (!fan || fan->known > KNOWN_PREDICTED || fan->will == WILL_MAYBE || fan->will == WILL_NOT)
-            return NULL; /* the plan did not know whether the step would run */
+            return NULL; /* the plan has no reliable prediction for the items of this step */
         return arena_printf(x->scratch, "'%s' is not in the plan", it->path);
     }
     if (line->known > KNOWN_PREDICTED)

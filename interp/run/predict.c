@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Compares the predicted and the observed change of one attempt. The prediction is computed on a copy of the state just before the action begins.
+/* Compares the predicted and the observed change of one attempt. quorate computes the prediction on a copy of the state, just before the action begins.
  * The journal does not contain the prediction. */
 
 struct prediction {
@@ -48,7 +48,7 @@ static void predict_from(struct live *l, const struct val *with, const struct va
     *p = (struct prediction){.parts = parts, .before = before};
     struct err *errs = err_new(x->scratch);
     struct model *m = model_clone(from);
-    /* An effect that reads an unobserved value predicts nothing. */
+    /* If an effect reads an unobserved value, the attempt gets no prediction. */
     bool ok = apply(l, m, with, effects, &p->outputs, errs);
     for (struct map_iter it = map_iter(parts); ok && map_next(&it);) {
         const struct part *part = it.value;
@@ -126,8 +126,8 @@ enum seen predict_seen(struct live *l, const char **ret_text) {
 
 /* ---- rules ---- */
 
-/* Whether the rule must be checked. quorate checks a rule if the rule declares no `needs`, or reads a part that the action changes. quorate skips the rule
- * if one of its parts was not probed both before and after the action. */
+/* Whether the rule must be checked. quorate checks a rule if the rule declares no `needs`, or reads a part that the action changes. But each part in `needs`
+ * must have been probed both before and after the action. */
 static bool concerns(const struct def *rule, const struct prediction *p, const struct model *was, const struct model *is) {
     const struct val *needs = val_get(rule->decl, "needs");
     bool touched = !val_len(needs);

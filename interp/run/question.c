@@ -85,8 +85,8 @@ void ask_fact(struct live *l, const char *text) {
     ask(l, text, NULL, NULL, NULL, true);
 }
 
-/* Whether the operator has approved these values. The values may have changed since the question was asked. The text of the question is not
- * compared, because it can contain a time that changes, such as the age of a backup. */
+/* Whether the operator has approved these values. The values may have changed since the question was asked. This function does not compare the text of the
+ * question, because the text can contain a changing time, such as the age of a backup. */
 static bool is_approved(const struct live *l, const struct val *with) {
     return l->item->approved && (l->yes_to_any || (l->shown && val_equal(with ? with : val_null(), l->shown)));
 }

@@ -36,7 +36,7 @@ const struct val *planned_record(struct arena *a, const struct plan *p) {
         if (line->late)
             continue;
         struct val *m = val_map_new(a);
-        if (line->known > KNOWN_PREDICTED && !line->arrival) { /* record only that the plan had this line; its values are uncertain */
+        if (line->known > KNOWN_PREDICTED && !line->arrival) { /* the values of this line are uncertain, so record only its path */
             val_map_set(a, m, "will", val_str(a, will_name(WILL_MAYBE)));
             val_map_set(a, all, line->path, m);
             continue;

@@ -4,7 +4,7 @@
 
 #include "run/run.h"
 
-/* Returns the lines of the plan: {path: {will, with, why, arrival}}, see struct plan_line. Unknown and secret values are left out. */
+/* Returns the lines of the plan: {path: {will, with, why, arrival}}, see struct plan_line. Omits unknown and secret values. */
 const struct val *planned_record(struct arena *a, const struct plan *p);
 /* Returns the lines of the plan from the result of planned_record. */
 struct plan_line *planned_lines(struct arena *a, const struct val *record, size_t *ret_n);
@@ -16,8 +16,8 @@ const struct val *risks_record(struct arena *a, const char *const *rules);
 
 /* Returns a hash of each step of a runbook and its sub-runbooks (see val_digest): {"swarm/rebalance:drain": hash}. */
 const struct val *steps_record(struct arena *a, const struct runbook *rb);
-/* Whether the runbook still has the same text for each step that the run has begun or skipped. If not, *ret_which is the path of a step that has changed or
- * is missing in the record. */
+/* Whether the runbook still has the same text for each step that the run has begun or skipped. If the function returns false, *ret_which is the path of a step
+ * that has changed or is missing in the record. */
 bool steps_same(struct arena *a, const struct val *record, const struct run *r, const char **ret_which);
 
 #endif

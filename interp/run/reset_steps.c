@@ -6,7 +6,7 @@
 
 /* When a run is resumed, quorate resets some steps, so that these steps can continue or begin again. quorate resets steps with an unknown outcome,
  * and steps that were interrupted or not approved. --retry also resets failed and refused steps if can_retry allows it. --done and --skip reset the steps
- * that they name. The groups around a reset step are reset, too. quorate also resets the skipped steps that were blocked by a reset step. */
+ * that they name. quorate also resets the groups around a reset step, and the skipped steps that a reset step had blocked. */
 
 static void inside_again(struct item *owner) {
     owner->inside_over = false;
@@ -27,8 +27,8 @@ static void undo_again(struct run *r, struct item *it) {
 
 static void fan_again(struct run *r, struct fan *f, enum fan_status status);
 
-/* Updates step u after a step in its `needs` was reset. If u was skipped because of a failure, u is reset, too. If u was not skipped, u keeps its outcome.
- * This case is possible if the run tolerated the failure of the needed step. */
+/* Updates step u after a step in its `needs` was reset. If u was skipped because of a failure, u is reset, too. If u was not skipped, u keeps its outcome. For
+ * example, u has run if the needed step failed and `on_failure` allowed the failure. */
 static void user_again(struct run *r, struct fan *u) {
     const struct item *owner = u->owner;
     u->waits++;
@@ -163,7 +163,7 @@ bool run_rescue_failed(const struct run *r) {
     return false;
 }
 
-/* Returns the new status of an item that is over. ITEM_OVER: the item does not change. */
+/* Returns the new status of an item that has ended. ITEM_OVER: the item does not change. */
 static enum item_status becomes(const struct run *r, const struct item *it, const struct val *claimed, bool retry) {
     static const char *const stopped[] = {"interrupted", "approval", NULL};
     if (it->nfans)
@@ -177,8 +177,8 @@ static enum item_status becomes(const struct run *r, const struct item *it, cons
     return retry && can_retry(it) ? ITEM_NEW : ITEM_OVER;
 }
 
-/* Whether the status of an item has become irrelevant. This happens when rescue or undo steps replace the item, or a group around the item. Items of successful
- * undo steps are irrelevant, too. */
+/* Whether the status of an item has become irrelevant. The status becomes irrelevant when rescue or undo steps replace the item or a group around the item.
+ * Items of successful undo steps are irrelevant, too. */
 static bool is_history(const struct item *it) {
     for (; it->fan; it = it->fan->owner) {
         const struct item *owner = it->fan->owner;
@@ -243,7 +243,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
             it->outcome = OUT_FAILED;
             it->retries--;
         } else if (it->status == ITEM_NEW && it->denied) {
-            it->denied = false; /* the run stopped before it recorded the refusal, so the operator is asked again */
+            it->denied = false; /* the run stopped before it recorded the refusal, so quorate asks the operator again */
         } else if (it->status == ITEM_NEW) {
             it->inputs = NULL;    /* compute the inputs again, because the runbook has not begun */
             it->approved = false; /* the approval was valid only for the earlier values */
@@ -283,8 +283,8 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
     return true;
 }
 
-/* Whether the executor must process an item after a resume. Items in ITEM_ACTING are not included, because resume.c handles them. closed: a rollback has
- * begun, and the item is not an undo step. The executor processes a closed item only to end it, and only if the item has already begun. */
+/* Whether the executor must process an item after a resume. Items in ITEM_ACTING are not included, because resume.c handles them. closed: a rollback has begun,
+ * and the item does not belong to an undo step. The executor processes a closed item only to end it, and only if the item has already begun. */
 static bool to_look_at(const struct item *it, bool closed) {
     if (closed)
         return it->status == ITEM_ACTED || it->status == ITEM_RETRYING || (it->status == ITEM_INSIDE && it->inside_over);

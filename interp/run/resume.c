@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-/* Resumes a run. quorate first applies the recorded events. If an action was under way, quorate settles the action before its step continues. If the action
- * has a function `follow`, `follow` waits until the earlier action is over. The field `on_unknown` of the action selects how quorate settles an unknown
+/* Resumes a run. quorate first applies the recorded events. If an action was running, quorate settles the action before its step continues. If the action
+ * has a function `follow`, `follow` waits until the earlier action has ended. The field `on_unknown` of the action selects how quorate settles an unknown
  * outcome. `check` calls the function `done`, `again` repeats the action, and `ask` asks the operator. The default is `check` if the action has `done`,
  * otherwise `ask`. */
 
@@ -34,7 +34,7 @@ static void observed_now(struct exec *x) {
     }
 }
 
-/* ---- an action that was under way ---- */
+/* ---- an action that was running ---- */
 
 /* Whether a rollback needs the outcome of an item. The outcome is needed if the item, or a group around the item, has undo steps. */
 static bool undo_depends(const struct item *it) {
@@ -51,7 +51,7 @@ static const char *on_unknown(const struct live *l) {
     if (st->kind != STEP_ACTION)
         return "ask";
     const char *otherwise = st->def->fn[FN_DONE] ? "check" : "ask", *how = val_get_str(st->def->decl, "on_unknown", otherwise);
-    const bool matters = left_behind(l->x, l->item->fan) && undo_depends(l->item); /* a rollback never repeats an action, but can need its outcome */
+    const bool matters = left_behind(l->x, l->item->fan) && undo_depends(l->item); /* a rollback never repeats an action, but may need its outcome */
     return matters && !strcmp(how, "again") ? otherwise : how;
 }
 
@@ -194,7 +194,7 @@ static bool all_there(struct exec *x, const char *option, const char *const *pat
     return true;
 }
 
-/* Whether --retry is possible. The outcomes of all steps must be known, because a step with an unknown outcome must not be tried again. */
+/* Whether --retry is possible. The outcomes of all steps must be known, because a step with an unknown outcome must not be retried. */
 static bool can_retry(struct exec *x) {
     const struct run *r = x->run;
     if (r->ended && !r->unknown && run_can_retry(r))
@@ -256,7 +256,7 @@ static void resumed(struct exec *x) {
 }
 
 /* Some parts are probed only by a sub-runbook. This function puts the recorded values of these parts into the state. The run uses the recorded values until
- * the probes have answered. Parts with a secret are left out, because the journal has only *** instead of the secret. */
+ * the probes have answered. This function omits parts that contain a secret, because the journal has only *** instead of the secret. */
 static void observed_then(struct exec *x) {
     for (struct map_iter i = map_iter(x->run->state); map_next(&i);)
         if (!model_has(x->spec->state, i.key) && !is_masked(i.value))

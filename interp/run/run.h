@@ -6,7 +6,7 @@
  *
  * The progress of the steps is a tree of fans and items (steps/tree.h).
  *
- * The usual transitions are listed here. After an interrupt and in a rollback, an item can also end in other states.
+ * The next list shows the usual transitions. After an interrupt and in a rollback, an item can also go to OVER from other statuses.
  *
  *   fan:  WAITING -(EV_OPENED)-> OPEN -(its last item ends)-> OVER
  *         WAITING -(EV_SKIPPED)-> OVER
@@ -23,7 +23,7 @@
  *         OVER -(EV_UNDO)-> INSIDE, now with the fans of the undo steps, -(EV_ENDED)-> OVER
  *   A run that is resumed (reset_steps.c):
  *         OVER -(EV_RESUMED)-> ACTED: the outcome is unknown, or the item failed and is named with --done or --skip
- *         OVER -(EV_RESUMED)-> NEW: the item was interrupted or not approved, or it failed or was refused and is tried again
+ *         OVER -(EV_RESUMED)-> NEW: the item was interrupted or not approved, or a failed or refused item is retried
  *         OVER -(EV_RESUMED)-> INSIDE: a group in which an item is reset
  *         ACTED -(EV_ASKED)-> ASKED -(EV_ANSWERED)-> ACTED: quorate asks whether the action has happened
  *         ACTED -(EV_ENDED again)-> NEW: the action has not happened, or can be repeated */
@@ -52,15 +52,15 @@ struct run {
     const char *cause;        /* why the run stops: "prediction" or "lock". NULL for all other reasons */
     const struct val *attested; /* members attested so far: a list of names */
     size_t events;
-    bool undoing;             /* the run is rolled back: only undo steps begin */
-    struct item *undo_now;    /* the item whose undo steps are under way, or NULL */
-    struct item *undo_bad;    /* the item whose undo steps failed, or NULL. After a failed undo, no other item is undone */
+    bool undoing;             /* a rollback has begun, so only undo steps begin */
+    struct item *undo_now;    /* the item whose undo steps are running, or NULL */
+    struct item *undo_bad;    /* the item whose undo steps failed, or NULL. After this failure, quorate undoes no other item */
     struct agenda agenda;
 };
 
 struct run *run_new(struct arena *a, const char *id, const struct runbook *rb);
 /* Applies one event. The event and its data must live as long as the run. Returns false if the event is not valid in this state. For example, the event has
- * an unknown path, or ends a step that is over already. An invalid event means that the journal was changed, or that the run used another version of the
+ * an unknown path, or ends a step that has already ended. An invalid event means that the journal was changed, or that the run used another version of the
  * runbook. */
 bool run_apply(struct run *r, const struct event *e, struct err *err);
 /* Call this in a resumed run after its events were applied. Adds to the agenda all fans and items that can continue, and sets `begun` of each fan. */
@@ -74,8 +74,8 @@ struct blame {
 };
 struct blame run_blame(const struct run *r);
 struct blame item_blame(const struct item *it);
-/* Versions of quorate up to 0.1.0 could record the wrong step as the reason for a failure. Call this after the last record was applied. Returns the step
- * that caused the failure, if the record names a different step. If the record is correct, the path in the result is NULL. */
+/* Versions of quorate up to 0.1.0 could record the wrong step as the reason for a failure. Call this after the last record was applied. If this record names
+ * the wrong step, returns the step that caused the failure. If the record is correct, the path in the result is NULL. */
 struct blame run_blame_corrected(const struct run *r);
 /* Whether `quorate resume` without --retry can continue a run that ended with this status. */
 bool run_can_go_on(int exit_status);
@@ -87,10 +87,10 @@ bool run_rescue_failed(const struct run *r);
 bool run_can_claim(const struct run *r, const struct item *it);
 /* Whether the run (or its rollback) failed because quorate could not evaluate the step's `if` or list. --skip is then possible for this step. */
 bool run_undecided(const struct run *r, const struct fan *f);
-/* Returns the item to undo next, or NULL. Candidates are successful items with `undo` steps that are not undone yet. The item that was completed last
- * is undone first. */
+/* Returns the item to undo next, or NULL. Candidates are successful items with `undo` steps that are not undone yet. quorate first undoes the item that was
+ * completed last. */
 struct item *run_undo_next(const struct run *r);
-/* Whether a fan belongs to undo steps, or is inside one of them. */
+/* Whether a fan belongs to undo steps, or is inside an undo step. */
 bool run_in_undo(const struct fan *f);
 
 #endif

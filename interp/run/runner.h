@@ -12,10 +12,10 @@ struct runner;
 struct probe_call {
     const struct def *def;
     const char *part;        /* the part of the state; NULL for a probe step */
-    const struct val *hooks; /* the permissions of hooks that the runbook asks for, or NULL */
+    const struct val *hooks; /* the hook permissions that the runbook requests, or NULL */
     const struct val *with;
     int64_t timeout_ms;      /* 0: the default of the probe */
-    /* value: valid only during the call. ok: false if the probe failed; message is then the reason */
+    /* `value` is valid only during the call. If the probe has failed, `ok` is false and `message` has the reason */
     void (*done)(void *ud, bool ok, const struct val *value, const char *message);
     void *ud;
 };
@@ -42,7 +42,7 @@ struct runner_ops {
     void (*begun)(struct runner *r, const char *path, const struct step *st, int attempt);
     /* Called if the condition of a wait_for is not true at the first check. A rehearsal then applies the step's effects. NULL for a real cluster. */
     void (*waited)(struct runner *r, const char *path, const struct step *st, const struct val *effect);
-    void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path; `done` is still called */
+    void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path. The runner still calls `done` */
     void (*close)(struct runner *r);
 };
 
@@ -56,10 +56,10 @@ struct runner {
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
 /* Returns a runner that changes only a model of the cluster. At first, the model has the values in `state`, which come from a world file. */
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state);
-/* Sets the outcomes and events of a rehearsal; inject_check must have accepted them. attested: a list of names. The runner adds these names to
- * state.attested when the first action that needs an attestation starts. The library's events read state.attested, and do not bring these members back. */
+/* Sets the outcomes and events of a rehearsal. inject_check must have accepted the injections. attested: a list of names. The runner adds these names to
+ * state.attested when the first action that needs an attestation starts. The library's events read state.attested, so that attested members never come back. */
 void runner_world_inject(struct runner *r, struct injections *injections, const struct val *attested);
-/* Sets a path below `state` in the model ("swarm.cluster.autolock"). null removes it. */
+/* Sets a value in the model. path: a path below `state`, such as "swarm.cluster.autolock". If v is null, the function removes the value. */
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err);
 const struct model *runner_world_model(const struct runner *r);
 /* Calls a probe and runs the loop until the probe has answered. Use this only before a run begins. The value is copied to the arena `a`. */

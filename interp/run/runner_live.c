@@ -90,7 +90,7 @@ static void command_line(void *ud, bool is_err, const char *line, size_t len) {
 
 static const char *last_words(struct arena *a, const struct buf *said) {
     struct buf masked = BUF_INIT, *b = &masked;
-    redact_text(said->data, said->len, &masked); /* secrets are masked before the text is cut, because masking cannot find a secret that was cut */
+    redact_text(said->data, said->len, &masked); /* mask secrets first, because masking cannot find a truncated secret */
     size_t end = b->len;
     while (end && (b->data[end - 1] == '\n' || b->data[end - 1] == ' '))
         end--;
@@ -143,7 +143,7 @@ static void command_done(void *ud, const struct process_result *r) {
         outcome = OUT_UNKNOWN;
         message = arena_printf(a, r->timed_out ? "%s timed out, so quorate ended it" : "%s was cancelled", program);
     } else if (act->over_ssh && r->exit_status == 255) {
-        outcome = OUT_UNKNOWN; /* ssh ends with 255 if the connection failed, but also if the command itself ended with 255 (ssh(1), EXIT STATUS) */
+        outcome = OUT_UNKNOWN; /* ssh exits with 255 if the connection failed, or if the command itself exited with 255 (ssh(1), EXIT STATUS) */
         message =
             arena_printf(a, "ssh to %s ended with status 255, so the outcome of %s is unknown: %s", node, program, last_words(a, &r->err));
     } else if (r->signal || r->exit_status) {

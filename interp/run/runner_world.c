@@ -30,8 +30,9 @@ static const char *first_error(const struct err *e) {
     return e->first ? e->first->message : "it failed";
 }
 
-/* Finds a string where the schema expects a number or a boolean. For example, the string "false" would count as true in a condition. Returns the path of
- * the string and the reason, or NULL. Other differences from the schema are allowed, because a world file needs only the facts that its runbooks read. */
+/* Finds a string where the schema expects a number or a boolean. For example, Lua treats the string "false" as true (https://lua.org/pil/2.2.html). Returns the
+ * path of the string and the reason, or NULL. Other differences from the schema are allowed, because a world file needs only the facts that its runbooks
+ * read. */
 static const char *find_quoted(struct arena *a, const struct val *schema, const struct val *v) {
     if (!schema || val_unobserved_why(v) || val_unknown_provider(v))
         return NULL;
@@ -113,7 +114,7 @@ static const struct val *command_outputs(struct arena *a) {
     return out;
 }
 
-/* The result of an action. */
+/* The outcome of an action, with its outputs and its message. */
 struct end {
     enum outcome outcome;
     const struct val *outputs;
@@ -173,7 +174,7 @@ static struct end go_injected(struct world *w, const struct act_call *c, struct 
     return e.outcome == OUT_OK ? (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: the step gives no answer"} : e;
 }
 
-/* In a rehearsal, an action of an earlier process is always over. The outcome is not known, so the executor settles the action (orphan_begin). */
+/* In a rehearsal, an action of an earlier process has always ended. The outcome is not known, so the executor settles the action (orphan_begin). */
 static void follow_due(void *ud) {
     struct act *act = ud;
     act->call.done(act->call.ud, OUT_UNKNOWN, NULL, "rehearsed: the action is not running any more");
@@ -215,7 +216,7 @@ static void world_waited(struct runner *r, const char *path, const struct step *
     if (in && !strcmp(in->outcome, "timeout"))
         return;
     struct arena *a = arena_new();
-    (void)effects(w, effect, err_new(a)); /* errors are ignored here, because they make the wait time out */
+    (void)effects(w, effect, err_new(a)); /* an error needs no report here, because the wait then times out */
     arena_free(a);
 }
 

@@ -36,7 +36,7 @@ static void tell_of_looking(struct live *l, int64_t left) {
 }
 
 static void look_again(struct live *l) {
-    l->look_ms = now_ms(l->x); /* the start time, because a slow probe can miss changes that happen after its start */
+    l->look_ms = now_ms(l->x); /* use the start time, because a slow probe can miss changes that happen after its start */
     observe_step(l, settle);
 }
 
@@ -51,7 +51,7 @@ static bool may_look_again(struct live *l) {
 }
 
 /* Calls the action's function `done` to check whether the action has happened. Returns true if l->outcome is final. A single "no" is not final,
- * because the change can still appear. A "no" becomes final when `done` has answered only "no" for as long as the action's field `shows` specifies. A "no"
+ * because the change can still appear. A "no" becomes final when `done` has returned only "no" for the duration in the action's field `shows`. A "no"
  * also becomes final when the settling time ends. */
 static bool settle_unknown(struct live *l) {
     struct exec *x = l->x;
@@ -87,7 +87,7 @@ static bool settle_unknown(struct live *l) {
 }
 
 /* Compares the observed state with the prediction. Returns true if l->outcome is final. The outcome is OUT_FAILED if no part of the predicted change
- * is visible, or if the observed change breaks a rule. The outcome is OUT_UNKNOWN if `done` says that the change is pending. After a broken rule, the run
+ * is visible, or if the observed change breaks a rule. The outcome is OUT_UNKNOWN if `done` reports that the change is pending. After a broken rule, the run
  * stops, and *ret_cause is set. */
 static bool settle_prediction(struct live *l, const char **ret_cause) {
     struct exec *x = l->x;
@@ -178,13 +178,13 @@ void after_act(struct live *l) {
         settle_begin(l);
 }
 
-/* Ends an item whose rescue steps are over. After a successful rescue, the outcome is OUT_OK, and the message says why the rescue was necessary. */
+/* Ends an item whose rescue steps have ended. After a successful rescue, the outcome is OUT_OK, and the message explains why the rescue was necessary. */
 static void rescue_over(struct live *l) {
     const struct item *it = l->item;
     const char *why = it->message ? it->message : "it failed";
     const enum outcome outcome = inside_outcome(it);
     static const char ending[] = "; its rescue ";
-    const char *said = strstr(why, ending); /* in a resumed run, the message can already end with this text. Release 0.1.0 wrote "did not end well" */
+    const char *said = strstr(why, ending); /* after a resume, the message can already contain `ending`. Release 0.1.0 added "did not end well" */
     why = said ? arena_strndup(l->x->scratch, why, (size_t)(said - why)) : why;
     why = outcome == OUT_OK ? arena_printf(l->x->scratch, "rescued: %s", why)
                             : arena_printf(l->x->scratch, "%s%s%s", why, ending, outcome == OUT_UNKNOWN ? "has an unknown outcome" : "did not succeed");
@@ -208,7 +208,7 @@ static void alternatives_failed(struct live *l) {
              refused ? (below ? below : refused)->cause : NULL);
 }
 
-/* Ends an item whose undo steps are over. */
+/* Ends an item whose undo steps have ended. */
 static void undo_over(struct live *l) {
     const struct item *it = l->item;
     const enum outcome outcome = inside_outcome(it);

@@ -6,7 +6,7 @@
  * the other, because two simultaneous changes could destroy the quorum of a cluster. */
 
 struct holder {
-    size_t n; /* number of actions under way that change the membership. More than 1 is possible only in a resumed run, for actions that must still be settled */
+    size_t n; /* number of running or unsettled actions that change the membership. The number can exceed 1 only in a resumed run */
 };
 
 static struct holder *holder_of(struct exec *x, const char *membership) {

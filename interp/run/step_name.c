@@ -14,10 +14,10 @@ const char *step_name_find(const char *s, char c) {
 /* One part of a path or a name: "join[node3]". */
 struct part_of_path {
     const char *id, *key;
-    size_t idlen, keylen; /* key NULL: without [item]; keylen 0: "[]", which means all items */
+    size_t idlen, keylen; /* `key` is NULL if the part has no [ITEM]. `keylen` is 0 for "[]", which means all items */
 };
 
-/* Reads the first part of *s and sets *s to the rest. */
+/* Parses the first part of *s, and sets *s to the rest. */
 static struct part_of_path part_next(const char **s) {
     const char *end = step_name_find(*s, '.');
     struct part_of_path p = {.id = *s};
@@ -75,7 +75,7 @@ bool step_holds_others(const struct step *st) {
 struct search {
     struct arena *arena;
     const char *name;
-    struct named_step *all; /* paths without items; the first nfound steps match the name */
+    struct named_step *all; /* all steps. The first nfound steps match the name */
     size_t n, nfound, cap;
 };
 
@@ -102,7 +102,7 @@ static void search_list(struct search *s, const char *owner, struct step *const 
         search_step(s, owner, steps[i]);
 }
 
-/* Whether each part is ID or ID[ITEM]. A malformed name would match no step. If a test expected that this step does not begin, the test would always pass. */
+/* Whether each part is ID or ID[ITEM]. A malformed name would match no step. A test that expects the named step not to begin would then always pass. */
 static bool is_well_formed(const char *name) {
     while (*name) {
         const char *end = step_name_find(name, '.'), *open = memchr(name, '[', (size_t)(end - name));

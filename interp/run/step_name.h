@@ -1,6 +1,6 @@
 /* step_name.h: finds steps by the names that rehearsals and tests use.
  *
- * A name is a path as plans and runs print it ("replace[node2].join"). A part without [item] matches all items of that step. A name with only one part,
+ * A name is a path as plans and runs print it ("replace[node2].join"). A part without [ITEM] matches all items of that step. A name with only one part,
  * such as "join", matches all steps with that ID, at any depth. */
 #ifndef RUN_STEP_NAME_H
 #define RUN_STEP_NAME_H
@@ -9,7 +9,7 @@
 
 struct named_step {
     const struct step *step;
-    const char *path; /* without items */
+    const char *path; /* the path without the [ITEM] parts, such as "replace.join" */
 };
 
 /* Returns the first character c of s that is outside brackets, or the end of s. */

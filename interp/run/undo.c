@@ -1,6 +1,6 @@
 #include "run/fold.h"
 
-/* Rolls a run back. The undo steps run for each successful step instance that has `undo`. The instance that was completed last is undone first.
+/* Rolls a run back. The undo steps run for each successful step instance that has `undo`. quorate first undoes the instance that was completed last.
  * quorate does not undo an instance that was skipped, that failed, or that needed a rescue. But quorate undoes the successful steps inside these instances.
  * During a rollback, only undo steps begin. */
 

@@ -18,7 +18,7 @@ const char **printed(struct arena *a, const struct event *const *events, size_t 
 
 static const char not_begun[] = "the journal failed before the action began";
 
-/* Each call writes small blocks, and stops after the first incomplete block. This saves time if the disk is full and an action prints many lines. */
+/* Each call writes small blocks, and stops after the first incomplete block. Stopping early saves time if the disk is full and an action prints many lines. */
 void keep_unrecorded(struct exec *x, const struct event *const *events, size_t n) {
     enum { few = 64 };
     size_t at = 0, kept = few;

@@ -1,7 +1,7 @@
 /* keys.h: evaluates the keys of a step. Planning, exploration and runs all use these functions.
  *
- * The callers differ in how they handle a fact that is not known. Planning marks the line of the plan. The exploration tries both results. A run ends the
- * step. */
+ * The callers differ in how they handle a fact that is not known. Planning marks the line of the plan. The exploration tries both results. A run ends the step
+ * without success. */
 #ifndef STEPS_KEYS_H
 #define STEPS_KEYS_H
 
@@ -15,8 +15,8 @@ struct evaluator {
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool predicts;                /* values can have parts that are only known during the run (val_unknown) */
     bool lasting;                 /* see struct scope */
-    struct err *err;              /* also gets the errors of expressions; or NULL */
-    struct err *invalid;          /* gets an error if a key does not accept the value of its expression; or NULL */
+    struct err *err;              /* receives the errors of expressions, or is NULL */
+    struct err *invalid;          /* receives an error if a key rejects the value of its expression, or is NULL */
 };
 
 struct evaluated {
@@ -30,7 +30,7 @@ struct evaluated {
 struct scope eval_scope(const struct evaluator *ev, struct origin o);
 /* key: the name of the key for `why`. NULL: `why` has only the reason. */
 struct evaluated eval_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e);
-struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t); /* t NULL: ok, without a value */
+struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t); /* ok, no value if t is NULL */
 /* Like eval_template, but the value is a string for display. */
 struct evaluated eval_text(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t);
 /* The first error in errs with its position, as one line. */
@@ -47,7 +47,7 @@ eval_fn eval_if_again; /* see step_checks_again */
 eval_fn eval_unless;
 /* Call these with origin_of_item. An attempt fails if a result is not ok. */
 eval_fn eval_inputs;   /* `with`, `command` and `on`. value: the inputs with their defaults, even if they are invalid; or NULL */
-eval_fn eval_timeout;  /* value: the time limit in ms. 0: no limit, or the limit is only known during the run */
+eval_fn eval_timeout;  /* value: the timeout in ms. 0: no timeout, or the timeout is only known during the run */
 eval_fn eval_wait;     /* the attempt fails only after its timeout */
 eval_fn eval_verify;
 /* value: the values in `base` and the step's own `outputs`. An output that cannot be evaluated is a val_unknown. */
@@ -57,17 +57,17 @@ eval_fn eval_effects;
 /* Sets the values from eval_effects in the state. */
 bool effects_apply(struct model *state, const struct step *st, const struct val *effects, struct err *err);
 
-/* The time limit in ms of a step without `timeout`. 0: no limit. */
+/* The timeout in ms for a step without the key `timeout`. 0: no timeout. */
 int64_t step_default_timeout(const struct step *st);
-/* The outputs of an act before the run: the values in `predicted`, and val_unknown for all other outputs. */
+/* Returns the predicted outputs of an act. Each output has its value from `predicted`, or else is a val_unknown. */
 const struct val *outputs_predicted(struct arena *a, const struct item *it, const struct val *predicted);
 /* Begins to compute the inputs of the runbook that the step uses. lenient: see bind_spec. */
 struct bind *eval_bind(struct arena *a, const struct evaluator *ev, const struct step *st, const struct val *with, bool lenient);
 
 /* Calls the function `before` of an action. The result of `before` is an argument of `done`. */
 struct evaluated eval_before(const struct evaluator *ev, const struct def *d, const struct val *with);
-/* Asks the function `done` of an action whether the action has happened. Returns OUT_OK for yes and OUT_FAILED for no. Returns OUT_UNKNOWN if the change is
- * pending or `done` cannot be evaluated. ret->value: the outputs that `done` has returned, or NULL. */
+/* Calls the action's function `done` to check whether the action has happened. Returns OUT_OK for yes and OUT_FAILED for no. Returns OUT_UNKNOWN if the change
+ * is pending or `done` cannot be evaluated. ret->value: the outputs that `done` has returned, or NULL. */
 enum outcome eval_done(const struct evaluator *ev, const struct def *d, const struct val *with, const struct val *before, struct evaluated *ret);
 
 #endif

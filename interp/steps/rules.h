@@ -18,7 +18,8 @@ const char *step_membership(const struct step *st);
 /* Returns the delay in ms after a failed attempt. retries: the number of retries so far, which is 0 after the first attempt. */
 int64_t retry_delay(const struct step *st, int retries);
 
-/* Whether quorate checks `if` again just before each item begins. The reason is that actions of other items and steps may have changed the state. */
+/* Whether quorate checks `if` again just before each item begins. The second check is necessary because actions of other items and steps may have changed the
+ * state. */
 bool step_checks_again(const struct step *st);
 
 /* Whether effects predict all changes of a step. If the prediction is incomplete, the predicted state cannot prove that the step's `verify` is false. */

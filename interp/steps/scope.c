@@ -42,7 +42,7 @@ static const struct fan *find_beside(const struct fan *from, const char *id) {
     return NULL;
 }
 
-/* The order is the same as in refs_resolve, which checks the references: the innermost step with this ID counts. */
+/* Finds the innermost step with this ID. refs_resolve uses the same order when it checks the references. */
 const struct fan *origin_find(struct origin o, const char *id, const struct item **ret_item) {
     const struct fan *inner = o.fan && o.fan->owner == o.item ? o.fan : o.item->nfans ? o.item->fans : NULL;
     const struct fan *f = inner && inner->step->in == o.in ? find_beside(inner, id) : NULL;

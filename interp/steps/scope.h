@@ -10,11 +10,11 @@ struct origin {
     const struct fan *fan;    /* the step that has the expression. NULL: the expression belongs to the runbook itself */
     const struct runbook *in; /* the runbook in which the expression is written */
 };
-/* For `if` and the list, which cannot read the items of their own step. */
+/* The origin for `if`, for_each and try_each. These keys cannot read the items of their own step. */
 struct origin origin_of_fan(const struct fan *f);
-/* For all other keys of a step. */
+/* The origin for all other keys of a step. */
 struct origin origin_of_item(const struct item *it);
-/* For preconditions, postconditions and probes. home: the root item or a runbook step. */
+/* The origin for preconditions, postconditions and probes. home: the root item or a runbook step. */
 struct origin origin_of_runbook(const struct item *home);
 
 /* Returns the item that has the `inputs`: the root item, or the step that uses the runbook. */

@@ -134,7 +134,7 @@ static enum turn turn_of(const struct fan *f) {
     return turn_after(f->outcome, f->outcome == OUT_SKIPPED ? f->already : !refused || refused_harmlessly(refused));
 }
 
-/* Whether this alternative completes its first_of. It does so if it succeeded, or if its `unless` was true. */
+/* Whether this alternative completes its first_of, because the alternative has succeeded or its `unless` was true. */
 static bool alternative_well(const struct fan *f) {
     return f->status == FAN_OVER && turn_of(f) == TURN_TAKEN;
 }
@@ -160,7 +160,7 @@ bool item_is_replaced(const struct item *it) {
     return false;
 }
 
-/* Call this when an alternative is over. In a resumed run, a later alternative can already have begun. */
+/* Call this when an alternative has ended. In a resumed run, a later alternative can already have begun. */
 static void alternative_over(struct agenda *g, struct item *owner) {
     struct fan *next = NULL;
     owner->fans_over++;
@@ -231,7 +231,7 @@ static bool item_busy(const struct item *it) {
     return it->status != ITEM_NEW && it->status != ITEM_OVER;
 }
 
-/* For try_each: returns the outcome of the fan, or OUT_NONE if the fan is not over. In a resumed run, a later item can be over before an earlier item. */
+/* For try_each: returns the outcome of the fan, or OUT_NONE if the fan cannot end yet. In a resumed run, a later item can end before an earlier item. */
 static enum outcome try_each_outcome(struct fan *f) {
     const struct item *other = NULL;
     bool skipped = false;
@@ -242,7 +242,7 @@ static enum outcome try_each_outcome(struct fan *f) {
             return OUT_NONE;
         if (it->status != ITEM_OVER)
             continue;
-        if (skipped_by(it, "if") || (skipped_by(it, "skip") && it->index == f->count)) /* --skip counts only for the last item; otherwise the next item is tried */
+        if (skipped_by(it, "if") || (skipped_by(it, "skip") && it->index == f->count)) /* after --skip, try_each tries the next item if one exists */
             skipped = true;
         const enum turn turn = turn_after(it->outcome, it->outcome == OUT_SKIPPED ? !it->cause : refused_harmlessly(it));
         if (turn == TURN_TAKEN && !f->winner)
@@ -253,8 +253,8 @@ static enum outcome try_each_outcome(struct fan *f) {
     return f->winner ? OUT_OK : other ? other->outcome : skipped ? OUT_SKIPPED : f->over == f->count ? OUT_FAILED : OUT_NONE;
 }
 
-/* Like try_each_outcome, for all other steps. After more than max_failures failures, the remaining items never begin. The fan then ends when no item is
- * under way. */
+/* Like try_each_outcome, but for steps without try_each. After more than max_failures failures, the remaining items never begin. The fan then ends when no item
+ * is running. */
 static enum outcome items_outcome(const struct fan *f) {
     if (!fan_gave_up(f) && f->over < f->count)
         return OUT_NONE;
@@ -280,7 +280,7 @@ enum after after_attempt(const struct item *it, enum outcome outcome, const char
     const struct step *st = it->fan->step;
     if (it->rescuing || it->undoing || (outcome == OUT_FAILED && cause))
         return AFTER_OVER;
-    /* Only actions that have begun are retried (ITEM_ACTED). A failure before the action begins, such as an error in `with`, would usually happen again. */
+    /* quorate retries only actions that have begun (ITEM_ACTED). A failure before the action begins, such as an error in `with`, would usually happen again. */
     if (outcome == OUT_FAILED && it->status == ITEM_ACTED && !it->claimed && it->retries + 1 < st->retry.attempts)
         return AFTER_RETRY;
     return st->nrescue && (outcome == OUT_FAILED || (outcome == OUT_REFUSED && cause_is_harmless(cause))) ? AFTER_RESCUE : AFTER_OVER;

@@ -21,17 +21,17 @@ struct fan {
     struct item *owner;      /* the item that contains this fan. Never NULL, because the root item contains the top-level fans */
     struct fan *list;        /* all fans of the same list, including this one. Differs from owner->fans after rescue or undo steps have replaced the list */
     uint32_t nlist;
-    uint32_t waits;          /* number of needed steps that are not over. For an alternative of a first_of: 0 if it can begin, otherwise 1 */
+    uint32_t waits;          /* number of needed steps that have not ended. For an alternative of a first_of: 0 if it can begin, otherwise 1 */
     enum fan_status status;
     enum outcome outcome;
     const char *why;         /* the reason why the step was skipped, or NULL */
     const struct fan *failed_need; /* the needed step that blocks this one (fan_blocks), or NULL */
-    struct item *items;      /* all items. The exploration keeps only the items that are under way */
+    struct item *items;      /* all items. The exploration keeps only the running items */
     size_t nitems;
-    uint32_t count;          /* number of items that the step has, including items that are not kept */
+    uint32_t count;          /* number of items that the step has, including items that are not in `items` */
     uint32_t begun;          /* index of the next item to begin. After a resume, earlier items can begin again */
-    uint32_t over;           /* number of items that are over */
-    uint32_t ended[step_outcomes]; /* number of items that are over, for each outcome */
+    uint32_t over;           /* number of items that have ended */
+    uint32_t ended[step_outcomes]; /* number of items that have ended with each outcome */
     bool blocked;            /* the step was skipped because a needed step blocks it, or because `if` or the list could not be evaluated. The steps
                                 that need this step are skipped, too */
     bool already;            /* the first item was skipped because its `unless` was true */
@@ -52,7 +52,7 @@ struct item {
     enum item_status status;
     enum outcome outcome;
     int attempt;             /* number of the current or last attempt; 0: none yet */
-    int retries;             /* number of retries; starts at 0 again if a resume resets the item to ITEM_NEW */
+    int retries;             /* number of retries. Returns to 0 if a resume resets the item to ITEM_NEW */
     bool approved, denied;   /* the operator's answer */
     bool asked_after;        /* the question asks whether the action has happened. It is not a request for approval */
     bool orphan;             /* the action began before the run was resumed, and is not settled yet */
@@ -71,8 +71,8 @@ struct item {
     bool inside_failed;      /* a step inside failed, and its failure is not tolerated (see fan_blocks) */
     bool inside_over;        /* no more steps inside will begin */
     bool rescuing;           /* `fans` are the rescue steps of the item */
-    bool undoing;            /* `fans` are the undo steps of the item, which are under way or over */
-    enum outcome undone;     /* outcome of the undo steps; OUT_NONE: the undo steps are not over */
+    bool undoing;            /* `fans` are the undo steps of the item, which are running or have ended */
+    enum outcome undone;     /* outcome of the undo steps; OUT_NONE if the undo steps have not ended */
     size_t done_at;          /* index of the event that completed the item: the last EV_ACTED of the item or of a step inside it, otherwise
                                 its EV_ENDED. A rollback begins with the highest index */
     const struct runbook *rb; /* the runbook of the root item or of a runbook step; otherwise NULL */
@@ -80,7 +80,7 @@ struct item {
     const struct val *inputs_recorded, *with_recorded; /* inputs and `with` from the events. After a resume, secrets in them are masked */
     /* only in the exploration */
     const struct cluster *begun; /* the state of the cluster when the attempt began */
-    bool effected;           /* the `effect` of this wait has happened, but did not make its condition true */
+    bool effected;           /* the exploration has applied the `effect` of this wait, but the effect did not make its condition true */
 };
 
 /* The fans and items that may be able to continue, in the order in which they changed. The caller handles the entries and then sets n to 0. */
@@ -116,7 +116,7 @@ enum after { AFTER_OVER, AFTER_RETRY, AFTER_RESCUE };
 enum after after_attempt(const struct item *it, enum outcome outcome, const char *cause);
 /* Ends an attempt. With AFTER_OVER, also ends the item. If the fan waited only for this item, the fan ends, too. Set it->cause before this call. */
 void item_end(struct agenda *g, struct item *it, enum outcome outcome, enum after after);
-/* Ends a step that has no items under way. To block the steps that need a skipped step, set f->blocked before this call. */
+/* Ends a step that has no running items. To block the steps that need a skipped step, set f->blocked before this call. */
 void fan_end(struct agenda *g, struct fan *f, enum outcome outcome);
 /* Ends an open step if none of its items is running or can still begin. */
 void fan_check_items(struct agenda *g, struct fan *f);
@@ -139,7 +139,7 @@ bool item_is_replaced(const struct item *it);
 const struct item *item_find_refusal(const struct item *it);
 /* Returns the item that caused the refusal of the fan, or NULL if the fan was not refused. */
 const struct item *fan_find_refusal(const struct fan *f);
-/* Returns the alternative that ends the attempts of a first_of, or NULL. Prefers an alternative that succeeded or whose `unless` was true.
+/* Returns the alternative after which a first_of tries no other alternative, or NULL. Prefers an alternative that succeeded or whose `unless` was true.
  * Otherwise returns an alternative with an unknown outcome or a final refusal. */
 const struct fan *item_chosen_alternative(const struct item *first_of);
 /* Whether the operator skipped this step, or the last item of its list. */
