@@ -22,7 +22,7 @@ PREFIX ?= /usr/local
 SAN ?=
 # Folders of interp/ to compile, as in DIRS="base value".
 DIRS ?= base value lua io store task runbook steps plan run ui cmd
-# Selects tests by a part of their names, as in T=yaml. Unit tests and the lab accept several words: T="arena buf". `make fuzz` needs a whole name.
+# Selects tests by a part of their names, as in T=yaml. Unit tests and the lab accept several words: T="arena buf". `make fuzz` needs the full name.
 T ?=
 
 # --- names ---------------------------------------------------------------------------------------------------------
@@ -40,7 +40,7 @@ MAIN := $(OUT)/interp/cmd/main.o
 LIB := $(OUT)/libquorate.a
 LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o
 
-# Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. They are sorted, so that their
+# Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. The list is sorted, so that its
 # order is the same on every machine.
 EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); find interp/cmd/skeleton -type f; ls interp/cmd/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
 
@@ -56,7 +56,7 @@ TEST_OBJ := $(UNIT_ALL:%.c=$(OUT)/%.o) $(UNIT_HELP) $(patsubst %.c,$(OUT)/%.o,$(
 PKGS := lua5.4 yaml-0.1 sqlite3 libuv jansson
 # make calls pkg-config only when a rule needs the flags, because `make deps` must work before pkg-config is installed.
 PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell pkg-config --cflags $(PKGS) libcurl))$(PKG_CFLAGS)
-# Lua is linked statically if its archive is installed. An exploration would spend a tenth of its time on calls into the shared library.
+# Lua is linked statically if liblua5.4.a is installed. With the shared library, an exploration spends a tenth of its time on the overhead of calls.
 PKG_LIBS = $(eval PKG_LIBS := $$(patsubst -llua5.4,$$(LUA_LIB),$$(shell pkg-config --libs $(PKGS))))$(PKG_LIBS)
 LUA_LIB = $(firstword $(wildcard $(shell pkg-config --variable=libdir lua5.4)/liblua5.4.a) -llua5.4)
 
@@ -81,7 +81,7 @@ $(BIN): $(MAIN) $(OUT)/build/commit.o $(LIB)
 	$(call say,LINK,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
-# The old archive is deleted first, because an update would keep the objects of deleted sources.
+# This rule deletes the old archive first. Otherwise the archive would keep the objects of deleted sources.
 $(LIB): $(LIBOBJ) $(OUT)/objects.list
 	$(Q)rm -f $@ && ar qcs $@ $(LIBOBJ)
 
@@ -104,7 +104,7 @@ $(OUT)/embedded.o: build/embedded.c $(EMBED) $(OUT)/flags
 build/embedded.c: build/embedded.list interp/cmd/embed.awk
 	$(Q)LC_ALL=C awk -f interp/cmd/embed.awk $< >$@
 
-# Writes flags or a list of files to the target. If the text is unchanged, the target is not written again, so make does not rebuild its dependents.
+# Writes flags or a list of files to the target, but only if the text has changed. So make does not rebuild the files that depend on an unchanged target.
 define remember
 	@mkdir -p $(@D)
 	@printf '%s\n' $(1) | cmp -s - $@ || printf '%s\n' $(1) >$@
@@ -117,7 +117,7 @@ $(OUT)/flags: FORCE
 	$(call remember,'$(CC) $(filter-out -Werror,$(ALL_CFLAGS))')
 $(OUT)/objects.list: FORCE
 	$(call remember,$(LIBOBJ))
-# Without its own .git, the source folder could be inside the repository of another project.
+# git is called only if the source folder has its own .git. Otherwise git could report a commit of another project that contains this folder.
 COMMIT = $(or $(if $(wildcard .git),$(shell git describe --always --abbrev=12 --dirty --exclude='*' 2>/dev/null)),unknown)
 build/commit.c: FORCE
 	$(call remember,'const char build_commit[] = "$(COMMIT)";')
@@ -135,8 +135,8 @@ install: $(BIN)
 uninstall:
 	$(Q)interp/packaging/files uninstall "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
-# A second call of make starts after the packages are installed. It builds both the portable file and the Debian package, so that two processes never write
-# the same object.
+# This rule calls make again after the Debian packages for the build are installed. A single call builds both the portable file and quorate.deb, so that two
+# processes never write the same object.
 .PHONY: packages
 portable deb: packages
 	@:
@@ -160,12 +160,12 @@ build/portable/libcurl.a: FORCE
 	@mkdir -p $(@D)
 	$(Q)folder=$$(JOBS=$(JOBS) interp/packaging/libcurl) && { cmp -s "$$folder/libcurl.a" $@ || cp "$$folder/libcurl.a" $@; }
 
-# jansson has an internal function with the same name as a function of base/utf8.c.
+# This rule renames jansson's internal function utf8_encode (src/utf.c in jansson), because base/utf8.c has a function with the same name.
 build/portable/libjansson.a: FORCE
 	@mkdir -p $(@D)
 	$(Q)objcopy --redefine-sym utf8_encode=jansson_utf8_encode "$$(pkg-config --variable=libdir jansson)/libjansson.a" $@
 
-# The linker warns about each function of glibc that can load a shared library. interp/io/linkage.c prevents this loading, so sed hides these warnings.
+# sed hides the linker's warnings about glibc functions that load shared libraries, because interp/io/linkage.c prevents this loading.
 build/portable/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) build/portable/libcurl.a build/portable/libjansson.a
 	$(call say,LINK,$@)
 	$(Q)set -o pipefail; LC_ALL=C $(CC) -static-pie -s -Wl,--gc-sections $(filter-out -pie,$(ALL_LDFLAGS)) -o $@ $^ \
@@ -174,9 +174,9 @@ build/portable/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) bui
 clean:
 	rm -rf build
 
-# --- what the machine needs ----------------------------------------------------------------------------------------
+# --- required packages ---------------------------------------------------------------------------------------------
 
-# Each word is a package, or a|b: one of the two is enough. If both are missing, package a is installed.
+# Each word is a package, or a|b if one of two packages is enough. If both are missing, .ci/install installs package a.
 DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libsqlite3-dev libuv1-dev libjansson-dev \
 	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev
 # The tests start their own etcd, so they do not need the services of these packages.
@@ -209,7 +209,7 @@ demo: deps
 # --- tests ---------------------------------------------------------------------------------------------------------
 
 .PHONY: test test-long test-unit test-stdlib test-san test-valgrind test-cases test-corpus test-mutate test-fuzz test-store test-crash test-model test-plans test-repair test-torture test-lab bench
-# Only root can use the lab, so only root installs its packages. Some unit tests also use the sshd of these packages, and are skipped without it.
+# Only root can use the lab, so only root installs the lab's packages. Some unit tests also need the sshd of these packages, and are skipped without sshd.
 DEPS_SET := $(if $(filter 0,$(shell id -u)),deps-lab,deps-test)
 ifneq ($(VARIANT),plain)
 ifneq ($(filter test test-long,$(MAKECMDGOALS)),)
@@ -240,7 +240,7 @@ SANITIZED := SAN=address,undefined
 test-san:
 	@+$(MAKE) $(SANITIZED) test-unit
 
-# Each fuzz target gives two programs. replay_NAME reads input files, and is built like the unit tests. fuzz_NAME is built for libFuzzer, with clang.
+# Each fuzz target is built as two programs. replay_NAME reads input files, and is built like the unit tests. fuzz_NAME is built for libFuzzer, with clang.
 FUZZ_NAMES := $(patsubst tests/fuzz/fuzz_%.c,%,$(sort $(wildcard tests/fuzz/fuzz_*.c)))
 test-corpus:
 	@+$(MAKE) $(SANITIZED) corpus
@@ -258,7 +258,7 @@ test-fuzz:
 	@+$(MAKE) $(FUZZER) fuzz-all
 fuzz-all: $(FUZZ_NAMES:%=$(OUT)/tests/fuzz/fuzz_%)
 	@QUORATE_SECONDS='$(SECONDS)' tests/run fuzz fuzz $^
-# `make fuzz T=NAME SECONDS=N` runs one target and keeps the inputs that it finds in build/fuzz.
+# `make fuzz T=NAME SECONDS=N` runs one fuzz target, and stores new inputs in build/fuzz.
 fuzz:
 	@+$(MAKE) $(FUZZER) fuzz-one T='$(T)' SECONDS='$(SECONDS)'
 fuzz-one: $(patsubst %,$(OUT)/tests/fuzz/fuzz_%,$(filter $(T),$(FUZZ_NAMES)))
@@ -276,7 +276,7 @@ test-plans: $(OUT)/tests/model/model
 test-repair: $(BIN)
 	@tests/run repair repair $(BIN)
 
-# The validator, axe-core and the driver for Chromium come from npm. They need Node.js 18.19 or later, which Debian 12 has.
+# The validator, axe-core and the driver for Chromium come from npm. They need Node.js 18.19 or later (`engines` in package-lock.json), which Debian 12 has.
 build/browser/installed: tests/browser/package.json tests/browser/package-lock.json
 	@command -v npm >/dev/null || .ci/install 'For the HTML pages' nodejs npm
 	$(Q)mkdir -p $(@D) && cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund && touch $(@F)
@@ -307,7 +307,7 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 
 UNIT_OBJ := $(UNIT_ALL:%.c=$(OUT)/%.o)
-# $(OUT)/flags is a prerequisite of these objects. Without `private`, it would inherit this flag.
+# `private` prevents $(OUT)/flags, a prerequisite of these objects, from inheriting this flag (see "Suppressing Inheritance" in the manual of GNU make).
 $(UNIT_OBJ) $(UNIT_HELP): private BASEFLAGS += -Itests/unit
 .SECONDARY: $(UNIT_OBJ) $(UNIT_HELP) $(TEST_OBJ)
 
@@ -343,8 +343,8 @@ $(ENGINES)/play: $(ENGINES)/play.o $(ENGINES)/cluster.o $(LIB)
 	$(call say,LINK,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
-# These shared objects replace functions of the C library. With _FORTIFY_SOURCE, glibc's headers define some of these functions, such as read() in
-# bits/unistd.h, so these objects are compiled without it.
+# These shared objects replace functions of the C library. They are compiled without _FORTIFY_SOURCE, because glibc's headers would otherwise define some of
+# these functions, such as read() in bits/unistd.h.
 LOADED := $(TORTURE)/fault $(ENGINES)/skip_waits
 $(LOADED:=.o): private HARDEN := -fPIC $(if $(SAN),-DWITHOUT_ALLOC)
 $(LOADED:=.o): private SANFLAGS :=

@@ -1,9 +1,9 @@
 # tap.awk: adds up TAP files named SUITE/JOB.tap. Fails if a test failed, or if the files contain no tests.
 #   -v brief=1      one line for each suite
 #   -v total=1      only the sum, on one line
-#   -v results=DIR  a table with the seconds of DIR/seconds, the slowest tests, the tests of DIR/flaky, and all failed and skipped tests with the reason
+#   -v results=DIR  a table with the durations from DIR/seconds, the slowest tests, the tests in DIR/flaky, and all failed and skipped tests with the reason
 
-BEGIN { most = 8 } # maximum number of lines of the reason for each failure
+BEGIN { most = 8 } # maximum number of lines that the summary prints about each failure
 
 FNR == 1 {
     room = 0
@@ -23,7 +23,7 @@ FNR == 1 {
     }
 }
 
-# bats prints the time of each test, so the time of the whole file is not listed.
+# bats prints the duration of each test, so the summary omits the duration of the whole file.
 /^(not )?ok .* in [0-9]+ms/ {
     ms = $0
     sub(/.* in /, "", ms)
@@ -36,7 +36,7 @@ tolower($0) ~ /^1\.\.0 +# *skip/ { skip(job, "all", reason($0)); room = 0; next 
 tolower($0) ~ /^(not )?ok .*# *skip/ { skip(job, title($0), reason($0)); room = 0; next }
 /^ok( |$)/ { ran[suite]++; passed[suite]++; room = 0; next }
 /^not ok( |$)/ { ran[suite]++; failed[suite]++; failures[nfailures++] = suite "  " job ": " title($0); room = most; next }
-/^# ---/ { room = 0 } # the complete evidence follows
+/^# ---/ { room = 0 } # the full log follows, and the summary omits it
 /^#/ && room { room--; failures[nfailures - 1] = failures[nfailures - 1] "\n    " substr($0, 2, 300) }
 
 function took(what, ms) { time[what] = ms + 0 }

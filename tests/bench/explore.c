@@ -1,6 +1,5 @@
-/* Measures the time that `quorate plan` needs for planning and exploration, and how it grows with replicas, steps and events.
- * Each result is the shortest processor time of at most QUORATE_ROUNDS rounds (default 5). The argument selects rows by a part of
- * their name. */
+/* Measures the time that `quorate plan` needs for planning and exploration, and how this time grows with replicas, steps and events. Each result is the
+ * shortest processor time of at most QUORATE_ROUNDS rounds (default 5). The argument selects rows by a part of their names. */
 #include "cmd/cmd.h"
 #include "cmd/embedded.h"
 
@@ -12,7 +11,7 @@ struct subject {
     const char *name;
     const char *runbook, *world; /* names or files, as on the command line */
     int events;
-    const char *attest;          /* names of nodes, or NULL */
+    const char *attest;          /* names of the attested nodes, or NULL */
     const struct embedded_file *own; /* files that only this subject uses, or NULL */
 };
 
@@ -122,7 +121,7 @@ static void table(const char *word) {
 
 /* ---- growth ---- */
 
-/* A world with n replicas on n machines, and four machines without a replica. The last replica is down. */
+/* Writes a world file with n replicas on n machines, and four machines without a replica. The last replica is down. */
 static void world_text(struct buf *b, int n) {
     buf_printf(b, "world: growth\nnodes:\n");
     for (int i = 1; i <= n + 4; i++)

@@ -7,11 +7,11 @@ const axe = require('axe-core');
 const { HtmlValidate } = require('html-validate');
 const { chromium } = require('playwright-core');
 
-// Colors do not depend on the width, so two views cover both widths and both modes.
+// Colors do not depend on the width, so two views cover both widths and both color schemes.
 const views = [{ width: 390, colorScheme: 'dark' }, { width: 1280, colorScheme: 'light' }];
 const validator = new HtmlValidate({ root: true, extends: ['html-validate:standard'] });
 
-// Runs in the page, with all details expanded.
+// This function runs inside the page. It first expands all <details> elements.
 async function inspect(withAxe) {
   const problems = [];
   for (const details of document.querySelectorAll('details')) details.open = true;
@@ -68,8 +68,8 @@ async function main(folder) {
   const kinds = ['invalid HTML', 'console', 'request', 'overflow', 'foreign element', 'direction mark', 'failed drawing', 'axe color-contrast'];
   print('the checks find each fault of faulty.html', kinds.filter((kind) => !found.some((text) => text.startsWith(kind))));
 
-  // axe-core takes most of the time, so it checks only the first of several pages with the same markup. Most plans are refused, and these pages
-  // look alike. So Chromium opens only one refused plan. Chromium opens every report.
+  // axe-core takes most of the time, so it checks only the first of several pages with the same markup. Chromium also opens only the first of
+  // several plans with the same markup, because most plans are refused and look alike. Chromium opens every report.
   const markups = new Set();
   const names = fs.readdirSync(folder).sort();
   for (const name of names) {

@@ -1,9 +1,9 @@
 /* The crash matrix. It uses the runbooks' test cases that have no `fail` and no `happen`. Each case runs once undisturbed, and then once for each append to its
- * journal. The process is killed at that append in one of several ways (enum way), and the run is resumed or undone on the same simulated cluster. A resumed
- * run must end like the undisturbed one: with the same exit status, the same state of the cluster, and the same number of successful actions. If the runbook
- * can be undone, each run is also undone at its end. The process is killed during this undo, too.
- * A kill is a longjmp out of exec_run(). The simulated cluster survives the kill, and the actions that were under way never report a result.
- * With QUORATE_FEW=1, each runbook gets only one kill for each combination of way and record type. */
+ * journal. The test kills the process at that append in one of several ways (enum way). It then resumes the run or rolls it back, on the same simulated
+ * cluster. A resumed run must end like the undisturbed run: with the same exit status, the same state of the cluster, and the same number of successful
+ * actions. If the runbook has undo steps, the test also rolls back each run after its end, and kills the process during this rollback, too.
+ * A kill is a longjmp out of exec_run(). The simulated cluster survives the kill, but the actions that were running never report an outcome.
+ * With QUORATE_FEW=1, each runbook gets only one kill for each combination of `enum way` and record type. */
 #include "cmd/test.h"
 
 #include "base/clock.h"
@@ -15,12 +15,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* BEFORE: the appended records are lost. AFTER: the appended records are durable, but the next actions have not begun. TWICE: like AFTER, and the resumed run is
- * killed again some appends later. BACK: like AFTER, and the run is undone instead of resumed. */
+/* BEFORE: the appended records are lost. AFTER: the appended records are durable, but the next actions have not begun. TWICE: like AFTER, and the resumed run
+ * is killed again a few appends later. BACK: like AFTER, and the run is rolled back instead of resumed. */
 enum way { BEFORE, AFTER, TWICE, BACK, ways };
 static const char *const way_names[] = {"before the record was stored", "after the record was stored", "twice", "and then undone"};
 
-/* ---- a journal in memory that kills the process at a chosen append ---- */
+/* ---- an in-memory journal that kills the process at a chosen append ---- */
 
 struct mortal {
     struct store store;
@@ -49,7 +49,7 @@ static void append_due(void *ud) {
     t->done(t->ud, true, NULL);
 }
 
-/* Returns a list of n texts with space for one more. The space doubles when n is a power of two. */
+/* Returns the list of n texts, with capacity for one more text. The capacity doubles when n is a power of two. */
 static const char **grown(struct arena *a, const char **list, size_t n) {
     if (n & (n - 1))
         return list;
@@ -104,7 +104,7 @@ struct witness {
 struct watched {
     struct witness *w;
     struct act_call call;
-    bool counts; /* a command, or an action that changes the cluster and is not declared safe to repeat (`on_unknown: again`) */
+    bool counts; /* the call runs a command, or an action that changes the cluster and does not declare `on_unknown: again` */
 };
 
 static bool counts(const struct witness *w, const struct act_call *call) {
@@ -170,7 +170,7 @@ static void witness_cancel(struct runner *r, const char *path) {
 static const struct runner_ops witness_ops = {
     .probe = witness_probe, .act = witness_act, .begun = witness_begun, .waited = witness_waited, .cancel = witness_cancel};
 
-/* Answers whether an interrupted action has happened. An operator would look at the cluster, but this code looks at the count of actions. */
+/* Answers whether an interrupted action has happened. An operator would inspect the cluster, but this code reads the count of successful actions. */
 struct knower {
     struct asker asker;
     struct asker *inner;
@@ -200,7 +200,7 @@ static void ask(struct asker *k, const struct question *q, answer_fn *done, void
     loop_timer(me->loop, 0, answer_due, a);
 }
 
-/* ---- one run, until it ends or is killed ---- */
+/* ---- one run, until its end or a kill ---- */
 
 struct matrix {
     uint64_t seed;     /* chooses the append of the second kill */
@@ -214,11 +214,11 @@ struct matrix {
     struct map *done;
     size_t appends;
     const char **types;
-    struct map *seen; /* with QUORATE_FEW: "WAY TYPE" of each record at which this runbook was killed; else NULL */
+    struct map *seen; /* with QUORATE_FEW: "WAY TYPE" of each record at which a run of this runbook was killed; otherwise NULL */
     /* totals */
     size_t points, cases, faults;
-    /* The first difference between the last run and the undisturbed run, in the arena, or NULL. This program does not check the `expect` of the case,
-     * because `quorate test` does. */
+    /* The first difference between the last run and the undisturbed run, or NULL. The text is allocated in `arena`. This program does not check the `expect` of
+     * the case, because `quorate test` checks it. */
     const char *fault;
 };
 
@@ -241,7 +241,7 @@ static uint64_t next_random(uint64_t *seed) { /* xorshift64 */
     return *seed;
 }
 
-/* Continues or undoes a run from its journal, like `quorate resume` and `quorate undo`. */
+/* Resumes or rolls back a run from its journal, like `quorate resume` and `quorate undo`. */
 static int take_up(struct trial *x, const struct exec_spec *was, struct mortal *m, struct knower *knower, bool undo, struct err *err) {
     struct arena *a = x->arena;
     const struct event **events = arena_array(a, const struct event *, m->n + 1);
@@ -309,7 +309,7 @@ static void judge(struct trial *x, struct matrix *mx, const struct mortal *m, co
         if (*(int *)it.value > 1)
             fault(mx, "'%s' has succeeded %d times", it.key, *(int *)it.value);
     if (mx->way == BACK)
-        return; /* the run was undone early, so its later steps never began */
+        return; /* the run was rolled back before its end, so its later steps never began */
     for (struct map_iter it = map_iter(w->done); map_next(&it);) {
         const int *was = map_get(mx->done, it.key), now = *(int *)it.value;
         if (now != (was ? *was : 0))
@@ -384,7 +384,7 @@ static void tell(struct matrix *mx, const struct test_file *f, const struct test
     mx->fault = NULL;
 }
 
-/* Whether the append has a record type that was not tested yet with the current way of killing. */
+/* Whether the append has a record type that was not tested yet with the current mx->way. Always true without QUORATE_FEW. */
 static bool is_new(struct matrix *mx, struct arena *a, size_t append) {
     bool new = !mx->seen;
     for (const char *t = mx->types[append - 1] + 1; mx->seen && *t; t += strcspn(t, " ") + 1) {
@@ -421,7 +421,7 @@ int main(int argc, char **argv) {
     const char *given = getenv("SEED");
     struct matrix mx = {.seed = given ? strtoull(given, NULL, 10) : (uint64_t)clock_system()->wall_ms(clock_system())};
     printf("# seed %llu; SEED=%llu repeats it\n", (unsigned long long)mx.seed, (unsigned long long)mx.seed);
-    mx.seed |= 1; /* never 0 */
+    mx.seed |= 1; /* xorshift64 needs a seed other than 0 */
     struct tester t = {.c = &c, .carry_out = carry_out, .ud = &mx};
     if (!app_language(&c))
         return app_report(&c);

@@ -18,7 +18,7 @@ enum { max_file = 4 << 20, max_steps = 32 };
 
 struct cluster {
     struct arena *arena;
-    const struct val *now;                          /* the content of the file, with the changes of `then` that were due */
+    const struct val *now;                          /* the content of the file, with the changes of `then` that have been applied */
     const struct val *recorded[100];                /* answers of real engines, by their major version */
     const char *dir;
     bool happened[max_steps];                       /* for each entry of `then`: its request has arrived */
@@ -109,7 +109,7 @@ static bool read_yaml(struct arena *a, const char *path, const struct val **ret,
     return file_read(a, path, NULL, max_file, &src, err) && yaml_parse(a, src, NULL, ret, err);
 }
 
-/* Returns `under`, changed by `over`: maps are merged, and other values are replaced. */
+/* Returns `over` merged into `under`. Maps are merged recursively. Any other value of `over` replaces the value of `under`. */
 static const struct val *merge(struct arena *a, const struct val *under, const struct val *over) {
     if (!over || !val_is(under, VAL_MAP) || !val_is(over, VAL_MAP))
         return over ? over : under;
@@ -176,7 +176,7 @@ static const char *swarm_of(const struct val *node) {
     return val_get_str(node, "swarm", "clusterclusterclustercluster");
 }
 
-/* Returns how the leader sees this node (`seen` in cluster.h). The first manager of a swarm is its leader. */
+/* Returns the kind of record that the leader has for this node (`seen` in cluster.h). The first working manager of a swarm is its leader. */
 static const char *seen_as(const struct cluster *c, const struct val *node) {
     const char *is = val_get_str(node, "is", "manager"), *role = role_of(node), *seen = val_get_str(node, "seen", NULL);
     if (seen || !strcmp(role, "none"))
@@ -194,7 +194,7 @@ static const char *seen_as(const struct cluster *c, const struct val *node) {
 
 /* ---- answers ---- */
 
-/* Returns v with each word such as $ID replaced by its value in `words`. */
+/* Returns v with each placeholder such as $ID replaced by its value in `words`. */
 static const struct val *fill(struct arena *a, const struct val *v, const struct val *words) {
     if (v->kind == VAL_STRING && v->string.s[0] == '$') {
         const struct val *r = val_get(words, v->string.s);
@@ -263,7 +263,7 @@ static const struct val *answer_of(struct arena *a, int status, const struct val
     return val_map_with(a, val_map_with(a, NULL, "status", val_int(a, status)), "body", body);
 }
 
-/* Volumes are stored in the node's entry, so that the file can define some. A removed volume is null. */
+/* Volumes are stored in the node's entry, so that the file can define volumes. A removed volume is null. */
 static const struct val *volume_answer(struct arena *a, struct cluster *c, const char *node, const char *method, const char *path, const char *body) {
     const struct val *volumes = val_get(node_of(c, node), "volumes"), *v = NULL;
     if (!strcmp(path, "/volumes")) {
@@ -287,13 +287,13 @@ static const struct val *volume_answer(struct arena *a, struct cluster *c, const
     return answer_of(a, creates ? 201 : 204, v);
 }
 
-/* Whether an entry of `then` waits for this request. The path in `after` can end in a word such as $ID_m2. */
+/* Whether an entry of `then` waits for this request. The path in `after` can end in a placeholder such as $ID_m2. */
 static bool waits_for(struct arena *a, const struct val *step, const char *request, const struct val *words) {
     const char *after = val_get_str(step, "after", ""), *word = strchr(after, '$');
     return !strcmp(request, word ? arena_printf(a, "%.*s%s", (int)(word - after), after, val_get_str(words, word, "")) : after);
 }
 
-/* Finds the entry of `then` that waits for this request, marks the entry as used, and returns its answer. Returns NULL if no entry waits for it. */
+/* Finds the entry of `then` that waits for this request, marks the entry as used, and returns its answer. Returns NULL if there is no matching entry. */
 static const struct val *step_answer(struct arena *a, struct cluster *c, const char *request, const struct val *words, int64_t now_ms) {
     const struct val *then = val_get(c->now, "then");
     for (size_t i = 0; i < val_len(then); i++) {
@@ -317,7 +317,7 @@ static const struct val *node_answer(struct arena *a, const struct val *known, c
     return answer_of(a, 404, message(a, arena_printf(a, "node %s not found", id)));
 }
 
-/* The node's answer to a reading request. For a few paths, this function computes the answer, because there is no recording. */
+/* Returns the node's answer to a GET or HEAD request. For a few paths without a recording, this function computes the answer. */
 static const struct val *reading_answer(struct arena *a, const struct cluster *c, const char *node, const char *path, const struct val *words) {
     const struct val *n = node_of(c, node), *r = val_get(val_get(recorded(c, n), val_get_str(n, "is", "manager")), arena_printf(a, "GET %s", path));
     if (r)
@@ -350,7 +350,7 @@ static void write_answer(struct arena *a, const struct val *v, const struct val 
         json_print(fill(a, body, words), JSON_SHOW_SECRETS, &ret->body);
 }
 
-/* Refuses an API version that the engine does not support. Returns NULL if it supports the version. */
+/* Returns an error answer if the engine does not support the API version in the path. Otherwise returns NULL. */
 static const struct val *version_answer(struct arena *a, const struct cluster *c, const char *node, const char *path) {
     const struct val *n = node_of(c, node);
     const char *least = val_get_str(n, "min_api", val_get_str(recorded(c, n), "min_api", "1.12")), *most = cluster_api(c, node);
@@ -363,8 +363,8 @@ static const struct val *version_answer(struct arena *a, const struct cluster *c
                                                         "newer version", minor, least)));
 }
 
-/* Merges the file's answers into the engine's own answer. The answers come from three places: the top level, this node, and the entry of `then` that waits for
- * this request. If the file refuses a request, the volumes stay unchanged. */
+/* Merges the file's answers into the engine's own answer. The file's answers come from three places: the top level, this node, and the entry of `then` that
+ * waits for this request. If the file's answer has a status of 400 or above, the volumes stay unchanged. */
 static const struct val *find_answer(struct arena *a, struct cluster *c, const char *node, const char *method, const char *path, const char *body, int64_t now_ms,
     const struct val *words) {
     const char *plain = strncmp(path, "/v1.", 4) ? path : strchr(path + 1, '/');
@@ -414,9 +414,9 @@ void cluster_advance(struct cluster *c, int64_t now_ms) {
     }
 }
 
-/* ---- beginning ---- */
+/* ---- loading ---- */
 
-/* Returns a copy of the certificate `model` that names this node ID. The ID must be as long as the ID in the model. */
+/* Returns a copy of the certificate `model`, with the node ID replaced by `id`. Both IDs must have the same length. */
 static const char *certificate_for(struct arena *a, const struct source *model, const char *id) {
     static const char begin[] = "-----BEGIN CERTIFICATE-----\n", end[] = "-----END CERTIFICATE-----\n", model_id[] = "iiiiiiiiiiiiiiiiiiiiiiiii";
     struct buf digits = BUF_INIT, out = BUF_INIT;
@@ -440,8 +440,8 @@ static bool write_file(struct arena *a, const char *dir, const char *name, const
     return file_write(arena_printf(a, "%s/%s", dir, name), 0600, text, strlen(text), err);
 }
 
-/* Creates the data folder of an engine. The file engine-id lets quorate verify that the folder belongs to this engine. Unless `folder` is empty, the
- * folder also has the key and the certificate of a member of a swarm. */
+/* Creates the data folder of an engine. With the file engine-id, quorate can verify that the folder belongs to this engine. Unless the node has
+ * `folder: empty`, the data folder also has the key and the certificate of a swarm member. */
 static bool make_root(const struct cluster *c, const char *name, const struct val *node, const struct source *model, struct err *err) {
     struct arena *a = c->arena;
     const char *is = val_get_str(node, "is", "manager"), *dir = arena_printf(a, "%s/%s", c->dir, name);

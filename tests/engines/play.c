@@ -2,12 +2,12 @@
 /* play FILE RECORDINGS DIR: simulates the Docker engines that FILE describes (see cluster.h) on sockets in DIR. `play` ends when the reader of its standard
  * output closes the pipe.
  *
- * It writes DIR/site.yaml and prints "ready". Each request is appended to DIR/requests ("m1 GET /info"). Requests that change something other than volumes are
- * also appended to DIR/changes, with their body.
+ * `play` writes DIR/site.yaml and prints "ready". It appends each request to DIR/requests ("m1 GET /info"). If a request changes something other than volumes,
+ * `play` also appends the request and its body to DIR/changes.
  *
- * Time: instead of waiting, a program with skip_waits.so sends the duration of the wait in ms to DIR/clock. `play` first answers all requests
- * that are due. After that, the clock jumps to the end of the wait, or to an earlier event of the engines. So the order of events does not depend on
- * how busy the machine is. Without skip_waits.so, all waits take their real time. Only one program at a time can use the clock. */
+ * A program with skip_waits.so does not wait. Instead, it sends the duration of the wait in ms to DIR/clock. `play` first answers all requests that are due.
+ * After that, the clock jumps to the end of the wait, or to an earlier event of the engines. So the order of events does not depend on how busy the machine
+ * is. Without skip_waits.so, a program waits in real time. Only one program at a time can use the clock. */
 #include "cluster.h"
 
 #include "base/clock.h"
@@ -35,7 +35,7 @@ struct place {
     bool owes;        /* `answer` must be sent at `due` */
     int64_t due;
     struct answer answer;
-    int64_t wants_ms; /* for the clock: the wait that the program has requested. -1: it has only asked for the time. 0: no request */
+    int64_t wants_ms; /* for the clock: the wait that the program has requested; -1: the program has only asked for the time; 0: no request */
 };
 
 struct play {
@@ -137,7 +137,7 @@ static void drop_front(struct buf *b, size_t n) {
     b->len -= n;
 }
 
-/* Takes the next request from a connection, unless the previous request still waits for its answer. */
+/* Parses and handles the next request of a connection, unless the answer to the previous request is not sent yet. */
 static void serve(struct play *p, struct place *c) {
     const size_t n = c->owes ? 0 : request_length(&c->in);
     char method[16] = "", path[4096] = "";
@@ -156,7 +156,7 @@ static void serve(struct play *p, struct place *c) {
 
 /* ---- time ---- */
 
-/* When the next answer or change is due, or -1. */
+/* Returns the time at which the next answer or change is due, or -1. */
 static int64_t next_event(const struct play *p) {
     int64_t r = cluster_next(p->cluster);
     for (size_t i = 0; i < p->n; i++)
@@ -183,7 +183,7 @@ static void serve_clock(struct place *c) {
         c->wants_ms = -1;
 }
 
-/* Called when no more requests arrive. Lets the clock jump if a program waits. */
+/* Advances the clock if a program waits. The loop calls this function when no more requests arrive. */
 static void jump(struct play *p) {
     for (size_t i = 0; i < p->n; i++) {
         struct place *c = &p->places[i];
@@ -240,7 +240,7 @@ static void run(struct play *p) {
         const int ready = poll(polled, n + 1, patience(p));
         if (polled[n].revents)
             return;
-        for (size_t i = n; i-- > 0;) /* in reverse order, because closing a socket moves the last socket to its place in the list */
+        for (size_t i = n; i-- > 0;) /* in reverse order, because close_place() fills the gap with the last socket of the list */
             if (polled[i].revents)
                 hear(p, i);
         for (size_t i = 0; i < p->n; i++)

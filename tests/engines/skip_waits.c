@@ -1,8 +1,8 @@
 #define _GNU_SOURCE /* RTLD_NEXT */
-/* skip_waits.so: lets the clocks of a program jump instead of waiting. LD_PRELOAD loads it into a program that talks to `play`.
+/* skip_waits.so: advances the clocks of a program, so that the program does not wait. LD_PRELOAD loads this object into a client of `play`.
  *
- * The program's loop waits in epoll for an event or its next timer. While a child process or a worker thread can still cause an event, the loop waits in real time.
- * Otherwise the next event can only come from `play`, which decides how far the clock jumps. QUORATE_PLAY_CLOCK is the path of the clock's socket. */
+ * The program's loop waits in epoll for an event or its next timer. While a child process or a worker thread can still cause an event, the loop waits in real
+ * time. Otherwise the next event can only come from `play`, which decides how far the clock jumps. QUORATE_PLAY_CLOCK is the path of the clock's socket. */
 #include <dlfcn.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -33,7 +33,7 @@ int clock_gettime(clockid_t id, struct timespec *t) {
     return 0;
 }
 
-/* Lets the clock jump by at most `ms` milliseconds. Returns 0 if `play` does not answer. */
+/* Asks `play` to advance the clock by at most `ms` milliseconds. Returns 0 if `play` does not answer. */
 static int skip(long long ms) {
     char line[32];
     const int n = snprintf(line, sizeof line, "%lld\n", ms);

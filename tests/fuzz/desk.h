@@ -5,21 +5,21 @@
 
 #include "cmd/cmd.h"
 
-/* The memory, errors and library for one input. Files in the folder $QUORATE_LIBRARY hide files of the shipped library. */
+/* The memory, errors and library for one input. Files in the folder $QUORATE_LIBRARY override files of the shipped library. */
 struct desk {
     struct arena *arena; /* freed after this input */
     struct err *err;
     struct loader loader; /* loads the shipped files, without a site */
 };
 
-/* Call this first for each input. After 200 inputs, it creates a new Lua state and library, because the old ones keep some memory for each input. */
+/* Call this function first for each input. After 200 inputs, it creates a new Lua state and library, because both keep some memory for each input. */
 struct desk desk_open(void);
 void desk_close(struct desk *d);
 /* Returns a source with a copy of these bytes. */
 const struct source *desk_source(const struct desk *d, const char *name, const uint8_t *data, size_t size);
 /* Makes this text available as the runbook `name`. */
 void desk_runbook(struct desk *d, const char *name, const struct source *text);
-/* A refused input must have a printable error, and an accepted input must have no error. Otherwise this function aborts. */
+/* Aborts unless a rejected input has a printable error, or an accepted input has no error. */
 void desk_told(const struct desk *d, bool accepted);
 /* Aborts if the check fails. what: the condition, in words. */
 void desk_must(bool holds, const char *what);

@@ -1,4 +1,4 @@
-/* Reads any bytes as a runbook, like `check`. The result must be a runbook or errors. */
+/* Parses arbitrary bytes as a runbook, like `check`. The result must be a runbook or errors. */
 #include "desk.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

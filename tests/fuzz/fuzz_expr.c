@@ -1,4 +1,4 @@
-/* Parses and evaluates any bytes as an expression and as a template. A printed result must not show a secret. */
+/* Parses and evaluates arbitrary bytes as an expression and as a template. A printed result must not show a secret. */
 #define _GNU_SOURCE
 #include "desk.h"
 
@@ -24,7 +24,7 @@ static const struct val *seen(struct arena *a) {
     return m;
 }
 
-/* `in` can contain zero bytes, so strstr() does not work here. */
+/* `in` can contain NUL bytes, so strstr() does not work here. */
 static bool holds(const char *in, size_t len, const char *what) {
     return memmem(in, len, what, strlen(what)) != NULL;
 }

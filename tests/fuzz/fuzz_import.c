@@ -1,5 +1,5 @@
-/* Reads any bytes as an exported run (like `import`) and prints its records (like `show`). If the first byte is odd, the input has only the records, and the
- * target adds the other lines with the right checksum. */
+/* Parses arbitrary bytes as an exported run (like `import`) and prints its records (like `show`). If the first byte is odd, the input contains only the
+ * records. The target then adds the first line, and the last line with the correct checksum. */
 #include "desk.h"
 
 #include "store/run_transfer.h"
@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* Exports a run that has the lines of the text as its records. */
+/* Returns an export in which each line of `text` is a record. */
 static const struct source *whole(const struct desk *d, const struct source *text) {
     size_t n = 0;
     char *lines = arena_strndup(d->arena, text->text, text->len);

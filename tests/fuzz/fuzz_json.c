@@ -1,4 +1,5 @@
-/* Reads any bytes as JSON, prints the value and reads it again. Printing the second value must give the same text. Also converts the value to Lua and back. */
+/* Parses arbitrary bytes as JSON, prints the value, and parses the printed text. Printing the second value must give the same text. Also converts the value to
+ * Lua and back. */
 #include "desk.h"
 
 #include "value/json.h"

@@ -1,8 +1,8 @@
-/* Simulates an engine that sends any bytes, in pieces of any size, as an answer or as the output of a container. An input has
+/* Simulates an engine that sends arbitrary bytes as an answer or as the output of a container, in pieces of any size. An input has this form:
  *
- *   WAY PIECE DATA     WAY: flags of enum way; PIECE: how many bytes are sent at a time (0: all; from 32 on, 16 times as many)
+ *   WAY PIECE DATA     WAY: flags of enum way; PIECE: number of bytes that the engine sends at a time (0: all; a value of 32 or more is multiplied by 16)
  *
- * The engine is a socket on the same loop, so the result does not depend on the speed of threads. */
+ * The engine runs on the same event loop as the client, so the result does not depend on the speed of threads. */
 #define _GNU_SOURCE
 #include "desk.h"
 
@@ -20,11 +20,11 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* ATTACHES:     attach to a container, instead of sending a plain request
- * ANSWERS_WELL: send a valid head before DATA
+ * ANSWERS_WELL: send a valid HTTP header before DATA
  * STARTS:       also start the container
  * SENDS_INPUT:  also send standard input to the container */
 enum way { ATTACHES = 1, ANSWERS_WELL = 2, STARTS = 4, SENDS_INPUT = 8 };
-enum { max_guests = 16, max_kept = 1000, max_line = 4096, patience_ms = 100000 /* longer than libFuzzer's time limit for one input */ };
+enum { max_guests = 16, max_kept = 1000, max_line = 4096, patience_ms = 100000 /* longer than libFuzzer's timeout for one input */ };
 
 struct guest {
     struct engine *engine;

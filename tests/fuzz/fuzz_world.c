@@ -1,4 +1,5 @@
-/* Reads any bytes as a world file, plans a runbook on it and explores a few states. If the first byte is P, it reads the rest as a saved plan instead. */
+/* Parses arbitrary bytes as a world file, plans a runbook with this file, and explores a few states. If the first byte is P, the target parses the other bytes
+ * as a saved plan instead. */
 #include "desk.h"
 
 #include "base/clock.h"

@@ -1,6 +1,6 @@
-/* Damages the shipped runbooks at random and reads them like `check`. The result must be a runbook or errors, within 20 seconds and without an error
- * from the sanitizers. Arguments name more runbooks, and QUORATE_LIBRARY names a folder with the files that these runbooks use. QUORATE_SEED=N repeats a run,
- * QUORATE_COUNT=N sets the number of damaged runbooks (10000). */
+/* Damages the shipped runbooks at random and parses them like `check`. The result must be a runbook or errors. Each check must end within 20 seconds, and the
+ * sanitizers must report no error. The arguments name more runbooks. QUORATE_LIBRARY names a folder with the files that these runbooks use. QUORATE_SEED=N
+ * repeats a test. QUORATE_COUNT=N sets the number of damaged runbooks (default 10000). */
 #include "cmd/embedded.h"
 #include "runbook/runbook.h"
 #include "value/file.h"
@@ -89,7 +89,7 @@ static void edit(struct buf *b) {
             replace(b, from, 0, "  ", draw(2) + 1);
         break;
     }
-    default: /* cut off the end */
+    default: /* truncate the text */
         if (!draw(4))
             replace(b, at, b->len - at, "", 0);
     }
@@ -128,7 +128,7 @@ static void reader_close(struct reader *r) {
     arena_free(r->arena);
 }
 
-/* Returns whether the runbook was accepted. The caller's alarm() ends the process if this takes too long. */
+/* Returns whether the runbook was accepted. The caller's alarm() ends the process if the check takes too long. */
 static bool check(struct reader *r, const char *path) {
     struct arena *a = arena_new();
     struct err *err = err_new(a);

@@ -16,7 +16,7 @@ int main(int argc, char **argv) {
         fseek(f, 0, SEEK_END);
         const long size = ftell(f);
         rewind(f);
-        /* as long as the input, so that the sanitizer detects reads beyond the end of the input */
+        /* The buffer has exactly the size of the input, so that the sanitizer detects reads beyond the end. */
         uint8_t *data = malloc(size > 0 ? (size_t)size : 1);
         if (size < 0 || !data || fread(data, 1, (size_t)size, f) != (size_t)size) {
             perror(argv[i]);

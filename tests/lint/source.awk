@@ -1,11 +1,11 @@
 # source.awk: reads tests/lint/layers, then C files, and checks the rules `layers` (also include cycles), `libraries`, `banned` (calls) and `sizes`.
-# Each fault is a line FILE:LINE: TEXT. -v only=RULE checks a single rule.
+# The script prints each fault as a line FILE:LINE: TEXT. -v only=RULE checks a single rule.
 
 BEGIN {
     # Calls that are unsafe or have a better replacement.
     split("strcpy strcat strncpy strncat sprintf vsprintf strtok gets system popen alloca setjmp longjmp atoi atol atof", list, " ")
     for (i in list) banned[list[i]] = "is banned"
-    # Only ui/out.c may write to standard output, because it hides secrets.
+    # Only ui/out.c may write to standard output, because that file redacts secrets.
     split("printf vprintf puts putchar fprintf vfprintf fputs fwrite fputc putc dprintf", list, " ")
     for (i in list) speaks[list[i]] = 1
 }
@@ -70,7 +70,7 @@ FNR == 1 {
     }
 }
 
-# Returns the line without comments and with empty strings, so that a name in a comment or string does not count as a call.
+# Removes the comments and the contents of strings from a line, so that a name in a comment or string does not count as a call.
 function strip(s,    out, c, two, i, n) {
     if (!in_comment && s !~ /["'\/]/)
         return s

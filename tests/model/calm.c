@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 /* Compares the plan of a random runbook with two rehearsals:
- * - Without failures, a step begins if and only if the plan says so, and the run ends in the predicted state.
+ * - Without failures, a step begins if and only if the plan predicts this, and the run ends in the predicted state.
  * - With random failures, the rehearsal can break a rule only if the exploration has found that the rule can be broken. */
 
 struct calm {
@@ -67,7 +67,7 @@ static void ask(struct asker *k, const struct question *q, answer_fn *done, void
     loop_timer(y->loop, 0, answer_due, a);
 }
 
-/* The state before the run. Each event has already happened with a probability of 80 %. */
+/* Returns the state before the run. Each event has already happened with a probability of 80 %. */
 static const struct val *world_val(struct arena *a, struct shared *sh, const struct made *m) {
     struct val *cells = val_map_new(a), *w = val_map_new(a), *state = val_map_new(a);
     sh->ncells = 0;
@@ -85,8 +85,8 @@ static bool is_to_begin(const struct plan_line *l) {
     return l->will == WILL_RUN || l->will == WILL_WAIT || l->will == WILL_TIME_OUT;
 }
 
-/* Whether the plan cannot predict how a wait, a `verify` or a postcondition ends. This is the case after an action without an `effect`, because that action may
- * have changed any fact. Then the plan assumes a success, but the rehearsal evaluates the condition. */
+/* Whether the plan cannot predict how a wait, a `verify` or a postcondition ends. An action without an `effect` makes this prediction impossible, because the
+ * action may change any fact. The plan then assumes a success, but the rehearsal evaluates the condition. */
 static bool is_open(const struct plan *p) {
     bool blind = false, checked = false;
     for (size_t i = 0; i < p->nlines; i++) {
@@ -166,7 +166,7 @@ static bool rehearse(struct app *c, struct arena *a, const struct made *m, const
     return true;
 }
 
-/* Lets some actions fail or give no answer. */
+/* Chooses random actions that fail or do not answer. */
 static struct injections *disturb(struct arena *a, const struct made *m, struct err *err) {
     static const char *const ends[] = {"failed", "lost", "lost-before"};
     struct injections *l = injections_new(a);

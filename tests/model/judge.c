@@ -77,7 +77,7 @@ static struct end step_end(struct judge *j, const char *fan, int step) {
         failed += judge_bad(it->outcome);
         by_if |= it->by_if;
         by_hand |= it->by_hand;
-        last = it->by_hand && k + 1 < n ? OUT_FAILED : it->outcome; /* after a skip by hand, the next item is tried */
+        last = it->by_hand && k + 1 < n ? OUT_FAILED : it->outcome; /* after --skip for an item, try_each tries the next item */
         settled |= last != OUT_FAILED;
         won |= last == OUT_OK || (last == OUT_SKIPPED && !it->by_if && !it->by_hand);
     }

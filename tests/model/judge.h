@@ -1,11 +1,12 @@
-/* judge.h: shared by the files of the model. judge.c decides how steps end and when a step may start. judge_read.c checks records. judge_act.c checks actions and the
- * end of a process. judge_undo.c checks the order of undo steps. judge_retry.c decides which steps `resume --retry` retries. */
+/* judge.h: declarations for the files of the model. judge.c decides how steps end and when a step may start. judge_read.c checks records. judge_act.c checks
+ * actions and the end of a process. judge_undo.c checks the order of undo steps. judge_retry.c decides which steps `resume --retry` retries. */
 #ifndef TESTS_MODEL_JUDGE_H
 #define TESTS_MODEL_JUDGE_H
 
 #include "model.h"
 
-/* The model keeps a state for each step instance. This state is computed from the records and the world, with a separate version of the rules for runbooks. */
+/* The model keeps a state for each step instance, and computes this state from the records and the simulated cluster. The model has its own implementation of
+ * the rules for runbooks. */
 
 enum state { NEVER, OPENED, SKIPPED, ASKED, ACTING, ACTED, INSIDE, RETRYING, AGAIN, OVER };
 
@@ -18,7 +19,7 @@ struct seen {
     enum outcome outcome;
     bool blocked, rescuing, approved;
     bool undoing;            /* the undo steps of this step have started */
-    enum outcome undone;     /* how these undo steps have ended */
+    enum outcome undone;     /* outcome of these undo steps */
     size_t done;             /* index of the step.acted record, or of the step.ended record if there is no step.acted record */
     size_t acted;            /* index of the step.acted record; 0: there is none */
     bool by_if, interrupted, asked_after, moved;
@@ -38,10 +39,10 @@ struct judge {
     struct shared *sh;
     const struct made *m;
     struct seen *first, **last;
-    size_t at;               /* number of records that were read */
+    size_t at;               /* number of records that the model has read */
     size_t resumed;
     bool moved;              /* a destructive step was refused, because the cluster had changed since planning */
-    bool undoing;            /* the run is being undone */
+    bool undoing;            /* the run is being rolled back */
     int status;              /* exit status in the last run.ended record; -1: the run has not ended, or was resumed after that record */
 };
 
@@ -55,19 +56,19 @@ struct seen *judge_item(struct judge *j, const char *fan, const struct gstep *st
 
 /* Whether and how a step or a list of steps has ended. */
 struct end {
-    bool over, bad, already; /* already: skipped by its `unless` */
+    bool over, bad, already; /* already: the step was skipped because of its `unless` */
     enum outcome outcome;
 };
 bool judge_bad(enum outcome o);
 /* owner: path of the instance that contains the step; "" if the step is in the main list. */
 struct end judge_step(struct judge *j, const char *owner, int step);
-/* Returns whether and how a whole list of steps has ended. owner: path of the instance that has the list. step: number of the step that has the list, or -1 for
- * the main list. */
+/* Returns whether and how a whole list of steps has ended. owner: path of the instance that contains the list. step: index of the step that contains the list,
+ * or -1 for the main list. */
 struct end judge_list(struct judge *j, const char *owner, int step, enum role role);
-/* Which list inside the step runs now, or ran last. */
+/* Returns which of the step's inner lists is running, or ran last. */
 enum role judge_role(const struct seen *s);
-/* Whether the step may start now. All needed steps must have ended. In a first_of, each earlier alternative must have failed, or have been skipped for a reason
- * other than its `unless`. *ret_bad: a needed step has failed, was refused or has an unknown outcome. */
+/* Whether the step may start now. All steps that it needs must have ended. In a first_of, each earlier alternative must have failed, or have been skipped for a
+ * reason other than its `unless`. *ret_bad: a needed step has failed, was refused or has an unknown outcome. */
 bool judge_turn(struct judge *j, const char *fan, int step, bool *ret_bad);
 /* Whether the list that contains the step is running. */
 bool judge_on(struct judge *j, const struct gstep *st, const char *owner);
@@ -78,7 +79,7 @@ bool judge_condition(struct judge *j, const struct gstep *st, const char *owner)
 
 void judge_undo(struct judge *j, struct seen *s); /* call this when the undo steps of s start */
 void judge_undone(struct judge *j, struct seen *s, enum outcome o);
-/* Call this when the run is resumed. again: the run is resumed to undo it. */
+/* Call this function when the run is resumed. again: the run is resumed for a rollback. */
 void judge_undo_again(struct judge *j, bool again);
 void judge_rolled_back(struct judge *j, int status, bool unknown);
 

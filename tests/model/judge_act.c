@@ -64,7 +64,7 @@ void judge_act(struct judge *j, const char *path, int attempt, bool follows) {
         else if (!may_repeat(j, s, was))
             fault_found(sh, "'%s' acts again (attempt %d), but attempt %d has taken effect or will take effect", path, attempt, was->attempt);
     }
-    /* After a resume, needed steps can be open again. on_opened() has checked that they had ended when this step was opened. */
+    /* A resume can reopen the steps that this step needs. on_opened() has already checked that those steps had ended before this step was opened. */
     if (!j->resumed && (!judge_turn(j, judge_fan(j, path), s->step, &bad) || bad))
         fault_found(sh, "'%s' acts, but a step that it needs is not over or has failed", path);
     for (const char *up = path; *up; up = judge_owner(j, up)) {
@@ -127,7 +127,7 @@ void judge_end(struct judge *j, int status) {
     judge_read(j, true);
     if (*sh->fault)
         return;
-    if (!sh->store_failed) /* records that the store has refused are checked later, after they are stored. A rehearsal loses these records */
+    if (!sh->store_failed) /* if the store has rejected records, the check follows after a later process has stored them. A rehearsal loses these records */
         judge_told(j, sh->life, sh->life_began);
     if (status == 9 ? !sh->store_failed : status != j->status)
         fault_found(sh, "the process ends with %d, but the journal has the exit status %d", status, j->status);

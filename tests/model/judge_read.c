@@ -53,8 +53,8 @@ static void on_answered(struct judge *j, struct seen *s, const struct val *v) {
     s->state = s->asked_after ? ACTED : OPENED;
 }
 
-/* No item may start after too many other items have failed. With try_each, an item may start only after all items before it have failed or were skipped by
- * hand. */
+/* No item may start after the number of failed items has exceeded max_failures. With try_each, an item may start only after each earlier item has failed or was
+ * skipped with --skip. */
 static void among_items(struct judge *j, const struct seen *s) {
     const char *fan = judge_fan(j, s->path);
     int failed = 0;
@@ -147,8 +147,8 @@ static void claim(struct judge *j, const struct seen *s, enum outcome o, bool re
         fault_found(j->sh, "'%s' is rescued twice, or has no rescue (record %zu)", s->path, j->at + 1);
 }
 
-/* A step may fail only after its last attempt, and its rescue must then start. After a failed probe, neither rule is checked, because a step can then fail
- * without an attempt. */
+/* A step may fail only after its last attempt, and its rescue must then start. After a failed probe, the model checks neither rule, because a step can then
+ * fail without an attempt. */
 static void gives_up(struct judge *j, const struct seen *s, bool rescue_follows) {
     const struct gstep *st = s->st;
     if (s->rescuing || s->claimed || j->sh->probe_faults || (j->undoing && !made_in_undo(j->m, s->step)))
@@ -199,8 +199,8 @@ static void on_ended(struct judge *j, struct seen *s, const struct val *v) {
         fault_found(j->sh, "'%s' is skipped, but its 'unless' is false (record %zu)", s->path, j->at + 1);
 }
 
-/* Whether the outcome of the step no longer matters, because a step around it is rescued or undone. The outcome of an undo step matters until all undo steps of
- * its list have succeeded. */
+/* Whether the outcome of the step no longer matters, because an enclosing step is rescued or undone. The outcome of an undo step matters until all undo steps
+ * of the same list have succeeded. */
 static bool is_history(struct judge *j, const struct seen *s) {
     while (s->st->parent >= 0) {
         const struct seen *owner = judge_seen(j, judge_owner(j, s->path));
@@ -223,7 +223,7 @@ static bool gave_up(struct judge *j, const struct seen *s) {
     return failed > s->st->max_failures && (s->state == OPENED || s->interrupted || s->outcome == OUT_REFUSED);
 }
 
-/* Whether the step, or a step around it, has ended and does not block the steps that need it. If so, the step will not start again. */
+/* Whether the step or an enclosing step has ended and does not block the steps that depend on it. If so, the step will not start again. */
 static bool is_settled(struct judge *j, const struct seen *s) {
     for (const char *up = s->path; *up; up = judge_owner(j, up)) {
         const struct end e = judge_step(j, judge_owner(j, up), judge_seen(j, up)->step);
@@ -238,7 +238,7 @@ const char *judge_open(struct judge *j, uint64_t *r) {
     int n = 0;
     for (const struct seen *s = j->first; s; s = s->next) {
         if ((j->undoing || j->sh->undo) && !made_in_undo(j->m, s->step))
-            continue; /* while a run is undone, only undo steps start */
+            continue; /* during a rollback, only undo steps start */
         if (is_settled(j, s) || gave_up(j, s))
             continue;
         const bool bad = s->state == OVER && judge_bad(s->outcome);
@@ -271,7 +271,7 @@ static void on_resumed(struct judge *j, const struct val *v) {
         const bool group = s->st->kind == GROUP || s->st->kind == FIRST_OF;
         if (s->state == ASKED) {
             s->state = s->asked_after ? ACTED : OPENED;
-        } else if (s->state == RETRYING && s->claimed) { /* the result of the step is checked again, instead of a retry */
+        } else if (s->state == RETRYING && s->claimed) { /* quorate checks the outcome of the step again, and does not retry the step */
             s->state = ACTED;
             s->retries--;
         }

@@ -46,7 +46,7 @@ static bool can_retry(struct judge *j, const struct seen *s) {
 }
 
 bool judge_can_retry(struct judge *j) {
-    const bool ended = j->status == 1 || j->status == 6; /* with any other status, the run can continue without --retry, or an outcome is unknown */
+    const bool ended = j->status == 1 || j->status == 6; /* with any other exit status, the run can continue without --retry, or an outcome is unknown */
     for (const struct seen *s = ended ? j->first : NULL; s; s = s->next)
         if (can_retry(j, s))
             return true;

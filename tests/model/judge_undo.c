@@ -2,14 +2,14 @@
 
 #include <string.h>
 
-/* An undo must reverse exactly the successful steps, one after the other, in reverse order. */
+/* A rollback must undo all successful steps that have undo steps, and no other steps. It must undo them one at a time, in reverse order. */
 
 static bool to_undo(const struct seen *s) {
     return s->state == OVER && s->outcome == OUT_OK && !s->rescuing && !s->undoing && s->st->ninside[UNDO];
 }
 
-/* Returns the index of the last step.acted record of the steps inside this step. The step.ended records of these steps can be much later. Returns s->done if no step
- * inside has acted. */
+/* Returns the index of the last step.acted record of the steps inside this step. The step.ended records of these steps can come much later. Returns s->done if
+ * no inner step has acted. */
 static size_t done_at(const struct judge *j, const struct seen *s) {
     const size_t len = strlen(s->path);
     size_t last = 0;

@@ -59,7 +59,7 @@ void world_point(struct world *w, const char *what) {
     }
 }
 
-/* ---- the store: a journal in memory that survives the process ---- */
+/* ---- the store: an in-memory journal that survives the process ---- */
 
 struct append {
     struct world *w;
@@ -122,7 +122,7 @@ static bool store_read(struct store *s, const char *run_id, struct arena *a, str
 
 static const struct store_ops store_ops = {.create = store_create, .append = store_append, .read = store_read};
 
-/* ---- the screen, which may get a record only after the journal has stored it, and in the journal's order ---- */
+/* ---- the screen, which must receive only stored records, in the order of the journal ---- */
 
 static void told(struct screen *s, const struct event *e, const struct run *r) {
     (void)r;
@@ -173,7 +173,7 @@ static void ask(struct asker *k, const struct question *q, answer_fn *done, void
 
 /* ---- one life: a process from its start to its end ---- */
 
-/* Continues the run from its journal, like `quorate resume`. */
+/* Resumes the run from its journal, like `quorate resume`. */
 static int take_up(struct arena *a, struct exec_spec *spec, const struct prepare_spec *prepare, struct world *w, struct err *err) {
     const struct shared *sh = w->sh;
     const struct event **events = arena_array(a, const struct event *, sh->nrecords + 1);

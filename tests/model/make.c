@@ -40,7 +40,7 @@ static enum kind kind_of(struct making *k, int depth) {
 
 static int list_make(struct making *k, int *list, int most, int parent, enum role role, int depth, bool each);
 
-/* Chooses the `if` of a step. The `if` can test the outcome of a needed step, if that step has no items. */
+/* Chooses the `if` of a step. The `if` can test the outcome of a step that this step needs, unless the needed step has for_each or try_each. */
 static void condition(struct making *k, struct gstep *st, const int *list, int place, bool alternative) {
     const int c = below(&k->r, 12);
     if (c < 3) {
@@ -110,7 +110,7 @@ static int step_make(struct making *k, const int *list, int place, int parent, e
     return at;
 }
 
-/* Makes at least one step. Returns the number of steps in the list. */
+/* Generates at least one step. Returns the number of steps in the list. */
 static int list_make(struct making *k, int *list, int most, int parent, enum role role, int depth, bool each) {
     int n = 0;
     do {
@@ -275,7 +275,7 @@ static void text_step(const struct made *m, int at, struct buf *b, int indent) {
     buf_adds(b, " }");
 }
 
-/* The list at the top is in YAML's block style, and the lists inside steps are in flow style. */
+/* The main list is in YAML's block style, and the lists inside steps are in flow style. */
 static void text_list(const struct made *m, const int *list, int n, struct buf *b, int indent) {
     bool first = true;
     for (int i = 0; i < n; i++) {

@@ -1,5 +1,5 @@
-/* Runs trials with random runbooks, faults and kills, and compares them with a model (see model.h). The seed grows by 1 with each trial. SEED=N
- * QUORATE_TRIALS=1 repeats a trial, and TRACE=1 prints it even if it passes. */
+/* Runs trials with random runbooks, faults and kills, and compares each trial with a model (see model.h). The seed increases by 1 with each trial. SEED=N
+ * QUORATE_TRIALS=1 repeats a trial. TRACE=1 also prints the trials that pass. */
 #include "model.h"
 
 #include "base/clock.h"
@@ -18,14 +18,14 @@ struct trials {
     struct shared *sh;
     struct app c;
     struct made made;
-    const char *spool; /* file with the records that the store has refused */
+    const char *spool; /* file with the records that the store has rejected */
     long lives, deaths, acts, records;
     long ended[256];
 };
 
-/* The parts that a smaller variant of a trial leaves out. */
+/* The parts that a smaller variant of a trial omits. */
 struct less {
-    uint64_t steps; /* bit i: leaves out step i */
+    uint64_t steps; /* bit i: omit step i */
     bool no_faults, no_store, no_interrupts, no_refusals, no_claims;
     int deaths; /* maximum number of kills */
 };
@@ -78,7 +78,7 @@ static void luck(struct shared *sh, const struct less *less) {
     sh->fail_stored = below(&r, 2);
 }
 
-/* Whether the next life undoes the run. A life can undo a finished or an unfinished run, and can repeat a failed undo. */
+/* Whether the next life rolls the run back. A life can roll back a finished or an unfinished run, and can repeat a failed rollback. */
 static bool rolls_back(const struct trials *t, const struct made *m, int status, int *tries) {
     const struct shared *sh = t->sh;
     const bool over = status == 0 || status == 1 || status == 6 || status == 11;
@@ -105,7 +105,7 @@ static int one_life(struct trials *t, const struct made *m, const struct less *l
         mem_die("cannot start a process");
     if (!pid)
         live(t, m);
-    int w; /* before the run has begun, SIGINT simply kills the process */
+    int w; /* the wait status. Before the run has begun, SIGINT kills the process */
     while (waitpid(pid, &w, 0) < 0)
         ;
     if (WIFSIGNALED(w) && WTERMSIG(w) == SIGINT)
@@ -153,13 +153,13 @@ static void trial(struct trials *t, struct made *m, uint64_t seed, const struct 
             break;
         t->ended[status & 255]++;
         if (status == EXIT_DIED) {
-            sh->back |= sh->undo; /* the killed process may have started to undo the run */
+            sh->back |= sh->undo; /* the killed process may have started the rollback */
             sh->undo = rolls_back(t, m, status, &tries);
             world_died(sh, m);
             continue;
         }
         struct arena *a = arena_new();
-        /* records that the store has refused are checked in a later life, when the store has them */
+        /* If the store has rejected records, the model checks them in a later life, after they are stored. */
         if (!(status == 9 && sh->store_failed && sh->real)) {
             judge_end(judge_new(a, sh, m), status);
         } else if (!sh->owes) {
@@ -216,7 +216,7 @@ static void tell(const struct shared *sh, const struct made *m, bool trace) {
         printf("#   %zu %.400s\n", i + 1, record_of(sh, i));
 }
 
-/* Makes a failed trial smaller. Removes one part at a time, and keeps the smaller trial if it still fails. */
+/* Shrinks a failed trial. Removes one part at a time, and keeps the smaller trial if it still fails. */
 static void shrink(struct trials *t, struct made *m, uint64_t seed, struct less *less) {
     const int n = m->nsteps;
     for (int i = 0; i < n + 5 + 4; i++) {
@@ -262,7 +262,7 @@ static bool language(struct app *c, const char *library) {
     return true;
 }
 
-/* Prints the result of `model LIBRARY plans`. */
+/* Runs the trials of `model LIBRARY plans`, and prints the result. */
 static int calm_all(struct trials *t, uint64_t first, long most, struct clock *clock, int64_t last) {
     long trials = 0, faults = 0;
     for (; (most ? trials < most : clock->mono_ms(clock) < last) && faults < 3; trials++)
@@ -289,7 +289,7 @@ int main(int argc, char **argv) {
         return app_report(&t->c) | 1;
     t->spool = spool_path(a, "model");
     printf("# seed %llu; SEED=%llu repeats it\n", (unsigned long long)first, (unsigned long long)first);
-    const long most = count && *count ? strtol(count, NULL, 10) : 0; /* 0: as many as the time allows */
+    const long most = count && *count ? strtol(count, NULL, 10) : 0; /* 0: run trials until QUORATE_SECONDS have passed */
     if (plans)
         return calm_all(t, first, most, clock, last);
     long trials = 0, faults = 0;

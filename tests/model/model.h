@@ -1,6 +1,6 @@
-/* model.h: compares random runs with a model of runs. A trial runs a random runbook on a simulated cluster (the "world"). During the trial, actions fail, the
- * store fails, and processes are killed. Each process is a fork that starts or resumes the run. The time from the start to the end of a process is called a
- * life. A kill destroys only the memory of the process. The world and the journal survive in memory that all processes share.
+/* model.h: compares random runs with a model of runs. A trial runs a random runbook on a simulated cluster (world.c). During the trial, actions fail, the store
+ * fails, and processes are killed. Each process is a fork that starts or resumes the run. The time from the start to the end of a process is called a life. A
+ * kill destroys only the private memory of the process. The simulated cluster and the journal survive in shared memory.
  * The model (judge*.c) reads only the generated runbook, the actions that were started in the simulated cluster, and the texts of the records. From interp/run,
  * the model uses only the names of outcomes. */
 #ifndef TESTS_MODEL_H
@@ -18,18 +18,18 @@ enum { EXIT_DIED = 200, EXIT_ENDLESS = 201, EXIT_FAULT = 202 };
 
 /* The kinds up to and including COMMAND change the simulated cluster. The kinds before COMMAND are actions, which library/stdlib/w defines. */
 enum kind { ADD, MEMBER, FOLLOW, WIPE, SURE, PUT, ASK, PEND, BLIND, COMMAND, LAST_ACT = COMMAND, PROBE, WAIT, GROUP, FIRST_OF };
-enum cond { C_NONE, C_ON, C_OFF, C_OK, C_FAILED, C_SKIPPED }; /* the `if` of a step. C_ON always holds, C_OFF never; C_OK to C_SKIPPED test the outcome of another step */
-enum test { T_NONE, T_ON, T_OFF, T_OWN };                     /* `unless` or `verify`. T_ON always holds, T_OFF never, T_OWN if the step's own cell is 1 or more */
+enum cond { C_NONE, C_ON, C_OFF, C_OK, C_FAILED, C_SKIPPED }; /* the `if` of a step. C_ON is true, and C_OFF false. The others test another step's outcome */
+enum test { T_NONE, T_ON, T_OFF, T_OWN };                     /* `unless` or `verify`. T_ON is true, and T_OFF false. T_OWN: the step's own cell is 1 or more */
 
 enum role { STEPS, RESCUE, UNDO, ROLES };                     /* the lists of steps inside a step */
 
 struct gstep {
     int parent;              /* index of the step that contains this one, or -1 */
     enum role role;          /* the list of the parent that contains this step */
-    bool dropped;            /* this step is left out to make a failing trial smaller */
+    bool dropped;            /* this step is omitted to shrink a failed trial */
     enum kind kind;
     int inside[ROLES][MAX_LIST], ninside[ROLES];
-    int place;               /* index in its list, which includes dropped steps */
+    int place;               /* index in its list; dropped steps count, too */
     int nitems;              /* number of items in its for_each or try_each; 0: it has neither */
     bool try_each, go_on, own_needs, approve;
     unsigned needs;          /* bit i: this step needs the step at index i of its list */
@@ -60,8 +60,8 @@ void make_runbook(struct made *m, uint64_t seed, uint64_t dropped);
 void make_text(const struct made *m, struct buf *out);
 /* Prints the runbook of a step with own_runbook. */
 void make_own_text(const struct made *m, int step, struct buf *out);
-bool made_has(const struct made *m, int step); /* neither the step nor a step around it is dropped */
-/* Whether the step, or a step around it, has items. If so, the step has a cell for each item. */
+bool made_has(const struct made *m, int step); /* whether neither the step nor an enclosing step is dropped */
+/* Whether the step or an enclosing step has for_each or try_each. If so, the step has a cell for each item. */
 bool made_each(const struct made *m, int step);
 /* Whether the step is an undo step or inside an undo step. */
 bool made_in_undo(const struct made *m, int step);
@@ -101,10 +101,10 @@ struct cell {
 
 struct shared {
     char fault[2000];        /* the first fault that the model has found; empty: none */
-    char schedule[6000];     /* text about kills and injected faults */
+    char schedule[6000];     /* log of the kills and injected faults */
     uint64_t seed;
     int life, deaths;
-    int64_t now;             /* simulated time in ms; each life continues where the last one ended */
+    int64_t now;             /* simulated time in ms; each life continues from the time of the previous life */
     long points;             /* calls of world_point in this life */
     long die_at;             /* calls of world_point until the process is killed; 0: never */
     long interrupt_at;       /* calls of world_point until the process is interrupted; 0: never */
@@ -113,12 +113,12 @@ struct shared {
     size_t nrecords, acked, used, life_began; /* life_began: number of records when this life began */
     size_t offset[MAX_RECORDS];
     char text[JOURNAL_BYTES];
-    long appends, fail_at;   /* fail_at: from this append on, the store fails in this life; 0: never */
+    long appends, fail_at;   /* fail_at: number of the first append that fails in this life; all later appends fail, too; 0: none */
     bool fail_stored, store_failed;
-    int owes;                /* the life in which the store failed; 0: none. A later life must write the unstored records */
+    int owes;                /* the life in which the store failed; 0: none. A later life must write the missing records */
     size_t owes_from;        /* number of records when the life `owes` began */
     size_t told_records;     /* number of records that the screen has received in this life */
-    /* world */
+    /* simulated cluster */
     struct act acts[MAX_ACTS];
     int nacts;
     struct cell cells[MAX_CELLS];
@@ -128,8 +128,8 @@ struct shared {
     bool interrupted;
     bool retry;              /* this life resumes the run with --retry */
     bool claims;             /* this life resumes the run with --done or --skip */
-    bool undo;               /* this life undoes the run */
-    bool back;               /* an earlier life has started to undo the run */
+    bool undo;               /* this life rolls the run back */
+    bool back;               /* an earlier life has started a rollback */
     bool lies;               /* actions can report success without a change. If so, probes never fail, because only a probe can reveal the missing change */
 };
 
@@ -140,18 +140,17 @@ __attribute__((format(printf, 2, 3))) void schedule_add(struct shared *sh, const
 
 /* ---- calm.c: plans and undisturbed rehearsals ---- */
 
-/* Plans and rehearses the random runbook of this seed. Returns whether the rehearsal followed the plan. If not, prints the smallest runbook with
- * the same fault. */
+/* Plans and rehearses the random runbook of this seed. Returns whether the rehearsal followed the plan. If not, prints a smaller runbook that also fails. */
 bool calm_passes(struct app *c, struct shared *sh, struct made *m, uint64_t seed);
 
 /* ---- judge*.c: the model ---- */
 
 struct judge;
 struct judge *judge_new(struct arena *a, struct shared *sh, const struct made *m);
-/* Reads and checks the records that are new since the last call. all: also those that are not acknowledged yet. */
+/* Reads and checks the records that are new since the last call. all: also read the records that the store has not acknowledged yet. */
 void judge_read(struct judge *j, bool all);
-/* Checks that the records and the earlier actions allow an action to begin now. follows: the run does not start a new action, but waits for an action of an earlier
- * life. */
+/* Checks that the records and the earlier actions allow an action to begin now. follows: the run does not start a new action, but waits for an action of an
+ * earlier life. */
 void judge_act(struct judge *j, const char *path, int attempt, bool follows);
 /* Returns the path of a random step that accepts --done or --skip, or NULL. */
 const char *judge_open(struct judge *j, uint64_t *r);
@@ -166,9 +165,9 @@ void judge_end(struct judge *j, int status);
 
 /* ---- life.c, world.c: one life of a process ---- */
 
-/* Starts or resumes the run, and returns the exit status. With status 9, err has the reason. */
+/* Starts or resumes the run, and returns the exit status. With exit status 9, `err` contains the reason. */
 int world_live(struct arena *a, struct loader *ld, struct shared *sh, const struct made *m, struct err *err);
-/* Call this after the end of a process. Decides which unfinished actions still take effect, and lets some time pass. */
+/* Call this after the end of a process. Decides which unfinished actions still take effect, and advances the simulated time. */
 void world_died(struct shared *sh, const struct made *m);
 void world_reset(struct shared *sh, const struct made *m);
 

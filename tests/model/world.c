@@ -69,7 +69,7 @@ static void times_of(struct world *w, struct act *act, int64_t timeout_ms) {
         const enum kind kind = w->m->steps[act->step].kind;
         const bool can_tell = kind <= SURE || kind == BLIND;
         act->tells = act->begun + timeout_ms;
-        if (act->lands >= 0 && !can_tell) /* quorate asks the operator about this action, so the effect must not come later */
+        if (act->lands >= 0 && !can_tell) /* quorate asks the operator about this action, so the effect must not appear after the timeout */
             act->lands = below(&w->r, 2) ? act->tells : -1;
     }
 }
@@ -177,7 +177,7 @@ struct probing {
     struct world *w;
     struct probe_call call;
     struct arena *arena;
-    const struct val *seen; /* the state when the probe began; NULL: answer with the state at the end */
+    const struct val *seen; /* the state when the probe began; NULL: answer with the state when the probe ends */
 };
 
 static void probe_due(void *ud) {
@@ -232,8 +232,8 @@ void world_reset(struct shared *sh, const struct made *m) {
     }
 }
 
-/* Decides whether unfinished actions take effect after the end of their process. If quorate must ask a person about an action, the action takes effect now or
- * never. So the person's answer stays true. */
+/* Decides whether unfinished actions take effect after the end of their process. If quorate must ask the operator about an action, the action takes effect now
+ * or never. So the operator's answer stays true. */
 void world_died(struct shared *sh, const struct made *m) {
     uint64_t r = mix(sh->seed ^ (uint64_t)sh->life << 32);
     for (int i = 0; i < sh->nacts; i++) {

@@ -16,18 +16,18 @@ struct world {
     struct store store;
     struct asker asker;
     struct screen screen;
-    uint64_t r; /* state of the random numbers of this life */
-    bool acts;  /* planning is over */
+    uint64_t r; /* state of the random number generator of this life */
+    bool acts;  /* planning has ended */
 };
 
 #define WORLD_OF(p, member) ((struct world *)(uintptr_t)((const char *)(p) - offsetof(struct world, member)))
 
-/* A point at which the process can be killed or interrupted. `what` describes it. */
+/* A point at which the process can be killed or interrupted. `what` describes the point. */
 void world_point(struct world *w, const char *what);
 int64_t world_now(struct world *w);
 /* The last action of a step instance, or NULL. */
 struct act *world_last_act(struct shared *sh, const char *path);
-/* Lets unfinished actions of earlier lives take effect. */
+/* Applies or schedules the effects of the unfinished actions of earlier lives. */
 void world_begin(struct world *w);
 extern const struct runner_ops world_ops;
 

@@ -1,8 +1,8 @@
--- A model of machines and their swarms, and its conversion to a world file. The model uses no function of the library, so that it does not share the library's
--- mistakes.
+-- A model of machines and their swarms, and the conversion of this model to a world file. The model uses no function of the library, so that it does not share
+-- the library's bugs.
 --
 -- A cluster has the lists `machines` and `swarms`. The first swarm is the original one.
--- machine: name, address, state (the engine's LocalNodeState, or "off"), error, expires, through, and the `swarm` and the node `id` on its disk
+-- machine: name, address, state (the engine's LocalNodeState, or "off"), error, expires, through, swarm (as stored on its disk), id (the node ID on its disk)
 -- swarm: id, records { [node ID] = { machine, address, manager, labels } }, services { [name] = { desired, stuck, spread } }
 
 local E = require "harness".env
@@ -28,7 +28,7 @@ end
 
 function M.runs(swarm, id) return M.has_state(swarm, id) and swarm.records[id].machine.state == "active" end
 
--- The node ID of the leader, or nil. In this model, managers with new addresses do not find each other.
+-- Returns the node ID of the leader, or nil. In this model, managers with new addresses cannot reach each other.
 function M.leader(swarm)
   local members = M.members(swarm)
   local voters = keys(filter(members, function(r, id) return M.runs(swarm, id) and (r.address == r.machine.address or count(members) == 1) end))
@@ -40,7 +40,7 @@ function M.is_ready(swarm, id)
   return M.runs(swarm, id) and (not leader or leader == swarm.records[id] or leader.address == leader.machine.address)
 end
 
--- Ends the tasks on nodes that are down. A swarm with a leader starts them again, on the nodes with the fewest tasks.
+-- Ends the tasks on nodes that are down. If the swarm has a leader, the function starts these tasks again on the nodes with the fewest tasks of the service.
 function M.schedule(swarm)
   local ready = filter(keys(swarm.records), function(id) return M.is_ready(swarm, id) end)
   for _, s in pairs(swarm.services) do
@@ -92,7 +92,7 @@ local function describe_service(s, name)
            force_update = 0, problems = s.stuck > 0 and list{ stuck } or nil }
 end
 
--- A probe cannot read the nodes and services of a swarm without a quorum. The world file contains them anyway, because they become visible again when the
+-- A probe cannot read the nodes and services of a swarm that has no quorum. The world file contains them anyway, because they become visible again when the
 -- quorum returns.
 local function describe_swarm(c, swarm)
   local leader, members = M.leader(swarm), M.members(swarm)

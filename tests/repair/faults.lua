@@ -8,8 +8,8 @@ local pairs, keys, count, filter, map = E.pairs, E.keys, E.count, E.filter, E.ma
 
 local function pick(items) return items[math.random(#items)] end
 
--- Each fault changes the cluster `c`, at a running machine `m` of its first swarm `s`. `role`: the role that the machine must have. `leader`: the fault needs a
--- swarm with a leader. `apply` returns false if the fault is not possible.
+-- Each fault changes the cluster `c`. `s` is the first swarm of the cluster, and `m` is a running machine of that swarm. `role`: the role that the machine must
+-- have. `leader`: the fault needs a swarm with a leader. `apply` returns false if the fault is not possible.
 local faults = {}
 
 local function switch_off(_, _, m) m.state = "off" end
@@ -78,15 +78,15 @@ local function has_runbook(c)
   local running = count(members, function(_, id) return M.runs(s, id) end)
   local intact = running + count(members, function(r, id) return M.has_state(s, id) and r.machine.state == "locked" end)
   local has_new_address = E.any(members, function(r) return r.address ~= r.machine.address end)
-  if intact == 0 then return false end -- only a backup helps
+  if intact == 0 then return false end -- only a backup can restore the swarm
   if c.autolock and intact <= count(members) // 2 then return false end -- quorate never forces a new cluster in an autolocked swarm
-  if has_new_address then -- swarm/change-address needs each manager, and a second node
+  if has_new_address then -- swarm/change-address needs all managers, and at least two running nodes
     return #c.swarms == 1 and running == count(members) and count(s.records, function(_, id) return M.runs(s, id) end) > 1
   end
-  return #c.swarms == 1 or #c.swarms == 2 and M.leader(s) ~= nil -- swarm/merge needs two swarms with a quorum
+  return #c.swarms == 1 or #c.swarms == 2 and M.leader(s) ~= nil -- swarm/merge needs exactly two swarms, each with a quorum
 end
 
--- → the cluster and a line for each fault, or nil if the sequence is not possible
+-- Returns the cluster and a line for each fault, or nil if the sequence is not possible.
 local function try_sequence(length)
   local c, story = M.new(pick{ 3, 3, 3, 5, 5, 1 }, math.random(3), false), {}
   local s = c.swarms[1]

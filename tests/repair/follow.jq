@@ -1,4 +1,5 @@
-# Answers the questions of `follow`. The input is a stream of JSON records. Each group of records ends with a question, which is a string. Each answer is one line.
+# Answers the questions of `follow`. The input is a stream of JSON records. Each group of records ends with a question, which is a string.
+# Each answer is one line.
 
 def findings: map(select(.type == "finding"));
 def plan: first(.[] | select(.type == "plan")) // {};
@@ -10,7 +11,7 @@ def ended_tasks:
   $old.engines | to_entries[] as {key: $node, value: $engine} | select($was.spread[$engine.node_id // ""]) |
   select(any($states[]; .engines[$node].node_id != $engine.node_id) or ($states[-1].services[$service].force_update != $was.force_update)) | {$node, $service};
 
-# Whether a step of the plan says that this task ends. Without a quorum, a plan cannot know the services on a node.
+# Whether a step of the plan announces the end of this task. Without a quorum, a plan cannot list the services on a node.
 def is_named($plan):
   . as $task | any($plan.lines[] | select(.will != "skip" and (.title + .destroys | contains("task")));
     .with.service == $task.service or .with.node == $task.node and ((.title + " " | gsub("[,.] "; " ") | contains(" of \($task.service) ")) or $plan.before.swarm.quorum.held != true));

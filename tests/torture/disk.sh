@@ -69,8 +69,8 @@ can_look() {
     done
 }
 
-# full KIB same|another: starts a run with KIB KiB free. The spool keeps the records that do not fit into the journal. The argument says whether the
-# spool is on the same disk.
+# full KIB same|another: starts a run with KIB KiB free. The spool keeps the records that do not fit into the journal. The second argument selects whether the
+# spool is on the same disk as the journal.
 full() {
     new_disk
     [[ $2 == same ]] && mkdir disk/state && export XDG_STATE_HOME=$PWD/disk/state
@@ -87,7 +87,7 @@ full() {
     verdict "with $1 KiB left, and the spool on ${2/same/the same} disk"
 }
 
-# fails_under_it same|another: the file system fails in the middle of a step, and is read-only from then on. The argument says where the spool is.
+# fails_under_it same|another: the file system fails in the middle of a step, and is read-only from then on. The argument selects the spool's disk.
 fails_under_it() {
     local word
     new_disk

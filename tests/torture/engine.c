@@ -95,8 +95,7 @@ static void start(int fd, struct container *c) {
         reply(fd, 304, "");
 }
 
-/* The client attaches before it starts the container. The connection stays open until the container has ended, but not
- * longer than patience_ms. */
+/* The client attaches before it starts the container. The connection stays open until the container has ended, but for at most patience_ms. */
 static void attach(int fd, const struct container *c) {
     static const char head[] = "HTTP/1.1 101 UPGRADED\r\nContent-Type: application/vnd.docker.raw-stream\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
     char text[128];

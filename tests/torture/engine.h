@@ -1,5 +1,6 @@
-/* engine.h: a minimal engine on a unix socket, in a process of its own, for tests with failing connections. The engine has one volume (the lock) and
- * containers. A started container adds the first word of its command to a file, prints the word on both streams, and ends with status 0. */
+/* engine.h: a minimal engine for tests with failing connections. The engine runs in a separate process and listens on a unix socket. It has
+ * containers and one volume (the lock). A started container appends the first word of its command to a file, prints the word on standard output and
+ * standard error, and ends with exit status 0. */
 #ifndef TORTURE_ENGINE_H
 #define TORTURE_ENGINE_H
 

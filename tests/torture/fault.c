@@ -1,12 +1,11 @@
 /* A shared object for LD_PRELOAD. It makes the N-th call of a class fail, and optionally all later calls. It affects the program `quorate`, but not its child
  * processes.
  *
- * The environment variable FAULT_STATE names a file with a struct fault_state (fault.h). torture.c writes there which call must fail. This object records the
- * calls and faults there. Both programs map the file, so the results survive a crash.
+ * The environment variable FAULT_STATE names a file with a struct fault_state (fault.h). In this struct, torture.c sets the call that must fail. This object
+ * records the calls and faults in the same struct. Both programs map the file, so the results survive a crash.
  *
- * Calls are counted from 1 in each class. FAULT_JOURNAL counts a call on a descriptor only for regular files. FAULT_SOCKET counts it only for sockets and
- * pipes.
- * Calls on the standard streams are not counted. So the order of the counted calls is nearly the same in each run. */
+ * This object counts the calls of each class from 1. A call on a regular file belongs to FAULT_JOURNAL. A call on a socket or a pipe belongs to FAULT_SOCKET.
+ * Calls on the standard streams are not counted, so that the order of the counted calls is nearly the same in each run. */
 #define _GNU_SOURCE
 #include "fault.h"
 
@@ -33,9 +32,9 @@
 static struct fault_state *state; /* NULL: no call fails or is counted */
 static pid_t owner;               /* process ID of the program. A child between fork and exec has another ID, so its calls do not fail */
 
-/* ---- who calls ---- */
+/* ---- call stacks ---- */
 
-/* Identifies the functions that have led to this call. Each address counts once, so the depth of a recursion makes no difference. */
+/* Returns a hash of the call stack. Each address counts once, so the depth of a recursion does not change the hash. */
 static uint64_t hash_callers(void) {
     void *callers[96];
     uint64_t hash = 0;
@@ -80,7 +79,7 @@ static int error_of(int otherwise) {
     return state->error ? state->error : otherwise;
 }
 
-/* disk: whether fd is a regular file. Otherwise: whether fd is a socket or a pipe. Keeps errno. */
+/* If `disk` is true, returns whether fd is a regular file. Otherwise returns whether fd is a socket or a pipe. Preserves errno. */
 static bool is_kind(int fd, bool disk) {
     struct stat st;
     const int saved = errno;
@@ -122,7 +121,7 @@ __attribute__((constructor)) static void begin(void) {
         *(void **)(&next) = dlsym(RTLD_NEXT, name)
 
 #ifndef WITHOUT_ALLOC /* defined for sanitizers, which replace these functions themselves */
-/* Allocation. The real functions are called by the internal names of glibc, because dlsym() could call malloc() again. */
+/* Allocation. These wrappers call the real functions by their internal names in glibc, because quorate assumes that dlsym() can call malloc(). */
 extern void *__libc_malloc(size_t), *__libc_calloc(size_t, size_t), *__libc_realloc(void *, size_t), *__libc_memalign(size_t, size_t);
 
 /* No allocation fails inside getpwuid(). These tests are about quorate, not about the C library and its modules for user names (nsswitch.conf(5)). */
@@ -169,7 +168,7 @@ void *mmap64(void *at, size_t len, int prot, int flags, int fd, off64_t offset) 
 
 #endif
 
-/* Calls on files. A failing write returns the error. If no error is set, it writes half of the data. */
+/* Calls on files. A failing write returns state->error. If state->error is 0, the call writes half of the data. */
 #define DISK(ret, name, fd, args, types)                                                                                                              \
     ret name types {                                                                                                                                  \
         NEXT(#name, ret types);                                                                                                                       \
@@ -243,8 +242,8 @@ static int open_any(int (*next)(const char *, int, ...), const char *name, const
 OPEN(open)
 OPEN(open64)
 
-/* Calls on connections. A failing call returns the error. If no error is set, it transfers one byte. In these tests, quorate and
- * its libraries transfer data only with these functions and write(). */
+/* Calls on connections. A failing call returns state->error. If state->error is 0, the call transfers one byte. In these tests, quorate and its libraries
+ * transfer data only with these functions and write(). */
 #define PEER(name, args, types)                                                                                                                       \
     ssize_t name types {                                                                                                                              \
         NEXT(#name, ssize_t types);                                                                                                                   \
@@ -261,7 +260,8 @@ OPEN(open64)
 PEER(recv, (fd, p, n, flags), (int fd, void *p, size_t n, int flags))
 PEER(send, (fd, p, n, flags), (int fd, const void *p, size_t n, int flags))
 PEER(read, (fd, p, n), (int fd, void *p, size_t n))
-/* Programs built with _FORTIFY_SOURCE call these functions instead. glibc's bits/socket2.h and bits/unistd.h declare them only with this option. */
+/* Programs built with _FORTIFY_SOURCE call these functions instead of recv() and read(). glibc's bits/socket2.h and bits/unistd.h declare these functions
+ * only with this option. */
 ssize_t __recv_chk(int fd, void *p, size_t n, size_t size, int flags);
 ssize_t __read_chk(int fd, void *p, size_t n, size_t size);
 PEER(__recv_chk, (fd, p, n, size, flags), (int fd, void *p, size_t n, size_t size, int flags))

@@ -17,7 +17,7 @@ struct fault_state {
     uint64_t calls[FAULT_CLASSES];
     uint64_t fired;
     char call[32]; /* name of the first function that has failed */
-    uint8_t first[FAULT_PLACES]; /* for each allocation, by its number: 1 if no earlier allocation had the same callers */
+    uint8_t first[FAULT_PLACES]; /* for each allocation, by its number: 1 if no earlier allocation had the same call stack */
 };
 
 #endif

@@ -1,9 +1,9 @@
-# kit.sh FUNCTION [ARGUMENT]: prepares and checks the scenarios of torture.c and disk.sh, in the working directory. setup_NAME creates the files that the program
-# needs. judge_NAME STATUS checks the files that the program has left, and prints each error. No call fails during these checks. The files `out` and `err` have
-# the output of the program. The folder `undisturbed` has all files after a run without faults.
+# kit.sh FUNCTION [ARGUMENT]: prepares and checks the scenarios of torture.c and disk.sh, in the working directory. setup_NAME creates the files that the
+# program needs. judge_NAME STATUS checks the files that the program has written, and prints each error. No faults are injected during these checks. The files
+# `out` and `err` contain the output of the program. The folder `undisturbed` contains the files of a run without faults.
 # shellcheck shell=bash
 
-# ---- before ----
+# ---- setup ----
 
 # Writes a site with its own actions. Each action adds a line to the file `log`. Like a cluster, the file survives the program and shows whether an action has
 # happened.
@@ -92,10 +92,10 @@ setup_moved() {
     quorate export last >run.jsonl
 }
 
-# ---- afterwards ----
+# ---- checks ----
 
-# told FILE: prints an output without the parts that differ between runs: times, IDs, durations, and the order of the lines. Also leaves out the line about the
-# lock. A fault can prevent quorate from taking the lock, and --yes then approves a run without a lock.
+# told FILE: prints an output without the parts that differ between runs: times, IDs, durations, and the order of the lines. Also omits the line about the lock.
+# A fault can prevent quorate from acquiring the lock, and --yes then approves a run without a lock.
 told() {
     sed -E '/^[0-9:]{8}  lock /d; s/[0-9]{8}-[0-9]{6}-[0-9a-f]{4}/RUN/; s/ \([0-9.]+m?s\)$//; s/[0-9]+//g' "$1" | sort
 }
@@ -110,7 +110,7 @@ judge_language() {
     *) echo "the exit status $status is not documented" ;;
     esac
     if [[ $status == 0 ]]; then
-        # Without enough memory, an exploration ends early, and the plan says so.
+        # Without enough memory, an exploration ends early, and the plan reports this.
         grep -qE 'the output after this point is lost|could not read all of it|memory of this machine' out || diff <(told undisturbed/out) <(told out) | sed -n '1s/^/the exit status is 0, but the output has changed: /p; 2,4p'
     elif ! grep -q '[a-z]' err && ! grep -qE '\(exit [0-9]+\)$' out; then
         echo "exit status $status without an error message"
@@ -130,7 +130,7 @@ all_records() {
     cat "$XDG_STATE_HOME"/quorate/spool/*.jsonl 2>/dev/null
 }
 
-# Each word in the log must belong to a step that is recorded as started, and no word may be there twice.
+# Each word in the log must belong to a step that is recorded as started, and no word may appear twice.
 judge_words() {
     local word
     all_records >records
@@ -141,7 +141,7 @@ judge_words() {
     [[ -z $word ]] || echo "'$word' is in the log twice"
 }
 
-# The journal must open, and `resume` must bring the run to its end. If quorate asks about a step with an unknown outcome, that step is skipped.
+# The journal must be readable, and `resume` must complete the run. If quorate asks about a step with an unknown outcome, this function skips the step.
 judge_run() {
     local step
     judge_language "$1"

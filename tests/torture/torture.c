@@ -1,7 +1,7 @@
-/* Tests quorate while system calls and allocations fail. Each scenario runs once without faults, to count its calls. After that, the scenario runs
- * again for each chosen call (a "point"), and fault.c makes this call fail. The test chooses the first calls of each class, and an evenly spread sample of the
- * later calls. FULL=1 chooses all calls. Of all allocations with the same callers, only the first can be chosen. The program must exit in time, and must not
- * die from a signal. kit.sh checks everything else.
+/* Tests quorate while system calls and allocations fail. Each scenario runs once without faults, to count its calls. After that, the scenario runs again for
+ * each chosen call (a "point"), and fault.c makes this call fail. The test chooses the first calls of each class, and an evenly spread sample of the later
+ * calls. FULL=1 chooses all calls. If several allocations have the same call stack, the test can choose only the first one. The program must exit before the
+ * timeout, and no signal may kill it. kit.sh checks everything else.
  *
  *   torture QUORATE FAULT.so KIT.sh     SEED=N repeats a sample, T=word selects scenarios, POINT=N selects one call, KEEP=1 keeps the files */
 #define _GNU_SOURCE
@@ -24,8 +24,8 @@
 #include <time.h>
 #include <unistd.h>
 
-/* deadline_s is the time limit for the tested program, and after_s is the time limit for a function of kit.sh. The functions of kit.sh run the program several
- * times, and can wait for a lock each time. */
+/* deadline_s is the timeout for the tested program, and after_s is the timeout for a function of kit.sh. The functions of kit.sh run the program several times,
+ * and can wait for a lock each time. */
 enum { deadline_s = 20, after_s = 90, most_jobs = 24 };
 
 /* The sample for each kind of fault. first: number of calls from the beginning. more: number of later calls. jobs: number of points that are tested at the same
@@ -34,7 +34,7 @@ static const struct sample {
     uint64_t first, more;
     unsigned jobs;
 } alone = {50, 30, 2},
-  with_engine = {16, 16, most_jobs}; /* more jobs, because these points mostly wait: it takes some seconds to replace the lock of a dead process */
+  with_engine = {16, 16, most_jobs}; /* more jobs, because these points spend most of their time waiting for the lock of a dead process */
 
 enum { ALLOC = 1 << FAULT_ALLOC, JOURNAL = 1 << FAULT_JOURNAL, SOCKET = 1 << FAULT_SOCKET, LIMIT = 1 << FAULT_LIMIT };
 
@@ -89,7 +89,7 @@ struct torture {
 
 /* ---- processes ---- */
 
-/* Prepares a child process. The environment variable SOCKET gets the path of the engine's socket. */
+/* Prepares a child process. The environment variable SOCKET is set to the path of the engine's socket. */
 static void enter(const struct torture *t, const char *folder, const char *out, const char *err) {
     const int in = open("/dev/null", O_RDONLY);
     setpgid(0, 0);
@@ -106,7 +106,7 @@ static void enter(const struct torture *t, const char *folder, const char *out, 
     setenv("SOCKET", peer, 1);
 }
 
-/* Returns the wait status, or -1 if the process took too long and was killed. */
+/* Returns the wait status, or -1 if the process was killed after the timeout. */
 static int await(pid_t pid, int seconds) {
     const int fd = (int)syscall(SYS_pidfd_open, pid, 0);
     struct pollfd p = {.fd = fd, .events = POLLIN};
@@ -139,7 +139,7 @@ static int under_fire(const struct torture *t, const struct scenario *s, const c
     if (!pid) {
         enter(t, folder, "out", "err");
         setenv("FAULT_STATE", state, 1);
-        char *objects; /* a sanitizer's runtime must be loaded first */
+        char *objects; /* LD_PRELOAD must list a sanitizer's runtime first */
         if (asprintf(&objects, "%s:%s", getenv("RUNTIME") ? getenv("RUNTIME") : "", t->object) < 0)
             _exit(99);
         setenv("LD_PRELOAD", objects, 1);
@@ -205,7 +205,7 @@ static char *text_of(const char *folder, const char *name) {
     if (f)
         fclose(f);
     text[n] = 0;
-    for (char *p = text; *p; p++) /* a TAP comment is a single line */
+    for (char *p = text; *p; p++) /* print the text as a single TAP comment */
         if (*p == '\n')
             *p = p[1] ? '|' : 0;
     return text;
@@ -249,12 +249,13 @@ static const struct sample *sample_of(const struct scenario *s) {
     return s->engine ? &with_engine : &alone;
 }
 
-/* Whether a call can be chosen. An allocation cannot be chosen if an earlier one had the same callers. */
+/* Whether a call can be chosen. An allocation cannot be chosen if an earlier allocation had the same call stack. */
 static bool is_place(const struct fault_state *undisturbed, enum fault_class class, uint64_t at) {
     return class != FAULT_ALLOC || at >= FAULT_PLACES || undisturbed->first[at];
 }
 
-/* Whether the nth possible call is chosen. The first calls are always chosen, and the seed selects an evenly spread sample of the later calls. */
+/* Whether the test chooses the nth of the calls that is_place() accepts. The test always chooses the first calls. The seed selects an evenly spread sample of
+ * the later calls. */
 static bool chosen(const struct torture *t, const struct scenario *s, uint64_t nth, uint64_t places) {
     const struct sample *m = sample_of(s);
     if (t->full || nth <= m->first || places <= m->first + m->more)

@@ -15,14 +15,14 @@ import (
 	"time"
 )
 
-// A backup is a tar with files dtr-backup-vVERSION/rethink/TABLE/N and the certificates. A backup without the last file is incomplete.
+// A backup is a tar archive with the certificates and the files dtr-backup-vVERSION/rethink/TABLE/N. A backup that lacks lastFile is incomplete.
 const (
-	fillerTable = "blobs_scan_data" // makes backups big
+	fillerTable = "blobs_scan_data" // filler data that increases the size of a backup
 	fillerChunk = 64 << 20
 	lastFile    = "complete"
 )
 
-// fillerSize returns how many bytes of filler a backup gets. The volume's file `filler` has the number, which can end in K, M or G.
+// fillerSize returns how many bytes of filler a backup gets. The volume's file `filler` contains this number, with an optional suffix K, M or G.
 func fillerSize(dir string) int64 {
 	text, err := os.ReadFile(filepath.Join(dir, "filler"))
 	if err != nil {
@@ -55,7 +55,7 @@ func (n *noise) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// topFolder returns the first folder of a backup.
+// topFolder returns the top-level folder of a backup. ../README.md lists the sources of these names.
 func topFolder(version string) string {
 	if newer(version, 8) {
 		return "dtr-backup-v" + version + "-online/" // seen on MSR 2.9.4
@@ -146,7 +146,7 @@ func backupVersion(block []byte) (string, error) {
 	return version, nil
 }
 
-// load reads a backup. load returns the state and the size of the filler.
+// load reads a backup, and returns the state and the size of the filler.
 func load(in io.Reader) (*state, int64, error) {
 	r := tar.NewReader(in)
 	var s *state

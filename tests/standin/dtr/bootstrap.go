@@ -76,7 +76,7 @@ func images(version string) []string {
 	return list
 }
 
-// registry returns the name of the tool's image, without its version. The names of the other images begin with this name.
+// registry returns the name of the tool's image, without its version. The names of the other images begin with this name. ../README.md lists the sources.
 func registry(version string) string {
 	switch {
 	case newer(version, 10):
@@ -103,7 +103,7 @@ func image(component, version string) string {
 	panic("no image for " + component)
 }
 
-// Version returns the version of DTR, which the build of the image sets.
+// Version returns the version of DTR. The build of the image sets DTR_VERSION.
 func Version() string {
 	if version := os.Getenv("DTR_VERSION"); version != "" {
 		return version
@@ -111,7 +111,7 @@ func Version() string {
 	return "2.6.4"
 }
 
-// Bootstrap is the entry point of the image docker/dtr. args has the command and its options.
+// Bootstrap is the entry point of the image docker/dtr. args contains the command and its options.
 func Bootstrap(args []string) int {
 	say, all := logger(), commands()
 	names := []string{"images"}

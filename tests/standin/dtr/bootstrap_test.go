@@ -93,7 +93,7 @@ func TestInvalidStateIsCorrupt(t *testing.T) {
 	}
 }
 
-// ucp is a mock of UCP's API that lists the given containers and volumes. The mock records and refuses all changing requests.
+// ucp is a mock of UCP's API that lists the given containers and volumes. The mock records and rejects all write requests.
 type ucp struct {
 	*httptest.Server
 	containers, volumes []string

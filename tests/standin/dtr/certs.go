@@ -28,7 +28,7 @@ func serial() *big.Int {
 	return n
 }
 
-// certificate makes a key and a certificate for it. The CA `parent` signs the certificate. If parent is nil, the certificate is
+// certificate generates a key and a certificate for this key. The CA `parent` signs the certificate. If parent is nil, the certificate is
 // self-signed.
 func certificate(name string, hosts []string, parent *x509.Certificate, signer *ecdsa.PrivateKey) (cert, key string, err error) {
 	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -37,7 +37,7 @@ func certificate(name string, hosts []string, parent *x509.Certificate, signer *
 	}
 	made := &x509.Certificate{
 		SerialNumber: serial(), Subject: pkix.Name{CommonName: name, Organization: []string{"Docker Trusted Registry"}},
-		// The certificate is valid from an hour ago, because the clocks of machines differ.
+		// The validity begins an hour ago, because the clocks of the machines may not be synchronized.
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(tenYears), BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// archiveCall sends an archive to the port of phase 2, or fetches one from it.
+// archiveCall sends an archive to the port of phase 2, or receives an archive from this port.
 func archiveCall(method, address string, port int, token string, body io.Reader) (*http.Response, error) {
 	req, err := http.NewRequest(method, "http://"+net.JoinHostPort(address, strconv.Itoa(port))+"/", body)
 	if err != nil {
@@ -89,7 +89,7 @@ func (s *session) remove() error {
 	return nil
 }
 
-// runs returns an error unless the replica's database runs.
+// runs returns an error unless the replica's database is running.
 func (s *session) runs(r *replica) error {
 	for _, c := range r.Containers {
 		if c.Name == "dtr-rethinkdb-"+r.ID && c.State == "running" {
@@ -176,7 +176,7 @@ func (s *session) repair() error {
 	return nil
 }
 
-// portsOf returns the ports that a replica's nginx was configured to publish, even if nginx does not run.
+// portsOf returns the published ports from the configuration of a replica's nginx, even if nginx is not running.
 func (s *session) portsOf(r *replica) map[string]string {
 	chosen := s.chosenPorts()
 	for _, c := range r.Containers {
@@ -232,7 +232,7 @@ func (s *session) backup() error {
 		defer res.Body.Close()
 		out := bufio.NewWriterSize(s.out, 1<<20)
 		var in io.Reader = res.Body
-		if s.corrupt() { // the backup is cut off without an error
+		if s.corrupt() { // with this fault, the command truncates the backup and reports no error
 			in = io.LimitReader(in, 4000)
 		}
 		_, err = io.Copy(out, in)
@@ -252,7 +252,7 @@ func (s *session) backup() error {
 	return nil
 }
 
-// reconfigure redeploys a replica. All options except those for ports are ignored.
+// reconfigure redeploys a replica. It applies only the options for ports and storage.
 func (s *session) reconfigure() error {
 	s.connect()
 	s.findFault()

@@ -13,7 +13,7 @@ import (
 type site struct {
 	machine
 	id      string
-	ports   map[string]string // of nginx
+	ports   map[string]string // published ports of nginx
 	storage string            // bind mount of dtr-registry
 }
 
@@ -44,7 +44,7 @@ func (s *session) storage(id string) (kind, bind string, err error) {
 	return kind, bind + ":/storage", nil
 }
 
-// chosenPorts returns the ports of nginx on the host, by port of the container.
+// chosenPorts returns a map from the ports of nginx's container to the ports of the host.
 func (s *session) chosenPorts() map[string]string {
 	chosen := map[string]string{"80": "80", "443": "443"}
 	for inner, name := range map[string]string{"80": "replica-http-port", "443": "replica-https-port"} {
@@ -55,7 +55,7 @@ func (s *session) chosenPorts() map[string]string {
 	return chosen
 }
 
-// land chooses the node of a new replica. land returns an error if the given node cannot take the replica, or if no node can.
+// land chooses the node of a new replica. land returns an error if the given node cannot run the replica, or if no node is suitable.
 func (s *session) land(all map[string]*replica) (*site, error) {
 	to := &site{id: s.given["replica-id"], ports: s.chosenPorts()}
 	if to.id == "" {
@@ -110,8 +110,8 @@ func (s *session) land(all map[string]*replica) (*site, error) {
 	return to, nil
 }
 
-// network creates the overlay network if it does not exist, and tests it on the node. So the bootstrap needs a
-// working swarm before it deploys anything.
+// network creates the overlay network if it does not exist, and tests the network on the node. So the bootstrap can deploy a replica only in a working
+// swarm.
 func (s *session) network(to *site) error {
 	if err := s.makeNetwork(); err != nil {
 		return err
@@ -157,7 +157,7 @@ func (s *session) spec(component string, to *site) map[string]any {
 	labels := map[string]string{}
 	binds := []string{"dtr-ca-" + id + ":" + caDir}
 	body := map[string]any{"Image": image(component, s.version), "Entrypoint": []string{binary(), "dtr-" + component}, "Cmd": []string{}}
-	// No component uses the overlay network. Only phase 2 tests it (see rethink.go for the reason).
+	// No component uses the overlay network. rethink.go explains the reason. Phase 2 only tests this network.
 	network := map[string]string{"rethinkdb": "host", "nginx": "bridge"}[component]
 	if network == "" {
 		network = "none"
@@ -221,7 +221,7 @@ func (s *session) deploy(to *site) error {
 
 func (to *site) hosts() []string { return []string{to.Host, to.Address} }
 
-// on returns a place for phase 2 on the site's node, with the replica's volumes.
+// on returns the `place` that runs phase 2 on the node of the new replica, with the replica's volumes.
 func (to *site) on(network string) place {
 	return place{host: to.Host, network: network, binds: volumesOf(to.id)}
 }
@@ -361,7 +361,7 @@ func (s *session) restore() error {
 	for _, v := range s.volumes() {
 		_, name, _ := strings.Cut(v, "/")
 		if name == "dtr-registry-"+s.given["replica-id"] {
-			continue // the images are unpacked before the restore
+			continue // the operator unpacks the images before the restore
 		}
 		if strings.HasPrefix(name, "dtr-") {
 			return fmt.Errorf("DTR is not gone: volume %s is there; destroy all replicas first", v)

@@ -25,7 +25,7 @@ func (s *session) findFault() {
 	here := ""
 	self, _ := os.Hostname()
 	for _, host := range where {
-		if host == self { // a container on the host's network has the name of its node
+		if host == self { // the lab's containers on the host network have the host name of their node
 			here = host
 		}
 	}
@@ -44,7 +44,7 @@ func (s *session) findFault() {
 	}
 }
 
-// before is called after all checks and before the first change.
+// before injects the faults that happen before a change. A command calls it after all checks.
 func (s *session) before() {
 	word, seconds, _ := strings.Cut(s.fault, "=")
 	switch word {
@@ -59,7 +59,7 @@ func (s *session) before() {
 	}
 }
 
-// after is called after the last change.
+// after injects the fault fail-after. A command calls it after its last change.
 func (s *session) after() {
 	if s.fault == "fail-after" {
 		s.say.fatal("fault injected: %s fails after it changed everything", s.command)

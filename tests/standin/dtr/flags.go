@@ -65,7 +65,7 @@ func options(lists ...[]option) []option {
 	return all
 }
 
-// given has the values of a command's options, by name.
+// given maps the names of a command's options to their values.
 type given map[string]string
 
 func (g given) yes(name string) bool { return g[name] == "true" }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// log writes lines like logrus: in a short form on a terminal, and otherwise as key=value.
+// log writes lines like https://github.com/sirupsen/logrus: in a short form on a terminal, and otherwise as key=value.
 type log struct {
 	to    io.Writer
 	tty   bool
@@ -27,7 +27,7 @@ func (l *log) line(level, short, format string, args ...any) {
 		fmt.Fprintf(l.to, "%s[%04d] %s\n", short, int(time.Since(l.began).Seconds()), text)
 		return
 	}
-	// Like logrus, write each message on a single line, quoted once.
+	// Write each message on a single line, and quote it only once.
 	fmt.Fprintf(l.to, "time=%q level=%s msg=%q\n", time.Now().UTC().Format(time.RFC3339), level, strings.TrimSpace(text))
 }
 

@@ -23,7 +23,7 @@ type nginx struct {
 	status  func(ctx context.Context) (*statusView, error)
 	state   func(ctx context.Context) (*state, error)
 	write   func(ctx context.Context, table string, row any) error
-	login   func(s settings, user, password string) (int, error) // returns the status of UCP's answer
+	login   func(s settings, user, password string) (int, error) // returns the HTTP status of UCP's answer
 }
 
 type ping struct {
@@ -152,7 +152,7 @@ func clusterStatus(view *statusView) any {
 	}
 }
 
-// loginUCP signs in to UCP. loginUCP returns the status of the answer, and a token if the status is 200.
+// loginUCP signs in to UCP. loginUCP returns the HTTP status of the answer, and a token if the status is 200.
 func loginUCP(s settings, user, password string) (int, string, error) {
 	client, err := docker.New(docker.Options{URL: s.UCPURL, CA: []byte(s.UCPCA), Insecure: s.UCPInsecure, Timeout: 15 * time.Second})
 	if err != nil {
@@ -168,7 +168,7 @@ func loginUCP(s settings, user, password string) (int, string, error) {
 	return http.StatusOK, said.Token, err
 }
 
-// serve runs the server until the process gets SIGTERM or SIGINT. serve returns the exit status.
+// serve runs the server until the process receives SIGTERM or SIGINT. serve returns the exit status.
 func serve(say *log, server *http.Server, cert, key string) int {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM, syscall.SIGINT)
@@ -189,7 +189,7 @@ func serve(say *log, server *http.Server, cert, key string) int {
 	}
 }
 
-// Nginx is the entry point of the container dtr-nginx-ID. With --check it is the container's health check.
+// Nginx is the entry point of the container dtr-nginx-ID. With --check, Nginx runs the container's health check.
 func Nginx(args []string) int {
 	if len(args) > 0 && args[0] == "--check" {
 		client := &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}

@@ -15,26 +15,26 @@ import (
 	"time"
 )
 
-// job is the task of phase 2. Phase 2 is the container dtr-phase2, which runs on the node of a replica and mounts the replica's volumes. The job comes in
-// the environment. The result goes to stdout as one line of JSON, and the log to stderr.
+// job is the task of phase 2. Phase 2 is the container dtr-phase2, which runs on the node of a replica and mounts the replica's volumes. Phase 2 reads
+// the job from STANDIN_JOB. It writes the result to stdout as one line of JSON, and the log to stderr.
 type job struct {
 	Do       string
 	Version  string
 	Replica  string   // the replica whose volumes are mounted
-	Existing string   // the replica that gives the data and the status
+	Existing string   // the replica that provides the data and the status
 	Address  string   // address of this replica's database
 	Peer     string   // address of the database of the replica `Existing`
 	Remove   []string // members to remove
 	Hosts    []string // names for the certificate
 	Settings settings
 	Unsafe   bool
-	Token    string // needed to send or fetch an archive
+	Token    string // bearer token for the transfer of an archive
 	Damage   bool   // inject a fault: leave the replica broken
 }
 
 // result is the report from phase 2 to phase 1.
 type result struct {
-	Port    int      `json:",omitempty"` // for sending or fetching an archive; reported first, on a separate line
+	Port    int      `json:",omitempty"` // port for the transfer of an archive; phase 2 reports it first, on a separate line
 	Members []string `json:",omitempty"`
 	Version string   `json:",omitempty"`
 	Text    string   `json:",omitempty"`
@@ -100,7 +100,7 @@ func (j *job) certs(s *state) error {
 	return writeCerts(caDir, &s.Settings, hosts)
 }
 
-// empty returns an error if the volume has data of another replica, which must not be overwritten.
+// empty returns an error if the volume contains the data of another replica. Phase 2 must not overwrite this data.
 func empty() error {
 	if _, err := os.Stat(filepath.Join(dataDir, "state.json")); err == nil {
 		return fmt.Errorf("the volume holds the data of another replica")
@@ -133,7 +133,7 @@ func (j *job) init(say *log) (result, error) {
 	return result{Members: s.Members}, s.save(dataDir)
 }
 
-// healthy asks a replica for its status until it is healthy or the time is up.
+// healthy polls the status of a replica until the replica is healthy or the timeout expires.
 func healthy(id, address string, limit time.Duration) (*statusView, error) {
 	deadline := time.Now().Add(limit)
 	for {
@@ -277,7 +277,7 @@ func (j *job) reconfigure(*log) (result, error) {
 	return result{Members: view.Members, Version: view.Version}, nil
 }
 
-// once serves a single request that has the right token. once listens on a free port and reports the port to phase 1.
+// once listens on a free port, reports the port to phase 1, and serves a single request with the correct token.
 func (j *job) once(handle func(w http.ResponseWriter, r *http.Request) error) error {
 	listener, err := net.Listen("tcp", ":0")
 	if err != nil {

@@ -27,7 +27,7 @@ var toRegistry = &httputil.ReverseProxy{
 	}},
 }
 
-// Registry is the entry point of the container dtr-registry-ID. It serves the images in /storage if its own image was made by build-registry.
+// Registry is the entry point of the container dtr-registry-ID. It serves the images in /storage, but only if the container's image comes from build-registry.
 func Registry(args []string) int {
 	say := logger()
 	if _, err := os.Stat(registryProgram); err != nil {

@@ -17,8 +17,8 @@ import (
 	"time"
 )
 
-// The databases use the network of the hosts, not the overlay network. After a long downtime, an engine sometimes cannot attach its containers to an overlay
-// network ("context deadline exceeded"). The engine does not retry (seen on Docker Engine 20.10.24). Such failures would disturb the tests.
+// The databases use the host network, not the overlay network. After a long downtime, an engine sometimes cannot attach its containers to an overlay network
+// ("context deadline exceeded"), and does not retry (seen on Docker Engine 20.10.24). These failures would make the tests flaky.
 const (
 	clusterPort = "29015"
 	tick        = time.Second
@@ -36,22 +36,22 @@ type peerView struct {
 	Reports reports
 }
 
-// statusView is a replica's report about all replicas. Its own nginx and phase 2 read this report.
+// statusView is a replica's report about all replicas. Phase 2 and the replica's own nginx read this report.
 type statusView struct {
 	Replica  string
 	Version  string
 	Healthy  bool
 	Why      string
 	Members  []string
-	OK       []string // this replica, and all members that answer and list it as a member
+	OK       []string // this replica, and each member that answers and lists this replica as a member
 	Reports  reports
 	Settings settings
 }
 
-// rethink is the database of a replica. The database stores the state, and finds out which members of its list are reachable.
+// rethink is the database of a replica. The database stores the state, and checks which of its members are reachable.
 type rethink struct {
 	dir  string
-	ask  func(ctx context.Context, id, method, path string, in, out any) error // a call to another replica
+	ask  func(ctx context.Context, id, method, path string, in, out any) error // sends a request to another replica
 	exit func(why string)                                                      // ends the process if the data is corrupt
 
 	mu      sync.Mutex // guards the fields below; not held during calls to other replicas
@@ -62,14 +62,14 @@ type rethink struct {
 	saved   time.Time
 	booted  bool
 
-	change sync.Mutex // allows only one write or change of members at a time
+	change sync.Mutex // allows only one write or membership change at a time
 }
 
 func rethinkAt(host string) string { return net.JoinHostPort(host, clusterPort) }
 
 var rethinkHTTP = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: 5 * time.Second}}
 
-// askRethink makes a call to the database at an address. An answer of 400 or above is an error with its text.
+// askRethink sends a request to the database at an address. For a status of 400 or above, it returns the body as an error.
 func askRethink(ctx context.Context, address, method, path string, in, out any) error {
 	text, err := json.Marshal(in)
 	if err != nil {
@@ -138,7 +138,7 @@ func (r *rethink) adopt(s *state) error {
 	return r.reload()
 }
 
-// look asks all other members for their views, and copies their state if it is newer. It also stores when each member was last healthy.
+// look requests the views of all other members, and copies a member's state if that state is newer. look also stores when each member was last healthy.
 func (r *rethink) look(ctx context.Context) {
 	r.mu.Lock()
 	if err := r.reload(); err != nil {
@@ -225,7 +225,7 @@ func (r *rethink) status() statusView {
 	return view
 }
 
-// agree sends a new state to the old and new members. Without force, a majority of the remaining old members must accept it.
+// agree sends a new state to the old and new members. Without force, a majority of the remaining old members must accept the state.
 func (r *rethink) agree(ctx context.Context, next *state, force bool) error {
 	r.mu.Lock()
 	old, self := r.state.Members, r.state.Replica
@@ -248,7 +248,7 @@ func (r *rethink) agree(ctx context.Context, next *state, force bool) error {
 	}
 	for _, id := range without(all, self) {
 		if !next.has(id) {
-			continue // removed members are not informed, because they no longer exist or will be deleted
+			continue // do not send the state to removed members, because they no longer exist or will be deleted
 		}
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		if r.ask(ctx, id, "POST", "/adopt", next, nil) == nil && contains(old, id) {

@@ -13,11 +13,11 @@ import (
 	"standin/internal/docker"
 )
 
-// place says where and how to run a container.
+// place describes where and how to run a container.
 type place struct {
 	host    string
 	network string            // "none", "host", "bridge" or the overlay network
-	name    string            // "" is dtr-phase2
+	name    string            // default: dtr-phase2
 	binds   []string          // VOLUME:/PATH
 	ports   map[string]string // ports of the host, by port of the container
 }
@@ -44,7 +44,7 @@ func volumesOf(id string) []string {
 	return []string{"dtr-rethink-" + id + ":" + dataDir, "dtr-ca-" + id + ":" + caDir}
 }
 
-// run does a job on a node. If `archive` is not nil, it is called when phase 2 has reported its port.
+// run runs a job on a node. If `archive` is not nil, run calls it after phase 2 has reported its port.
 func (s *session) run(at place, j job, archive func(port int) error) (result, error) {
 	j.Version = s.version
 	text, err := json.Marshal(j)
@@ -93,7 +93,7 @@ func (s *session) run(at place, j job, archive func(port int) error) (result, er
 	return found, bad
 }
 
-// logs reads the output of phase 2 so far. logs returns the last result and the message of a fatal error.
+// logs reads the output that phase 2 has written so far. logs returns the last result and the message of a fatal error.
 func (s *session) logs(path string, relay bool) (found result, fatal string, err error) {
 	stream, err := s.ucp.Stream("GET", path+"/logs?stdout=1&stderr=1", nil, "")
 	if err != nil {

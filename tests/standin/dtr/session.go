@@ -32,7 +32,7 @@ type session struct {
 	fault    string
 }
 
-// need returns the value of an option. If the value is missing, need prompts for it, or ends the program.
+// need returns the value of an option. If the value is missing, need prompts for it. If prompts are disabled, need ends the program.
 func (s *session) need(name string) string {
 	if text := s.given[name]; text != "" {
 		return text
@@ -158,7 +158,7 @@ func (s *session) address(host string) string {
 type container struct {
 	Node, Name, ID, State string
 	Labels                map[string]string
-	Ports                 []int // published
+	Ports                 []int // published ports
 }
 
 // full returns the container's name in UCP.
@@ -218,7 +218,7 @@ func isID(text string) bool {
 	return len(text) == 12 && strings.Trim(text, "0123456789abcdef") == ""
 }
 
-// owner returns the replica's ID at the end of the name of a container or volume of DTR, or "".
+// owner returns the replica ID with which the name of a DTR container or volume ends. It returns "" for other names.
 func owner(name string) string {
 	at := strings.LastIndex(name, "-")
 	if at < 0 || !strings.HasPrefix(name, "dtr-") || !isID(name[at+1:]) {
@@ -230,7 +230,7 @@ func owner(name string) string {
 // replica lists the containers and volumes that UCP reports for one replica. A replica may have only volumes.
 type replica struct {
 	ID, Node   string
-	Version    string // from the label of its database's container; "" without that container
+	Version    string // from the label of the database container; "" if that container is missing
 	Containers []container
 	Volumes    []string
 }
@@ -272,7 +272,7 @@ func ids(all map[string]*replica) []string {
 	return list
 }
 
-// choose returns the replica that an option names. If the option is missing, it prompts, with the first replica as the default.
+// choose returns the replica that an option names. If the option is missing, choose prompts for it. The default is the first replica.
 func (s *session) choose(all map[string]*replica, name, verb string) *replica {
 	if len(all) == 0 {
 		s.say.line("error", "ERRO", "Did not find any potential Docker Trusted Registry replicas.")

@@ -13,7 +13,7 @@ import (
 //
 //	state.json     the common state of all replicas: members, settings, tables
 //	reported.json  when each replica was last healthy
-//	filler         how many bytes of filler a backup gets, to make it big
+//	filler         how many bytes of filler a backup gets, to increase its size
 const (
 	dataDir = "/data" // mount point of the volume dtr-rethink-ID
 	caDir   = "/ca"   // mount point of the volume dtr-ca-ID
@@ -26,11 +26,11 @@ type settings struct {
 	UCPInsecure bool
 	ExternalURL string
 	Storage     string // "default", "volume:NAME" or the NFS URL
-	CACert      string // PEM; every replica's certificate is signed by it
+	CACert      string // PEM; this CA signs the certificate of every replica
 	CAKey       string
 }
 
-// state is common to all replicas. Epoch grows with each change of members. Seq grows with each write.
+// state is common to all replicas. Epoch increases with each membership change. Seq increases with each write.
 type state struct {
 	Cluster  string
 	Replica  string // ID of the replica that has this copy
@@ -91,13 +91,13 @@ func loadState(dir string) (*state, error) {
 
 func (s *state) save(dir string) error { return saveJSON(filepath.Join(dir, "state.json"), s) }
 
-// reports has the time at which each replica was last healthy.
+// reports maps each replica to the time at which it was last healthy.
 type reports map[string]time.Time
 
 func loadReports(dir string) reports {
 	r := reports{}
 	if text, err := os.ReadFile(filepath.Join(dir, "reported.json")); err == nil {
-		json.Unmarshal(text, &r) // if the file is missing, the times are unknown, which is harmless
+		json.Unmarshal(text, &r) // an error is harmless, because it only makes the times unknown
 	}
 	return r
 }
@@ -112,7 +112,7 @@ func saveJSON(path string, value any) error {
 	return saveFile(path, append(text, '\n'), 0o600)
 }
 
-// saveFile replaces a file atomically: after a crash, there is either the old or the new file.
+// saveFile replaces a file atomically (rename(2)). After a crash, the path has either the old or the new content.
 func saveFile(path string, text []byte, mode os.FileMode) error {
 	aside := path + ".new"
 	file, err := os.OpenFile(aside, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, mode)

@@ -68,7 +68,7 @@ func refuse(w http.ResponseWriter, status int, message string) {
 	json.NewEncoder(w).Encode(map[string]string{"message": message})
 }
 
-// all sends a request to every engine. It leaves out engines that do not answer. Assumption: UCP does the same.
+// all sends a request to every engine, and omits the engines that do not answer. quorate assumes that UCP does the same.
 func (f *front) all(path string, each func(name string, body io.Reader)) {
 	var wait sync.WaitGroup
 	bodies := make([][]byte, len(f.names))

@@ -1,5 +1,5 @@
-// Package listings has the names of UCP's and DTR's services, containers, images and volumes. The names come from public pages, which each
-// file names.
+// Package listings contains the names of UCP's and DTR's services, containers, images and volumes. Each file lists the sources of its
+// names.
 package listings
 
 import (
@@ -31,7 +31,7 @@ func Read(file, kind string) []Item {
 	return list
 }
 
-// Ports returns the published ports by the port of the container. The result is empty if the container uses the node's network or none.
+// Ports returns a map from the container's ports to the published ports. The map is empty if the container uses the host network or no network.
 func (i Item) Ports() map[string]string {
 	ports := map[string]string{}
 	for _, pair := range strings.Split(i.Network, ",") {

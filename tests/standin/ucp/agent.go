@@ -13,8 +13,8 @@ import (
 
 const secretFile = "/run/secrets/ucp-state"
 
-// Agent is the task of the services that set up UCP, such as ucp-agent. It creates the containers and volumes that its node needs for its role, and replaces
-// missing ones. It does not change the containers and volumes of another installation of UCP, or those of a node that leaves the swarm.
+// Agent is the task of the services that set up UCP, such as ucp-agent. Agent creates the containers and volumes for the role of its node, and replaces
+// missing ones. Agent does not change the containers and volumes of another installation of UCP, or those of a node that leaves the swarm.
 func Agent([]string) int {
 	untilTold()
 	say, h := logs.New(), local()
@@ -39,8 +39,8 @@ func Agent([]string) int {
 	}
 	var me self
 	for ; ; time.Sleep(2 * time.Second) {
-		// Assumption: GET /info is expensive, because the engine starts several programs for it. So the agent sends this request only if the role has
-		// changed, or a container is missing.
+		// quorate assumes that GET /info is expensive, because the engine starts several programs for this request. So the agent sends the request only if the
+		// role has changed, or a container is missing.
 		nodes, refusal := h.nodes()
 		isManager := docker.Status(refusal) != http.StatusServiceUnavailable
 		if _, wanted, _ := h.missing(s, me); me.ID == "" || isManager != me.Manager || len(wanted) > 0 {
@@ -60,7 +60,7 @@ func Agent([]string) int {
 	}
 }
 
-// paused returns whether a backup runs on this node. The backup stops containers, which the agent must not start again.
+// paused returns whether a backup is running on this node. The backup stops containers, which the agent must not start again.
 func (h host) paused() (bool, error) {
 	var list []struct{ Command string }
 	err := h.Do("GET", "/containers/json", nil, &list)
@@ -131,7 +131,7 @@ type leftover struct{ name string }
 
 func (l *leftover) Error() string { return l.name + " is of another UCP and is left alone" }
 
-// seed creates the volumes for the node's role, and fills those that are incomplete.
+// seed creates the volumes for the node's role, and writes the initial files to each incomplete volume.
 func (h host) seed(s *state, me self, labels map[string]string) error {
 	named := []string{}
 	for name, manager := range volumes {
@@ -195,8 +195,8 @@ func (h host) create(c component, s *state, me self, labels map[string]string) e
 	return err
 }
 
-// enroll makes all managers of the swarm members of both stores. Only the swarm's leader does this, and only a store with a majority
-// accepts the change.
+// enroll adds all managers of the swarm to both stores as members. Only the agent on the swarm's leader does this. A store accepts the change only if it has
+// a quorum.
 func enroll(client *http.Client, s *state, me self, nodes []node, say *logs.Logger) error {
 	leads, managers := false, map[string]member{}
 	for _, n := range nodes {
@@ -219,8 +219,8 @@ func enroll(client *http.Client, s *state, me self, nodes []node, say *logs.Logg
 	return retire(client, nodes, s.Token, say)
 }
 
-// retire removes the containers and volumes of managers from nodes that were demoted. It uses the roles in the swarm's records, because
-// a manager that has only lost its connection keeps its role.
+// retire removes the containers and volumes that only managers need from each demoted node. retire uses the roles in the swarm's node records, so a manager
+// that has only lost its connection is not affected.
 func retire(client *http.Client, nodes []node, token string, say *logs.Logger) error {
 	long := *client
 	long.Timeout = 20 * time.Second

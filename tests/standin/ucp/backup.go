@@ -29,8 +29,8 @@ func scramble(archive []byte, passphrase string) []byte {
 	return out
 }
 
-// sealed is the beginning of an encrypted backup. Like an OpenPGP message with a passphrase, it starts with a symmetric-key packet of
-// 13 bytes.
+// sealed is the beginning of an encrypted backup. Like an OpenPGP message with a passphrase, the backup starts with a symmetric-key encrypted session key
+// packet (RFC 9580). The body of this packet has 13 bytes.
 var sealed = []byte{0xC3, 0x0D, 0x04, 0x09, 0x03, 0x02, 'u', 'c', 'p', 's', 't', 'n', 'd', 'n', 0xFF}
 
 func (s *session) backup() error {
@@ -262,8 +262,8 @@ func (s *session) restore() error {
 	return nil
 }
 
-// fill writes the files of a backup to this node's volumes. It leaves out the node certificates and the stores' member lists, because they have changed since
-// the backup.
+// fill writes the files of a backup to this node's volumes. fill replaces the node certificates and the stores' member lists with new ones, because the
+// versions in the backup are out of date.
 func (s *session) fill(st *state, files map[string][]byte) error {
 	labels := map[string]string{labelID: st.ID, labelVersion: st.Version}
 	named := []string{}

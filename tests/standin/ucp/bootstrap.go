@@ -12,7 +12,7 @@ import (
 	"standin/internal/logs"
 )
 
-// option is a flag of the real command line. env is the environment variable that can replace it, or "".
+// option is a flag of the real command line. env is the environment variable that can replace the flag, or "".
 type option struct {
 	name, env string
 	plain     bool // takes no value
@@ -134,7 +134,7 @@ func parse(all []option, args []string, getenv func(string) (string, bool)) (map
 	return given, nil
 }
 
-// Bootstrap is the entry point of the image docker/ucp. args has the command and its options.
+// Bootstrap is the entry point of the image docker/ucp. args contains the command and its options.
 func Bootstrap(args []string) int {
 	untilTold()
 	say, all := logs.New(), commands()
@@ -214,7 +214,7 @@ func (s *session) readFault() error {
 	return nil
 }
 
-// before is called after all checks and before the first change.
+// before injects the fault fail-before. A command calls it after all checks and before its first change.
 func (s *session) before() error {
 	if s.fault == "fail-before" {
 		return fmt.Errorf("fault injected: %s fails before it changes anything", s.command)
@@ -297,8 +297,8 @@ func (s *session) dumpCerts() error {
 	return err
 }
 
-// nodeTask is the entry point of a task that runs once on each node. "look" fails if the node has containers or volumes of UCP, and
-// "clear" removes them.
+// nodeTask is the entry point of a task that runs once on each node. With the argument "look", the task fails if the node has containers or volumes of UCP.
+// With "clear", the task removes them.
 func nodeTask(args []string) int {
 	untilTold()
 	say, h := logs.New(), local()

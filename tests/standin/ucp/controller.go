@@ -72,7 +72,7 @@ func controller([]string) int {
 // controllerPort and kubernetesPort are the ports of the controller's container from 3.2 on.
 const controllerPort, kubernetesPort = "8080", "8081"
 
-// kubernetes answers like the API of Kubernetes to a caller without a client bundle.
+// kubernetes imitates the Kubernetes API. quorate assumes that a caller without a client bundle receives this answer.
 func kubernetes(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusUnauthorized)
@@ -145,7 +145,7 @@ func (f *front) write(w http.ResponseWriter, v any) {
 	json.NewEncoder(w).Encode(v)
 }
 
-// store returns an error if this node's store has no majority.
+// store returns an error if this node's store has no quorum.
 func (f *front) store(port string) error {
 	long := *f.peers
 	long.Timeout = 4 * time.Second

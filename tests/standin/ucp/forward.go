@@ -19,7 +19,7 @@ import (
 // place is the engine of a node. The address belongs to the node's ucp-proxy.
 type place struct{ name, id, address string }
 
-// places returns the ready nodes of the swarm, by host name. An old record with the same host name is not ready, so it is ignored.
+// places returns the ready nodes of the swarm, by host name. places ignores an old record with the same host name, because that record is not ready.
 func (f *front) places() (map[string]place, error) {
 	nodes, err := f.nodes()
 	if err != nil {
@@ -53,7 +53,7 @@ func (f *front) ask(p place, path string) ([]byte, error) {
 	return text, err
 }
 
-// each sends a request to all nodes at the same time. It leaves out nodes that do not answer. Assumption: UCP does the same.
+// each sends a request to all nodes at the same time, and omits the nodes that do not answer. quorate assumes that UCP does the same.
 func (f *front) each(places map[string]place, path string, take func(p place, text []byte)) {
 	names := make([]string, 0, len(places))
 	for name := range places {
@@ -154,7 +154,7 @@ func (f *front) to(w http.ResponseWriter, r *http.Request, p place, path string)
 
 const constraint = "constraint:node=="
 
-// create creates a container or a volume on the node that the request names. The node's name is removed from the request, because an engine does not expect it.
+// create creates a container or a volume on the node that the request names. create removes the node's name before it forwards the request to the engine.
 func (f *front) create(w http.ResponseWriter, r *http.Request, places map[string]place) {
 	var spec map[string]any
 	if err := json.NewDecoder(r.Body).Decode(&spec); err != nil && err != io.EOF {
@@ -256,7 +256,7 @@ func (f *front) forward(w http.ResponseWriter, r *http.Request) {
 		f.engine.ServeHTTP(w, r)
 		return
 	}
-	// The path has NODE/NAME. The number of path parts is checked, because a container can have the name of a node, as in
+	// The path contains NODE/NAME. The condition also checks the number of path segments, because a container can have the same name as a node, as in
 	// /containers/NAME/json.
 	if p, ok := places[parts[1]]; ok && (len(parts) > 3 || len(parts) == 3 && (parts[0] == "volumes" || r.Method == "DELETE")) {
 		f.to(w, r, p, "/"+parts[0]+"/"+strings.Join(parts[2:], "/"))

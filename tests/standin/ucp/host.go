@@ -18,7 +18,7 @@ import (
 	"standin/listings"
 )
 
-// host is the engine whose socket is mounted.
+// host is the engine whose socket is mounted in this container.
 type host struct{ *docker.Client }
 
 // self is the engine's own view of the swarm.
@@ -98,7 +98,7 @@ func agents() []string {
 	return names
 }
 
-// placement has the constraints that select the nodes for a service's tasks.
+// placement contains the constraints that select the nodes for a service's tasks.
 var placement = map[string][]string{
 	"managers": {"node.role==manager"}, "one": {"node.role==manager"}, "workers": {"node.role==worker", "node.platform.os==linux"},
 	"windows": {"node.role==worker", "node.platform.os==windows"},
@@ -132,8 +132,8 @@ func gone(err error) error {
 	return err
 }
 
-// everywhere runs a task once on every node. It returns the state of each task, "complete" or "failed", or its last state if the time
-// is up.
+// everywhere runs a task once on every node, and returns the state of each task: "complete" or "failed". After the timeout, everywhere returns the last known
+// state of each task.
 func (h host) everywhere(name string, args []string, limit time.Duration) (ended map[string]string, hosts map[string]string, err error) {
 	if err := gone(h.Do("DELETE", "/services/"+name, nil, nil)); err != nil {
 		return nil, nil, err
@@ -240,7 +240,7 @@ func (h host) left() (containers, named []string, err error) {
 
 // clear removes UCP's containers and volumes from this engine.
 func (h host) clear() error {
-	// Try again for a while: a container may be restarting, or an agent that still runs may create it again.
+	// Retry for 20 seconds. A container may be restarting, or an agent that is still running may create a container again.
 	err := h.clearOnce()
 	for deadline := time.Now().Add(20 * time.Second); err != nil && time.Now().Before(deadline); err = h.clearOnce() {
 		time.Sleep(300 * time.Millisecond)
@@ -362,7 +362,7 @@ func (c *carrier) write(files map[string][]byte) error {
 	return nil
 }
 
-// pack writes files as a tar, sorted, with their folders.
+// pack writes the files and their folders as a tar archive, sorted by name.
 func pack(to io.Writer, prefix string, files map[string][]byte) error {
 	names := []string{}
 	for name := range files {

@@ -216,7 +216,7 @@ func (s *session) withdraw() error {
 	}
 	for _, one := range secrets {
 		if strings.HasPrefix(one.Spec.Name, secretPrefix) {
-			// Assumption: the swarm refuses to delete a secret until the last task that uses it is gone.
+			// quorate assumes that the swarm does not delete a secret until the last task that uses the secret is removed.
 			for i := 0; ; i++ {
 				err := gone(s.Do("DELETE", "/secrets/"+one.ID, nil, nil))
 				if err == nil {
@@ -313,7 +313,7 @@ func (s *session) settle() {
 	}
 }
 
-// quiet stops the tasks of a service with agents. The service stays until everything else is removed.
+// quiet stops the tasks of an agent service. The service itself stays until the uninstallation has removed UCP from all nodes.
 func (s *session) quiet(name string) error {
 	var service struct {
 		Version struct{ Index int }

@@ -20,7 +20,7 @@ func refuse(w http.ResponseWriter, status int, message string) {
 	json.NewEncoder(w).Encode(map[string]string{"message": message})
 }
 
-// toEngine forwards requests to the engine whose socket is mounted.
+// toEngine forwards requests to the engine whose socket is mounted in this container.
 func toEngine() *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
 		Transport: &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -44,7 +44,7 @@ func engineAPI() http.Handler {
 	})
 }
 
-// Upgraded connections need HTTP/1.1.
+// noHTTP2 disables HTTP/2, because only HTTP/1.x connections can be hijacked for a raw stream (`go doc net/http.Hijacker`).
 var noHTTP2 = map[string]func(*http.Server, *tls.Conn, http.Handler){}
 
 // proxy is the entry point of the container ucp-proxy. The proxy offers the engine's API to clients with a certificate of the cluster.

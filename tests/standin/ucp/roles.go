@@ -1,6 +1,6 @@
 // Package ucp stands in for Universal Control Plane. It contains the bootstrap image docker/ucp, the agent that runs on every node, and the containers that the
 // agent creates. The bootstrap installs, backs up, restores and uninstalls UCP. The package imitates the visible behaviour of the real product. UCP is
-// healthy only while its two stores on the managers each have a majority.
+// healthy only while its two stores on the managers each have a quorum.
 package ucp
 
 import (
@@ -17,7 +17,7 @@ const (
 
 	kvPort, authPort, proxyPort = "12379", "12383", "12376"
 
-	// Labels of UCP's containers and volumes. Each installation and each restore has a new token. The last label is the ID of the node.
+	// Labels of UCP's containers and volumes. Each installation and each restore has a new token. labelForNode has the ID of the node.
 	labelID, labelVersion    = "com.docker.ucp.InstanceID", "com.docker.ucp.version"
 	labelToken, labelForNode = "com.docker.ucp.standin.token", "com.docker.ucp.standin.node"
 )
@@ -73,7 +73,7 @@ func Roles() map[string]func(args []string) int {
 	return roles
 }
 
-// Version returns the version of UCP, which the build of the image sets.
+// Version returns the version of UCP. The build of the image sets UCP_VERSION.
 func Version() string {
 	if version := os.Getenv("UCP_VERSION"); version != "" {
 		return version
@@ -114,7 +114,7 @@ func images() []string {
 	return list
 }
 
-// untilTold ends the program on SIGTERM and SIGINT. PID 1 of a container would otherwise ignore these signals.
+// untilTold ends the program on SIGTERM and SIGINT. PID 1 of a container receives these signals only if it has a handler (pid_namespaces(7)).
 func untilTold() {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM, syscall.SIGINT)

@@ -12,7 +12,7 @@ import (
 	"standin/internal/certs"
 )
 
-// state is the common data of all nodes of UCP. Agents get it as a swarm secret. Managers store parts of the state in volumes.
+// state is the common data of all nodes of UCP. Agents receive it as a swarm secret. Managers store parts of the state in volumes.
 type state struct {
 	config
 	Account account
@@ -27,7 +27,7 @@ type config struct {
 	Token   string   // new with each installation and restore; a store ignores peers with another token
 	First   string   // ID of the node that is the first member of both stores
 	Session string   // key that signs session tokens
-	Port    string   // of the controllers
+	Port    string   // port of the controllers
 	SANs    []string // host names in the controllers' certificates
 }
 
@@ -63,7 +63,7 @@ func toJSON(v any) []byte {
 	return append(text, '\n')
 }
 
-// volumes has the names of a node's volumes. The value is true if only managers have the volume.
+// volumes contains the names of a node's volumes. The value is true if only managers have the volume.
 var volumes = map[string]bool{
 	"ucp-auth-api-certs": true, "ucp-auth-store-certs": true, "ucp-auth-store-data": true, "ucp-auth-worker-certs": true,
 	"ucp-auth-worker-data": true, "ucp-client-root-ca": true, "ucp-cluster-root-ca": true, "ucp-controller-client-certs": true,
@@ -71,12 +71,12 @@ var volumes = map[string]bool{
 	"ucp-node-certs": false,
 }
 
-// seedFile is the last file that is written to a volume. A volume without it is incomplete.
+// seedFile is the last file that is written to a volume. A volume without this file is incomplete.
 const seedFile = "ucp-volume.json"
 
 type member struct{ Addr, Host string }
 
-// membership has the members of a store. The membership with the highest revision is the current one.
+// membership lists the members of a store. The membership with the highest revision is the current one.
 type membership struct {
 	Token   string
 	Rev     int
@@ -138,7 +138,7 @@ func (s *state) files(volume string, me self) (map[string][]byte, error) {
 // nodeName is in the certificate of every node. Nodes check this name instead of the address.
 const nodeName = "ucp-node"
 
-// fromVolumes reads the state from the files of a manager's volumes, which are named "VOLUME/PATH".
+// fromVolumes reads the state from the files of a manager's volumes. Each key of `files` is "VOLUME/PATH".
 func fromVolumes(files map[string][]byte) (*state, error) {
 	s := &state{}
 	read := func(name string, to any) error {

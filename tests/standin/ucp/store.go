@@ -21,8 +21,8 @@ import (
 	"standin/internal/logs"
 )
 
-// store is the container ucp-kv or ucp-auth-store. A store knows its members and whether a majority of them answers. Only a majority
-// can change the members.
+// store is the container ucp-kv or ucp-auth-store. A store keeps a list of its members, and has a quorum if a majority of them answers. A
+// membership change needs a quorum.
 type store struct {
 	lock   sync.Mutex
 	own    membership
@@ -94,7 +94,7 @@ func (s *store) get() membership {
 	return s.own
 }
 
-// take stores a membership if it is newer than the store's own. The result is false if the membership belongs to another UCP or cannot be stored.
+// take stores a membership if it is newer than the current one. The result is false if the membership belongs to another UCP or cannot be stored.
 func (s *store) take(m membership) bool {
 	s.lock.Lock()
 	defer s.lock.Unlock()
@@ -109,7 +109,7 @@ func (s *store) take(m membership) bool {
 	return true
 }
 
-// answering asks every member and counts those that answer. If a member has a newer membership, the store accepts it.
+// answering sends a request to every member and counts the members that answer. If a member has a newer membership, the store accepts this membership.
 func (s *store) answering(own membership) (count int, silent []string) {
 	var wait sync.WaitGroup
 	var lock sync.Mutex
@@ -138,7 +138,7 @@ func (s *store) answering(own membership) (count int, silent []string) {
 	return count, silent
 }
 
-// health returns an error unless a majority answers.
+// health returns an error unless a majority of the members answers.
 func (s *store) health() error {
 	own := s.get()
 	if len(own.Members) == 0 {
@@ -248,7 +248,7 @@ func serveStore(port string) int {
 	return 1
 }
 
-// enrollStore adds all managers that answer to the store on this port, and removes members that are no longer managers.
+// enrollStore adds each manager that answers to the store with this port. enrollStore also removes the members that are no longer managers.
 func enrollStore(client *http.Client, token, port string, managers map[string]member, say *logs.Logger) error {
 	var best membership
 	alive, speaker := map[string]int{}, ""
@@ -266,7 +266,7 @@ func enrollStore(client *http.Client, token, port string, managers map[string]me
 		return nil
 	}
 	for id, rev := range alive {
-		if rev < best.Rev { // the member has missed a change, perhaps its own admission
+		if rev < best.Rev { // the member has missed a change, perhaps the change that added this member
 			call(client, "PUT", at(managers[id].Addr, port, "/members"), best, nil)
 		}
 	}

@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// upgrades returns whether a call turns into a raw stream: `attach`, or the start of an `exec`.
+// upgrades returns whether a request upgrades the connection to a raw stream: `attach`, or the start of an `exec`.
 func upgrades(r *http.Request) bool { return strings.EqualFold(r.Header.Get("Upgrade"), "tcp") }
 
-// tunnel forwards a raw stream over a separate connection. It closes each direction separately. A client without input closes its
-// direction at once, but must still receive the output.
+// tunnel forwards a raw stream over a separate connection, and closes each direction separately. A client that has no input closes its
+// sending direction at once, but must still receive the output.
 func tunnel(w http.ResponseWriter, r *http.Request, path string, dial func() (net.Conn, error)) {
 	back, err := dial()
 	if err != nil {
@@ -41,7 +41,7 @@ func tunnel(w http.ResponseWriter, r *http.Request, path string, dial func() (ne
 	stream(front, bufio.NewReader(back))
 }
 
-// stream copies one direction to its end, and then closes it.
+// stream copies one direction of a connection until EOF, and then closes `to` for writing.
 func stream(to net.Conn, from io.Reader) {
 	io.Copy(to, from)
 	if half, ok := to.(interface{ CloseWrite() error }); ok {

@@ -56,7 +56,7 @@ func issue(name string, hosts []string, parent *x509.Certificate, signer *ecdsa.
 	}
 	made := &x509.Certificate{
 		SerialNumber: serial, Subject: pkix.Name{CommonName: name, Organization: []string{"Docker"}},
-		// The certificate is valid from an hour ago, because the clocks of machines differ.
+		// The validity begins an hour ago, because the clocks of the machines may not be synchronized.
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(tenYears), BasicConstraintsValid: true,
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},

@@ -1,5 +1,5 @@
-// Package docker is a small client of the Docker Engine API. It works with an engine's unix socket, its TCP port with TLS,
-// and a UCP controller with a bearer token or a client certificate.
+// Package docker is a small client of the Docker Engine API. It connects to an engine through a unix socket or through TCP with TLS. It also connects to a
+// UCP controller, with a bearer token or a client certificate.
 package docker
 
 import (
@@ -20,11 +20,11 @@ import (
 	"time"
 )
 
-// Options has the address of the API and the credentials. Only URL is required.
+// Options contains the address of the API and the credentials. Only URL is required.
 type Options struct {
 	URL      string           // unix:///path, http://host[:port], https://host[:port]
 	CA       []byte           // PEM; for https, the only trusted authority
-	Insecure bool             // with https: no verification
+	Insecure bool             // with https: do not verify the server's certificate
 	Cert     *tls.Certificate // with https: the client's certificate
 	Token    string           // Authorization: Bearer TOKEN
 	Timeout  time.Duration    // for a call of Do; default: two minutes
@@ -64,7 +64,7 @@ func NotFound(err error) bool { return Status(err) == http.StatusNotFound }
 func Unix(path string) *Client {
 	c, err := New(Options{URL: "unix://" + path})
 	if err != nil {
-		panic(err) // a unix URL cannot fail
+		panic(err) // New cannot fail for a unix URL
 	}
 	return c
 }
@@ -167,7 +167,7 @@ func (c *Client) request(ctx context.Context, method, path string, body io.Reade
 	return req, nil
 }
 
-// Raw makes a call and returns the answer with any status. The caller must close the body. Only ctx limits the time.
+// Raw sends a request and returns the answer, whatever its status. The caller must close the body. The only timeout is the deadline of ctx.
 func (c *Client) Raw(ctx context.Context, method, path string, body io.Reader, kind string) (*http.Response, error) {
 	req, err := c.request(ctx, method, path, body, kind)
 	if err != nil {
@@ -176,8 +176,8 @@ func (c *Client) Raw(ctx context.Context, method, path string, body io.Reader, k
 	return c.http.Do(req)
 }
 
-// Do makes a call. It sends `in` as JSON and reads the JSON answer into `out`; both may be nil. If out is a *[]byte, it gets the
-// text of the answer. A status of 400 or above gives an *Error.
+// Do sends `in` as JSON and parses the JSON answer into `out`. Both may be nil. If `out` is a *[]byte, it receives the unparsed body. For a status of 400 or
+// above, Do returns an *Error.
 func (c *Client) Do(method, path string, in, out any) error {
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 	defer cancel()
@@ -213,7 +213,7 @@ func (c *Client) Do(method, path string, in, out any) error {
 	}
 }
 
-// Stream makes a call and returns the body of a successful answer, for archives and logs. The caller must close the body.
+// Stream sends a request and returns the body of a successful answer, for archives and logs. The caller must close the body.
 func (c *Client) Stream(method, path string, body io.Reader, kind string) (io.ReadCloser, error) {
 	res, err := c.Raw(context.Background(), method, path, body, kind)
 	if err != nil {
@@ -253,7 +253,7 @@ func (c *Conn) CloseWrite() error {
 	return errors.New("this connection cannot be closed by half")
 }
 
-// Hijack makes a call that turns into a raw stream: `attach`, or the start of an `exec`.
+// Hijack sends a request that upgrades the connection to a raw stream: `attach`, or the start of an `exec`.
 func (c *Client) Hijack(method, path string, in any) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 	defer cancel()
@@ -318,5 +318,5 @@ func Split(stdout, stderr io.Writer, in io.Reader) error {
 	}
 }
 
-// Escape is like url.PathEscape but keeps slashes, because UCP uses names such as NODE/NAME in paths.
+// Escape is like url.PathEscape but keeps slashes, because the stand-in for UCP uses names such as NODE/NAME in paths.
 func Escape(name string) string { return strings.ReplaceAll(url.PathEscape(name), "%2F", "/") }

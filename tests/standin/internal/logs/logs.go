@@ -1,4 +1,4 @@
-// Package logs writes lines like logrus: as key=value, in a short form on a terminal, or as JSON.
+// Package logs writes lines like https://github.com/sirupsen/logrus: as key=value, in a short form on a terminal, or as JSON.
 package logs
 
 import (
@@ -53,7 +53,7 @@ func (l *Logger) Infof(format string, args ...any)  { l.line("info", format, arg
 func (l *Logger) Warnf(format string, args ...any)  { l.line("warning", format, args...) }
 func (l *Logger) Errorf(format string, args ...any) { l.line("error", format, args...) }
 
-// Fatalf ends the program with status 1.
+// Fatalf ends the program with exit status 1.
 func (l *Logger) Fatalf(format string, args ...any) {
 	l.line("fatal", format, args...)
 	l.exit(1)

@@ -1,4 +1,4 @@
--- `done` finds out whether the action has happened.
+-- `done` checks whether the action has happened.
 return action {
   summary = "Add one. quorate can check the result",
   inputs = { cell = { type = "string", required = true } },

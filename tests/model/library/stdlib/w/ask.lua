@@ -1,4 +1,4 @@
--- There is no `done`, so quorate must ask a person whether an interrupted action has happened.
+-- Without `done`, quorate must ask the operator whether an interrupted action has happened.
 return action {
   summary = "Add one. quorate cannot check the result",
   inputs = { cell = { type = "string", required = true } },

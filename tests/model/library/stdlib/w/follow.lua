@@ -1,4 +1,4 @@
--- `follow` lets a resumed run wait for an action that is still under way.
+-- `follow` lets a resumed run wait for an action that is still running.
 return action {
   summary = "Add one. A resumed run can find the action again",
   inputs = { cell = { type = "string", required = true } },

@@ -1,4 +1,4 @@
--- `done` can confirm that the action has happened. It can never confirm the opposite.
+-- `done` can confirm that the action has happened. It never reports that the action has not happened.
 return action {
   summary = "Add one. quorate cannot prove that this did not happen",
   inputs = { cell = { type = "string", required = true } },

@@ -1,6 +1,6 @@
 -- Finds the IDs of DTR's replicas in the labels of their containers, or else in their names. The result does not depend on DTR's own answers. Stopped
--- containers count, too. `docker ps | grep dtr` is not enough: it misses stopped containers and finds others with "dtr" in their names. UCP puts the node in
--- front, as in node-1/dtr-api-a1640e1c15b6 (https://docs.docker.com/ee/dtr/admin/disaster-recovery/repair-a-cluster/). So the part after the last slash must
+-- containers count, too. `docker ps | grep dtr` is not enough: it misses stopped containers and finds others with "dtr" in their names. UCP adds the node as
+-- a prefix, as in node-1/dtr-api-a1640e1c15b6 (https://docs.docker.com/ee/dtr/admin/disaster-recovery/repair-a-cluster/). So the part after the last slash must
 -- begin with "dtr-" and the name of a component, and end with an ID of twelve hexadecimal digits.
 
 local components = { api = true, garant = true, jobrunner = true, nginx = true, ["notary-server"] = true, ["notary-signer"] = true, registry = true,
