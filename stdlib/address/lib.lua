@@ -2,7 +2,7 @@
 
 local lib = {}
 
--- The host of an address: "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". nil if the address is missing, or if other machines cannot use it
+-- The host of an address: "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". Returns nil if the address is missing, or if other machines cannot use it
 -- (0.0.0.0, :: or a loopback address).
 function lib.host(addr)
   if type(addr) ~= "string" then return nil end
@@ -11,7 +11,7 @@ function lib.host(addr)
   return host
 end
 
--- An address with a port. IPv6 addresses get brackets.
+-- Joins a host and a port. An IPv6 address is put in brackets.
 function lib.with_port(host, port)
   host = tostring(host)
   return (string.find(host, ":", 1, true) and "[" .. host .. "]" or host) .. ":" .. port
@@ -35,7 +35,8 @@ local function groups(text)
   return r
 end
 
--- Converts a host to lower case, and removes its zone and final dot. An IPv6 address gets all its groups. An IPv4 address in IPv6 form becomes an IPv4 address.
+-- Converts a host to lower case, and removes its zone and final dot. In an IPv6 address, "::" is expanded. An IPv4 address in IPv6 form becomes an IPv4
+-- address.
 local function spelled_out(host)
   host = string.gsub(string.gsub(string.lower(host), "%%.*$", ""), "%.$", "")
   if not string.find(host, ":", 1, true) then return host end

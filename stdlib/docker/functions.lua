@@ -1,4 +1,4 @@
--- Functions for the expressions of runbooks. `quorate doc` lists those with `public = true`.
+-- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
 local functions = {}
 

@@ -1,7 +1,7 @@
--- Helpers for actions that run a container until it exits. The helpers also check and save the backups that these containers write. The tools of UCP and DTR
--- run in this way, without a terminal or prompts. Success needs exit status 0 and the complete output. The output must not contain a message of level fatal.
--- quorate does not search standard output for messages if this output goes to a file or is longer than 1 MiB. If quorate loses the connection while the
--- container still runs, the outcome is unknown.
+-- Helpers for actions that run a container until it exits. The helpers also check and save the backups that these containers write. quorate runs the tools of
+-- UCP and DTR in this way, without a terminal or prompts. A container has succeeded if its exit status is 0 and quorate has read its complete output. The
+-- output must not contain a message of level fatal. quorate does not search standard output for messages if this output goes to a file or is longer than 1 MiB.
+-- If quorate loses the connection while the container still runs, the outcome is unknown.
 
 local lib = {}
 
@@ -24,7 +24,8 @@ function lib.fatal(text)
   return nil
 end
 
--- The last line that is not empty, or nil. If the line ends with msg="…", as in the text format of logrus, only the text between the quotes is returned.
+-- The last line that is not empty, or nil. If the line ends with msg="…", as in the text format of logrus, the function returns only the text between the
+-- quotes.
 function lib.last_words(text)
   local last
   for line in string.gmatch(text or "", "[^\r\n]+") do
@@ -169,7 +170,7 @@ local function to_its_end(ctx, node, container, timeout)
     if state == "running" then engine:attach(container.Id, { timeout = timeout or default_timeout }) end
     local ended = engine:post(path .. "/wait", nil, { timeout = 60 })
     if ended.ok and engine:delete(path .. "?v=1", { timeout = 60 }).status ~= 409 then
-      -- A container that has never started has no exit status.
+      -- Do not log an exit status for a container that has never started.
       return state ~= "created" and ctx.log(node .. ": the container has ended with exit status " .. tostring(ended.body.StatusCode))
     end
     if state == "running" then return end
@@ -178,7 +179,7 @@ local function to_its_end(ctx, node, container, timeout)
 end
 
 -- After an interrupted run, waits for the containers that this step has created. The function logs their remaining output, and removes the containers when they
--- have ended. Labels identify these containers on each engine that answers. Then the action's `done` decides whether the action has succeeded.
+-- have ended. It finds the containers by their labels, on each engine that answers. Then the action's `done` decides whether the action has succeeded.
 function lib.follow(ctx, timeout)
   local filters = json.encode{ label = list{ "com.quorate.run=" .. tostring(ctx.run.id), "com.quorate.step=" .. tostring(ctx.run.step) } }
   for _, node in ipairs(keys(ctx.nodes)) do
@@ -192,15 +193,15 @@ end
 
 -- ---- backups ---------------------------------------------------------------------------------------------------------------
 
--- The temporary path of a new backup, until the backup has been checked.
+-- The temporary path of a new backup. The backup has this path until quorate has checked it.
 function lib.part(ctx, file) return file .. ".part-" .. ctx.run.id end
 
--- Checks that the backup `part` is not empty and can be read to its end. Then writes the manifest FILE.json, and renames `part` to `file`. This replaces the
--- old backup. If the backup is encrypted, only its beginning is checked. `manifest`: facts about the backup, such as its kind, version and node. `sha256`: the
--- digest of `part`, or nil if it is not known yet. → true, or nil and the reason. After a failure, `part` is not deleted.
+-- Checks that the backup `part` is not empty and can be read to its end. Then writes the manifest FILE.json, and renames `part` to `file`. The rename
+-- overwrites the old backup. If the backup is encrypted, the function checks only its beginning. `manifest`: facts about the backup, such as its kind, version
+-- and node. `sha256`: the digest of `part`, or nil if it is not known yet. → true, or nil and the reason. The function does not delete `part` after a failure.
 --
--- The old manifest is removed before the backup is replaced. So after an interruption, a backup can lack its manifest, but never has the manifest of another
--- backup.
+-- The function removes the old manifest before it replaces the backup. So after an interruption, a backup can lack its manifest, but never has the manifest of
+-- another backup.
 function lib.keep(ctx, part, file, manifest, sha256)
   local a = ctx.archive(part)
   if not a.ok then return nil, tostring(a.message) .. ". quorate kept " .. part .. ", and did not change " .. file end
@@ -218,8 +219,8 @@ function lib.keep(ctx, part, file, manifest, sha256)
   return true
 end
 
--- Each swarm folder has the file docker-state.json. Its path depends on whether the archive contains the swarm folder, the engine's data folder or the whole
--- machine.
+-- Each swarm folder has the file docker-state.json (stateFile in https://github.com/moby/moby/blob/master/daemon/cluster/cluster.go). The file's path in an
+-- archive depends on whether the archive contains the swarm folder, the engine's data folder or the whole machine.
 local state_files = list{ "docker-state.json", "swarm/docker-state.json", "docker/swarm/docker-state.json", "var/lib/docker/swarm/docker-state.json" }
 
 -- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has this
@@ -231,8 +232,8 @@ function lib.read_archive(ctx, file)
   return a
 end
 
--- The version of DTR that wrote a backup, from the first name in the archive ("dtr-backup-v2.6.4/…"); nil if the archive is not a backup of DTR. `archive`:
--- result of ctx.archive
+-- The version of DTR that wrote a backup. quorate assumes that the first name in the archive contains this version, as in "dtr-backup-v2.6.4/…". Returns nil if
+-- the archive is not a backup of DTR. `archive`: result of ctx.archive
 function lib.dtr_version(archive) return string.match(tostring(archive.first), "^%.?/?dtr%-backup%-v([^/]+)") end
 
 -- ---- images ----------------------------------------------------------------------------------------------------------------

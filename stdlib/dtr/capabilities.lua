@@ -2,8 +2,8 @@
 
 local capabilities = {}
 
--- The result of a capability if no replica was seen: nil if quorate has confirmed that DTR is not installed, and the site has no URL of DTR. Otherwise, the
--- result is false.
+-- The result of a capability if quorate found no replica. The result is nil if the site has no URL of DTR and quorate has confirmed that DTR is not installed.
+-- Otherwise, the result is false.
 local function without(d)
   if d.url or seen(d, "installed") == nil then return false end
   return nil

@@ -1,6 +1,6 @@
 -- Describes DTR for HTML pages. The state can come from the journal of an older release.
 
--- → the state of a replica, and a label if the default label of this state does not fit
+-- Returns the state of a replica. The optional second result replaces the default label of this state.
 local function replica_state(r)
   if r.volumes == "absent" then return "faulty", "no volumes" end
   if not r.answers then return "silent" end
@@ -18,7 +18,8 @@ local function add_replica(d, group, id)
   group.members[#group.members + 1] = { name = lib.label(r, id), id = id, address = r.node and id, state = state, label = label }
 end
 
--- The groups of the running replicas (see lib.lua). A replica can belong to several groups, but is drawn only once. Groups with a majority have priority.
+-- The groups of the running replicas (see lib.lua). A replica can belong to several groups, but is drawn only once. If possible, it is drawn in a group with a
+-- majority.
 local function running_groups(d, drawn)
   local v, groups = lib.view(d), list{}
   local one, other = lib.rivals(d, v)

@@ -3,7 +3,7 @@
 local events = {}
 local as_it_was, remember, holder, meet, recount = lib.was, lib.before, lib.holder, lib.meet, lib.recount
 
--- A network cut separates the known sides of the overlay network.
+-- A network cut separates the replicas according to their field `side`. The event needs replicas on at least two sides.
 events.link_breaks = event {
   summary = "a network cut separates the replicas of DTR",
   needs = { "dtr" },
@@ -26,8 +26,8 @@ events.link_breaks = event {
   end,
 }
 
--- The replicas are connected again, and exchange their lists of members. If exactly one group could accept writes, the members use the list of this group,
--- because no other group could change the members.
+-- quorate assumes that the replicas exchange their lists of members when they are connected again. If exactly one group could accept writes, the members use
+-- the list of this group, because no other group could change the members.
 events.link_heals = event {
   summary = "the network cut between the replicas of DTR ends",
   needs = { "dtr" },
@@ -60,9 +60,6 @@ events.replica_lost = event {
   end,
 }
 
--- Lost replicas can return with their old state and list of members, alone or together. Attested replicas cannot return. A returned replica can still be a
--- member of the group with the quorum. If the replica is connected to this group, it copies the group's list. Former members keep their own list.
-
 local few = 4 -- up to this number of absent replicas, any combination can return. With more, either one replica or all replicas return
 
 local function absent(state)
@@ -77,6 +74,9 @@ local function absent(state)
   return r
 end
 
+-- Lost replicas can return with their old state and list of members, alone or together. Attested replicas cannot return. A returned replica can still be a
+-- member of the group with the quorum. quorate assumes that this replica copies the group's list once it is connected to the group. Former members keep their
+-- own list.
 events.replicas_return = event {
   summary = "DTR replicas that were away return with their old state",
   needs = { "dtr" },

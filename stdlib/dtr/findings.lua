@@ -1,4 +1,4 @@
--- The faults that `quorate diagnose` looks for in DTR. If DTR was not found, the capabilities of DTR decide whether this is a fault.
+-- The faults that `quorate diagnose` looks for in DTR. If DTR was not found, the capabilities of DTR decide whether its absence is a fault.
 
 local findings = {}
 

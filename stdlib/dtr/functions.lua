@@ -3,9 +3,9 @@
 local address, products, text = library "address", library "products", library "text"
 local functions = {}
 
--- Chooses the replica through which other replicas are removed and joined (--existing-replica-id). This is a healthy replica of the group with the quorum, if
--- possible with the newest report of health. If no replica is healthy, the function chooses an unhealthy replica, so that preconditions can still report the
--- problem.
+-- Chooses the replica through which other replicas are removed and joined (--existing-replica-id). The function prefers a healthy replica of the group with the
+-- quorum. Among these replicas, it prefers the replica with the newest health report. If no replica is healthy, the function chooses an unhealthy replica, so
+-- that preconditions can still report the problem.
 
 local function best(d)
   local v = lib.view(d)
@@ -137,7 +137,7 @@ functions.has_replica = func {
   end,
 }
 
--- The capability `dtr.healthy` has another meaning: all replicas are healthy.
+-- Do not confuse this function with the capability `dtr.healthy`, which means that all replicas are healthy.
 functions.healthy_replicas = func {
   public = true,
   summary = "healthy_replicas(dtr) → list of { id, node } of the healthy replicas, by ID",
@@ -259,10 +259,6 @@ functions.picture = func {
   end,
 }
 
--- An emergency repair can start from any replica whose volumes are accessible
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-cluster.html). quorate cannot see which replica has the
--- newest data. So quorate prefers replicas whose volumes were seen, then healthy replicas, then the replica with the newest report of its health.
-
 local volume_words = { present = "Its volumes exist", unknown = "quorate could not check its volumes" }
 
 local function evidence(id, r)
@@ -277,6 +273,9 @@ functions.release = func {
   call = function(version) return products.release(version) end,
 }
 
+-- An emergency repair can start from any replica whose volumes are accessible
+-- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-cluster.html). quorate cannot see which replica has the
+-- newest data. So quorate prefers replicas whose volumes were seen, then healthy replicas, then the replica with the newest health report.
 functions.repair_candidates = func {
   public = true,
   summary = "repair_candidates(dtr) → list of { id, node, evidence } of the replicas that answer and may have usable volumes, the best first",
@@ -333,7 +332,7 @@ functions.unhealthy_replicas = func {
   end,
 }
 
--- A replica consists of containers and volumes on one machine. If no replica was seen, a machine that does not answer could have the only copy of DTR's data.
+-- If quorate found no replica, a machine that does not answer could have the only copy of DTR's data.
 functions.unreachable_nodes = func {
   summary = "unreachable_nodes(dtr, nodes, attested) → sorted list of the site's nodes whose engines do not answer, without attested nodes; empty if a " ..
     "replica was seen",

@@ -3,24 +3,7 @@
 local docker, products = library "docker", library "products"
 local internal = {}
 
--- Builds the state of DTR from the answers of engines and replicas. Fields of `seen`:
--- - engines: for each node, whether its engine answers (`answers`), and why its volumes could not be read (`volumes_why`)
--- - found: result of dtr.list_replicas
--- - asked: for each replica ID, the answer to GET /_ping (`ping`: { status, healthy, error, why }) and the result of dtr.parse_cluster_status (`told`)
--- - balancer: result of dtr.parse_cluster_status for the answer from DTR's URL in the site; nil if this URL was not asked, or did not return cluster_status
--- - corrupt: for each replica ID whose database has corrupt files, the log line with this error
--- - credentials, url, busy: as in the state of DTR
--- - unverified: true if quorate did not verify the certificate of at least one replica
--- - nodes: the nodes of the site
--- - sizes: size of the volumes of DTR in bytes, by name; nil if the engines were not asked
--- - swarm: whether the swarm has DTR's network (`network`), and the swarm's nodes that are not in the site (`outside`); nil if no manager has answered
--- - other, url_healthy: another product that was found instead of DTR (`name`, `where`), and whether DTR's URL in the site answers like DTR
---
--- quorate takes a replica's list of members from the replica's own cluster_status. The second choice is the cluster_status of another replica that lists this
--- replica as a member. The third choice is the error text of the replica's /_ping. If quorate could not read any cluster_status, it counts all found replicas
--- as members.
-
-local fresh = 60 -- in seconds. An older report does not prove that a replica is healthy
+local fresh = 60 -- maximum age of a health report, in seconds. An older report does not prove that a replica is healthy
 
 -- ---- answers of replicas ----------------------------------------------------------------------------------------------
 
@@ -124,7 +107,7 @@ end
 
 -- ---- the state --------------------------------------------------------------------------------------------------------
 
--- Whether only the images of a replica are left. The volume with the images does not count as a replica, and must not be deleted.
+-- Whether a replica has only its image volume left. This volume does not count as a replica, and quorate must not delete it.
 local function only_images(f) return not lives(f) and next(f.volumes) == "registry" and count(f.volumes) == 1 end
 
 -- Returns the IDs of the replicas, and { [id] = node } for the volumes of former replicas.
@@ -132,7 +115,8 @@ local function all_ids(seen, voice, told_by)
   local ids, left = {}, {}
   local well = any(seen.asked, function(x) return x.ping and x.ping.healthy end)
   for id, f in pairs(seen.found) do
-    -- A replica that has only volumes is a former replica. There are two exceptions: another replica counts it as a member, or no replica answers.
+    -- A replica that has only volumes is a former replica. But it counts as a current replica if another replica lists it as a member, or if no replica
+    -- answers.
     local counted = any(told_by, function(t) return contains(t.members, id) end)
     if lives(f) or counted or not (voice or well or only_images(f)) then ids[id] = true elseif not only_images(f) then left[id] = f.node end
   end
@@ -213,6 +197,22 @@ local function only_place(ids, seen, silent)
   return #silent == 1 and lost and { [lost] = silent[1] } or nil
 end
 
+-- Builds the state of DTR from the answers of engines and replicas. Fields of `seen`:
+-- - engines: for each node, whether its engine answers (`answers`), and why its volumes could not be read (`volumes_why`)
+-- - found: result of dtr.list_replicas
+-- - asked: for each replica ID, the answer to GET /_ping (`ping`: { status, healthy, error, why }) and the result of dtr.parse_cluster_status (`told`)
+-- - balancer: result of dtr.parse_cluster_status for the answer from DTR's URL in the site; nil if this URL was not asked, or did not return cluster_status
+-- - corrupt: for each replica ID whose database has corrupt files, the log line with this error
+-- - credentials, url, busy: as in the state of DTR
+-- - unverified: true if quorate did not verify the certificate of at least one replica
+-- - nodes: the nodes of the site
+-- - sizes: size of the volumes of DTR in bytes, by name; nil if the engines were not asked
+-- - swarm: whether the swarm has DTR's network (`network`), and the swarm's nodes that are not in the site (`outside`); nil if no manager has answered
+-- - other, url_healthy: another product that was found instead of DTR (`name`, `where`), and whether DTR's URL in the site returns a healthy /_ping
+--
+-- quorate takes a replica's list of members from the replica's own cluster_status. The second choice is the cluster_status of another replica that lists this
+-- replica as a member. The third choice is the error text of the replica's /_ping. If quorate could not read any cluster_status, it counts all found replicas
+-- as members.
 internal.build_state = func {
   summary = "build_state(seen) → the state of DTR, from the answers of engines and replicas (see dtr.observe)",
   call = function(seen)
@@ -291,25 +291,6 @@ internal.build_state = func {
   end,
 }
 
--- Runs DTR's tool, `docker/dtr COMMAND …`, as a container on an engine, and waits until the state of DTR has the expected change. The tool gets the URL and the
--- credentials of UCP, not the engine's socket. The tool has no terminal for prompts, so actions must set all required options. Success needs exit status 0 and
--- no message of level fatal. `holds` must also accept the state of DTR.
---
--- Fields of `spec`:
--- - command: the tool's command
--- - argv: list of its arguments, without secrets
--- - with: the inputs of the action; run_tool adds `options` and `args` to the arguments
--- - via: ID of the replica whose node and version are used if `on` and `image` are not given
--- - on: node on which the tool runs
--- - image: image of the tool
--- - stdin, stdout: paths of the files for the tool's input and output
--- - quiet: whether the engine must not log the output
--- - timeout: maximum run time of the tool, in seconds
--- - advice: what to do after a failure
--- - seen: result of dtr.observe, if the action has observed DTR already
--- - holds(d): whether the state `d` has the expected change; if not, the second return value describes the missing change
--- - within: maximum time to wait for the expected change, in seconds
-
 local name = "quorate-dtr-tool" -- with a fixed name, an engine runs only one tool at a time. After a crash, the next attempt finds the container by this name
 local default_timeout, default_within, every = 3600, 300, 2
 
@@ -368,6 +349,25 @@ local function await(ctx, spec, what)
   end
 end
 
+-- Runs DTR's tool, `docker/dtr COMMAND …`, as a container on an engine, and waits until the state of DTR has the expected change. The tool needs the URL and
+-- the credentials of UCP, but not the engine's socket (https://docs.mirantis.com/msr/2.9/cli-ref/backup.html). The tool has no terminal for prompts, so actions
+-- must set all required options. The tool has succeeded if it ends with exit status 0 and prints no message of level fatal. `holds` must also accept the state
+-- of DTR.
+--
+-- Fields of `spec`:
+-- - command: the tool's command
+-- - argv: list of its arguments, without secrets
+-- - with: the inputs of the action; run_tool adds `options` and `args` to the arguments
+-- - via: ID of the replica whose node and version are used if `on` and `image` are not given
+-- - on: node on which the tool runs
+-- - image: image of the tool
+-- - stdin, stdout: paths of the files for the tool's input and output
+-- - quiet: whether the engine must not log the output
+-- - timeout: maximum run time of the tool, in seconds
+-- - advice: what to do after a failure
+-- - seen: result of dtr.observe, if the action has observed DTR already
+-- - holds(d): whether the state `d` has the expected change; if not, the second return value describes the missing change
+-- - within: maximum time to wait for the expected change, in seconds
 internal.run_tool = func {
   summary = "run_tool(ctx, spec) → the result of docker.run, once spec.holds accepts the state of DTR; for the function 'run' of actions",
   call = function(ctx, spec)

@@ -1,13 +1,13 @@
 -- Helpers for the Lua files of the family dtr. probes/cluster.lua declares the schema of `state.dtr`.
 --
--- Each replica has its own list of members (`members`), which can be wrong. Running replicas with usable volumes form a group if no network cut separates them
--- and they count each other as members.
+-- quorate assumes that DTR behaves as follows. Each replica has its own list of members (`members`), which can be wrong. Running replicas with usable volumes
+-- form a group if no network cut separates them and they count each other as members.
 -- - DTR has its quorum only if the healthy replicas of a group are a majority of its members.
--- - A group could accept writes if its running replicas are a majority, healthy or not. During a change of the members, the majority of the old members can be
+-- - A group could accept writes if its running replicas, healthy or not, are a majority. During a change of the members, the majority of the old members can be
 --   enough until every member knows the new list (`needed`). The rule against split brains forbids two groups that could accept writes.
 --
--- Plans call these functions for each explored state, so the functions must be fast. A group is stored as the bits of an integer. The functions build texts
--- only if there is a problem. They cache their results for states that do not change any more.
+-- Plans call these functions for each explored state, so the functions must be fast. A group is stored as a bit mask. The functions build texts only if there
+-- is a problem. They cache their results for states that do not change any more.
 
 local pairs, ipairs, next, quorum, list, copy, once, seen = pairs, ipairs, next, quorum, list, copy, once, seen
 
@@ -55,7 +55,7 @@ local function bits(mask)
   return n + bits_of[mask]
 end
 
--- How many replicas the replica `r` needs for a majority. During a change of the members, this can still be the majority of the old members.
+-- How many replicas the replica `r` needs for a majority. During a change of the members, a majority of the old members can still be enough.
 function lib.needed(r) return r.needed or quorum(#r.members) end
 
 -- Finds the groups of the running replicas. The replicas are numbered in the order of their IDs. A set of replicas is an integer, in which bit i - 1 stands for
@@ -111,7 +111,8 @@ end
 -- Returns the groups of the running replicas, as described above `view`. The result is cached for this state, so callers must not change it.
 function lib.view(d) return once(d, view) end
 
--- The first replica of the largest group with a quorum. → its ID and its index; nil if no group has a quorum
+-- Among the groups with a quorum, finds the group with the most healthy replicas. → the ID and the index of this group's first replica; nil if no group has a
+-- quorum
 function lib.holder(d, v)
   local best
   for i = 1, v.n do
@@ -133,7 +134,7 @@ function lib.rivals(d, v)
   return nil
 end
 
--- The names of the replicas in a set of bits, as a text.
+-- The names of the replicas in a bit mask, as a text.
 function lib.names(d, v, mask)
   local r = list{}
   for i = 1, v.n do
@@ -142,7 +143,8 @@ function lib.names(d, v, mask)
   return table.concat(r, ", ")
 end
 
--- The name of a replica in messages. This is the name of its node. If the node is not known or has several replicas, it is the short ID of the replica.
+-- The name of a replica in messages. Usually, the result is the name of the replica's node. If the node is not known or has several replicas, the result is the
+-- short ID of the replica.
 function lib.display_name(d, id)
   local node = d.replicas[id] and d.replicas[id].node
   local others = node and any(d.replicas, function(r, other) return other ~= id and r.node == node end)
@@ -167,7 +169,7 @@ function lib.where(node) return node and " on " .. node or "" end
 -- Whether quorate has confirmed that DTR is installed. Without enough evidence, the field `installed` is unobserved.
 function lib.installed(d) return seen(d, "installed") == true end
 
--- Why DTR cannot be used: DTR is not installed, or quorate could not confirm the installation. → nil if DTR is installed
+-- Returns a reason if DTR is not installed, or if quorate could not confirm the installation. → nil if DTR is installed
 function lib.missing(d)
   local installed, why = seen(d, "installed")
   if installed == nil and why ~= nil then return "it is not known whether DTR is installed: " .. why end
@@ -191,8 +193,8 @@ function lib.absent(d, keep)
   return r
 end
 
--- The replica through which the members can be changed. This is the replica `id`, if it is healthy and its group has a quorum. If `id` is not known yet, the
--- function chooses a replica. → the ID and the index of the replica; nil if the cluster refuses the change
+-- The replica through which the members can be changed. The function accepts the replica `id` if this replica is healthy and its group has a quorum. If `id` is
+-- not known yet, the function chooses a replica. → the ID and the index of the replica; nil if the cluster refuses the change
 function lib.through(d, v, id)
   if type(id) ~= "string" then return lib.holder(d, v) end
   for i = 1, v.n do
@@ -204,7 +206,7 @@ function lib.through(d, v, id)
   return nil
 end
 
--- Whether DTR's tool runs on any node. Until the tool has ended, its result is not known.
+-- Whether DTR's tool runs on any node. Until the tool has ended, its outcome is not known.
 function lib.busy(d) return d.busy ~= nil and next(d.busy) ~= nil end
 
 -- Whether the engine of a node does not answer.
@@ -309,7 +311,7 @@ function lib.learn(d, learners, members)
   end
 end
 
--- The IDs of the replicas that are both in a set of bits and in the list `members`.
+-- The IDs of the replicas that are both in a bit mask and in the list `members`.
 function lib.among(v, mask, members)
   local r = list{}
   for j = 1, v.n do
@@ -349,8 +351,8 @@ function lib.meet(d, first)
   end
 end
 
--- Removes a replica that does not answer from `replicas`, and adds it to `gone`, because the replica could return with its old state. A replica without
--- volumes, or with an attestation, cannot return, so it is not added.
+-- Removes a replica that does not answer from `replicas`, and adds it to `gone`, because the replica could return with its old state. The function does not add
+-- a replica that has no volumes or has an attestation, because this replica cannot return.
 function lib.leave_behind(state, id)
   local d = state.dtr
   local r = d.replicas[id]
@@ -376,8 +378,8 @@ function lib.haunt(d, id)
   if counted(id) then d.replicas[id] = { answers = false, health = "unknown", members = list{}, volumes = "absent" } end
 end
 
--- Removes the replicas `victims` (a list of IDs) from the member list of a group. This is the group of the replica `via`, whose index is i. With `clear`, the
--- removed replicas that answer also lose their containers and volumes. For a replica that does not answer, see lib.leave_behind.
+-- Removes the replicas `victims` (a list of IDs) from the member list of the group of the replica `via`. `i`: the index of `via`. With `clear`, the removed
+-- replicas that answer also lose their containers and volumes. For a replica that does not answer, see lib.leave_behind.
 function lib.drop(state, v, via, i, victims, clear)
   local d = state.dtr
   local members, replicas = list{}, d.replicas
@@ -397,7 +399,8 @@ function lib.drop(state, v, via, i, victims, clear)
   lib.learn(d, learners, members)
 end
 
--- Adds the new replica `id` on a node to the group of the replica with index i. `side`: the side of a network cut on which the new replica runs, or nil.
+-- Adds the new replica `id` to the group of the replica with index i. `node`: the node of the new replica. `side`: the side of a network cut on which the new
+-- replica runs, or nil.
 function lib.add(d, v, id, node, i, side)
   local met = d.replicas[v.ids[i]]
   local members = list{}

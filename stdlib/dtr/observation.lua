@@ -1,11 +1,7 @@
--- Asks engines and replicas, and reads their answers.
+-- Sends requests to engines and replicas, and parses their answers.
 
 local address, products = library "address", library "products"
 local observation = {}
-
--- Finds the containers and volumes of DTR by their names. An engine lists a container as `/dtr-api-ID`, and UCP lists it as `NODE/dtr-api-ID`
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html). NODE can contain hyphens. ID has
--- 12 hexadecimal digits. Other names that begin with dtr- are ignored.
 
 local function replica_id(s)
   return type(s) == "string" and #s == 12 and not string.find(s, "[^0-9a-f]") and s or nil
@@ -68,6 +64,9 @@ local function is_tool(name) -- source: https://github.com/PacktPublishing/Docke
   return last == "dtr-phase2" or string.find(last, "^quorate%-dtr%-") ~= nil
 end
 
+-- Finds the containers and volumes of DTR by their names. An engine lists a container as `/dtr-api-ID`, and UCP lists it as `NODE/dtr-api-ID`
+-- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html). NODE can contain hyphens. ID has
+-- 12 hexadecimal digits. The function ignores other names that begin with dtr-.
 observation.list_replicas = func {
   summary = "list_replicas(engines) → { [ID] = { node, containers, volumes, version, image, port } } and { [node] = running container of DTR's tool }; " ..
     "`engines` has the answer of each engine",
@@ -102,11 +101,6 @@ observation.list_replicas = func {
   end,
 }
 
--- Observes DTR for the probe, and for actions that wait for their result. quorate asks first the engines, then each replica, and then UCP. GET /_ping reports
--- the health of one replica, and cluster_status reports the health of all replicas
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/monitor-and-troubleshoot/monitor-dtr.html). Each status of /_ping other than 200
--- counts as unhealthy. If no replica is found, quorate asks the swarm and DTR's URL whether DTR could be installed.
-
 local ping_timeout, engine_timeout, http_timeout = 6, 20, 12
 local only_dtr = "filters=%7B%22name%22%3A%5B%22dtr-%22%5D%7D" -- {"name":["dtr-"]}: only names that contain dtr-
 local with_others = "filters=%7B%22name%22%3A%5B%22dtr-%22%2C%22msr-api-%22%2C%22harbor-core%22%5D%7D" -- also the containers in products.others
@@ -134,8 +128,9 @@ local function with_port(url)
   return string.find(plain, ":%d+$") and plain or plain .. ":443"
 end
 
--- Sends a request to a replica. If the certificate matches neither DTR's name in the site nor the replica's address, quorate sends the request without
--- verification. But it sends the password without verification only if the site has `verify: false`. → the answer, and true if the certificate was not verified
+-- Sends a request to a replica. quorate verifies the certificate with DTR's CA, first for DTR's name in the site and then for the replica's address. If both
+-- checks fail, or if the site has no CA, quorate sends the request without verification. But quorate sends the password without verification only if the site
+-- has `verify: false`. → the answer, and true if the certificate was not verified
 local function get(ctx, base, path, login)
   local d = ctx.site.dtr
   if d and d.ca and not d.insecure then
@@ -176,8 +171,8 @@ local function ask_replica(ctx, base, login)
   return r
 end
 
--- Finds corrupt databases. The function checks only databases that do not run, or that have just started. → { [id] = line of the log that reports the corrupt
--- files }
+-- Finds corrupt databases. quorate assumes that the log of a corrupt database contains the word "corrupt". The function checks only databases that do not run,
+-- or that have just started. → { [id] = line of the log that reports the corrupt files }
 local function corrupt_ones(ctx, found)
   local asks = {}
   for id, f in pairs(found) do
@@ -223,8 +218,8 @@ local function ask_swarm(ctx, engines)
   return nil
 end
 
--- Checks whether another product runs instead of DTR. The sources are the containers of the engines and DTR's URL in the site. → { name, where } or nil, and
--- whether the URL answers like DTR
+-- Checks whether another product runs instead of DTR. The function looks at the containers of the engines, and sends requests to DTR's URL in the site.
+-- → { name, where } or nil, and whether the URL returns a healthy /_ping in JSON
 local function ask_others(ctx, engines)
   for node, e in pairs(engines) do
     local name, container = products.other_product("dtr", e.containers or {})
@@ -259,6 +254,10 @@ local function stranger(answer)
   return not answer.status and answer.failure == "tls" and string.find(tostring(answer.message), "certificate", 1, true) ~= nil
 end
 
+-- Observes DTR for the probe, and for actions that wait for their result. quorate asks first the engines, then each replica, and then UCP. GET /_ping reports
+-- the health of one replica, and cluster_status reports the health of all replicas
+-- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/monitor-and-troubleshoot/monitor-dtr.html). Each status of /_ping other than 200
+-- counts as unhealthy. If no replica is found, quorate asks the swarm and DTR's URL whether DTR could be installed.
 observation.observe = func {
   summary = "observe(ctx, soft) → the current state of DTR, for the function 'run'. If the state is not known, the task fails. With `soft`, the " ..
     "function returns nil and the reason instead",
@@ -310,7 +309,7 @@ observation.observe = func {
       return ctx.fail(why)
     end
     local d = dtr.build_state(seen)
-    -- Measuring a large volume can take long. So quorate only asks for the sizes of volumes that a removal or a restore would delete.
+    -- quorate assumes that an engine is slow to measure a large volume. So quorate only requests the sizes of volumes that a removal or a restore would delete.
     local at_risk = filter(found, function(_, id) return not d.quorum.held or d.replicas[id] ~= nil and d.replicas[id].health ~= "healthy" end)
     if d.quorum.held and not next(at_risk) then return d end
     seen.sizes = ask_sizes(ctx, at_risk)
@@ -321,11 +320,6 @@ observation.observe = func {
     return dtr.build_state(seen)
   end,
 }
-
--- Reads the answer to GET /api/v0/meta/cluster_status. The list current_issues is at the top level
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/monitor-and-troubleshoot/monitor-dtr.html) or in rethink_system_tables
--- (https://github.com/docker/docs/blob/3b152975a3b2/ee/dtr/admin/monitor-and-troubleshoot/troubleshoot-dtr.md). The members are the replicas that store a copy
--- of a table. If the answer lists no table, the members are the replicas with a report of health or a connected server.
 
 local function server_id(name)
   return replica_id(string.match(tostring(name), "^dtr[_-]rethinkdb[_-]([0-9a-f]+)$"))
@@ -359,6 +353,10 @@ end
 
 local function add(set, id) if id then set[id] = true end end
 
+-- Parses the answer to GET /api/v0/meta/cluster_status. The list current_issues is at the top level
+-- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/monitor-and-troubleshoot/monitor-dtr.html) or in rethink_system_tables
+-- (https://github.com/docker/docs/blob/3b152975a3b2/ee/dtr/admin/monitor-and-troubleshoot/troubleshoot-dtr.md). quorate assumes that the members are the
+-- replicas that store a copy of a table. If the answer lists no table, quorate counts each replica that has a health report or a connected database server.
 observation.parse_cluster_status = func {
   summary = "parse_cluster_status(body, date) → { members, sees, replicas, issues, unready }; nil if `body` is not an answer of cluster_status. `date` is " ..
     "the HTTP header Date of the answer",

@@ -15,10 +15,9 @@ rules.held_quorum = rule {
   end,
 }
 
--- The rule applies if a step deletes volumes. It does not apply if a step finds out that volumes are corrupt.
-
 local function good(r) return r.volumes == "present" and r.answers end
 
+-- The rule applies if a step deletes volumes. It does not apply if a step detects that volumes are corrupt.
 rules.last_copy = rule {
   summary = "A step never deletes the last good copy of DTR's data",
   harm = "the loss of DTR's data",
@@ -38,8 +37,6 @@ rules.last_copy = rule {
     return nil
   end,
 }
-
--- The swarm is recovered first, then UCP, then DTR.
 
 local function same_list(a, b)
   if #a ~= #b then return false end
@@ -63,6 +60,7 @@ local function changed(now, was)
   return nil
 end
 
+-- A recovery must repair the swarm first, then UCP, and then DTR.
 rules.layer = rule {
   summary = "DTR is never changed while the swarm has no quorum",
   needs = { "swarm", "dtr" },

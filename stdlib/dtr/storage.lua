@@ -1,5 +1,6 @@
 -- Functions that protect the images of a DTR with local storage. The images are only in the volume dtr-registry-ID of a replica, and not in a backup. A restored
--- replica finds the images if it has the same ID and the same node (https://github.com/docker/docs/blob/10709e420972/ee/admin/restore/restore-dtr.md).
+-- replica finds the images if it has the ID of the old replica and runs on the same node
+-- (https://github.com/docker/docs/blob/10709e420972/ee/admin/restore/restore-dtr.md).
 
 local storage = {}
 

@@ -1,16 +1,17 @@
 -- Helpers for actions that stop an engine for a while. The helpers run the site's commands, check that an engine has stopped, and replace the swarm folder of a
--- stopped engine. They also set a timer that starts the engine again if quorate dies or loses the connection.
+-- stopped engine. They also set a timer that starts the engine again if quorate crashes or loses the connection.
 --
 -- The timer is a detached shell process on the machine where the start command runs, so it needs neither quorate nor a connection. The name of a file in the
 -- timer's folder is the timer's state: `armed` (the timer runs), `renew.SECONDS` (a renewal that the timer has not seen yet), `fired` (the timer starts the
--- engine) or `removed`. Each change of the state is a rename of this file. A rename is atomic, so either the timer starts the engine or quorate removes the
--- timer, but never both. A rename writes no data, so it usually works on a full disk, too.
+-- engine) or `removed`. Each change of the state is a rename of this file. A rename is atomic (rename(2)), so either the timer starts the engine or quorate
+-- removes the timer, but never both. A rename writes no file contents, so quorate assumes that it usually works on a full disk, too.
 
 local address, docker, swarm = library "address", library "docker", library "swarm"
 local lib = {}
 
--- Seconds until the timer starts the engine. While a step works, it renews the timer every 5 s. A renewal over ssh takes up to 5 s to connect, and ssh notices
--- a dead connection after 15 s (see the options of ssh in interp/io/endpoint.c). So with less than 30 s, the timer could start the engine during a healthy run.
+-- Seconds until the timer starts the engine. While a step is running, it renews the timer every 5 s. A renewal over ssh takes up to 5 s to connect, and ssh
+-- notices a dead connection after 15 s (see the options of ssh in interp/io/endpoint.c). So with a value below 30 s, the timer could start the engine during a
+-- healthy run.
 lib.lease = 30
 -- Seconds until the timer starts the engine, counted from the end of the step that stops the engine. Until the next step, nothing renews the timer. In this
 -- time quorate waits up to 60 s until the cluster reports the change (`settle` of swarm.stop_engine), and then observes the cluster again. After the later
@@ -21,8 +22,8 @@ local renew_every = 5
 -- ---- scripts: POSIX sh with the tools of busybox -------------------------------------------------------------------------------------
 
 -- Arguments: FOLDER ID SECONDS RESTORED COMMAND...
--- RESTORED is the path of an unpacked swarm folder. quorate replaces the old folder by this folder with two renames. If quorate died after the first rename,
--- the timer does the second rename. The timer repeats a failed start command, because the engine may still be shutting down.
+-- RESTORED is the path of an unpacked swarm folder. quorate replaces the old folder by this folder with two renames. If quorate has crashed after the first
+-- rename, the timer does the second rename. The timer repeats a failed start command, because the engine may still be shutting down.
 local timer_script = [[
 trap "" HUP
 cd /
@@ -47,8 +48,8 @@ done
 ]]
 
 -- Arguments: set|renew|remove NAME [SECONDS [TIMER_SCRIPT RESTORED COMMAND...]]
--- Prints the state of the timer: armed, fired, none, or dead (the timer does not react to a renewal). setsid gives the timer its own session, so that it does
--- not end with the process group or the ssh session of this script.
+-- Prints the state of the timer: armed, fired, none, or dead (the timer does not react to a renewal). setsid(1) gives the timer its own session, so that the
+-- timer does not end with the process group or the ssh session of this script.
 local owner_script = [[
 base=/run
 [ -w "$base" ] || base=${XDG_STATE_HOME:-${HOME:?}/.local/state}
@@ -109,8 +110,8 @@ esac
 ]]
 
 -- Arguments: ROOT PID...
--- Prints the PIDs of the engine whose data folder is ROOT. These are the engine processes that have files open in ROOT, and the engine processes with one of
--- the given PIDs.
+-- Prints the PIDs of the engine whose data folder is ROOT. An engine process belongs to this engine if it has files open in ROOT, or if it has one of the given
+-- PIDs.
 local engine_script = [[
 [ "$(id -u)" = 0 ] || { echo "quorate needs a root shell to see the files that an engine has open" >&2; exit 1; }
 root=$(cd "$1" && pwd -P) || exit 1
@@ -147,7 +148,7 @@ function lib.command_words(command, node)
   return words, here
 end
 
--- The start command for a stop command: systemctl stop docker.socket docker → systemctl start docker. nil unless exactly one word is `stop`.
+-- The start command for a stop command: systemctl stop docker.socket docker → systemctl start docker. Returns nil unless exactly one word is `stop`.
 function lib.start_command(stop)
   local words, found = list{}, 0
   for _, word in ipairs(stop) do
@@ -193,7 +194,7 @@ end
 -- - runs: the engine answers
 -- - stopping: its process runs, but does not answer; an engine that is starting has this state, too
 -- - stopped: its process has ended, and its socket refuses connections or does not exist
--- - unknown: quorate cannot find out
+-- - unknown: quorate cannot determine the state
 function lib.state(ctx, node, root, known)
   local pids, why = lib.processes(ctx, node, root, known)
   if not pids then return "unknown", why end
@@ -204,7 +205,7 @@ function lib.state(ctx, node, root, known)
   return "unknown", tostring(answer.message)
 end
 
--- Waits until the engine has stopped, at most `seconds`. With `impatient`, the function returns as soon as the engine answers. → the results of lib.state
+-- Waits for at most `seconds` until the engine has stopped. With `impatient`, the function returns as soon as the engine answers. → the results of lib.state
 function lib.await_stopped(ctx, node, root, known, seconds, impatient)
   local deadline = ctx.now() + seconds * 1000
   while true do
@@ -376,7 +377,7 @@ function lib.unpack(ctx, node, file, root)
 end
 
 -- Arguments: ROOT UNPACKED
--- Prints the new path of the old folder. It is safe to run the script again. If the second rename fails, the script puts the old folder back.
+-- Prints the new path of the old folder. It is safe to run the script again. If the second rename fails, the script undoes the first rename.
 local exchange_script = [[
 root=$1 new=$2 aside=$2.before
 if [ -d "$new" ]; then

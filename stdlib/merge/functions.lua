@@ -106,7 +106,7 @@ functions.why_first = func {
 }
 
 -- Whether a broken engine belongs to the swarm of the leader `home`. An engine is broken if it is locked or has an error. The engine belongs to this swarm if
--- it has a record there and is not a manager of the other swarm.
+-- this swarm has a record of the engine, and the engine is not a manager of the other swarm.
 -- A broken engine does not block the merge, because the runbooks that repair it only work after the merge. The merge does not change this engine.
 local function stays_broken(s, name, home)
   local state, other = s.engines[name].local_state, opposite(s, home)

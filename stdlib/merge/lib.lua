@@ -1,7 +1,7 @@
 -- Helpers for sites whose engines are in several swarms. `quorate doc merge.lib` prints each helper with the comment above it.
 --
 -- The probe describes one swarm at the top of state.swarm, and the others under state.swarm.others. The probe puts the swarm with more managers at the top, so
--- a step can change which swarm is there. For this reason, these helpers identify a swarm by one of its engines.
+-- after a step, a different swarm can be at the top. For this reason, these helpers identify a swarm by one of its engines.
 
 local swarm = library "swarm"
 local lib = {}
@@ -42,9 +42,9 @@ local function find_homes(s)
   return r
 end
 
--- The swarms of the engines: { [name] = ID of the leader }. Engines whose swarm is not known are left out. A worker does not report its leader, so quorate
--- assigns the worker to the swarm that lists it as ready. Just after a worker has changed its swarm, both swarms can list it as ready. Then the worker's swarm
--- is not known.
+-- The swarms of the engines: { [name] = ID of the leader }. Engines whose swarm is not known are left out. The state has no leader for a worker, so quorate
+-- assigns the worker to the swarm that lists it as ready. quorate assumes that both swarms can list a worker as ready just after the worker has changed its
+-- swarm. Then the worker's swarm is not known.
 function lib.homes(s) return once(s, find_homes) end
 
 -- The ID of the leader of the swarm that an engine is in, or nil.
@@ -73,7 +73,7 @@ local function refresh(s, part)
   end
 end
 
--- Puts a changed view back into the state. `leader`: the leader of the view before the change.
+-- Writes a changed view back into the state. `leader`: the leader of the view before the change.
 local function put_back(s, leader, view)
   local swarms, best = {}, nil
   for _, id in ipairs(lib.leaders(s)) do

@@ -20,7 +20,7 @@ end
 
 -- Finds a manager that can read and write services without losing settings. The leader stores the services. Each manager converts them into its own API types
 -- (https://github.com/moby/moby/blob/master/daemon/cluster/convert/service.go). So a manager with an older release than the leader does not return the newer
--- settings. An update through this manager would remove them. Returns the manager's name in the site, its engine, and the leader's release.
+-- settings. An update through the older manager would remove these settings. Returns the manager's name in the site, its engine, and the leader's release.
 function objects.spokesman(ctx)
   local via, engine, nodes, leader, own = swarm.spokesman(ctx)
   local releases, leader_name = {}, leader
@@ -141,12 +141,13 @@ function objects.list_all(ctx, via, engine)
   return r
 end
 
--- Name patterns of the objects that UCP and DTR create for themselves, by kind. For example, see https://docs.mirantis.com/mke/3.3/ref-arch/manager-nodes.html.
+-- Name patterns of the objects that UCP and DTR create for themselves, by kind. UCP's documentation lists some of these objects
+-- (https://docs.mirantis.com/mke/3.3/ref-arch/manager-nodes.html).
 local products = { services = list{ "^ucp%-agent", "^ucp%-manager%-agent", "^ucp%-worker%-agent", "^ucp%-interlock", "^ucp%-uninstall%-agent" },
                    configs = list{ "^com%.docker%." }, secrets = list{ "^com%.docker%." }, networks = list{ "^dtr%-ol$", "^ucp%-interlock" } }
 
--- Whether UCP or DTR created an object for itself. quorate neither exports nor recreates these objects, because UCP and DTR create them during an installation
--- or a restore.
+-- Whether UCP or DTR created an object for itself. quorate neither exports nor recreates these objects, because it assumes that UCP and DTR create them during
+-- an installation or a restore.
 function objects.is_of_product(kind, name, labels)
   return labels ~= nil and labels["com.docker.ucp.InstanceID"] ~= nil or any(products[kind], function(p) return string.find(name, p) ~= nil end)
 end

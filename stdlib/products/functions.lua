@@ -2,7 +2,7 @@
 
 local functions = {}
 
--- Runbooks check all options in a precondition. Otherwise, a wrong option of a restore would stop the run after the uninstallation.
+-- Runbooks check all options in a precondition. Otherwise, a wrong option for a restore would stop the run only after the product was uninstalled.
 functions.options_problem = func {
   summary = "options_problem(options, …) → why quorate refuses one of these options for the tools of UCP and DTR, or \"\"",
   call = function(...)

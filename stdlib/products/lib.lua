@@ -1,4 +1,5 @@
--- quorate's assumptions about UCP and DTR. Mirantis sells UCP as MKE from version 3.3 on, and DTR as MSR from version 2.8 on.
+-- quorate's assumptions about UCP and DTR. Mirantis sells UCP as MKE from version 3.3 on, and DTR as MSR from version 2.8 on. The manuals in the rows below use
+-- both sets of names (https://docs.mirantis.com/).
 --
 -- Each assumption has a list of rows. A row applies to the versions from `since` up to, but not including, `before`. `source` is a public page, or names the
 -- version on which the fact was seen. quorate uses the first row that applies. In a list of names, it uses all rows.
@@ -36,16 +37,16 @@ lib.ucp = {
   manager_volumes = names(mirantis .. "mke/3.8/ref-arch/volumes.html", "ucp-kv", "ucp-auth-store-data"),
   -- The volume in which UCP prepares backups. It is empty while no backup runs, but UCP does not remove it.
   backup_volume = { { value = "ucp-backup", source = mirantis .. "mke/3.8/ref-arch/volumes.html" } },
-  -- The port on which UCP listens in the container ucp-controller. The container also publishes port 8081, for Kubernetes.
+  -- The port on which UCP listens in the container ucp-controller. quorate assumes that the container also publishes port 8081, for Kubernetes.
   controller_port = { { value = 8080, source = install_3_2 } },
   -- The port on which a manager publishes UCP, unless UCP was installed with --controller-port.
   published_port = { { value = 443, source = mirantis .. "containers/v2.1/dockeree-products/ucp/ucp-cli-reference/ucp-cli-install.html" } },
-  -- Whether a backup stops UCP on its manager, and needs the option --id. Later versions need --no-passphrase instead.
+  -- Whether a backup stops UCP on its manager, and needs the option --id. From UCP 3.2 on, an unencrypted backup needs --no-passphrase instead.
   backup_stops = {
     { before = "3.2", value = true, source = docs .. "da5191684661/reference/ucp/3.1/cli/backup.md" },
     { since = "3.2", value = false, source = mirantis .. "mke/3.8/cli-ref/mke-cli-backup.html" },
   },
-  -- Whether a manager can be backed up after UCP has lost its quorum. From 3.2 on, this backup can fail.
+  -- Whether a manager can be backed up after UCP has lost its quorum. From UCP 3.2 on, this backup can fail.
   backup_after_crash = {
     { before = "3.2", value = true, source = docs .. "2c484001cbde/ee/admin/disaster-recovery.md" },
     { since = "3.2", value = false, source = mirantis .. "containers/v2.1/dockeree-products/ucp/admin/disaster-recovery/backup-ucp.html" },
@@ -81,7 +82,7 @@ lib.dtr = {
       source = mirantis .. "containers/v2.1/dockeree-products/dtr/dtr-admin/configure/external-storage/storage-backend-migration.html" },
     { value = false, source = mirantis .. "msr/2.9/ops/msr-configure/configure-external-storage/migrate-to-new-storage-backend.html" },
   },
-  -- The overlay network of the swarm that every replica needs.
+  -- The overlay network that connects the replicas.
   network = { { value = "dtr-ol", source = mirantis .. "msr/2.10/ref-arch/networks/" } },
 }
 
@@ -105,7 +106,8 @@ function lib.parts(version)
   return tonumber(major), tonumber(minor), tonumber(patch) or 0
 end
 
--- The version in the first folder of a backup of DTR: "2.9.4-online" → "2.9.4" (seen on MSR 2.9.4). Other texts are returned unchanged.
+-- Removes the suffix of a version: "2.9.4-online" → "2.9.4". quorate assumes that MSR adds this suffix to the name of a backup's first folder. The function
+-- returns other texts unchanged.
 function lib.release(version) return string.match(tostring(version or ""), "^%d+%.%d+%.%d+") or version end
 
 -- Whether version `a` is not older than version `b`; nil if one of them is not a version.
@@ -136,7 +138,8 @@ end
 
 -- ---- containers and answers ------------------------------------------------------------------------------------------------
 
--- The first other product of this kind ("ucp" or "dtr") with a container in the list. → its name and the name of the container; otherwise nil
+-- Finds a product of lib.others that has a container in the list. `kind`: the product's `instead_of`, "ucp" or "dtr". → the product's name and the name of the
+-- container; otherwise nil
 function lib.other_product(kind, containers)
   for _, c in ipairs(containers) do
     for _, name in ipairs(c.Names or {}) do
@@ -157,7 +160,7 @@ function lib.answers(ask, path)
   return not (other.ok and tostring(other.body) == tostring(answer.body)), answer
 end
 
--- The other product of this kind that answers at a URL. → its name; nil if none answers
+-- Finds a product of lib.others that answers at a URL. `kind`: the product's `instead_of`. → the product's name; nil if no product answers
 function lib.product_at(kind, ask)
   for _, other in ipairs(lib.others) do
     if other.instead_of == kind and other.path then
@@ -209,7 +212,7 @@ function lib.site_arguments(with)
   return argv
 end
 
--- Wraps the effect of an action that starts a tool, so that quorate already refuses invalid arguments during planning.
+-- Wraps the effect of an action that starts a tool, so that quorate rejects invalid arguments during planning.
 function lib.tool_effect(effect)
   return function(state, with, before)
     if with.args or with.options and next(with.options) then
@@ -222,7 +225,7 @@ end
 
 -- ---- engines ----------------------------------------------------------------------------------------------------------------
 
--- Deletes containers and then volumes of a node, by name. Names that do not exist are ignored, so that an interrupted step can be repeated.
+-- Deletes containers and then volumes of a node, by name. The function ignores names that do not exist, so that quorate can retry an interrupted step.
 function lib.delete(ctx, node, containers, volumes)
   local function delete(what, path)
     local answer

@@ -7,7 +7,8 @@ local address = library "address"
 
 local function new_item(s, name, id, old, new) return lib.node_item(s, name, id, { old = old, address = address.host(new) }) end
 
--- The managers to change, the leader last. If no address is given, the new addresses come from the site. Machines that do not answer are left out.
+-- Lists the managers whose address has to change. The leader is the last item. If `addresses` is empty, the new addresses come from the site. The list omits
+-- machines that do not answer.
 local function find_managers(s, addresses)
   local r = list{}
   for name, e in pairs(s.engines) do
@@ -19,10 +20,10 @@ local function find_managers(s, addresses)
   return sorted(r, function(x) return (x.node_id == s.leader and "1 " or "0 ") .. x.name end)
 end
 
--- Finds a substitute: a worker that serves as a manager while the only manager leaves and joins again. → nil if no worker is suitable. The substitute leaves
--- and joins again as a manager, because a promotion could fail. A promoted worker connects to the address through which it once joined, and this address can be
--- out of date.
--- A restarted worker is `pending` while it cannot reach the managers, so this state is accepted, too.
+-- Finds a substitute: a worker that serves as a manager while the only manager leaves and joins again. Returns nil if no worker is suitable. The substitute
+-- leaves and joins again as a manager, because a promotion could fail. A promoted worker connects to the address through which it once joined, and this address
+-- can be out of date (seen on Docker Engine 20.10.24).
+-- quorate assumes that a restarted worker is `pending` while it cannot reach the managers, so the function also accepts this state.
 local function find_substitute(s)
   for name, e in pairs(s.engines) do
     local n = (e.local_state == "active" or e.local_state == "pending") and e.answers and not e.control and e.node_id and s.nodes[e.node_id]
@@ -32,7 +33,7 @@ local function find_substitute(s)
   return nil
 end
 
--- `ip -o address show to ADDRESS` prints the interface that has this address.
+-- `ip -o address show to ADDRESS` prints the interface that has this address (ip-address(8)).
 local function interface_of(x) return " dev $(ip -o address show to " .. x.address .. " | awk '{ print $2 }')" end
 
 -- The commands that the operator runs to add or remove the old addresses. The substitute only needs a route, because the manager's old address is not in the

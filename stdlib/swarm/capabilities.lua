@@ -12,8 +12,8 @@ local function without_leader(s)
   return #r > 0 and lib.sentences(r) or "the state of the nodes is not known, because quorate found no leader"
 end
 
--- The problem of a node that is down. The result is nil if swarm.problem_summary reports this node already. This happens in two cases. The node's engine
--- answers without this node ID, for example after an error. Or the node is a manager that answers quorate, but the leader cannot reach it.
+-- The problem of a node that is down. The result is nil if swarm.problem_summary reports this node already. That function reports a node whose engine answers
+-- without this node ID, for example after an error. It also reports a manager that answers quorate, but is unreachable for the leader.
 local function down(s, id, n)
   local e = n.name and s.engines[n.name] or {}
   local m = s.managers[id]
@@ -25,9 +25,10 @@ local function down(s, id, n)
   return text .. " according to the leader, but its engine answers quorate. Repair the network between them"
 end
 
--- Describes the problem if the swarm advertises a manager at a wrong address; otherwise nil. No machine can join through a manager with a wrong address. For
--- example, the address is wrong if a backup was restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a manager, the
--- address is correct, even if the engine reports another address, for example behind NAT. The address is also correct if it equals the address in the site.
+-- Describes the problem if the swarm advertises a manager at a wrong address. Otherwise, returns nil. No machine can join through a manager with a wrong
+-- address. For example, the address is wrong if a backup was restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a
+-- manager, the address is correct, even if the engine reports another address, for example behind NAT. The address is also correct if it equals the address in
+-- the site.
 local function moved(s, id, m)
   if id ~= s.leader and m.reachability == "reachable" then return nil end
   local e = lib.engine_of(s, id)

@@ -14,13 +14,12 @@ certificates.expired_nodes = func {
   end,
 }
 
--- With a wrong clock, an engine can report a valid certificate as expired. The node would then leave the swarm and lose its node ID unnecessarily. So the
--- runbook checks the clocks first.
-
 -- The maximum difference between clocks, in ms. A new certificate is valid from one hour before it was issued (CertBackdate in
 -- https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
 local most_apart = 60 * 60 * 1000
 
+-- With a wrong clock, an engine can report a valid certificate as expired. The node would then leave the swarm and lose its node ID unnecessarily. So the
+-- runbook checks the clocks first.
 certificates.obstacle_to_renewal = func {
   summary = "obstacle_to_renewal(swarm, expired, rotate) → why the certificates cannot be renewed now, and what to do. The result is \"\" if they can be renewed. `expired` lists the nodes that join again. `rotate` says whether quorate rotates the CA",
   call = function(s, expired, rotate)

@@ -24,7 +24,7 @@ local function manager_state(s, id, m)
   return "faulty", e.local_state == "inactive" and "left" or e.local_state
 end
 
--- Groups the managers that answer but are outside this swarm: they are not members, or they report another leader. Adds their names to `drawn`.
+-- Groups the managers that answer but are outside this swarm. These managers are not members, or they report another leader. Adds their names to `drawn`.
 local function other_groups(s, drawn)
   local groups, v = {}, swarm.manager_groups(s)
   local has_majority = {}
@@ -60,7 +60,7 @@ local function manager_groups(s, drawn)
       to[#to + 1], drawn[name] = { name = name, id = id, address = address.host(m.addr), state = state, label = label }, true
     end
   end
-  for name, e in pairs(s.engines) do -- only managers can be locked, and a locked engine does not report its node ID
+  for name, e in pairs(s.engines) do -- a locked engine is a manager (see actions/unlock.lua) that has no node ID in the state
     if e.answers and e.local_state == "locked" and not drawn[name] then
       members[#members + 1], drawn[name] = { name = name, address = e.address, state = "locked" }, true
     end
@@ -73,7 +73,7 @@ end
 
 local worker_states = { ready = "up", down = "silent", disconnected = "silent" }
 
--- Without a leader, quorate cannot read the records of nodes. Then it only knows the workers whose engines answer.
+-- Without a leader, quorate cannot read the records of nodes. Then the list contains only the workers whose engines answer.
 local function workers(s, drawn)
   local r = list{}
   for id, n in pairs(s.nodes) do

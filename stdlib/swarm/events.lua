@@ -16,11 +16,6 @@ events.manager_lost = event {
   effect = function(state, choice) lib.vanish(state, choice) end,
 }
 
--- Lost managers can return with their old state and membership, alone or together. A manager does not return if the operator has given an attestation for it.
--- After a new cluster was forced, the returned managers become workers if the new cluster still has all their records. Otherwise, the returned managers
--- continue the old swarm if they have a majority of its members. Without a majority, the returned managers are pending. All this was seen on Docker Engine
--- 20.10.24.
-
 -- Up to this number of lost managers, the event has a choice for each combination. With more lost managers, it has one choice for each manager and one for all
 -- together.
 local few = 4
@@ -56,7 +51,8 @@ local function wake(s, id, m, members)
   return e
 end
 
--- Changes the state of returned managers that are not members any more (see the comment above `few`). `back`: the engines of these managers, by node ID.
+-- Changes the state of returned managers that are not members any more (see the comment above `managers_return`). `back`: the engines of these managers, by
+-- node ID.
 local function apart(s, back)
   local kept = s.quorum.held
   for id in pairs(back) do kept = kept and s.nodes[id] ~= nil end
@@ -85,6 +81,10 @@ local function apart(s, back)
   s.split = count(s.leaders) > 1
 end
 
+-- Lost managers can return with their old state and membership, alone or together. A manager does not return if the operator has given an attestation for it.
+-- After a new cluster was forced, the returned managers become workers if the new cluster still has all their records. Otherwise, the returned managers
+-- continue the old swarm if they have a majority of its members. Without a majority, the returned managers are pending. These three cases were seen on Docker
+-- Engine 20.10.24.
 events.managers_return = event {
   summary = "managers that were away return with their old state",
   needs = { "swarm" },
@@ -135,7 +135,7 @@ events.managers_return = event {
 -- A worker's machine fails. Its tasks do not run until the swarm has started them on other nodes.
 --
 -- Most workers of a swarm are equivalent, so it is enough to explore the loss of a few of them (see `when` in `quorate doc event`). Two workers are equivalent
--- if their engines, records and tasks are equal. The comparison ignores the keys in the two tables below.
+-- if their engines, records and tasks are equal. The comparison ignores the keys in the tables `names` and `told`.
 
 local names = { node_id = true, host = true, address = true, addr = true, name = true }
 local told = { disk_free_percent = true, clock_offset_ms = true, cert_expires = true } -- only used in texts, and to choose a manager

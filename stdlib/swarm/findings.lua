@@ -61,7 +61,7 @@ findings.no_quorum = finding {
                            "The swarm has no quorum: " .. available .. ", " .. q.needed .. plural(q.needed, " is", " are") .. " needed",
                     evidence = list{ string.match(swarm.picture(s), "^(.-)%. %d+ of ") or swarm.picture(s), tostring(q.why),
                                      "Running services continue, but nothing can be started, moved or changed" } }
-    if next(s.clones or {}) ~= nil then return list{ found } end -- swarm.clones has the advice
+    if next(s.clones or {}) ~= nil then return list{ found } end -- the finding swarm.clones gives the advice
     if obstacle ~= "" then
       found.advice = obstacle
       found.fix = #swarm.locked_engines(s) > 0 and { runbook = "swarm/unlock" } or nil
@@ -76,7 +76,7 @@ findings.no_quorum = finding {
   end,
 }
 
--- See https://github.com/moby/moby/issues/37941.
+-- In a large swarm, answers can exceed the engine's size limit for gRPC messages (https://github.com/moby/moby/issues/37941).
 local too_large = "The store of the swarm is too large, so the answers of this engine exceed its size limit. Do not force a new cluster. Upgrade the engines, or remove unused objects"
 
 findings.quorum_unknown = finding {
@@ -142,7 +142,7 @@ findings.engine_error = finding {
     local waits_for_quorum = held == false or held == nil and #swarm.locked_engines(s) > 0
     for name, e in pairs(s.engines) do
       local evidence = list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil }
-      if e.answers and e.local_state == "error" and not contains(expired, name) then -- else swarm.certificate reports it
+      if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
         local replace = contains(managers, name)
         r[#r + 1] = { what = name .. " cannot take part in the swarm", evidence = evidence, fix = replace and replace_manager or nil,
                       advice = held ~= false and advice_for_error(name, evidence[1], replace) or nil }
@@ -218,7 +218,7 @@ findings.worker_unavailable = finding {
           places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address .. ". If its address has changed, make it " ..
             "leave and join again"
         end
-        if not (e and e.answers and e.control) then names[#names + 1] = lib.label(n, id) end -- else swarm.other_swarm reports it
+        if not (e and e.answers and e.control) then names[#names + 1] = lib.label(n, id) end -- swarm.other_swarm reports engines that are managers
       end
     end
     if #silent > 0 then
@@ -314,7 +314,7 @@ local function real_address(s, id, m, site_counts)
   local reached, own = is_reached(s, id, m), address.host(e.address)
   -- If the leader reaches a manager, the address is correct, even if the engine reports another address, for example behind NAT.
   if own and not address.same_host(m.addr, own) and (id == s.leader or not reached) then return own end
-  -- After its machine got a new address, an engine can still report the old one.
+  -- quorate assumes that an engine can still report its old address after its machine got a new address.
   return site_counts and reached == false and address.host(e.site_address) or nil
 end
 

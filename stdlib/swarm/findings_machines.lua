@@ -3,8 +3,8 @@
 local names_text, plural = library "text".few_names, library "text".plural
 local findings = {}
 
--- The swarm renews the certificate of a node long before it expires, by default every three months
--- (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). So if a certificate expires soon, its renewal has failed.
+-- By default, each node renews its certificate every three months (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). quorate assumes that the
+-- renewal happens long before the expiry. So if a certificate expires soon, its renewal has failed.
 local soon = 14 * 24 * 60 * 60 * 1000 -- ms
 
 -- A node that is ready still has a connection to the managers, so it does not have to leave the swarm. Its certificate may only seem expired because a clock is
@@ -56,7 +56,7 @@ findings.clock = finding {
       local ms = e.answers and seen(e, "clock_offset_ms")
       if ms then offsets[#offsets + 1] = { name = name, ms = ms } elseif e.answers then blind[#blind + 1] = name end
     end
-    -- The clock of quorate's own machine can be wrong, too. So each clock is compared with the median of the clocks.
+    -- The clock of quorate's own machine can be wrong, too. So quorate compares each clock with the median of the clocks.
     local middle = #offsets > 0 and sorted(offsets, "ms")[(#offsets + 1) // 2].ms or 0
     for _, o in ipairs(offsets) do
       local apart = o.ms - middle

@@ -3,8 +3,9 @@
 local products = library "products"
 local findings = {}
 
--- The leader sends its snapshot to each new manager. This fails above 4 MiB with engines from before September 2017
--- (https://github.com/moby/swarmkit/issues/2374). Later engines can fail with a few hundred MB (https://github.com/moby/swarmkit/issues/3113).
+-- The leader sends its snapshot to each new manager. With engines from before September 2017, the transfer fails if the snapshot exceeds 4 MiB
+-- (https://github.com/moby/swarmkit/issues/2374). With later engines, the transfer can fail if the snapshot has a few hundred MB
+-- (https://github.com/moby/swarmkit/issues/3113).
 local function most_bytes(version) return products.not_older(version, "17.09.0") == false and 3 << 20 or 100 << 20 end
 
 findings.store_too_large = finding {

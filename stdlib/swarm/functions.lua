@@ -3,8 +3,9 @@
 local address = library "address"
 local functions = {}
 
--- The records that have to be removed after a new cluster was forced. These are the records of managers and ghosts, except those of members of Raft. A ghost is
--- the record of a machine that has another node ID now, or is in no swarm. → list of { name, node_id, labels, availability, role } in the order of names
+-- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the role of a manager, but no member of
+-- Raft. A ghost is the record of a machine that has another node ID now, or is in no swarm. → list of { name, node_id, labels, availability, role } in the
+-- order of names
 local function left_over(s)
   local r = list{}
   for id, n in pairs(s.nodes) do
@@ -46,10 +47,7 @@ functions.best_backup_node = func {
   end,
 }
 
--- The API does not report which manager has the newest Raft log (https://docs.docker.com/reference/api/engine/). So quorate can only estimate which survivor is
--- best. `swarm.describe_engine` lists the known facts.
-
--- The criteria for choosing a survivor, the most important one first. Lower numbers are better.
+-- The criteria for choosing a survivor, in the order of their importance. Lower numbers are better.
 local function rank(s, e)
   local disk, clock, locked = seen(e, "disk_free_percent"), seen(e, "clock_offset_ms") or 0, seen(e, "key_locked")
   if clock < 0 then clock = -clock end
@@ -63,6 +61,8 @@ local function rank(s, e)
   }
 end
 
+-- The API does not report which manager has the newest Raft log (https://docs.docker.com/reference/api/engine/). So quorate can only estimate which survivor is
+-- best. `swarm.describe_engine` lists the known facts.
 functions.best_survivor = func {
   public = true,
   summary = "best_survivor(swarm) → name of the manager to rebuild from; any node if no manager answers",
@@ -133,7 +133,7 @@ functions.has_engine = func {
 }
 
 -- Use this function for actions that are only forbidden while the swarm has its quorum. If the state of the quorum is not known, these actions are allowed.
--- This is safe, because each manager that does not answer then needs an attestation.
+-- Allowing them is safe, because each manager that does not answer then needs an attestation.
 functions.has_quorum = func {
   public = true,
   summary = "has_quorum(swarm) → whether the swarm is known to have its quorum",

@@ -3,9 +3,6 @@
 local address = library "address"
 local internal = {}
 
--- Since Docker Engine 23.0, the answer to /_ping also has the state of the swarm (https://github.com/moby/moby/pull/42064), so it can take long without a
--- leader. So quorate uses /version to check whether an engine answers. This request does not ask the swarm.
-
 -- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version
 -- (https://docs.docker.com/reference/api/engine/).
 local of_proxy = { [502] = true, [503] = true, [504] = true }
@@ -16,6 +13,8 @@ local function is_podman(version)
   return type(version) == "table" and any(version.Components or {}, function(c) return c.Name == "Podman Engine" end)
 end
 
+-- Since Docker Engine 23.0, the answer to /_ping also has the state of the swarm (https://github.com/moby/moby/pull/42064), so it can take a long time without
+-- a leader. quorate assumes that /version does not depend on the swarm, and uses this request to check whether an engine answers.
 internal.ask_engine = func {
   summary = "ask_engine(ctx, name) → an engine as in state.swarm.engines, without the facts from its files, and the body of GET /info; for probes and runs",
   call = function(ctx, name)
@@ -50,12 +49,6 @@ internal.ask_engine = func {
   end,
 }
 
--- Sends GET /nodes to all managers that answer, at the same time. Each manager asks the leader for this list (localProxyControlAPI in
--- https://github.com/moby/swarmkit/blob/master/manager/manager.go).
---
--- quorate reports the quorum as lost only if a manager says that there is no leader, or that its request to the leader timed out. These failures do not prove a
--- loss of the quorum: a refusal (403), an answer that is too large, a TLS error, or no answer.
-
 -- The timeout of GET /nodes, in seconds. Just after the loss of the leader, an engine can take 20 s to answer (seen on Docker Engine 20.10.24), so quorate has
 -- to wait longer.
 local timeout = 22
@@ -75,6 +68,11 @@ local function report(ctx, name, e)
   return { lost = lost, why = name .. ": " .. why }
 end
 
+-- Sends GET /nodes to all managers that answer, at the same time. Each manager asks the leader for this list (localProxyControlAPI in
+-- https://github.com/moby/swarmkit/blob/master/manager/manager.go).
+--
+-- quorate treats the quorum as lost only if a manager reports that there is no leader, or that its request to the leader timed out. These failures do not prove
+-- a loss of the quorum: a refusal (403), an answer that is too large, a TLS error, or no answer.
 internal.ask_managers = func {
   summary = "ask_managers(ctx, engines) → a map from each manager's name to { leader, nodes } or { lost, why }. `engines` maps names to { answers, control, error }. For probes and runs",
   call = function(ctx, engines)
@@ -84,7 +82,7 @@ internal.ask_managers = func {
   end,
 }
 
--- A manager that answers quorate is not lost, even if the leader cannot reach it. Only the connection between these two is broken.
+-- A manager that answers quorate is not lost, even if the leader cannot reach it. Only the connection between this manager and the leader is broken.
 internal.broken_links = func {
   summary = "broken_links(swarm) → one line for each manager that answers quorate, but is cut off from the leader",
   call = function(s)
@@ -100,7 +98,8 @@ internal.broken_links = func {
   end,
 }
 
--- A certificate has two times: the start and the end of its validity. This function finds them by their DER tag, and returns the second time.
+-- A certificate contains the start and the end of its validity, in this order (RFC 5280, section 4.1.2.5). This function finds both times by the DER tag of
+-- UTCTime, and returns the second time.
 internal.certificate_expiry = func {
   summary = "certificate_expiry(pem) → \"2027-02-21T08:00:00Z\", or nil",
   call = function(pem)
@@ -157,12 +156,7 @@ internal.confirm_quorum_loss = func {
   end,
 }
 
--- Finds the groups of managers that can have a quorum. Two managers are in one group if each counts the other as a member. A group has a quorum if it contains
--- a majority of the members that its managers know. The planner computes the groups for each explored state, so a group is stored as a bit mask for speed. In
--- the result, `ids` and `names` list the node IDs and names of the managers. `mates` lists the group of each manager, and `deciding` lists whether this group
--- has a quorum.
-
-local most = 60 -- further managers are ignored, because an integer has only 64 bits
+local most = 60 -- maximum number of managers in a bit mask. Further managers are ignored, because an integer has only 64 bits
 
 local function bits(mask)
   local n = 0
@@ -180,7 +174,7 @@ local function work_out(s)
     if e.answers and e.control and e.node_id and believes and believes[e.node_id] and n < most then
       n = n + 1
       ids[n], names[n], members[n] = e.node_id, name, believes
-      clusters[n] = e.cluster_id or s.others and s.managers[e.node_id] and s.cluster.id -- a manager that has just returned reports no cluster ID
+      clusters[n] = e.cluster_id or s.others and s.managers[e.node_id] and s.cluster.id -- after the event managers_return, a manager has no cluster ID
     end
   end
   local v = { n = n, ids = ids, names = names, mates = {}, deciding = {} }
@@ -203,25 +197,16 @@ local function work_out(s)
   return v
 end
 
+-- Finds the groups of managers that can have a quorum. Two managers are in one group if each counts the other as a member. A group has a quorum if it contains
+-- a majority of the members that its managers list. The planner computes the groups for each explored state, so a group is stored as a bit mask for speed. In
+-- the result, `ids` and `names` list the node IDs and names of the managers. `mates` lists the group of each manager, and `deciding` lists whether this group
+-- has a quorum.
 internal.manager_groups = func {
   summary = "manager_groups(swarm) → {n, ids, names, mates, deciding, one, other} of the managers that answer. If two separate groups both have a quorum, `one` and `other` are the indices of a manager in each group",
   call = function(s) return once(s, work_out) end, -- later calls return the same table, so callers must not change it
 }
 
--- Finds out whether the swarm has a leader with a majority now. The function asks the managers until the answer is certain, for at most about two minutes.
---
--- A single answer does not prove that a leader has a majority now. After the loss of the quorum, engines can return an outdated answer to GET /nodes for about
--- 17 s (seen on Docker Engine 20.10.24). If only the leader is lost, the managers report that there is no leader until they have elected a new one. The swarm
--- has its quorum in these cases:
--- - A majority of the members answers GET /nodes and names the same leader. The leader itself answers this request, so it has a majority now.
--- - Fewer managers answer, but the leader's list shows for `reach` seconds that the leader reaches a majority. The leader reports a lost manager as unreachable
---   after 1 to 4 s (seen on Docker Engine 20.10.24 and 28.5.2).
--- - The list does not show a majority, but managers name a leader for `proof` seconds.
---
--- The quorum is lost if all managers that answer report the loss for `apart` seconds. If these managers are a majority, they may be about to elect a leader, so
--- they have to report the loss for `election` seconds.
-
-local reach, proof, apart = 6, 30, 3
+local reach, proof, apart = 6, 30, 3 -- in seconds; see the comment above observe_leadership
 -- Longest time until a new leader is elected, in seconds. A follower starts an election 10 to 20 s after the last message of the leader (DefaultNodeConfig in
 -- https://github.com/moby/swarmkit/blob/master/manager/state/raft/raft.go: 10 ticks of one second).
 local election = 25
@@ -288,6 +273,18 @@ local function without_managers(engines)
   return nil, lib.sentences(r)
 end
 
+-- Determines whether the swarm has a leader with a majority now. The function asks the managers until the answer is certain, for at most about two minutes.
+--
+-- A single answer does not prove that a leader has a majority now. After the loss of the quorum, engines can return an outdated answer to GET /nodes for about
+-- 17 s (seen on Docker Engine 20.10.24). If only the leader is lost, the managers report that there is no leader until they have elected a new one. quorate
+-- treats the quorum as held in these cases:
+-- - A majority of the members answers GET /nodes and names the same leader. The leader itself answers this request, so it has a majority now.
+-- - Fewer managers answer, but the leader's list shows for `reach` seconds that the leader reaches a majority. The leader reports a lost manager as unreachable
+--   after 1 to 4 s (seen on Docker Engine 20.10.24 and 28.5.2).
+-- - The list does not show a majority, but managers name a leader for `proof` seconds.
+--
+-- The quorum is lost if all managers that answer report the loss for `apart` seconds. If these managers are a majority, they may be about to elect a leader, so
+-- they have to report the loss for `election` seconds.
 internal.observe_leadership = func {
   summary = "observe_leadership(ctx, engines) → {views, leaders, held, why}. `held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
@@ -305,7 +302,7 @@ internal.observe_leadership = func {
       local open = find(views, function(v) return not v.leader and not v.lost end)
       r.why = (open or find(views, function(v) return not v.leader end) or {}).why
       -- One leader has a proved majority, but a manager names a different leader. Either this answer is outdated, or there is a second swarm. Engines return
-      -- outdated answers for less than `election` seconds, so wait that long.
+      -- outdated answers for about 17 s (seen on Docker Engine 20.10.24), so wait for `election` seconds.
       if proved > 0 and (doubted == 0 or since(start) >= election) then
         r.held, r.why = true, nil
         return r
@@ -341,7 +338,7 @@ internal.observe_leadership = func {
   end,
 }
 
--- Reads the time of an engine: SystemTime in the answer of GET /info, in the time zone of its machine.
+-- Parses SystemTime in the answer of GET /info. quorate assumes that an engine can write this time in the time zone of its machine.
 internal.parse_time = func {
   summary = "parse_time(text) → ms since 1970 of \"2026-11-23T08:21:57.123456789Z\" or \"…+01:00\", or nil",
   call = function(text)
@@ -355,13 +352,6 @@ internal.parse_time = func {
     return ((days * 24 + tonumber(h)) * 60 + tonumber(mi) - ahead) * 60000 + tonumber(s) * 1000 + tonumber(string.sub(f .. "000", 1, 3))
   end,
 }
-
--- Reads facts from the files of an engine: whether it has a swarm folder, whether the key of its node is encrypted (autolock), when its certificate expires,
--- and the free disk space.
---
--- quorate reads the files on this machine if the engine's URL is unix://…, and over ssh if it is ssh://…. But the socket may belong to another machine: ssh -L
--- can forward it, or quorate can run in a container with the socket of the host. So quorate uses a folder only if the content proves that the folder belongs to
--- the engine.
 
 local function der(pem)
   local body = string.match(pem, "BEGIN CERTIFICATE%-%-%-%-%-(.-)%-%-%-%-%-END")
@@ -382,7 +372,8 @@ local function is_own(ctx, node, info, pem)
 end
 
 -- Reads the addresses that were given to `docker swarm join` (nodeStartConfig in https://github.com/moby/moby/blob/master/daemon/cluster/noderunner.go).
--- → the address of the manager; { listen_addr, data_path_addr }. A data path address that equals the advertised address is left out, because it is the default.
+-- → the address of the manager; { listen_addr, data_path_addr }. The result omits a data path address that equals the advertised address, because this is the
+-- default (https://docs.docker.com/reference/api/engine/).
 local function read_join_options(ctx, node, root)
   local text = ctx.read(node, root .. "/swarm/docker-state.json", 65536)
   if not text then return nil end
@@ -391,6 +382,12 @@ local function read_join_options(ctx, node, root)
   return field("RemoteAddr"), { listen_addr = field("ListenAddr"), data_path_addr = not address.same_host(data, field("AdvertiseAddr")) and data or nil }
 end
 
+-- Reads facts from the files of an engine: whether it has a swarm folder, whether the key of its node is encrypted (autolock), when its certificate expires,
+-- and the free disk space.
+--
+-- quorate reads the files on this machine if the engine's URL is unix://…, and over ssh if it is ssh://…. But the socket may belong to another machine. For
+-- example, ssh -L can forward a socket (ssh(1)), and quorate can run in a container with the socket of the host. So quorate uses a folder only if the content
+-- proves that the folder belongs to the engine.
 internal.read_engine_files = func {
   summary = "read_engine_files(ctx, node, info) → {swarm_dir, key_locked, cert_expires, disk_free_percent, joined_through, addresses} of an engine, from its GET /info; for probes and runs",
   call = function(ctx, node, info)

@@ -9,14 +9,14 @@ lib.host = library "address".host -- for hooks that use this older name
 
 -- ---- texts ----------------------------------------------------------------------------------------------------------
 
--- Whether the error text of an engine says that the swarm has no leader. The function ignores the error code, because engines write it differently: "code = 2"
--- in https://github.com/moby/moby/issues/34384, "code = Unknown" on Docker Engine 20.10.24.
+-- Whether the error text of an engine means that the swarm has no leader. The function ignores the error code, because engines write it differently: "code = 2"
+-- in https://github.com/moby/moby/issues/34384, and "code = Unknown" (seen on Docker Engine 20.10.24).
 function lib.no_leader(text)
   text = string.lower(tostring(text or ""))
   return string.find(text, "does not have a leader", 1, true) ~= nil or string.find(text, "no elected cluster leader", 1, true) ~= nil
 end
 
--- Whether the error text of an engine says that a request timed out.
+-- Whether the error text of an engine means that a request timed out.
 function lib.deadline(text)
   text = string.lower(tostring(text or ""))
   return string.find(text, "deadline exceeded", 1, true) ~= nil or string.find(text, "deadlineexceeded", 1, true) ~= nil
@@ -51,7 +51,7 @@ function lib.request_text(call, answer)
   return call .. (answer.status and answer.status ~= 0 and " answered " or ": ") .. lib.answer_text(answer)
 end
 
--- Says that an engine has not reported its state, and why. `e`: the engine in the state.
+-- Describes an engine that has not reported its state. The text includes the reason. `e`: the engine in the state.
 function lib.no_report(e)
   return (e.refuses and "runs, but does not report its state to quorate (" or "does not answer (") .. tostring(e.why) .. ")"
 end
@@ -65,7 +65,7 @@ end
 -- Only these words get a capital letter, because a text can also begin with the name of a node or a file.
 local first_words = { the = "The", no = "No", two = "Two", service = "Service", services = "Services" }
 
--- Joins texts with full stops. The first text keeps its first letter, so that callers can put the result after a colon.
+-- Joins texts with full stops. The function does not capitalize the first text, so that callers can put the result after a colon.
 function lib.sentences(texts)
   local r = texts[1] or ""
   for i = 2, #texts do
@@ -106,8 +106,8 @@ function lib.engine_of(s, id)
   return s.engines[name], name
 end
 
--- The members of a swarm without a leader, as one of its engines knows them: { [node ID] = address }. The function uses the manager that knows the most
--- members. If no manager answers, it uses the worker that knows the most members.
+-- The members of a swarm without a leader, as one of its engines lists them: { [node ID] = address }. The function uses the manager that lists the most
+-- members. If no manager answers, it uses the worker that lists the most members.
 function lib.believed(engines)
   local best, of_manager = {}, false
   for _, e in pairs(engines) do
@@ -144,13 +144,14 @@ function lib.unlock_advice(names)
     " with the unlock key. The command waits until a majority of the managers is unlocked"
 end
 
--- Whether the old state of a member is certainly gone: the engine of its machine has another node ID, or an empty swarm folder.
+-- Whether the old state of a member has certainly been deleted. The result is true if the engine of the member's machine has another node ID, or an empty swarm
+-- folder.
 function lib.is_replaced(s, id, record)
   local e = record.name and s.engines[record.name]
   return e ~= nil and e.answers and e.node_id ~= id and (e.node_id ~= nil or e.swarm_dir == "empty")
 end
 
--- Describes a machine that may still have its old state. The text gives the machine's address, and says whether its engine answered.
+-- Describes a machine that may still have its old state. The text gives the machine's address, and reports whether its engine answered.
 function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]
   local where = record.addr and record.addr ~= "" and "at " .. record.addr or "at an unknown address"
@@ -169,8 +170,8 @@ function lib.absent(s, keep)
   return r
 end
 
--- The path of the swarm folder in an archive, such as "swarm", "./swarm" or "var/lib/docker/swarm". "." if docker-state.json is at the top of the archive. nil
--- if docker-state.json is in none of these places.
+-- The path of the swarm folder in an archive, such as "swarm", "./swarm" or "var/lib/docker/swarm". Returns "." if docker-state.json is at the top of the
+-- archive. Returns nil if docker-state.json is in none of these places.
 function lib.archive_root(names)
   for _, name in ipairs(names) do
     if name == "docker-state.json" or name == "./docker-state.json" then return "." end
@@ -182,12 +183,13 @@ end
 
 -- ---- effects ---------------------------------------------------------------------------------------------------------
 
--- Whether a member counts for the quorum. A member that the leader cannot reach does not count, even if its engine answers quorate.
+-- Whether a member counts for the quorum. A member that the leader cannot reach does not count, even if its engine answers quorate (seen on Docker Engine
+-- 20.10.24).
 function lib.is_available(m)
   return m.reachability == "reachable" or (m.answers == true and m.reachability ~= "unreachable")
 end
 
--- Computes `quorum` from `managers`. Without a quorum, the swarm has no leader afterwards.
+-- Computes `quorum` from `managers`. If the swarm has no quorum, the function also clears `leader`.
 function lib.recount(s, why)
   local voters, answering = 0, 0
   for _, m in pairs(s.managers) do
@@ -233,7 +235,7 @@ function lib.set_member(s, id, m)
   end
 end
 
--- Computes the quorum, the leader, and the fields that depend on them after a change. If the leader is not available any more, the first available member that
+-- After a change, computes the quorum, the leader, and the fields that depend on them. If the leader is not available any more, the first available member that
 -- answers becomes the leader.
 function lib.settle(s, why)
   lib.recount(s, why)
@@ -279,13 +281,13 @@ function lib.decides(s) return s.quorum.held and not s.split end
 -- The reason why an effect refuses an action. `missing` is an optional reason that has priority, such as "the service does not exist".
 function lib.refusal(s, missing) return missing or s.split and "there are two swarms with one ID" or "the swarm has no quorum" end
 
--- A new record of a node, without labels and availability, because only the leader knows them.
+-- A new record of a node, without labels and availability, because quorate can only read these fields from a swarm with a leader.
 function lib.new_record(name, e, role, in_raft, state)
   return { name = name, host = e.host, shared_host = e.shared_host, role = role, in_raft = in_raft, state = state, addr = e.address }
 end
 
 -- Adds a removed member to `gone`, because it may return with its old state. The function skips a member that answers or has an attestation. `members`: the IDs
--- of the members that the removed member knew.
+-- in the removed member's list of members.
 function lib.leave_behind(state, id, m, members)
   local s, attested = state.swarm, state.attested
   local e = m.name and s.engines[m.name]
@@ -480,7 +482,8 @@ end
 -- Whether `root` is a path on Linux. On Windows, the root folder of an engine is C:\ProgramData\docker by default (https://docs.docker.com/engine/daemon/).
 function lib.is_path(root) return type(root) == "string" and string.sub(root, 1, 1) == "/" end
 
--- Whether the key file of a node is encrypted, as it is in an autolocked swarm: true, false, or nil and the reason.
+-- Whether the key file of a node is encrypted. Autolock encrypts this key on managers (https://docs.docker.com/engine/swarm/swarm_manager_locking/). → true,
+-- false, or nil and the reason
 function lib.key_locked(ctx, node, root)
   if not lib.is_path(root) then return nil, "the engine reports no root folder that quorate can read" end
   local text, why = ctx.read(node, root .. "/swarm/certificates/swarm-node.key", 65536)

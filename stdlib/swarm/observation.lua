@@ -15,7 +15,7 @@ observation.describe_engine = func {
     local e = s.engines[name]
     if not e then return name .. " is not in the site" end
     if not e.answers then return name .. " " .. lib.no_report(e) end
-    local manager = e.control or e.local_state == "locked" -- only managers can be locked
+    local manager = e.control or e.local_state == "locked" -- only managers can be locked (see actions/unlock.lua)
     local role = manager and (e.local_state == "error" and " and has" or " with") .. " the state of a manager" or (e.local_state == "active" or e.local_state == "inactive") and ", not a manager" or ""
     local parts = list{ lib.state_text(name, e) .. role }
     local others = 0
@@ -31,9 +31,6 @@ observation.describe_engine = func {
     return table.concat(parts, ", ")
   end,
 }
-
--- A manager that answers is not lost, even if the swarm has no leader. For example, managers whose addresses have changed do not find each other
--- (https://github.com/moby/moby/issues/33769).
 
 -- Returns a text for each manager whose address in the site differs from its address in the swarm.
 local function moved(s, names)
@@ -59,6 +56,8 @@ local function cut(s, names)
   return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough .. "Repair the network between " .. text.names(places)
 end
 
+-- A manager that answers is not lost, even if the swarm has no leader. For example, managers whose addresses have changed do not find each other
+-- (https://github.com/moby/moby/issues/33769).
 observation.obstacle_to_forcing = func {
   summary = "obstacle_to_forcing(swarm) → the problem to repair instead of forcing a new cluster, or \"\" if a new cluster can be forced",
   call = function(s)
@@ -117,7 +116,7 @@ observation.missing_address = func {
   call = function(message) return address.host(string.match(message or "", "listen tcp (%S+): bind: cannot assign requested address")) end,
 }
 
--- quorate can only be sure about the address in a backup after an engine has started with this backup. A locked engine reports no address.
+-- quorate can only be sure about the address in a backup after an engine has started with this backup. It assumes that a locked engine reports no address.
 observation.restored_address_problem = func {
   summary = "restored_address_problem(swarm, name) → what to do if the address in the backup differs from the address of the machine, or \"\"",
   call = function(s, name)

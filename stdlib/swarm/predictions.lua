@@ -63,7 +63,7 @@ predictions.after_node_states_known = func {
   end,
 }
 
--- The managers whose engines answer reach each other again. The worker `name` reaches them, too. The state of the other workers stays unknown, because it
+-- The managers whose engines answer reach each other again. The worker `ready` reaches them, too. The state of the other workers stays unknown, because it
 -- depends on the network. quorate could not read the labels and the availability without a quorum, so new records get the defaults.
 predictions.after_old_addresses_added = func {
   summary = "after_old_addresses_added(swarm, name) → the predicted state after people have given the managers their old addresses again, and the worker `name` reaches them",

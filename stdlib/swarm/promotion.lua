@@ -21,12 +21,6 @@ promotion.manager_address = func {
   end,
 }
 
--- Chooses the machines that become managers.
---
--- After its promotion, a worker connects to the address through which it joined the swarm. If no manager has this address any more, the promotion fails, and the
--- engine cannot take part in the swarm (seen on Docker Engine 20.10.24). So this worker has to leave and join again instead. quorate also chooses this way if
--- it does not know the address.
-
 -- The ways to become a manager, in the order of preference. If quorate cannot read the swarm folder of a machine, the machine needs an attestation before it
 -- joins.
 local effort = { promote = 1, join = 2, rejoin = 3, join_unseen = 4 }
@@ -35,7 +29,7 @@ local function joined_through_manager(s, e)
   return any(s.managers, function(m) return m.reachability == "reachable" and address.same_host(m.addr, e.joined_through) end)
 end
 
--- A task that starts on another node cannot use the data in its old local volume.
+-- Whether a task on the node may keep data in a local volume. If the task starts on another node, it cannot use this data.
 local function may_keep_data(s, id)
   return not seen(s, "services") or any(s.services, function(service) return service.local_volume and (service.spread[id] or 0) > 0 end)
 end
@@ -55,6 +49,11 @@ local function candidate(s, name, named)
   return lib.node_item(s, name, id, { way = way, effort = effort[way] })
 end
 
+-- Chooses the machines that become managers.
+--
+-- After its promotion, a worker connects to the address through which it joined the swarm. If no manager has this address any more, the promotion fails, and
+-- the engine cannot take part in the swarm (seen on Docker Engine 20.10.24). So this worker has to leave and join again instead. quorate also chooses this way
+-- if it does not know the address.
 promotion.new_managers = func {
   public = true,
   summary = "new_managers(swarm, wanted, names, label) → the machines to add so that the swarm has `wanted` managers, as a list of {name, node_id, labels, availability, way}. way: promote, join or rejoin. names: the machines to choose from, or an empty list. label: a node label whose value should differ between the managers",

@@ -63,7 +63,7 @@ records.old_records = func {
     local r, names = list{}, lib.engine_names(s)
     for id, n in pairs(s.nodes) do
       local e, name, certain = n.name and s.engines[n.name], lib.label(n, id), is_certain(s, id, n)
-      -- An engine that is locked or has an error does not report its node ID, so this record may still belong to that engine.
+      -- An engine that is locked or has an error may not report its node ID (see actions/leave.lua), so this record may still belong to that engine.
       local runs = names[id] ~= nil or e ~= nil and (e.refuses == true or not e.node_id and (e.local_state == "error" or e.local_state == "locked"))
       local chosen = certain or not attested or contains(attested, name) or contains(named or {}, name)
       if n.state == "down" and not n.in_raft and not s.managers[id] and not runs and chosen then
@@ -96,7 +96,8 @@ records.why_no_old_records = func {
   end,
 }
 
--- A manager that leaves by force and joins again has two records with one name. Then only the old record is returned.
+-- A manager that leaves by force and joins again has two records with one name (seen on Docker Engine 20.10.24). In this case, the function returns only the
+-- old record.
 records.manager_records = func {
   summary = "manager_records(swarm, names) → the managers with these names, as a list of {name, node_id, labels, availability}",
   call = function(s, names)

@@ -13,10 +13,9 @@ rules.held_quorum = rule {
   end,
 }
 
--- An engine that does not answer still has the state on its disk. A locked or inactive engine still has the state if its swarm folder is present.
-
 local function has(e) return e.answers and (e.control or e.local_state == "locked") end
 
+-- An engine that does not answer still has the state on its disk. A locked or inactive engine still has the state if its swarm folder is present.
 rules.last_copy = rule {
   summary = "The last usable copy of the swarm's state is never deleted",
   harm = "the loss of the swarm's state",
@@ -51,8 +50,6 @@ rules.last_manager = rule {
   end,
 }
 
--- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs there.
-
 -- Finds a node that may still run tasks, although it is not ready and does not answer. → its record and its ID, or nil
 local function hidden(state)
   local s, attested = state.swarm, state.attested
@@ -76,6 +73,7 @@ local function may_have_volumes(s)
   return false
 end
 
+-- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs on this node.
 rules.local_volume = rule {
   summary = "A task with a local volume never starts a second time while its old node may still run",
   needs = { "swarm" },
@@ -137,8 +135,6 @@ rules.services_at_count = rule {
   end,
 }
 
--- This rule counts only managers that answer. The event managers_return covers the return of the other managers.
-
 local function group(v, i)
   local r = list{}
   for j = 1, v.n do
@@ -147,6 +143,7 @@ local function group(v, i)
   return table.concat(r, ", ")
 end
 
+-- This rule counts only managers that answer. The event managers_return covers the return of the other managers.
 rules.split_brain = rule {
   summary = "There are never two groups of managers that each have a quorum",
   harm = "two swarms",

@@ -15,7 +15,8 @@ services.has_all_tasks = func {
   end,
 }
 
--- The text never says that a node runs no tasks. The swarm reports tasks only while it has a quorum, and it can start more tasks before the node leaves.
+-- The text never claims that a node runs no tasks. quorate can read tasks only while the swarm has a quorum, and the swarm can start more tasks before the node
+-- leaves.
 services.task_loss = func {
   public = true,
   summary = "task_loss(swarm, name) → a sentence without a full stop, for the title of a step in which this node leaves the swarm. An example is " ..
@@ -45,8 +46,8 @@ services.rebalance_method = func {
   end,
 }
 
--- New tasks go to the nodes with the fewest tasks. So quorate scales a service up in a few small steps, and then back to its original number
--- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
+-- quorate assumes that the swarm starts new tasks on the nodes with the fewest tasks. So quorate scales a service up in a few small steps, and then back to its
+-- original number (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 services.scale_steps = func {
   summary = "scale_steps(swarm, services) → list of {name, service, to, back}: each replicated service is scaled up in at most three steps, and back to its original number in one step. Each step that scales up adds one replica for each node that lacks tasks, but at least one",
   call = function(s, services)
@@ -172,11 +173,6 @@ services.unknown_services = func {
   end,
 }
 
--- Compares the objects of a file with the objects of a swarm, and lists the changes in the order of their dependencies. The plan creates the missing objects.
--- If the content of a secret is not given, the plan leaves out this secret and the services that use it. With `replace`, the plan updates services that differ.
--- It only reports other objects that differ. The API cannot change networks, and can only change the labels of configs and secrets
--- (https://docs.docker.com/reference/api/engine/).
-
 -- The names of the networks, configs and secrets that the services use, by kind.
 local function needed(services)
   local r = { networks = {}, configs = {}, secrets = {} }
@@ -196,6 +192,10 @@ local function needed(services)
   return r
 end
 
+-- Compares the objects of a file with the objects of a swarm, and lists the changes in the order of their dependencies. The result lists the missing objects
+-- under `create`. If the content of a secret is not given, `create` omits this secret and the services that use it. With `replace`, the result lists services
+-- that differ under `update`. Other objects that differ are only reported, because the API cannot change networks, and can only change the labels of configs
+-- and secrets (https://docs.docker.com/reference/api/engine/).
 services.plan_recreation = func {
   summary = "plan_recreation(wanted, there, {only = names, replace = bool, given = {secret = true}}) → {create = list of {kind, name}, update = names of services, equal = n, differ = list of texts, missing = names of secrets, blocked = names of services}",
   call = function(wanted, there, o)
@@ -243,9 +243,6 @@ services.plan_recreation = func {
   end,
 }
 
--- The networks, configs, secrets (without their content) and services of a swarm, by name. IDs are replaced by names, so that the objects can be kept in git
--- and created in another swarm. Objects that UCP and DTR create for themselves are left out, and so are the ingress network and the predefined networks.
-
 -- Removes empty maps, so that they do not count as differences. Empty maps that are settings (lib.meaningful) stay.
 local function plain(v)
   if type(v) ~= "table" then return v end
@@ -278,6 +275,8 @@ local function service(spec, names)
   return plain(r)
 end
 
+-- The networks, configs, secrets (without their content) and services of a swarm, by name. The function replaces IDs by names, so that the objects can be kept
+-- in git and created in another swarm. It omits the ingress network, the predefined networks, and the objects that UCP and DTR create for themselves.
 services.portable_objects = func {
   summary = "portable_objects({networks, configs, secrets, services}) → {kind, version, networks, configs, secrets, services}: the lists of the engine as maps by name, without IDs and without the contents of secrets",
   call = function(raw)

@@ -8,7 +8,7 @@ unlocking.locked_engines = func {
   call = function(s) return sorted(keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))) end,
 }
 
--- The runbook first unlocks enough managers for a majority. Before that, the swarm has no leader, and no other step can succeed.
+-- The runbook first unlocks enough managers for a majority. Until a majority is unlocked, the swarm has no leader, and no other step can succeed.
 unlocking.engines_to_unlock = func {
   summary = "engines_to_unlock(swarm) → sorted names of the locked engines that the swarm needs for its quorum; all locked engines if quorate does not know the number of managers",
   call = function(s)

@@ -1,9 +1,9 @@
--- Finds out why the tasks of a service do not run. The scheduler's own text ("no suitable node (…)") names neither the constraint nor the resource. So this
+-- Determines why the tasks of a service do not run. The scheduler's own text ("no suitable node (…)") names neither the constraint nor the resource. So this
 -- file checks the nodes as the scheduler does (https://github.com/moby/swarmkit/blob/master/manager/scheduler/filter.go).
 
 local lib = {}
 
-local most = 5 -- longer lists of names are cut, because a swarm can have hundreds of nodes
+local most = 5 -- longer lists of names are truncated, because a swarm can have hundreds of nodes
 
 local list_names = library "text".names
 local function names_text(names) return list_names(names, most) end
@@ -75,7 +75,7 @@ end
 --   text         the words after "No node" in the message, such as "has the platform of the image"
 --   next(nodes)  what a person can do. `nodes`: the nodes that fulfil the conditions before this one
 
--- The name of a node for a docker command. These commands accept a host name or an ID, but not the name in the site.
+-- The name of a node for a docker command. quorate assumes that these commands accept a host name or an ID. The name in the site cannot be used.
 local function node_name(nodes)
   if #nodes ~= 1 then return "NODE" end
   local host = nodes[1].Description and nodes[1].Description.Hostname
@@ -111,7 +111,7 @@ local function constraint(text, service)
   }
 end
 
--- Images and engines name the same architecture differently (see filter.go above).
+-- Images and engines can use different names for one architecture (https://github.com/moby/swarmkit/blob/master/manager/scheduler/filter.go).
 local architectures = { x86_64 = "amd64", aarch64 = "arm64" }
 local function architecture(name) return architectures[name] or name end
 
@@ -217,8 +217,8 @@ end
 
 -- ---- addresses -------------------------------------------------------------------------------------------------------
 
--- The number of IPv4 addresses that tasks, services and nodes can have, or nil if it is not known. The first and the last address of a subnet and the gateway
--- are not available.
+-- The number of IPv4 addresses that tasks, services and nodes can have, or nil if it is not known. quorate assumes that three addresses of each subnet are
+-- reserved: the first address, the last address and the gateway.
 local function capacity(ipam)
   local n = 0
   for _, c in ipairs(ipam.Configs or {}) do
@@ -247,7 +247,8 @@ end
 
 local function see_tasks(service) return "Look at its tasks: docker service ps --no-trunc " .. service end
 
--- Whether the swarm still wants a task in this slot. The result is false if the restart policy of the service allows no more attempts.
+-- Whether a task of this slot has the desired state "running" or "ready". quorate assumes that no task has these states if the restart policy of the service
+-- allows no more attempts.
 local function is_wanted(tasks)
   return any(tasks, function(t) return t.DesiredState == "running" or t.DesiredState == "ready" end)
 end
@@ -280,8 +281,8 @@ local function slot_problem(view, service, tasks)
     end
     local problem, fits = unfulfilled(view, service)
     if problem then return problem end
-    -- quorate assumes that the scheduler can overlook a node that has become suitable. But the scheduler also has conditions that are not checked here, such as
-    -- plugins and volumes.
+    -- quorate assumes that the scheduler can overlook a node that has become suitable. But the scheduler also checks conditions that this file does not check,
+    -- such as plugins and volumes (see filter.go at the top of this file).
     if fits and not string.find(status.Err, "plugin") and not string.find(status.Err, "volume") then return { kind = "stuck" } end
     return { kind = "node", what = status.Err, next = see_tasks(name) }
   elseif waits then
@@ -297,12 +298,12 @@ local function slot_problem(view, service, tasks)
   return nil
 end
 
--- Finds the slots without a running task, and returns their tasks, the newest task first. A global service has a slot for each node.
+-- Finds the slots without a running task, and returns their tasks, the newest task first. For a global service, the function treats each node as a slot.
 local function idle_slots(view, service)
   local slots, global, image = {}, (service.Spec.Mode or {}).Global ~= nil, ((service.Spec.TaskTemplate or {}).ContainerSpec or {}).Image
   for _, t in ipairs(sorted(view.tasks[service.ID] or list{}, function(t) return tostring(t.CreatedAt) end)) do
     local slot = not global and t.Slot or t.NodeID or t.ID
-    local old = (t.Spec.ContainerSpec or {}).Image ~= image and not live[t.Status.State] -- the task failed before the service got its present image
+    local old = (t.Spec.ContainerSpec or {}).Image ~= image and not live[t.Status.State] -- the task failed before the service got its current image
     if not old and t.DesiredState ~= "remove" then
       slots[slot] = slots[slot] or {}
       table.insert(slots[slot], 1, t)

@@ -14,7 +14,7 @@ function lib.members(members)
   return table.concat(map(sorted(states), function(state) return (state == "" and "" or state .. ": ") .. table.concat(groups[state], ", ") end), "; ")
 end
 
--- The names as "a, b and c". A list with more than `most` names is cut: "a, b and 7 more". `most` can be nil.
+-- The names as "a, b and c". A list with more than `most` names is truncated: "a, b and 7 more". `most` can be nil.
 function lib.names(names, most)
   if most and #names > most then return table.concat(take(names, most), ", ") .. " and " .. #names - most .. " more" end
   if #names < 2 then return tostring(names[1] or "none") end

@@ -1,6 +1,6 @@
 -- Describes UCP for HTML pages. The state can come from the journal of an older release.
 
--- → the state of a manager, and a label if the default label of this state does not fit
+-- Returns the state of a manager. The optional second result replaces the default label of this state.
 local function manager_state(m)
   if m.ping == "healthy" then return "up", "healthy" end
   if not m.answers then return "silent" end

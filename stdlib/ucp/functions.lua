@@ -40,7 +40,7 @@ functions.after_recovery = func {
   end,
 }
 
--- Up to UCP 3.1, a backup stops UCP on its manager. The backup then causes an outage if no other manager is healthy.
+-- Up to UCP 3.1, a backup stops UCP on its manager (see backup_stops in products/lib.lua). The backup then causes an outage if no other manager is healthy.
 functions.backup_causes_outage = func {
   summary = "backup_causes_outage(ucp, image, node) → whether UCP is not available during a backup on that manager",
   call = function(u, image, node)
@@ -55,7 +55,7 @@ functions.backup_stops_ucp = func {
 }
 
 -- Prefers a healthy manager that answers and runs ucp-kv. Among equal managers, the leader of the swarm comes last, because a backup can stop UCP on its
--- manager (see above).
+-- manager (see backup_causes_outage).
 
 local function rank(s, node, m)
   local leader = s.leader and s.managers[s.leader]
@@ -205,7 +205,7 @@ functions.node_states_settled = func {
   end,
 }
 
--- The number of managers becomes odd, because an even number tolerates no more losses than the odd number below it.
+-- The function keeps the number of managers odd, because an even number tolerates no more losses than the odd number below it.
 functions.nodes_to_rejoin = func {
   summary = "nodes_to_rejoin(swarm, nodes) → the given nodes that can become managers now. The list omits one node if the number of managers would be even",
   call = function(s, nodes)
@@ -277,7 +277,7 @@ functions.silent_nodes = func {
   end,
 }
 
--- Uninstalling UCP does not reach machines outside the swarm (see actions/uninstall.lua). An example is a manager that had to leave the swarm.
+-- UCP's tool does not uninstall UCP from machines outside the swarm (see actions/uninstall.lua). An example is a manager that had to leave the swarm.
 functions.unreachable_leftovers = func {
   summary = "unreachable_leftovers(ucp, swarm) → list of machines that are in no swarm and have containers or volumes of UCP",
   call = function(u, s)
@@ -290,7 +290,7 @@ functions.unreachable_leftovers = func {
   end,
 }
 
--- ucp.backup needs the version, because the options of UCP's tool depend on it (--id, --no-passphrase).
+-- ucp.backup needs the version, because the options of UCP's tool depend on the version (see backup_stops in products/lib.lua).
 functions.version_of = func {
   public = true,
   summary = "version_of(image) → the version in the image's tag, such as \"3.2.5\"; \"\" if the tag is not a version",

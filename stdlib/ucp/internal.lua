@@ -3,8 +3,8 @@
 local docker, products = library "docker", library "products"
 local internal = {}
 
--- Finds the value for the option --id of UCP's tool. This is the output of `docker/ucp id`, otherwise the cluster ID of the swarm, as in Mirantis Launchpad
--- (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go).
+-- Finds the value for the option --id of UCP's tool. The function uses the output of `docker/ucp id`. If this command prints no ID, the function uses the
+-- cluster ID of the swarm, as Mirantis Launchpad does (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go).
 internal.instance_id = func {
   summary = "instance_id(ctx, node, image) → the ID that `docker/ucp id` prints, otherwise the swarm's cluster ID. The task fails if both are " ..
     "missing. Use it only in the function 'run'",
@@ -24,30 +24,10 @@ internal.instance_id = func {
   end,
 }
 
--- Runs UCP's tool, `docker/ucp COMMAND …`, on an engine, and waits until the state of UCP has the expected change. The tool needs the engine's socket and the
--- container name `ucp` (https://github.com/docker/docs/blob/0cbcd1c70529/reference/ucp/3.2/cli/index.md), so only one tool can run on an engine at a time.
--- Success needs exit status 0 and no message of level fatal. `holds` must also accept the state of UCP.
---
--- Fields of `spec`:
--- - command: the tool's command
--- - node: node on which the tool runs
--- - image: image of the tool
--- - argv: list of its arguments, without secrets
--- - with: the inputs of the action; run_tool adds `options` and `args` to the arguments
--- - binds: further mounts, such as "/var/log:/var/log"
--- - stdin, stdout: paths of the files for the tool's input and output
--- - quiet: whether the engine must not log the output
--- - timeout: maximum run time of the tool, in seconds
--- - advice: what to do after a failure
--- - seen: result of ucp.observe, if the action has observed UCP already
--- - holds(u): whether the state `u` has the expected change; if not, the second return value describes the missing change
--- - within: maximum time to wait for the expected change, in seconds
--- - soft: if true, run_tool returns a failure of the tool to its caller; otherwise, the task fails
-
 local default_timeout, default_within, every = 3600, 300, 3
 local socket = "/var/run/docker.sock:/var/run/docker.sock"
 
--- Removes old containers called `ucp` from all engines. If a container is still running, or quorate did not create it, the task fails instead.
+-- Removes old containers called `ucp` from all engines. The task fails if one of these containers is still running, or if quorate did not create it.
 local function make_room(ctx, u)
   for node, state in pairs(u.busy or {}) do
     local d = ctx.docker(node)
@@ -94,6 +74,25 @@ local function await(ctx, spec, what)
   end
 end
 
+-- Runs UCP's tool, `docker/ucp COMMAND …`, on an engine, and waits until the state of UCP has the expected change. The tool needs the engine's socket and the
+-- container name `ucp` (https://github.com/docker/docs/blob/0cbcd1c70529/reference/ucp/3.2/cli/index.md), so only one tool can run on an engine at a time.
+-- The tool has succeeded if it ends with exit status 0 and prints no message of level fatal. `holds` must also accept the state of UCP.
+--
+-- Fields of `spec`:
+-- - command: the tool's command
+-- - node: node on which the tool runs
+-- - image: image of the tool
+-- - argv: list of its arguments, without secrets
+-- - with: the inputs of the action; run_tool adds `options` and `args` to the arguments
+-- - binds: further mounts, such as "/var/log:/var/log"
+-- - stdin, stdout: paths of the files for the tool's input and output
+-- - quiet: whether the engine must not log the output
+-- - timeout: maximum run time of the tool, in seconds
+-- - advice: what to do after a failure
+-- - seen: result of ucp.observe, if the action has observed UCP already
+-- - holds(u): whether the state `u` has the expected change; if not, the second return value describes the missing change
+-- - within: maximum time to wait for the expected change, in seconds
+-- - soft: if true, run_tool returns a failure of the tool to its caller; otherwise, the task fails
 internal.run_tool = func {
   summary = "run_tool(ctx, spec) → the result of docker.run, and the state of UCP once spec.holds accepts it; for the function 'run' of actions",
   call = function(ctx, spec)
@@ -110,7 +109,7 @@ internal.run_tool = func {
     local r = docker.run(products.unconfined(ctx, spec.node), spec.node, { name = "ucp", image = spec.image, argv = argv, binds = binds, stdin = spec.stdin,
       stdout = spec.stdout, quiet_log = spec.quiet or nil, timeout = spec.timeout or default_timeout })
     if not r.ok then
-      if spec.stdout and not r.unknown then ctx.remove(spec.stdout) end -- deletes an incomplete backup, because it contains keys
+      if spec.stdout and not r.unknown then ctx.remove(spec.stdout) end -- an incomplete backup can contain private keys
       if spec.soft then return r end
       return ctx.fail(spec.command .. ": " .. tostring(r.message) .. (spec.advice and ". " .. spec.advice or ""), { unknown = r.unknown == true })
     end

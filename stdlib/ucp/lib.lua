@@ -2,8 +2,8 @@
 --
 -- UCP has two databases on the swarm's managers: ucp-kv (etcd) and ucp-auth-store (RethinkDB)
 -- (https://docs.mirantis.com/mke/current/ops/tshoot-cluster/tshoot-configs.html). Each database needs a majority of its own members. quorate assumes that
--- UCP removes a demoted manager from both databases if the databases have their quorum. Without the quorum, a lost manager stays a member until UCP is
--- restored.
+-- UCP removes a demoted manager from both databases if the databases have their quorum. quorate also assumes that, without the quorum, a lost manager stays a
+-- member until UCP is restored.
 
 local address, docker, products, swarm = library "address", library "docker", library "products", library "swarm"
 
@@ -69,8 +69,9 @@ local function name_of(seen, id, addr, host)
   return host and seen.nodes[host] and host or nil
 end
 
--- The machines that are or were managers: managers that answer, machines with ucp-kv or its data, and managers of the swarm that do not answer. If a machine
--- answers, the function uses only its own answer, not the reports of other machines. → { [inventory name, otherwise host name or ID] = true }
+-- Finds the machines that are or were managers. The result has the managers that answer, the machines with the container or volume ucp-kv, and the managers of
+-- the swarm that do not answer. If a machine answers, the function uses only its own answer, not the reports of other machines. → { [inventory name, otherwise
+-- host name or ID] = true }
 function lib.managers_seen(seen)
   local r = {}
   for name, e in pairs(seen.engines) do
@@ -207,7 +208,8 @@ function lib.busy(u) return u.busy ~= nil and any(u.busy, function(state) return
 -- The placeholder for an ID in a prediction. Only the cluster can choose the real ID.
 function lib.future_id(what) return "new-" .. tostring(what) end
 
--- Calculates the quorums of both databases. If one database has no quorum, sets the /_ping of healthy managers to unhealthy.
+-- Calculates the quorums of both databases. quorate assumes that no manager is healthy if one database has no quorum. In this case, the function sets each
+-- healthy `ping` to "unhealthy".
 function lib.recount(u, why)
   for field, key in pairs{ quorum = "kv", auth = "auth" } do
     local q = lib.majority(u.managers, key)
@@ -226,8 +228,8 @@ function lib.set_manager(u, node, store, ping, version)
 end
 
 -- The effect of uninstalling UCP on every machine for which `reached(node)` is true. `service`: whether UCP's services are also removed, so that UCP is not
--- installed any more. If the uninstallation does not reach a machine, the machine becomes unhealthy. But if this machine does not answer and is not a manager
--- of the swarm, the function removes it from `managers`.
+-- installed any more. The function marks the other managers as unhealthy. But it removes a machine from `managers` if the machine does not answer and is not a
+-- manager of the swarm.
 function lib.take_away(state, reached, service)
   local u, s = state.ucp, state.swarm
   for node, m in pairs(u.managers) do
@@ -248,8 +250,8 @@ function lib.take_away(state, reached, service)
   lib.recount(u)
 end
 
--- Replaces the state of the swarm by a new swarm of one manager, with the same result as `docker/ucp restore` on an engine that is not in a swarm. → the node
--- ID
+-- Replaces the state of the swarm by a new swarm of one manager, and returns the manager's node ID. This change is the effect of ucp.restore on an engine in no
+-- swarm.
 function lib.set_swarm(s, node)
   local e, id = s.engines[node], lib.future_id(node)
   local addr = address.with_port(e.address, 2377)

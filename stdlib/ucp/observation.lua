@@ -5,7 +5,8 @@ local observation = {}
 
 -- ---- containers, volumes and services ------------------------------------------------------------------------------------
 
--- Whether a volume belongs to UCP. The volume ucp-backup does not count, because it is empty while no backup runs.
+-- Whether a volume belongs to UCP. The volume ucp-backup does not count, because it is empty while no backup runs
+-- (https://docs.mirantis.com/mke/3.8/ref-arch/volumes.html).
 local function is_our_volume(v)
   return string.sub(v.Name, 1, 4) == "ucp-" and v.Name ~= products.value(products.ucp.backup_volume)
 end
@@ -38,7 +39,7 @@ local function state_of(e, container, volume)
   return lib.has_volume(e, volume) and "stopped" or "absent"
 end
 
--- The version of UCP on a machine, from the containers whose images always have UCP's version.
+-- The version of UCP on a machine. quorate assumes that the label or the image tag of the four containers below is UCP's version.
 local function version_on(e)
   if not e or not e.answers then return nil end
   for _, name in ipairs{ "ucp-controller", "ucp-proxy", "ucp-kv", "ucp-auth-store" } do
@@ -74,7 +75,7 @@ local function majority(managers, key, what, proved, refuted)
   return q
 end
 
--- Whether UCP is installed. UCP is installed if one of these combinations was observed:
+-- Whether UCP is installed. quorate treats UCP as installed in each of these cases:
 -- - the swarm has a service that sets up UCP, and a machine has a container or volume of a UCP manager
 -- - a manager has the container ucp-controller, and its /_ping is healthy
 -- - no manager returns the services of the swarm, and a machine has the container ucp-proxy or ucp-controller
@@ -162,12 +163,13 @@ end
 -- - engines: for each node, whether its engine answers (`answers`), why not (`why`), `Swarm` of GET /info (`swarm`), and the lists `containers` and `volumes`
 -- - told: the lists `services`, `nodes` and `tasks` of the swarm; nil if no manager returned them
 -- - pings: for each node, the HTTP status of GET /_ping (`status`; nil without an answer of UCP) and the answer as a text (`why`)
--- - other, url_healthy: another product that answers at UCP's URL in the site, and whether this URL answers like UCP. Only set if no engine has a part of UCP
+-- - other, url_healthy: another product that answers at UCP's URL in the site, and whether this URL returns a healthy /_ping. Both fields are only set if
+--   quorate has found neither an installed UCP nor an incomplete UCP
 -- - credentials, url: as in the state of UCP
 --
 -- quorate cannot see how many members a database has, and a manager whose record was removed could still be a member. So the managers' own answers have
--- priority. A healthy /_ping counts as proof of the quorum of ucp-kv, and a login as proof of the quorum of ucp-auth-store. If a /_ping is unhealthy and no
--- /_ping is healthy, both databases have lost their quorum.
+-- priority. quorate assumes that a healthy /_ping proves the quorum of ucp-kv, and that a successful login proves the quorum of ucp-auth-store. If a /_ping is
+-- unhealthy and no /_ping is healthy, quorate assumes that both databases have lost their quorum.
 observation.build_state = func {
   summary = "build_state(seen) → the state of UCP, from the answers of engines and managers (see ucp.observe)",
   call = function(seen)
@@ -206,9 +208,9 @@ observation.build_state = func {
   end,
 }
 
--- ---- questions --------------------------------------------------------------------------------------------------------------
+-- ---- requests ---------------------------------------------------------------------------------------------------------------
 
--- The port at which a machine publishes UCP; nil if the machine does not answer or publishes none.
+-- The port at which a machine publishes UCP; nil if the machine does not answer, or does not publish this port.
 local function controller_port(e)
   local controller = e.answers and lib.container(e, "ucp-controller")
   for _, p in ipairs(controller and controller.Ports or list{}) do
@@ -277,8 +279,8 @@ local function ask_swarm(ctx, engines)
   return nil
 end
 
--- Sends a GET request without secrets to a manager or to UCP's URL. A manager's certificate does not always contain the manager's address. So if quorate cannot
--- verify the certificate with the site's CA, it sends the request without verification.
+-- Sends a GET request without secrets to a manager or to UCP's URL. quorate assumes that a manager's certificate does not always contain the manager's address.
+-- So if quorate cannot verify the certificate with the site's CA, it sends the request without verification.
 local function ask(ctx, url)
   local ucp, answer = ctx.site.ucp, nil
   if ucp and ucp.ca and not ucp.insecure then
@@ -291,7 +293,7 @@ end
 -- Web servers can answer each path with a web page and status 200. So a web page does not count as an answer of UCP's /_ping.
 local function is_page(answer) return answer.ok and type(answer.body) == "string" and string.find(answer.body, "^%s*<") ~= nil end
 
--- Finds out which product answers at UCP's URL in the site. → whether the answer is like UCP's, and the name of another product
+-- Determines which product answers at UCP's URL in the site. → whether the URL returns a healthy /_ping, and the name of another product or nil
 local function ask_url(ctx, url)
   if not url then return false, nil end
   local base = string.gsub(url, "/+$", "")
@@ -310,8 +312,9 @@ local function log_in(ctx, ucp)
   return (answer.status == 401 or answer.status == 403) and "refused" or "unproved"
 end
 
--- quorate reads the engines, the nodes of the swarm, UCP's services, and /_ping of each manager. If a manager is healthy and the site has credentials, quorate
--- also logs in to UCP. If no machine has a part of UCP, quorate asks UCP's URL in the site.
+-- quorate reads the engines, the nodes of the swarm, UCP's services, and /_ping of each manager. /_ping reports the health of one manager
+-- (https://docs.mirantis.com/mke/3.8/ops/administer-cluster/join-nodes/use-a-load-balancer.html). If a manager is healthy and the site has credentials, quorate
+-- also logs in to UCP. If quorate finds neither an installed UCP nor an incomplete UCP, it sends requests to UCP's URL in the site.
 observation.observe = func {
   summary = "observe(ctx, soft) → the current state of UCP, for the function 'run'. If no engine answers, the task fails. With `soft`, the function " ..
     "returns nil and the reason instead",

@@ -18,13 +18,13 @@ rules.healthy_at_end = rule {
   end,
 }
 
--- The swarm is recovered first, then UCP, then DTR. A restore of UCP on a machine in no swarm is allowed, because it creates a new swarm.
-
 local function differs(a, b)
   if not a or not b then return true end
   return a.kv ~= b.kv or a.auth ~= b.auth
 end
 
+-- A recovery must repair the swarm first, then UCP, and then DTR. The rule allows a restore of UCP if no machine is in a swarm, because this restore creates a
+-- new swarm (see actions/restore.lua).
 rules.layer = rule {
   summary = "UCP is never changed while the swarm has no quorum, except by a restore if there is no swarm",
   needs = { "swarm", "ucp" },
@@ -65,7 +65,7 @@ rules.restore_over_installed = rule {
   end,
 }
 
--- A restore on a machine in no swarm creates a new swarm. If another swarm exists, there would be two swarms.
+-- A restore on a machine in no swarm creates a new swarm (see actions/restore.lua). If another swarm exists, there would be two swarms.
 rules.second_swarm = rule {
   summary = "UCP is never restored in a new swarm while machines are in another swarm",
   needs = { "swarm", "ucp" },
@@ -83,10 +83,9 @@ rules.second_swarm = rule {
   end,
 }
 
--- If nodes are down, uninstalling UCP begins, but fails before it is complete (see actions/uninstall.lua).
-
 local function lives(m) return m and m.answers and m.kv ~= "absent" end
 
+-- If nodes are down, UCP's tool fails after it has removed only a part of UCP (see actions/uninstall.lua).
 rules.uninstall_with_dead_nodes = rule {
   summary = "UCP is never uninstalled while the swarm has nodes that are not ready",
   needs = { "swarm", "ucp" },

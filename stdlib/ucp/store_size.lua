@@ -1,9 +1,10 @@
--- The size of ucp-kv. ucp-kv is an etcd database. etcd refuses changes when its file has reached the quota. The quota is 2 GiB, unless the option
--- --quota-backend-bytes sets another value (https://etcd.io/docs/v3.4/dev-guide/limit/).
+-- Reads and checks the size of ucp-kv, which is an etcd database (see lib.lua). etcd rejects changes when its file has reached the quota. The quota is 2 GiB,
+-- unless the option --quota-backend-bytes sets another value (https://etcd.io/docs/v3.4/dev-guide/limit/).
 
 local store = {}
 
--- The file is member/snap/db in the data folder of etcd (seen on etcd 3.4). quorate searches for this folder at the top of the volume, and one level below.
+-- etcd stores the database in the file member/snap/db of its data folder (https://etcd.io/docs/v3.6/learning/persistent-storage-files). quorate assumes that
+-- the data folder is the volume itself, or a direct subfolder of the volume.
 local function find_size(ctx, node, volume)
   local names, why = ctx.list(node, volume)
   local largest

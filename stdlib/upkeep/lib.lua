@@ -7,7 +7,7 @@ local day = 24 * 60 * 60 * 1000 -- ms
 
 local function days_text(n) return n .. text.plural(n, " day", " days") end
 
--- Whether state.backup_folder lacks a recent backup. `kind`: swarm, ucp or dtr. `ending`: the file extension for a new backup.
+-- Reports a finding if state.backup_folder lacks a recent backup. `kind`: swarm, ucp or dtr. `ending`: the file extension for a new backup.
 function lib.find_missing_backup(state, now, kind, title, ending)
   local b, ours, today, evidence = state.backup_folder, state.swarm.cluster.id, swarm.parse_time(now), list{}
   for _, f in ipairs(b.files) do

@@ -1,5 +1,5 @@
 -- Load images from a file into an engine: POST /images/load, with the file streamed as the body.
--- If the file cannot be loaded, the engine answers 200 with {"error": …} in the body (postImagesLoad in
+-- If the engine cannot load the file, it answers 200 with {"error": …} in the body (postImagesLoad in
 -- https://github.com/moby/moby/blob/master/daemon/server/router/image/image_routes.go).
 -- The action also checks that the engine has the image `image` afterwards, because the file may contain other images.
 

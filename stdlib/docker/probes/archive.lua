@@ -1,6 +1,6 @@
 -- Checks that a backup file can be read to its end. The kind, age and origin of the backup come from the manifest beside the file. If the manifest cannot be
--- read or belongs to another file, the origin is not known. The age is then the time since the file was changed. In this case, the probe takes the kind of the
--- backup from the names in the archive:
+-- read or belongs to another file, the origin is not known. The age is then the time since the last change of the backup file, and the probe infers the kind of
+-- the backup from the names in the archive:
 -- - dtr: the first folder has the name dtr-backup-vVERSION
 -- - ucp: the archive has folders of UCP's volumes
 -- - swarm: the archive has a file docker-state.json
@@ -8,7 +8,7 @@
 local function text(description) return { type = "string", description = description } end
 local function flag(description) return { type = "boolean", description = description } end
 
--- The manifest of a file; nil if it cannot be read, or if its digest is not the digest of the file.
+-- The manifest of a file. Returns nil if the manifest cannot be read, or if the digest in the manifest does not match the file.
 local function manifest(ctx, file)
   local text = ctx.text(file .. ".json", 65536)
   local digest = text and string.match(text, '"sha256":%s*"(%x+)"')

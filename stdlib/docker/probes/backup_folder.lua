@@ -1,5 +1,5 @@
--- Finds the newest readable backup of each kind and cluster in a folder and its direct subfolders. Backups can be large, so the probe reads only files
--- that can change the result, and begins with the newest one.
+-- Finds the newest readable backup of each kind and cluster in a folder and its direct subfolders. Backups can be large, so the probe begins with the newest
+-- file, and reads only files that can change the result.
 
 local most_reads = 30
 local day = 24 * 60 * 60 * 1000 -- ms

@@ -1,5 +1,5 @@
 -- Write the metadata of DTR to a file: `docker/dtr backup --existing-replica-id A > FILE`, without -t and with --log-driver none.
--- The replica must be healthy. The contents of images, the users and the vulnerability database are not in the backup
+-- The replica must be healthy. The backup does not contain users, the vulnerability database or the contents of images
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/create-a-backup.html).
 -- After a crash, quorate writes the backup again. It replaces an old file only after it has read the new file to its end.
 

@@ -2,8 +2,8 @@
 -- The command is `docker/dtr emergency-repair --existing-replica-id A --yes`.
 -- The tool checks the volumes, redeploys the components and removes all other replicas from the cluster
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-cluster.html).
--- Replicas that do not answer could return as the old cluster, so each of these replicas needs an attestation. The runbook tries another replica only after
--- quorate has confirmed that the tool has failed.
+-- Replicas that do not answer could return and form the old cluster again, so each of these replicas needs an attestation. The runbook tries another replica
+-- only after quorate has confirmed that the tool has failed.
 
 local products = library "products"
 

@@ -99,7 +99,7 @@ return action {
   },
   outcome_texts = { minority = "adds the replica to another side of the network cut", half = "creates containers, but adds no member" },
 
-  -- The node on which the tool runs, unless `on` is given.
+  -- Records the node of the existing replica. The tool runs on this node unless the input `on` is set.
   before = function(state, with) return lib.place(state, { replica = with.existing_replica }) end,
 
   done = function(state, with, before)

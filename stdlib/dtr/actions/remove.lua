@@ -1,5 +1,5 @@
 -- Remove replicas from the cluster: `docker/dtr remove --existing-replica-id A --replica-ids B,C`.
--- The tool needs a healthy replica and a majority. Remove unhealthy replicas before you join new ones
+-- The tool needs a healthy replica, and a majority of the replicas must be healthy. Remove unhealthy replicas before you join new ones
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/repair-a-single-replica.html).
 
 local products = library "products"

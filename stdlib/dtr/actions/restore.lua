@@ -1,8 +1,8 @@
 -- Install DTR from a backup, as a cluster of one replica: `docker/dtr restore … < FILE`. Use this action only if no replica can be repaired.
 -- All old replicas must be destroyed first, and the image must have the version of the backup
 -- (https://docs.mirantis.com/containers/v2.1/dockeree-products/dtr/dtr-admin/disaster-recovery/restore-from-backup.html).
--- Old replicas that do not answer could return and run in parallel with the new cluster, so each of these replicas needs an attestation. From 2.8 on, the tool
--- needs the option --replica-id (https://docs.mirantis.com/msr/2.9/cli-ref/restore.html).
+-- Old replicas that do not answer could return and run in parallel with the new cluster, so each of these replicas needs an attestation. From DTR 2.8 on, the
+-- tool needs the option --replica-id (https://docs.mirantis.com/msr/2.9/cli-ref/restore.html).
 
 local docker, products = library "docker", library "products"
 
@@ -47,7 +47,7 @@ local function version_of(ctx, file)
     ctx.fail(file .. " is not a backup of DTR: its first entry is " .. tostring(archive.first) .. ", not dtr-backup-vVERSION/")
 end
 
--- The replica on the node. Volumes without containers belong to an old replica.
+-- The replica on the node. The function ignores volumes without containers, because they belong to an old replica.
 local function newest(d, with)
   for id, r in pairs(d.replicas) do
     if r.node == with.node and r.containers ~= 0 then return id, r end

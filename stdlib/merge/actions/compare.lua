@@ -1,4 +1,5 @@
--- Make sure that the site still has the two swarms that the plan shows: GET /nodes on both leaders. After this check, the runbook discards one of the swarms.
+-- Make sure that the site still has the two swarms that the plan shows. The action sends GET /nodes to one manager of each swarm. After this check, the runbook
+-- discards one of the swarms.
 
 local swarm_lib = library "swarm"
 

@@ -1,4 +1,4 @@
--- Copy a node's swarm folder, by default to a folder next to it. The action runs `cp -a` on the node through a shell.
+-- Copy a node's swarm folder, by default into the same parent folder. The action runs `cp -a` on the node through a shell.
 -- The engine continues to run, so the copy may be inconsistent. The copy is a last resort and does not replace a backup.
 
 return action {

@@ -12,7 +12,7 @@ local function demoted(s, id)
   local e = lib.engine_of(s, id)
   if e then e.control, e.leader = false, nil end
   lib.settle(s)
-  return true -- plans do not rely on the engine's refusal, because the engine may not know yet which managers are lost
+  return true -- plans do not rely on the engine's refusal, because the engine may not have detected all lost managers yet
 end
 
 return action {
@@ -52,7 +52,7 @@ return action {
   run = function(ctx, with)
     local via, engine, _, _, own = lib.spokesman(ctx)
     local other, its = nil, nil
-    if own == with.node_id then other, its = lib.spokesman(ctx, via, true) end -- a demoted manager cannot read its record any more
+    if own == with.node_id then other, its = lib.spokesman(ctx, via, true) end -- after its demotion, this manager cannot be used to read the record
     if other then via, engine = other, its end
     local record, got = lib.record(engine, with.node_id)
     if not record then return lib.fail(ctx, via, "GET /nodes/" .. with.node_id, got) end

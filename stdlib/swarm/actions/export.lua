@@ -1,6 +1,6 @@
 -- Write the networks, configs, secrets and services of a swarm to a file: GET /networks, /configs, /secrets, /services.
--- An engine does not return the contents of secrets (https://docs.docker.com/reference/api/engine/). The environment and the arguments of services are in the
--- file, and may contain passwords.
+-- An engine does not return the contents of secrets (https://docs.docker.com/reference/api/engine/). The file contains the environment variables and the
+-- arguments of services. These values may contain passwords.
 
 local objects = library "objects"
 

@@ -1,5 +1,5 @@
 -- Replace the swarm folder of a node by the folder in a backup of the same node. The node's engine must be stopped. quorate renames the old folder, and never
--- deletes it. swarm.unpack and swarm.put_in_place do the same in two steps, and need a stopped engine only for the second step.
+-- deletes it. swarm.unpack and swarm.put_in_place replace the folder in two steps. Only the second step needs a stopped engine.
 
 local control = library "engine_control"
 

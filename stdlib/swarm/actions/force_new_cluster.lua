@@ -1,7 +1,7 @@
 -- Rebuild the swarm from one manager: POST /swarm/init with ForceNewCluster.
 -- See https://docs.docker.com/engine/swarm/admin_guide/#recover-from-losing-the-quorum.
 --
--- The request can do harm, so quorate checks the engine first, and never repeats the request. On an engine in no swarm, the request creates a new, empty swarm
+-- The request can do harm, so quorate checks the engine first, and never retries the request. On an engine in no swarm, the request creates a new, empty swarm
 -- (seen on Docker Engine 20.10.24). On an autolocked manager, the request makes the engine inactive, and the state of the swarm stays on its disk
 -- (https://github.com/moby/moby/issues/36852). On a worker, the engine may hang (https://github.com/moby/moby/pull/34881).
 -- The engine removes the containers of its own tasks, and the swarm then starts new tasks (seen on Docker Engine 20.10.24).
@@ -31,10 +31,10 @@ local function forced(state, with)
       nodes[engine.node_id] = lib.new_record(name, engine, "worker", false, "unknown")
     end
   end
-  -- Keep the other records, too, for example of nodes that report no node ID. A probe cannot read records without a quorum, but a file with a test state
-  -- (--world) can contain them.
+  -- Also keep the other records, such as the records of nodes that report no node ID. A probe cannot read records without a quorum, but a world file can
+  -- contain them.
   for other, n in pairs(s.nodes) do nodes[other] = nodes[other] or copy(n) end
-  -- If the other managers have a majority without the survivor, they continue as a second swarm.
+  -- If the other managers have a majority without the survivor, they continue as a second swarm (seen on Docker Engine 20.10.24).
   local others, second, names = 0, nil, list{}
   for other, m in pairs(s.managers) do
     if other ~= id and m.answers then
@@ -55,8 +55,9 @@ local function forced(state, with)
   return { node_id = id }
 end
 
--- The request that forces the new cluster. The other nodes cannot reach a manager whose addresses have changed. So the request has the current addresses of the
--- survivor, unless an input gives another address. If only `advertise_addr` is given, the survivor listens on all its addresses, with its current port.
+-- The request that forces the new cluster. The engine uses only the addresses in the request (see read_addresses.lua), and the other nodes know only the
+-- survivor's current addresses. So the request contains the survivor's current addresses, unless an input gives another address. If only `advertise_addr` is
+-- given, the survivor listens on all its addresses, with its current port.
 local function addresses(ctx, node, info, files, with)
   local now, its = swarm.read_addresses(ctx, node, info, files), info.Swarm
   local own = find(its.RemoteManagers or {}, function(m) return m.NodeID == its.NodeID end)
@@ -107,8 +108,8 @@ return action {
     late_error = function(state, with)
       if not forced(state, with) then return false end
     end,
-    -- Only the engines of autolocked swarms become inactive (https://github.com/moby/moby/issues/36852). So this outcome is left out if autolock is known to be
-    -- off.
+    -- The engine of an autolocked swarm can become inactive (https://github.com/moby/moby/issues/36852). quorate assumes that this outcome is impossible if
+    -- autolock is known to be off.
     inactive = function(state, with)
       local s = state.swarm
       local e = s.engines[with.node]

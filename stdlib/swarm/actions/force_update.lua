@@ -1,5 +1,5 @@
 -- Restart the tasks of a service, so that the swarm spreads them over the nodes again: POST /services/{id}/update with ForceUpdate increased by 1.
--- `docker service update --force` sends the same request. The service's own settings for rolling updates apply
+-- This request corresponds to `docker service update --force`. The service's own settings for rolling updates apply
 -- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 
 local objects = library "objects"

@@ -9,14 +9,14 @@ local function voters(s)
   return filter(s.managers, function(m) return m.in_raft end)
 end
 
--- Whether the engine can join. If it cannot, the refusal can come from quorate, the engine or the swarm.
+-- Whether the engine can join. The conditions cover the refusals of quorate, the engine and the swarm.
 local function possible(s, e)
   return e and e.answers and e.local_state == "inactive" and e.swarm_dir ~= "present" and s.quorum.held
 end
 
 -- Whether the address in the leader's record differs from the address that the leader's engine reports. These addresses differ after a restore on another
--- machine (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. An engine can also report a second address of its machine.
--- So the address in the record counts as correct if the site has the same address.
+-- machine (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. quorate assumes that an engine can also report a second
+-- address of its machine. So the address in the record counts as correct if the site has the same address.
 local function elsewhere(s)
   local m = s.leader and s.managers[s.leader]
   local e = m and m.name and s.engines[m.name]
@@ -24,7 +24,8 @@ local function elsewhere(s)
     not address.same_host(m.addr, e.site_address)
 end
 
--- The swarm before the step. Effects check their conditions on this value, because reading `state` is slower: quorate copies each part that is read.
+-- The swarm before the step. Effects check their conditions on this value, because it is faster to read. quorate copies each part of `state` that an effect
+-- reads.
 local function was(state, before) return (before or state).swarm end
 
 local function member(s, e, with, id, state)
@@ -63,8 +64,8 @@ local function set_labels(ctx, via, engine, id, with)
 end
 
 -- Sets the missing labels and availability of a node. The node must have joined already, with the role that the step asks for. `swarm`: the field Swarm in the
--- node's GET /info. Returns true if the function has set them, and false if the node has them already. Returns nil if quorate cannot confirm that the node is
--- ready and has this role.
+-- node's GET /info. Returns true if the function has changed the node, and false if the node has the labels and the availability already. Returns nil if
+-- quorate cannot confirm that the node is ready and has this role.
 local function complete_join(ctx, with, swarm)
   if swarm.LocalNodeState ~= "active" or (swarm.NodeID or "") == "" then return nil end
   local via, engine = lib.spokesman(ctx, with.node, true)
@@ -76,8 +77,8 @@ local function complete_join(ctx, with, swarm)
   return true
 end
 
--- A new node joins through the advertised address of the leader. If this address is wrong, the join ends before the swarm knows the new node, so the quorum is
--- safe (seen on Docker Engine 20.10.24). → the advice for this error, otherwise nil
+-- A new node joins through the advertised address of the leader. If the node cannot connect to this address, the join fails before the swarm has a record of
+-- the new node. So the join does not affect the quorum (seen on Docker Engine 20.10.24). → the advice for this error, otherwise nil
 local function advice_for_connection(message, leader_addr)
   return lib.says({ message = message }, "while dialing") and "The node cannot reach the leader at " .. leader_addr ..
     ". Check the network. If the leader has a new address, write it into the site file, and run: quorate plan swarm/change-address" or nil
@@ -102,8 +103,8 @@ return action {
   membership = "swarm",
   settle   = "60s",
 
-  -- An inactive engine can have old swarm state, and a join deletes this state (seen on Docker Engine 20.10.24). If quorate cannot read the folder, a person
-  -- has to attest that the old state is not needed.
+  -- An inactive engine can have old swarm state, and a join deletes this state (seen on Docker Engine 20.10.24). If quorate cannot read the folder, the
+  -- operator has to attest that the old state is not needed.
   attests = function(state, with)
     local e = state.swarm.engines[with.node]
     if e and e.answers and e.swarm_dir == "unknown" and not with.left then
@@ -126,7 +127,7 @@ return action {
     local id, e = lib.future_id(with.node), s.engines[with.node]
     member(s, e, with, id, "ready")
     e.answers, e.local_state, e.node_id, e.control, e.error = true, "active", id, manager, nil
-    e.cluster_id = manager and s.cluster.id or nil -- as engines report it
+    e.cluster_id = manager and s.cluster.id or nil -- in the probe's state, only managers have a cluster ID
     if e.swarm_dir ~= "unknown" then e.swarm_dir = "present" end -- if quorate cannot read the folder now, it cannot read it after the join
     e.members = map(voters(s), function(m) return m.addr end)
     if manager then
@@ -137,7 +138,7 @@ return action {
   end),
 
   outcomes = {
-    -- The engine answers: "The attempt to join the swarm will continue in the background."
+    -- The join continues in the background (see the top of this file).
     slow = merge.effect_in_one(function(state, with, before)
       local old = was(state, before)
       if not possible(old, old.engines[with.node]) or old.split then return false end
@@ -199,8 +200,8 @@ return action {
     return { node_id = id }
   end,
 
-  -- Completes a join that was interrupted before the node got its labels. A second attempt cannot do this if the step has `if: swarm.can_join(...)`, because
-  -- that condition is false after the join.
+  -- Completes a join that was interrupted before the node got its labels. A second attempt cannot set the labels if the step has `if: swarm.can_join(...)`,
+  -- because that condition is false after the join.
   follow = function(ctx, with)
     if not lacks(with, {}, "active") then return end
     ctx = merge.ctx_of_one(ctx, with.via, with.node)

@@ -1,11 +1,11 @@
--- Take an engine out of its swarm by POST /swarm/leave?force=true. If the node is a member of Raft, quorate demotes it first.
--- The swarm keeps the record of the node (see remove_node).
+-- Make an engine leave its swarm: POST /swarm/leave?force=true. If the node is a member of Raft, quorate demotes it first.
+-- The swarm keeps the record of the node (seen on Docker Engine 20.10.24). swarm.remove_node deletes this record.
 
 local merge = library "merge"
 
--- Whether the engine can leave in this state. The engine must answer, and must not be locked. If it is in a swarm, it must have the expected node ID. If it is
--- a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must instead be the only
--- member.
+-- Whether the engine can leave in this state. The engine must answer, and must not be locked. If the engine is in a swarm, it must have the expected node ID.
+-- If the engine is a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must
+-- instead be the only member.
 local function possible(s, e, with)
   if not e or not e.answers or e.local_state == "locked" then return false end
   if e.local_state == "inactive" then return true end
@@ -150,7 +150,8 @@ return action {
         end)
       end
     end
-    -- A later join needs the engine's addresses, but the engine deletes the file with these addresses when it leaves (see read_addresses.lua).
+    -- A later join needs the engine's addresses, which are in docker-state.json (see read_addresses.lua). quorate assumes that the engine deletes this file
+    -- when it leaves.
     local addresses = swarm.read_addresses(ctx, node, answer.body, swarm.read_engine_files(ctx, node, answer.body))
     ctx.progress("leaving")
     local left

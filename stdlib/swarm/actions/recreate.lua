@@ -1,6 +1,6 @@
 -- Create the missing objects from a file that `swarm.export` wrote, in the order of their dependencies. With `replace`, the action also updates services that
--- differ. It is safe to repeat the action, because it does not change equal objects. quorate reads the content of a secret from SECRETS/NAME, where SECRETS is
--- the input `secrets`. It sends this content only to the engine.
+-- differ. It is safe to retry the action, because it does not change objects that match the file. quorate reads the content of a secret from SECRETS/NAME,
+-- where SECRETS is the input `secrets`. It sends this content only to the engine.
 
 local objects = library "objects"
 

@@ -1,4 +1,5 @@
--- Delete the record of a node that is gone: DELETE /nodes/{id}. The action needs the ID, because two records can have the same host name.
+-- Delete the record of a node that has left or is lost: DELETE /nodes/{id}. The action needs the ID, because two records can have the same host name
+-- (https://github.com/moby/moby/issues/30059).
 -- An engine refuses to delete the record if the node is Ready or is a member of Raft. A member must be demoted first (RemoveNode in
 -- https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go). As long as lost managers could return together, their records must stay. Without
 -- these records, the returned managers would elect their own leader (seen on Docker Engine 20.10.24).

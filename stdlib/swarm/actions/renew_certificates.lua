@@ -1,8 +1,8 @@
 -- Give every node a new certificate by rotating the swarm's CA: POST /swarm/update with a higher ForceRotate, like `docker swarm ca --rotate`.
 --
--- The engine has no request that renews the certificate of one node. During a rotation, the swarm asks the nodes to renew their certificates. The rotation ends
--- when every node has a certificate of the new CA (rootRotationReconciler in https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). Then the join
--- tokens change.
+-- The API has no request that renews the certificate of one node (https://docs.docker.com/reference/api/engine/). During a rotation, the swarm asks the nodes
+-- to renew their certificates. The rotation ends when every node has a certificate of the new CA (rootRotationReconciler in
+-- https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). quorate assumes that the join tokens then change.
 
 local patience = 240 -- seconds
 
@@ -18,8 +18,8 @@ local function log_expiry(ctx)
   return {}
 end
 
--- Whether the swarm has generated its own CA. The API does not return a custom CA in the Spec. So the function checks the subject, which is CN=swarm-ca for a
--- generated CA (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
+-- Whether the swarm has generated its own CA. quorate assumes that the API does not return a custom CA in the Spec. So the function checks the CA's subject,
+-- which is CN=swarm-ca for a generated CA (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
 local function is_generated(tls)
   return string.find(base64.decode(tls and tls.CertIssuerSubject or ""), "swarm-ca", 1, true) ~= nil
 end

@@ -1,6 +1,6 @@
 -- Set the availability of a node to active, pause or drain: POST /nodes/{id}/update with Availability.
--- With `active`, the node gets tasks. With `pause`, the node keeps its tasks, but gets no new tasks. With `drain`, its tasks are stopped, and start on other
--- nodes (https://docs.docker.com/engine/swarm/manage-nodes/).
+-- With `active`, the node gets tasks. With `pause`, the node keeps its tasks, but gets no new tasks. With `drain`, the swarm stops the node's tasks, and starts
+-- new tasks on other nodes (https://docs.docker.com/engine/swarm/manage-nodes/).
 
 return action {
   summary  = "Set the availability of a node to active, pause or drain",

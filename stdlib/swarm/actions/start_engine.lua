@@ -1,7 +1,7 @@
 -- Start the engine of a node with the site's command, and wait until the engine answers. Then remove the timer of swarm.stop_engine, and unlock the engine if
 -- possible.
 -- A manager of an autolocked swarm is locked after every start (https://docs.docker.com/engine/swarm/swarm_manager_locking/). While the swarm has its quorum,
--- another manager returns the unlock key. quorate sends the key only to the locked engine.
+-- quorate reads the unlock key from another manager. quorate sends the key only to the locked engine.
 
 local control = library "engine_control"
 

@@ -1,6 +1,7 @@
 -- Stop the engine of a node with the site's command. Wait until the engine's process has ended and its socket refuses connections.
--- The containers of the node stop, too. The default command also stops docker.socket, because otherwise the next request would start the engine again. Before
--- the engine stops, quorate reads the outputs, which the manifest of a backup needs. A timer starts the engine again if quorate dies (engine_control).
+-- quorate assumes that the containers of the node stop, too. The default command also stops docker.socket, because otherwise the next request would start the
+-- engine again (systemd.socket(5)). Before the engine stops, quorate reads the values of the action's outputs, because the manifest of a backup needs them. A
+-- timer starts the engine again if quorate crashes (see engine_control/lib.lua).
 
 local address = library "address"
 local control = library "engine_control"
@@ -16,7 +17,7 @@ end
 -- stopping the only manager. `own`: the field Swarm in the engine's GET /info.
 local function risk(ctx, own, only_manager)
   if own.ControlAvailable == nil or not own.LocalNodeState then return "its engine does not report whether it is a manager" end
-  -- A worker takes no part in Raft. quorate assumes that a "pending" engine may take part, even if its ControlAvailable is false.
+  -- Stopping a worker does not affect the quorum. quorate assumes that a "pending" engine may be a member of Raft, even if its ControlAvailable is false.
   if not own.ControlAvailable and own.LocalNodeState ~= "pending" then return nil end
   -- Managers forward GET /nodes to the leader (see swarm.ask_managers), so the answer is the leader's view. If a manager reports that the quorum is lost, this
   -- manager cannot reach the leader.
@@ -46,8 +47,8 @@ local function risk(ctx, own, only_manager)
     ", and the quorum needs " .. quorum(voters)
 end
 
--- Whether quorate is allowed to stop this engine: the engine is a worker, the swarm keeps its quorum without this engine, or the input `only_manager` allows
--- stopping the only manager.
+-- Whether quorate is allowed to stop this engine. quorate can always stop a worker. It can stop a manager if the swarm keeps its quorum without this manager.
+-- The input `only_manager` also allows stopping the only manager.
 local function bears(s, with)
   if not s.engines[with.node].control then return true end
   return s.quorum.held and (swarm.keeps_quorum_without(s, with.node) or (s.quorum.voters == 1 and with.only_manager ~= false))
@@ -132,8 +133,8 @@ return action {
     if state == "stopped" then
       -- The command can fail although the engine has stopped, for example if the machine has no docker.socket.
       if not done.ok then ctx.log(node .. ": " .. tostring(done.message) .. " (" .. done.command .. "). Its engine has stopped nevertheless") end
-      -- A runbook without a start_command may have been written before quorate had this timer. Its next steps can take long without renewing the timer, so the
-      -- timer waits for an hour.
+      -- A runbook without a start_command may have been written for a release of quorate without this timer. The runbook's next steps can take a long time
+      -- without renewing the timer, so the timer waits for an hour.
       if timer then control.renew(ctx, timer, with.start_command and control.lease_after_stop or 3600) end
       return known
     end

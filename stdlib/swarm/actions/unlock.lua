@@ -11,7 +11,7 @@ local function find_record(records, name)
   end
 end
 
--- If no engine knows the managers, each locked engine counts as a manager, because only managers can be locked
+-- If no engine reports the managers, each locked engine counts as a manager, because only managers can be locked
 -- (https://docs.docker.com/engine/swarm/swarm_manager_locking/).
 local function assume_managers(s)
   for name, e in pairs(s.engines) do
@@ -99,7 +99,7 @@ return action {
     for _, find_key in ipairs(find_keys(ctx, with)) do
       local key, why = find_key()
       local sent = key and engine:post("/swarm/unlock", { UnlockKey = key }, { timeout = patience })
-      if sent and (sent.ok or sent.status == 409 or sent.failure == "timeout") then -- 409: the engine is not locked any more
+      if sent and (sent.ok or sent.status == 409 or sent.failure == "timeout") then -- 409: not locked any more (seen on Docker Engine 20.10.24)
         local open = lib.poll(ctx, 30, 0.5, function()
           local _, now = lib.info(ctx, node)
           return now.LocalNodeState and now.LocalNodeState ~= "locked" and now
@@ -107,7 +107,7 @@ return action {
         if not open then return ctx.fail(node .. ": quorate sent the unlock key, but the engine is still locked after 30 s", { unknown = true }) end
         if open.LocalNodeState == "error" then return ctx.fail(node .. ": it was unlocked, but cannot take part in the swarm: " .. tostring(open.Error)) end
         return { node_id = open.NodeID or "" }
-      elseif sent and sent.status ~= 400 and sent.status ~= 401 then -- these two statuses mean that the engine refuses the key
+      elseif sent and sent.status ~= 400 and sent.status ~= 401 then -- 400 and 401: the engine rejects the key (seen on Docker Engine 20.10.24)
         return lib.fail(ctx, node, "POST /swarm/unlock", sent)
       end
       reasons[#reasons + 1] = sent and lib.request_text("POST /swarm/unlock", sent) or why

@@ -1,6 +1,6 @@
 -- Unpack the swarm folder of a backup beside the swarm folder of a node. The engine can continue to run during this step. Afterwards, swarm.put_in_place only
 -- has to rename two folders.
--- This step also asks for the approval and the attestations of a restore, before the engine is stopped.
+-- This step also requires the approval and the attestations of a restore, so that quorate requests them before it stops the engine.
 
 local control = library "engine_control"
 

@@ -51,7 +51,7 @@ end
 
 -- ---- records --------------------------------------------------------------------------------------------------------
 
--- Two maps to find the name of a node in the site:
+-- Returns two maps whose values are the names of nodes in the site:
 -- - ids: by the node ID that its engine reports
 -- - hosts: by its address in the site and by the hosts in its engine's URLs; false if several nodes share the address
 local function read_names(ctx, engines)
@@ -133,7 +133,7 @@ local function why_waiting(task)
   return text or status.State == "new" and "waiting for resources such as a network address" or "in the state " .. tostring(status.State)
 end
 
--- Lists the reasons why the wanted tasks of a service do not run. If these tasks give no reason, the list has the error of the newest failed task.
+-- Lists the reasons why the tasks with the desired state "running" do not run. If these tasks give no reason, the list has the error of the newest failed task.
 local function reasons(tasks)
   local counts, newest = {}, nil
   for _, t in ipairs(tasks) do
@@ -162,8 +162,8 @@ local function add_last_services(nodes, services, tasks)
   end
 end
 
--- Counts only tasks on nodes that are ready. The engine's ServiceStatus is not used, because it also counts tasks on nodes that are down (seen on Docker Engine
--- 20.10.24).
+-- Counts only tasks on nodes that are ready. The function does not use the engine's ServiceStatus, because this field also counts tasks on nodes that are down
+-- (seen on Docker Engine 20.10.24).
 local function read_services(ctx, name, nodes, raw_nodes)
   local d, got = ctx.docker(name), nil
   for attempt = 1, 3 do
@@ -214,7 +214,7 @@ end
 
 -- ---- the state -------------------------------------------------------------------------------------------------------
 
--- The members of Raft: the leader's list or, without a leader, the members that the engines know.
+-- The members of Raft: the leader's list or, without a leader, the members that the engines list.
 local function read_managers(names, engines, main)
   local managers = {}
   local ids = {}
@@ -324,7 +324,7 @@ local function run(ctx)
     if name then engines[name].snapshot_bytes = read_snapshot_size(ctx, name, engines[name]) end
   else
     s.managers = read_managers(names, engines)
-    s.cluster.autolock = read_autolock(s) -- GET /swarm needs a quorum, so take the autolock setting from the state of the engines
+    s.cluster.autolock = read_autolock(s) -- without a quorum, the API does not report autolock (seen on Docker Engine 20.10.24)
   end
   lib.recount(s, found.why or main and votes(main))
   s.leader, s.quorum.held = leader, found.held

@@ -1,7 +1,8 @@
--- Write a backup of UCP to a file: `docker/ucp backup > FILE` on a manager, without -t and with --log-driver none.
--- Up to UCP 3.1, the tool needs --id, and stops UCP on that manager during the backup. From UCP 3.2 on, the tool needs --no-passphrase (products/lib.lua).
--- quorate does not encrypt the backup, because every user of the machine could read a passphrase among the tool's arguments. Only the owner of the file can
--- read the backup. Encrypt the file before you store it elsewhere.
+-- Write a backup of UCP to a file: `docker/ucp backup > FILE` on a manager, without -t and with --log-driver none
+-- (https://docs.mirantis.com/mke/3.8/cli-ref/mke-cli-backup.html).
+-- Up to UCP 3.1, the tool needs --id, and stops UCP on the tool's node during the backup. From UCP 3.2 on, the tool needs --no-passphrase. products/lib.lua
+-- lists the sources (backup_stops). quorate does not encrypt the backup, because every user of the machine could read a passphrase among the tool's arguments
+-- (proc(5)). Only the owner of the file can read the backup. Encrypt the file before you store it elsewhere.
 -- After a crash, quorate writes the backup again. It replaces an old file only after it has read the new file to its end.
 
 local docker, products = library "docker", library "products"

@@ -1,6 +1,7 @@
--- Delete the copy of UCP's databases on a machine that has left the swarm. Otherwise, the machine could use its damaged copy when it joins the swarm again.
--- Every manager has a copy (https://github.com/docker/docs/blob/3ac7303c6ab1/ee/ucp/admin/monitor-and-troubleshoot/troubleshoot-configurations.md).
--- Certificates and all other volumes stay.
+-- Delete the copy of UCP's databases on a machine that has left the swarm. quorate assumes that the machine could otherwise use its damaged copy when it joins
+-- the swarm again. Every manager has a copy
+-- (https://github.com/docker/docs/blob/3ac7303c6ab1/ee/ucp/admin/monitor-and-troubleshoot/troubleshoot-configurations.md). The action keeps the certificates
+-- and all other volumes.
 
 local products = library "products"
 

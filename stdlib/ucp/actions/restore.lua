@@ -35,7 +35,7 @@ local function install(state, with, mine, others)
   end
   lib.recount(u)
   u.leftovers = map(u.leftovers or {}, function(n, node) return u.managers[node] and 1 or n end)
-  -- While UCP was down, DTR's probe could not check the credentials by a login to UCP.
+  -- While UCP was down, DTR's probe could not log in to UCP. The prediction assumes that the credentials work after the restore.
   if seen(state, "dtr") and mine == "running" and seen(state.dtr, "credentials") == "unproved" then state.dtr.credentials = "proved" end
   return { id = u.id, node_id = id, cluster_id = s.cluster.id }
 end
@@ -85,7 +85,7 @@ return action {
   done = function(state, with)
     local u, e = state.ucp, state.swarm.engines[with.node]
     if lib.busy(u) then return "pending" end
-    -- quorate can only confirm that nothing was installed if the engine answers.
+    -- If the engine does not answer, quorate cannot confirm that the tool has installed nothing.
     if not lib.installed(u) then return (u.doubt == "parts" or (u.leftovers or {})[with.node] == nil) and "pending" end
     local m = u.managers[with.node]
     if not m or m.ping ~= "healthy" then return "pending" end

@@ -1,7 +1,7 @@
--- Uninstall UCP from every node of the swarm. The command `docker/ucp uninstall-ucp --id ID` runs once, on a manager. The swarm and its other services stay
--- (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/ucp-cli-reference/ucp-cli-uninstall.html). The tool starts a global service, waits about two
--- minutes for every node, and fails if a node does not answer (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go).
--- So first remove the records of nodes that are down.
+-- Uninstall UCP from every node of the swarm. The command `docker/ucp uninstall-ucp --id ID` runs once, on a manager. The tool keeps the swarm and its other
+-- services (https://docs.mirantis.com/containers/v2.1/dockeree-products/ucp/ucp-cli-reference/ucp-cli-uninstall.html). The tool starts a global service, waits
+-- about two minutes for every node, and fails if a node does not answer
+-- (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go). So first remove the records of nodes that are down.
 
 local products = library "products"
 
@@ -9,7 +9,7 @@ local function calm(s)
   return all(s.nodes, function(n) return n.state == "ready" end)
 end
 
--- Whether the global service reaches a machine: the record of the machine is ready, and the engine answers with the node ID of this record.
+-- Whether the tool's global service runs on a machine. The machine's record must be ready, and its engine must answer with the node ID of this record.
 local function reached(s, node)
   local e = s.engines[node]
   local n = e and e.answers and e.node_id and s.nodes[e.node_id]
