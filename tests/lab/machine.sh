@@ -106,7 +106,10 @@ machine_init() {
 # When PID 1 ends, the kernel kills all other processes of the machine, including those in containers (pid_namespaces(7)). `unshare`, the parent of PID 1,
 # ends after the last of these processes.
 machine_kill() {
+	local state
 	machine_init "$1" | xargs -r kill -9 2>/dev/null || true
+	# With version 1 of control groups, a paused container ignores SIGKILL until its group is thawed (seen with Docker Engine 20.10.24).
+	find "/sys/fs/cgroup/freezer/$lab/$1" -name freezer.state 2>/dev/null | while read -r state; do echo THAWED 2>/dev/null >"$state" || true; done || true
 	# If `up` was killed while it started a machine, this machine can have processes but no PID 1.
 	within 10 machine_down "$1" || machine_pids "$1" | xargs -r kill -9 2>/dev/null || true
 	within 10 machine_down "$1" || die "$1 still has processes: $(machine_pids "$1")"

@@ -208,7 +208,9 @@ traces() {
 	run -1 grep -vE '^[a-z0-9][a-z0-9+.-]+$' <<<"$output"
 }
 
-@test "nothing is left after 'down', even with lost, cut off and stopped nodes" {
+@test "nothing is left after 'down', even with lost, cut off and stopped nodes, and a paused container" {
+	docker_on node1 run -d --name paused "$("$lab" image)"
+	docker_on node1 pause paused
 	"$lab" kill node2
 	"$lab" cut node3
 	"$lab" stop node4
