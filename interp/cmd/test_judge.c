@@ -57,7 +57,7 @@ bool test_expects(struct trial *x, struct err *err) {
 
 /* ---- cases that end before the plan is made ---- */
 
-/* Whether the error is a rejected input, which a case can expect. Other errors are mistakes in the runbook. */
+/* Whether the error reports a refused input. A case can expect this error. Other errors are mistakes in the runbook. */
 static bool is_refused_input(const struct diag *d) {
     static const char *const codes[] = {"missing-input", "unknown-input", "wrong-type", "not-in-enum", "pattern", "out-of-range", "unknown-node", "secret-unmaskable"};
     for (size_t i = 0; i < sizeof codes / sizeof *codes; i++)

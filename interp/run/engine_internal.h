@@ -57,7 +57,7 @@ struct live {
     struct prediction *prediction; /* the predicted changes of the attempt, or NULL */
     int64_t settle_ms;       /* maximum time until the change is visible */
     int64_t look_ms;         /* for settling: when the last probes began; monotonic ms */
-    int64_t no_ms;           /* start of the current series of "no" answers from the action's `done`; monotonic ms. -1: the last answer was not "no" */
+    int64_t no_ms;           /* since when the action's `done` has returned only false, in monotonic ms. -1: the last result was not false */
     int64_t tell_ms;         /* when to add a note that quorate is still probing; monotonic ms */
     struct bind *bind;       /* for a runbook step: its inputs while they are being computed, otherwise NULL */
     struct bind *bound;      /* for a runbook step: its inputs after they were computed, otherwise NULL */

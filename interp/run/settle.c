@@ -50,8 +50,8 @@ static bool may_look_again(struct live *l) {
     return true;
 }
 
-/* Calls the action's function `done` to check whether the action has happened. Returns true if l->outcome is final. A single "no" is not final,
- * because the change can still appear. A "no" becomes final when `done` has returned only "no" for the duration in the action's field `shows`. A "no"
+/* Calls the action's function `done` to check whether the action has happened. Returns true if l->outcome is final. The result false is not final at once,
+ * because the change can still appear. It becomes final when `done` has returned only false for the duration in the action's field `shows`. It
  * also becomes final when the settling time ends. */
 static bool settle_unknown(struct live *l) {
     struct exec *x = l->x;
