@@ -12,6 +12,11 @@ static size_t indent_for(struct style s, size_t indent) {
     return indent < most ? indent : most;
 }
 
+size_t para_fit_indent(struct style s, size_t indent, size_t word_width) {
+    const size_t width = style_width(s);
+    return word_width < width && indent > width - word_width ? width - word_width : indent;
+}
+
 void para_begin(struct para *p, struct buf *out, struct style s, size_t indent, size_t hang) {
     *p = (struct para){.out = out, .style = s, .hang = indent_for(s, hang), .column = indent_for(s, indent), .word = BUF_INIT, .at_start = true};
     buf_addrep(out, ' ', p->column);
@@ -23,8 +28,8 @@ static void put_word(struct para *p) {
     const bool gap = p->gap && !p->at_start;
     if (gap && p->column + 1 + p->word_width > style_width(p->style)) {
         buf_addc(p->out, '\n');
-        buf_addrep(p->out, ' ', p->hang);
-        p->column = p->hang;
+        p->column = para_fit_indent(p->style, p->hang, p->word_width);
+        buf_addrep(p->out, ' ', p->column);
     } else if (gap) {
         buf_addc(p->out, ' ');
         p->column++;

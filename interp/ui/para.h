@@ -26,6 +26,10 @@ void para_keep(struct para *p, enum look look, const char *text);
 void para_column(struct para *p, size_t column);
 void para_end(struct para *p);
 
+/* Reduces an indent so that a long word fits on the line, because the terminal would split the word. At least one column of the indent remains. If the
+ * word cannot fit at all, returns the indent unchanged. */
+size_t para_fit_indent(struct style s, size_t indent, size_t word_width);
+
 /* Adds a whole paragraph in one text style. */
 void para_line(struct buf *out, struct style s, size_t indent, size_t hang, enum look look, const char *text);
 

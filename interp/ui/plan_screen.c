@@ -289,26 +289,32 @@ static void print_members(struct arena *a, const struct val *members, const stru
         para_line(out, s, 4, 6, LOOK_PLAIN, attest_text(a, site, members->map.pairs[i].key, members->map.pairs[i].val));
 }
 
-/* Returns the position of the next possible line break in the command. A line break is possible before an option outside quotes, and at the end. */
-static size_t command_break(const char *s) {
+/* Returns the position of the next separator outside quotes, or of the end. A separator at the beginning does not count. */
+static size_t command_break(const char *s, const char *separator) {
     bool quoted = false;
     size_t i = 0;
-    while (s[i] && (quoted || !i || strncmp(s + i, " -", 2) != 0))
-        quoted ^= s[i++] == '\'';
+    while (s[i] && (quoted || !i || strncmp(s + i, separator, strlen(separator)) != 0)) {
+        quoted ^= s[i] == '\'';
+        i += !quoted && s[i] == '\\' && s[i + 1] ? 2 : 1;
+    }
     return i;
 }
 
-/* Appends a command and a line end. Breaks lines only before options, and ends each broken line with a backslash. So users can copy the command at any terminal
- * width. column: the column where the command begins. */
+/* Appends a command and a line end. Each broken line ends with a backslash, so users can copy the command at any terminal width. An option stays on
+ * one line with its value if both fit. column: the column where the command begins. */
 static void command_add(const char *text, size_t column, struct style s, struct buf *out) {
-    const size_t width = style_width(s);
+    const size_t width = style_width(s), backslash = 2;
     struct arena *a = arena_new();
     const char *command = redact_str(a, text);
-    for (size_t at = column, len; *command; command += len) {
-        const bool first = at == column, last = !command[len = command_break(command)];
-        if (!first && at + len + (last ? 0 : 2) > width) {
+    size_t at = column, len;
+    for (bool first = true; *command; command += len, first = false) {
+        len = command_break(command, " -");
+        if ((first ? column : column + 1) + len + (command[len] ? backslash : 0) > width)
+            len = command_break(command, " ");
+        const size_t needed = len + (command[len] ? backslash : 0);
+        if (!first && at + needed > width) {
             buf_adds(out, " \\\n");
-            buf_addrep(out, ' ', at = column + 2);
+            buf_addrep(out, ' ', at = para_fit_indent(s, column + 2, needed - 1));
             command++; /* skip the space */
             len--;
         }
