@@ -96,8 +96,8 @@ whole() {
 	"$lab" kill node1 node2
 	for ((i = 0; i < KILLS; i++)); do
 		if ((i % 2)); then way=("${here[@]}"); else way=("${there[@]}"); fi
-		"$lab" kill node3
-		"$lab" wipe node3
+		# A start command of the last killed run can still be running, and can start the machine again before it is wiped.
+		until_ 30 eval '"$lab" kill node3 && "$lab" wipe node3'
 		"$lab" start node3
 		begin() { quorate_start "$1" run swarm/restore --yes -o json --attest node1,node2 --input managers=1 --input file=swarm.tgz "${way[@]}"; }
 		killed "restore$i" unpack "stop" extract start
