@@ -120,7 +120,7 @@ static void print_advice(struct app *c, const struct diagnosis *d, const char *l
     } kinds[] = {[ADVICE_APPLIES] = {"applies", LOOK_BOLD}, [ADVICE_NOT] = {"not", LOOK_DIM},      [ADVICE_UNTOLD] = {"unknown", LOOK_WARN},
                  [ADVICE_ANYTIME] = {"any time", LOOK_DIM}, [ADVICE_BROKEN] = {"broken", LOOK_BAD}};
     for (size_t k = 0; k < 2 * d->nadvice; k++) { /* two passes: first the runbooks that apply, then all others */
-        const struct advice *a = &d->advice[k % d->nadvice];
+        const struct advice *a = &d->advice[k < d->nadvice ? k : k - d->nadvice];
         if (!in_layer(a, layer) || (a->kind == ADVICE_APPLIES) != (k < d->nadvice))
             continue;
         const char *text = a->message ? a->message : a->title;

@@ -81,7 +81,7 @@ static pid_t start_child(const struct process_spec *spec, char **env, const stru
     pthread_sigmask(SIG_SETMASK, &all, &before);
     const pid_t pid = vfork(); /* NOLINT(clang-analyzer-security.insecureAPI.vfork): posix_spawn cannot set PR_SET_PDEATHSIG */
     if (!pid)
-        child(spec, env, ends, parent, changed);
+        child(spec, env, ends, parent, changed); /* NOLINT(clang-analyzer-unix.Vfork): all signals are blocked, and `child` never returns */
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     return pid;
 }
