@@ -21,7 +21,7 @@ setup() {
 			[[ $(<page) = *"${line#usage: }"* ]] || { echo "the page of $command lacks: $line"; false; }
 		done < <(quorate "$command" --help | tr -s ' ')
 	done
-	man -M "$share/man" quorate | grep -E '^ +130 +interrupted'
+	man -M "$share/man" quorate | grep -E '^ +130 +quorate was interrupted'
 }
 
 @test "the schemas describe runbooks and tests" {
