@@ -198,8 +198,8 @@ static void sync_folder(struct local *l, const char *path) {
 
 static void work_write(struct local *l) {
     struct err *err = err_new(l->op.arena);
-    if (l->real != l->path ? !file_write_there(l->real, 0600, l->to, l->len, err) : !file_write(l->real, 0600, l->to, l->len, err))
-        l->why = l->real != l->path ? arena_printf(l->op.arena, "%s cannot be written: %s", l->path, err->first->message) : err->first->message;
+    if (l->real != l->path ? !file_write_through(l->path, l->real, 0600, l->to, l->len, err) : !file_write(l->real, 0600, l->to, l->len, err))
+        l->why = err->first->message;
 }
 
 static void work_rename(struct local *l) {
