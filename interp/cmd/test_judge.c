@@ -32,6 +32,28 @@ void test_faults_of(struct trial *x, const struct err *err) {
     }
 }
 
+/* Whether a message contains the expected words. Sites have copied the tests of release 0.1.0, so the words that these tests expect remain as aliases. */
+static bool has_words(const char *message, const char *words) {
+    static const struct {
+        const char *released, *current;
+    } aliases[] = {
+        {"Use dtr/restore-from-backup", "To restore a backup: quorate run dtr/restore-from-backup"},
+        {"UCP does not take", "UCP refuses the site's credentials"},
+        {"may hold DTR's data", "may have DTR's data"},
+        {"the state shows that it did not happen", "The state shows that the action did not happen"},
+    };
+    bool found = strstr(message, words);
+    for (size_t i = 0; !found && i < sizeof aliases / sizeof *aliases; i++) {
+        const char *at = strstr(words, aliases[i].released);
+        if (!at)
+            continue;
+        struct arena *a = arena_new();
+        found = strstr(message, arena_printf(a, "%.*s%s%s", (int)(at - words), words, aliases[i].current, at + strlen(aliases[i].released)));
+        arena_free(a);
+    }
+    return found;
+}
+
 /* ---- checks before the case runs ---- */
 
 static bool expects_steps(struct trial *x, const char *key, struct err *err) {
@@ -74,7 +96,7 @@ void test_judge_error(struct trial *x, const struct err *err) {
     const char *message = val_get_str(x->expect, "message", "");
     if (val_get_int(x->expect, "exit", refused ? EXIT_INVALID : EXIT_DONE) != EXIT_INVALID)
         test_faults_of(x, err);
-    else if (!strstr(first->message, message))
+    else if (!has_words(first->message, message))
         test_fault(x, "expected a message that contains \"%s\", but got: %s", message, first->message);
 }
 
@@ -143,7 +165,7 @@ static void judge_exit(struct trial *x) {
     if (wanted != x->status)
         test_fault(x, "expected exit status %lld, but got %d: %s", (long long)wanted, x->status, x->message);
     const char *message = val_get_str(x->expect, "message", NULL);
-    if (message && !strstr(x->message, message))
+    if (message && !has_words(x->message, message))
         test_fault(x, "expected a message that contains \"%s\", but got: %s", message, x->message);
 }
 
