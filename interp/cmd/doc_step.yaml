@@ -15,7 +15,7 @@ steps:
 
   # A step that waits until a condition is true.
   - id: settled
-    title: Wait until every service has its tasks
+    title: Wait until every service runs all its tasks
     wait_for: all(state.swarm.services, function(s) return s.running >= s.desired end)
     timeout: 2m
     message: Start more nodes if tasks stay pending.

@@ -221,6 +221,10 @@ void sandbox_tidy(struct sandbox *b) {
         sandbox_collect(b);
 }
 
+size_t sandbox_memory_limit(const struct sandbox *b) {
+    return b->max;
+}
+
 size_t sandbox_used(const struct sandbox *b) {
     return b->used;
 }

@@ -63,6 +63,7 @@ struct call_signal {
 void sandbox_many_states(struct sandbox *b);
 void sandbox_few_states(struct sandbox *b);
 bool sandbox_is_foreign(const struct sandbox *b); /* whether the sandbox has loaded a file from outside the binary */
+size_t sandbox_memory_limit(const struct sandbox *b); /* in bytes */
 size_t sandbox_used(const struct sandbox *b);     /* the memory in use in bytes, including garbage */
 void sandbox_collect(struct sandbox *b);          /* frees the garbage now */
 /* The cost of all scripts and states so far, in allocated bytes. An instruction counts as 64 bytes. The result does not depend on the speed of the

@@ -91,7 +91,7 @@ steps:
         message: Waiting until every manager names the same leader, and the leader reaches ${{ item.name }}.
 
   - id: services
-    title: Wait until every service has its tasks
+    title: Wait until every service runs all its tasks
     wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
     every: 3s
     timeout: 2m

@@ -100,7 +100,7 @@ steps:
     message: Waiting until ${{ inputs.node }} is a reachable manager again. ${{ swarm.describe_engine(state.swarm, inputs.node) }}. If the engine is locked, run docker swarm unlock on ${{ inputs.node }}.
 
   - id: services
-    title: Wait until every service has its tasks
+    title: Wait until every service runs all its tasks
     wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
     every: 3s
     timeout: 2m

@@ -56,11 +56,11 @@ steps:
         timeout: 2m
         on_failure: continue
       - id: settled
-        title: Wait until ${{ item.service }} has its tasks
+        title: Wait until ${{ item.service }} runs all its tasks
         wait_for: swarm.has_all_tasks(state.swarm, item.service)
         every: 3s
         timeout: 2m
-        message: Waiting until ${{ item.service }} has its tasks.
+        message: Waiting until ${{ item.service }} runs all its tasks.
         on_failure: continue
       - id: as_it_was
         title: Check that ${{ item.service }} is scaled back to ${{ item.to }} replicas

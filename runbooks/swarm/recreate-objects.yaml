@@ -44,7 +44,7 @@ steps:
     timeout: 15m
 
   - id: services
-    title: Wait until every service has its tasks
+    title: Wait until every service runs all its tasks
     wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
     every: 3s
     timeout: 2m

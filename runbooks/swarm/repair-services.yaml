@@ -58,7 +58,7 @@ steps:
         on_failure: continue
       - id: running
         if: steps.update.ok and not steps.update.skipped
-        title: Wait until ${{ item }} has its tasks
+        title: Wait until ${{ item }} runs all its tasks
         wait_for: swarm.has_all_tasks(state.swarm, item) and state.swarm.services[item].update ~= "updating"
         every: 3s
         timeout: ${{ inputs.restart }}

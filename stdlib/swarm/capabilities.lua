@@ -38,7 +38,7 @@ local function moved(s, id, m)
 end
 
 capabilities.healthy = capability {
-  summary = "Every node of the swarm works, and every service has its tasks",
+  summary = "Every node of the swarm works, and every service runs all its tasks",
   needs = { "swarm" },
   holds = function(state)
     local s = state.swarm

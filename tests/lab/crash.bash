@@ -180,7 +180,7 @@ nothing_left_for() {
 		"$BATS_FILE_TMPDIR/diagnosis.out" && exits diagnosis 0
 }
 
-# cli_shows MANAGERS [WORKERS]: succeeds if the docker client lists exactly these nodes, each node is ready, and each service has its tasks. Each argument
+# cli_shows MANAGERS [WORKERS]: succeeds if the docker client lists exactly these nodes, each node is ready, and each service runs all its tasks. Each argument
 # is a sorted list of names, separated by spaces.
 cli_shows() {
 	local node
