@@ -8,6 +8,7 @@ return action {
   describe = "make sure that ${keep} and ${other} are in different swarms",
   inputs   = { keep = { type = "node", required = true, description = "a manager of the swarm to keep" },
                other = { type = "node", required = true, description = "a manager of the swarm to discard" } },
+  needs    = { "swarm" },
   changes  = list{},
   on_unknown = "again",
 
