@@ -13,11 +13,16 @@ setup() { lab_need; }
 teardown() { lab_evidence; }
 
 @test "the old managers return after their records were removed by hand, and the run must report two swarms" {
+	local pid
 	power_cut
 	once run 120 forced node1
 	once run 60 noticed
+	# Without the records, the run has nothing to wait for. On a busy machine, it could end before the old managers have started.
+	pid=$(pgrep -P "$(<"$BATS_FILE_TMPDIR/run.pid")")
+	kill -STOP "$pid"
 	docker_on node1 node rm node2 node3
 	"$lab" start node2 node3
+	kill -CONT "$pid"
 	well_or_loud
 	! exits run 0 || false
 }
