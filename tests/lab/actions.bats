@@ -6,6 +6,7 @@
 bats_require_minimum_version 1.5.0
 load scenario
 load actions
+load expire
 
 setup_file() {
 	lab_claim "$QUORATE"
@@ -22,6 +23,7 @@ setup() {
 	root=$QUORATE_LAB/node3/data
 	key="'000000000004'"
 	dtr=(image=docker/dtr:2.6.4 on=node5)
+	extra=(options='{ debug: true }' args='[--debug=false]')
 }
 teardown() { lab_evidence; }
 
@@ -30,6 +32,16 @@ record_of() { docker_on node1 node inspect "$1" --format '{{.Spec.Role}} {{.Spec
 hosts() { nodes_of node1 .Description.Hostname | sort | xargs; }
 is_down() { [[ $(nodes_of node1 "select(.ID == \"$1\") | .Status.State") = down ]]; }
 ping_of() { curl -sk -m 8 -o /dev/null -w '%{http_code}' "https://10.99.$QUORATE_LAB_NET.${1#node}/_ping" || true; }
+managers_are() { until_ 60 same "$*" eval 'reachable_managers | xargs'; }
+addresses_of() { jq -r '"\(.ListenAddr) \(.DataPathAddr)"' "$QUORATE_LAB/$1/data/swarm/docker-state.json"; }
+
+# tool_got NODE COMMAND [WORDS]: checks that the last call of this command of UCP's or DTR's tool on the node ended with these words. The default is the
+# words of $extra. The container is gone after the call, so the function reads the request from the engine's log.
+tool_got() {
+	local words=${3:---debug --debug=false} got
+	got=$(grep -oE 'form[ -]data.*com\.quorate\.run' "$("$lab" log "$1")" | tr -d '\\"' | grep -oE "Cmd:\[$2,[^]]*" | tail -n 1 | tr , ' ')
+	[[ $got = *" $words" ]] || { echo "$1: wanted '$words' at the end of the command $2, got '$got'"; return 1; }
+}
 
 # The machines of the lab have no systemd.
 install_systemctl() {
@@ -119,7 +131,8 @@ ended() {
 	before=$(docker_on node1 service ps -q web --filter desired-state=running | sort)
 	act 0 swarm.force_update service=web
 	same "" comm -12 <(echo "$before") <(docker_on node1 service ps -q web --filter desired-state=running | sort)
-	act 0 swarm.force_update service=web patience=5m
+	act 0 swarm.force_update service=web wait=true patience=5m
+	same completed docker_on node1 service inspect web --format '{{.UpdateStatus.State}}'
 	same 2 docker_on node1 service inspect web --format '{{.Spec.TaskTemplate.ForceUpdate}}'
 	tasks_run web 4
 }
@@ -159,8 +172,9 @@ ended() {
 	same "worker active map[]" record_of "$id"
 }
 
-@test "swarm.leave, swarm.remove_node and swarm.join work" {
-	local id
+@test "swarm.leave, swarm.remove_node, swarm.join and merge.compare work" {
+	local id address=10.99.$QUORATE_LAB_NET.5
+	rest_depends
 	id=$(id_of node5)
 	act 0 swarm.leave node=node5
 	same inactive swarm_of node5 .LocalNodeState
@@ -172,9 +186,22 @@ ended() {
 	act 1 swarm.leave node=node5 node_id=another
 	act 0 swarm.leave node=node5 "node_id=$id"
 	same "node1 node2 node3" eval 'reachable_managers | xargs'
-	act 0 swarm.remove_node "node_id=$id" name=node5 left=true
+	# The inputs via and replaced_by are for a site with two swarms.
+	docker_on node5 swarm init --advertise-addr "$address"
+	"$lab" mark
+	act 1 merge.compare keep=node1 other=node2
+	says act 'they are in one swarm'
+	act 0 merge.compare keep=node1 other=node5
+	same "" eval '"$lab" changes | grep -E "/(swarm|nodes|services)"'
+	act 5 swarm.remove_node "node_id=$id" may_return=true via=node1
+	same "node1 node2 node3 node4 node5" hosts
+	act 0 swarm.remove_node "node_id=$id" name=node5 left=true may_return=true via=node1
 	same "node1 node2 node3 node4" hosts
-	act 0 swarm.join node=node5 role=worker labels='{ zone: b }' availability=pause left=true old_addresses=true "advertise_addr=10.99.$QUORATE_LAB_NET.5"
+	act 0 swarm.leave node=node5 "node_id=$(id_of node5)" replaced_by=node1 via=node5
+	same inactive swarm_of node5 .LocalNodeState
+	act 0 swarm.join node=node5 role=worker labels='{ zone: b }' availability=pause left=true old_addresses=true via=node1 \
+		"advertise_addr=$address" "listen_addr='$address:2400'" "data_path_addr=$address"
+	same "$address:2400 $address" addresses_of node5
 	same "worker pause map[zone:b]" record_of "$(id_of node5)"
 	docker_on node1 node update --availability active node5
 }
@@ -222,6 +249,47 @@ unlock_now() {
 	unlock_now
 }
 
+# ---- swarm: certificates and keys
+
+serials() { local node; for node in node{1..5}; do openssl x509 -noout -serial -in "$(certificate "$node")"; done | sort; }
+encrypted_keys() { grep -l ENCRYPTED "$QUORATE_LAB"/node[123]/data/swarm/certificates/swarm-node.key; }
+key_requests() { grep -h /swarm/unlockkey "$QUORATE_LAB"/node?/log; }
+
+lock_node3() {
+	"$lab" stop node3
+	managers_are node1 node2
+	"$lab" start node3
+	until_ 30 same locked swarm_of node3 .LocalNodeState
+}
+
+@test "swarm.renew_certificates gives every node a new certificate" {
+	local before
+	before=$(serials)
+	act 0 swarm.renew_certificates
+	same 5 count comm -13 <(echo "$before") <(serials)
+	until_ 30 one_leader
+}
+
+@test "swarm.unlock uses the key of another manager, or the key from a file" {
+	local requests
+	rest_depends
+	docker_on node1 swarm update --autolock=true >/dev/null
+	until_ 30 same 3 count encrypted_keys
+	docker_on node1 swarm unlock-key -q >"$work/unlock-key"
+	lock_node3
+	act 0 swarm.unlock node=node3
+	managers_are node1 node2 node3
+	lock_node3
+	requests=$(count key_requests)
+	((requests > 0))
+	act 0 swarm.unlock node=node3 "key_file=$work/unlock-key"
+	managers_are node1 node2 node3
+	same "$requests" count key_requests
+	# swarm.force_new_cluster refuses an autolocked swarm.
+	docker_on node1 swarm update --autolock=false
+	until_ 30 same 0 count encrypted_keys
+}
+
 # ---- UCP
 
 ucp_left() { docker_on "$1" ps -a --format '{{.Names}}' | grep '^ucp-'; docker_on "$1" volume ls -q | grep '^ucp-'; true; }
@@ -233,7 +301,8 @@ ucp_works() { local node; for node in node1 node2 node3; do until_ 60 same 200 p
 	"$lab" enterprise ucp
 	id=$(docker_on node1 service inspect ucp-agent --format '{{index .Spec.Labels "com.docker.ucp.InstanceID"}}')
 	act 0 ucp.backup "${ucp[@]}" "file=$work/ucp.tar"
-	act 0 ucp.backup "${ucp[@]}" "file=$work/again.tar" "id='$id'"
+	act 0 ucp.backup "${ucp[@]}" "file=$work/again.tar" "id='$id'" "${extra[@]}"
+	tool_got node1 backup
 	tar -tf "$work/ucp.tar" | grep -q ucp-kv
 	tar -tf "$work/again.tar" | grep -q ucp-kv
 	act 0 ucp.uninstall "${ucp[@]}"
@@ -241,9 +310,11 @@ ucp_works() { local node; for node in node1 node2 node3; do until_ 60 same 200 p
 	act 0 ucp.restore "${ucp[@]}" "file=$work/ucp.tar"
 	ucp_works
 	id=$(docker_on node1 service inspect ucp-agent --format '{{index .Spec.Labels "com.docker.ucp.InstanceID"}}')
-	act 0 ucp.uninstall "${ucp[@]}" "id='$id'" only_ready=true
+	act 0 ucp.uninstall "${ucp[@]}" "id='$id'" only_ready=true "${extra[@]}"
+	tool_got node1 uninstall-ucp
 	same "" ucp_left node2
-	act 0 ucp.restore "${ucp[@]}" "file=$work/again.tar" version="'3.1.4'" "host_address=10.99.$QUORATE_LAB_NET.1"
+	act 0 ucp.restore "${ucp[@]}" "file=$work/again.tar" version="'3.1.4'" "host_address=10.99.$QUORATE_LAB_NET.1" "${extra[@]}"
+	tool_got node1 restore
 	ucp_works
 }
 
@@ -258,12 +329,14 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	rest_depends
 	"$lab" enterprise dtr node4
 	act 0 dtr.backup "existing_replica=$key" "file=$work/dtr.tar"
-	act 0 dtr.backup "existing_replica=$key" "file=$work/again.tar" offline=true "${dtr[@]}"
+	act 0 dtr.backup "existing_replica=$key" "file=$work/again.tar" offline=true "${dtr[@]}" "${extra[@]}"
+	tool_got node5 backup
 	tar -tf "$work/dtr.tar" | grep -q '^dtr-backup-v2.6.4/rethink/'
 	tar -tf "$work/again.tar" | grep -q '^dtr-backup-v2.6.4/rethink/'
 	act 0 dtr.reconfigure "existing_replica=$key" settings='{ replica-http-port: 8080 }'
 	same 0.0.0.0:8080 eval 'docker_on node4 port dtr-nginx-000000000004 80 | head -n 1'
-	act 0 dtr.reconfigure "existing_replica=$key" settings='{ replica-http-port: 80 }' "${dtr[@]}"
+	act 0 dtr.reconfigure "existing_replica=$key" settings='{ replica-http-port: 80 }' "${dtr[@]}" args='[--debug]'
+	tool_got node5 reconfigure '--replica-http-port 80 --debug'
 	same 0.0.0.0:80 eval 'docker_on node4 port dtr-nginx-000000000004 80 | head -n 1'
 }
 
@@ -274,10 +347,16 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	same 2 eval 'replicas | wc -w'
 	act 0 dtr.remove "existing_replica=$key" "replicas=['$new']"
 	same 000000000004 replicas
-	act 0 dtr.join "existing_replica=$key" node=node5 replica="'000000000005'" http_port=8080 https_port=8443 "${dtr[@]}"
+	act 0 dtr.join "existing_replica=$key" node=node5 replica="'000000000005'" http_port=8080 https_port=8443 "${dtr[@]}" "${extra[@]}"
+	tool_got node5 join
 	same "000000000004 000000000005" replicas
 	same 0.0.0.0:8443 eval 'docker_on node5 port dtr-nginx-000000000005 443 | head -n 1'
-	act 0 dtr.remove "existing_replica=$key" "replicas=['000000000005']" "${dtr[@]}"
+	echo layer >"$QUORATE_LAB/node5/data/volumes/dtr-registry-000000000005/_data/layer"
+	act 1 dtr.remove "existing_replica=$key" "replicas=['000000000005']" protect_images=true
+	says act 'quorate removed no replica'
+	same "000000000004 000000000005" replicas
+	act 0 dtr.remove "existing_replica=$key" "replicas=['000000000005']" protect_images=false "${dtr[@]}" "${extra[@]}"
+	tool_got node5 remove
 	same 000000000004 replicas
 	same "" replicas_on node5
 }
@@ -286,7 +365,8 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	rest_depends
 	local risk=(--accept-risk dtr.held_quorum)
 	act 0 dtr.emergency_repair "replica=$key" "${risk[@]}"
-	act 0 dtr.emergency_repair "replica=$key" overlay_subnet=10.77.0.0/24 prune=true "${dtr[@]}" "${risk[@]}"
+	act 0 dtr.emergency_repair "replica=$key" overlay_subnet=10.77.0.0/24 prune=true "${dtr[@]}" "${extra[@]}" "${risk[@]}"
+	tool_got node5 emergency-repair
 	same 000000000004 replicas
 }
 
@@ -297,18 +377,51 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	act 0 dtr.restore "file=$work/dtr.tar" node=node4
 	new=$(replicas_on node4)
 	same "$new" replicas
-	act 0 dtr.destroy "replica='$new'" "${dtr[@]}" "${last[@]}"
+	act 0 dtr.destroy "replica='$new'" keep_images=false "${dtr[@]}" "${extra[@]}" "${last[@]}"
+	tool_got node5 destroy
+	same "" docker_on node4 volume ls -q --filter "name=dtr-registry-$new"
 	same "" replicas_on node4
-	act 0 dtr.restore "file=$work/dtr.tar" node=node4 replica="'00000000000a'" version="'2.6.4'" storage=images external_url=three.lab http_port=8080 https_port=8443 "${dtr[@]}"
+	act 0 dtr.restore "file=$work/dtr.tar" node=node4 replica="'00000000000a'" version="'2.6.4'" storage=images external_url=three.lab http_port=8080 https_port=8443 \
+		"${dtr[@]}" "${extra[@]}"
+	tool_got node5 restore
 	same 00000000000a replicas_on node4
 	same three.lab dtr_asks node4 meta/settings .dtrHost 8443
 	same volume:images dtr_asks node4 meta/settings .storageBackend 8443
 }
 
+# ---- UCP: a former manager
+
+ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
+
+@test "ucp.delete_databases deletes only the databases, and only on a machine that has left the swarm" {
+	local id before
+	rest_depends
+	id=$(id_of node3)
+	before=$(ucp_volumes node3)
+	act 1 ucp.delete_databases node=node3
+	says act 'could not confirm that this node has left'
+	# Without ucp-proxy, the stand-in cannot remove the databases from the demoted manager.
+	docker_on node3 pause ucp-proxy
+	docker_on node1 node demote "$id"
+	managers_are node1 node2
+	until_ 60 same false swarm_of node3 .ControlAvailable
+	until_ 30 docker_on node3 swarm leave
+	until_ 30 docker_on node1 node rm --force "$id"
+	docker_on node3 unpause ucp-proxy
+	until_ 60 same 200 ping_of node1
+	until_ 60 same 200 ping_of node2
+	same "$before" ucp_volumes node3
+	act 0 ucp.delete_databases node=node3
+	same $'ucp-auth-store-data\nucp-kv' comm -3 <(echo "$before") <(ucp_volumes node3)
+	until_ 30 docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "10.99.$QUORATE_LAB_NET.1:2377"
+	managers_are node1 node2 node3
+}
+
 # ---- swarm: the action that removes managers
 
 @test "swarm.force_new_cluster works" {
-	local all=("advertise_addr=10.99.$QUORATE_LAB_NET.1" "data_path_addr=10.99.$QUORATE_LAB_NET.1" autolock=off)
+	local address=10.99.$QUORATE_LAB_NET.1
+	local all=("advertise_addr=$address" "listen_addr='$address:2377'" "data_path_addr=$address" autolock=off)
 	"$lab" kill node2 node3
 	until_ 60 no_quorum node1
 	act 0 swarm.force_new_cluster node=node1 --attest node2,node3
@@ -322,6 +435,7 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	until_ 60 no_quorum node1
 	act 0 swarm.force_new_cluster node=node1 "${all[@]}" --attest node2,node3
 	same node1 reachable_managers
+	same "$address:2377 $address" addresses_of node1
 }
 
 @test "each action was tested with only its required inputs and with all inputs" {
