@@ -300,19 +300,22 @@ static size_t command_break(const char *s, const char *separator) {
     return i;
 }
 
-/* Returns the length of the longest start of a word that ends with a slash and has at most `most` bytes, or 0. A slash in or after quotes does not count,
- * because the shell keeps a backslash in single quotes. */
-static size_t folder_break(const char *word, size_t most) {
-    const size_t unquoted = strcspn(word, "'");
-    size_t len = unquoted < most ? unquoted : most;
-    while (len && word[len - 1] != '/')
-        len--;
-    return len;
+/* Returns the length of the longest prefix of a word that ends with a slash and has at most max_len bytes. If there is no such prefix, returns the length of
+ * the shortest prefix that ends with a slash. Returns 0 if the word has no slash before its last byte, or if it has quotes. In single quotes, a backslash
+ * does not continue the line. */
+static size_t find_path_break(const char *word, size_t len, size_t max_len) {
+    size_t found = 0;
+    if (memchr(word, '\'', len))
+        return 0;
+    for (size_t i = 1; i < len && (i <= max_len || !found); i++)
+        if (word[i - 1] == '/')
+            found = i;
+    return found;
 }
 
-/* Appends a command and a line end. A path that is wider than the terminal is broken after a slash. The rest of the path has no indent, because the shell
- * would read the indent as the end of the word. Each broken line ends with a backslash, so users can copy the command at any terminal width. An option stays
- * on one line with its value if both fit. column: the column where the command begins. */
+/* Appends a command and a line end. Each broken line ends with a backslash, so users can copy the command at any terminal width. An option stays on
+ * one line with its value if both fit. An unquoted path that is wider than the terminal is broken after a slash. The rest of the path has no indent,
+ * because the shell would read the indent as the end of the word. column: the column where the command begins. */
 static void command_add(const char *text, size_t column, struct style s, struct buf *out) {
     const size_t width = style_width(s), backslash = 2;
     struct arena *a = arena_new();
@@ -329,8 +332,8 @@ static void command_add(const char *text, size_t column, struct style s, struct 
             command++; /* skip the space */
             len--;
         }
-        for (size_t part; at + len + (command[len] ? backslash : 0) > width && at + 1 < width; command += part, len -= part, at = 0) {
-            if (!(part = folder_break(command, width - at - 1 < len ? width - at - 1 : len - 1)))
+        for (size_t part; at + len + (command[len] ? backslash : 0) > width; command += part, len -= part, at = 0) {
+            if (!(part = find_path_break(command, len, width - at - 1)))
                 break;
             style_add(out, s, LOOK_BOLD, arena_strndup(a, command, part), 0);
             buf_adds(out, "\\\n");
