@@ -33,7 +33,7 @@ void test_faults_of(struct trial *x, const struct err *err) {
 }
 
 /* Whether a message contains the expected words. Sites have copied the tests of release 0.1.0, so the words that these tests expect remain as aliases. */
-static bool has_words(const char *message, const char *words) {
+static bool message_matches(const char *message, const char *words) {
     static const struct {
         const char *released, *current;
     } aliases[] = {
@@ -96,7 +96,7 @@ void test_judge_error(struct trial *x, const struct err *err) {
     const char *message = val_get_str(x->expect, "message", "");
     if (val_get_int(x->expect, "exit", refused ? EXIT_INVALID : EXIT_DONE) != EXIT_INVALID)
         test_faults_of(x, err);
-    else if (!has_words(first->message, message))
+    else if (!message_matches(first->message, message))
         test_fault(x, "expected a message that contains \"%s\", but got: %s", message, first->message);
 }
 
@@ -165,7 +165,7 @@ static void judge_exit(struct trial *x) {
     if (wanted != x->status)
         test_fault(x, "expected exit status %lld, but got %d: %s", (long long)wanted, x->status, x->message);
     const char *message = val_get_str(x->expect, "message", NULL);
-    if (message && !has_words(x->message, message))
+    if (message && !message_matches(x->message, message))
         test_fault(x, "expected a message that contains \"%s\", but got: %s", message, x->message);
 }
 

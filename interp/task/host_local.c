@@ -198,7 +198,7 @@ static void sync_folder(struct local *l, const char *path) {
 
 static void work_write(struct local *l) {
     struct err *err = err_new(l->op.arena);
-    if (l->real != l->path ? !file_write_through(l->path, l->real, 0600, l->to, l->len, err) : !file_write(l->real, 0600, l->to, l->len, err))
+    if (!(l->real != l->path ? file_write_as(l->path, l->real, 0600, l->to, l->len, err) : file_write(l->path, 0600, l->to, l->len, err)))
         l->why = err->first->message;
 }
 

@@ -139,10 +139,10 @@ bool file_write(const char *path, unsigned mode, const char *data, size_t len, s
 }
 
 bool file_write_there(const char *path, unsigned mode, const char *data, size_t len, struct err *err) {
-    return file_write_through(path, path, mode, data, len, err);
+    return file_write_as(path, path, mode, data, len, err);
 }
 
-bool file_write_through(const char *path, const char *target, unsigned mode, const char *data, size_t len, struct err *err) {
+bool file_write_as(const char *path, const char *target, unsigned mode, const char *data, size_t len, struct err *err) {
     struct stat st;
     if (!lstat(target, &st) && !S_ISREG(st.st_mode)) {
         err_add(err, mark_none(), "write", "'%s' is not a regular file", path);

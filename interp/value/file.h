@@ -15,7 +15,7 @@ bool file_write(const char *path, unsigned mode, const char *data, size_t len, s
 /* Like file_write, but if the path exists, it must be a regular file. Rejects symbolic links, devices and pipes. */
 bool file_write_there(const char *path, unsigned mode, const char *data, size_t len, struct err *err);
 /* Like file_write_there, but writes to target. Errors name only path, because target may be an internal path that users do not know. */
-bool file_write_through(const char *path, const char *target, unsigned mode, const char *data, size_t len, struct err *err);
+bool file_write_as(const char *path, const char *target, unsigned mode, const char *data, size_t len, struct err *err);
 /* Opens a new empty file of mode 0600 and returns its descriptor, or -1 with errno. Replaces an existing regular file instead of overwriting it, because the
  * old file may have hard links or readers. Does not follow a symbolic link. Opens a device or a pipe without replacing it. */
 int file_anew(const char *path);

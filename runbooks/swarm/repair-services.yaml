@@ -33,7 +33,7 @@ preconditions:
   - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
   - check: not swarm.has_quorum(state.swarm) or count(swarm.underreplicated_services(state.swarm)) > 0
-    message: All services have their tasks, so there is nothing to repair.
+    message: All services run all their tasks, so there is nothing to repair.
 
 steps:
   - id: patience
@@ -42,7 +42,7 @@ steps:
     wait_for: all(inputs.services, function(name) return swarm.has_all_tasks(state.swarm, name) end)
     every: 3s
     timeout: ${{ inputs.patience }}
-    message: "Waiting until these services have their tasks: ${{ table.concat(inputs.services, ', ') }}."
+    message: "Waiting until these services run all their tasks: ${{ table.concat(inputs.services, ', ') }}."
     on_failure: continue
 
   - id: restart

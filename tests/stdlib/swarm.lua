@@ -127,7 +127,7 @@ local function ailment(s)
   return holds and "" or why
 end
 
-test("a swarm is healthy if all nodes work at their addresses and all services have their tasks", function()
+test("a swarm is healthy if all nodes work at their addresses and all services run all their tasks", function()
   local s = whole(m3)
   same("", ailment(s))
   s.engines.node2.address = "192.168.2.10"

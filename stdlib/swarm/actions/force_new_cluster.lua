@@ -73,7 +73,7 @@ return action {
   inputs   = { node = { type = "node", required = true, description = "manager to rebuild from" },
                advertise_addr = { type = "address", description = "address of the node in the swarm. Default: its current address" },
                listen_addr = { type = "address", description = "address and port at which the node listens for other nodes. Default: its current address and port" },
-               data_path_addr = { type = "address", description = "address of the node for the traffic of containers. Default: its current address, if quorate can read it" },
+               data_path_addr = { type = "address", description = "address of the node for container traffic. Default: its current address, if quorate can read it" },
                autolock = { type = "string", enum = { "on", "off", "unknown" }, default = "unknown", description = "whether the swarm is autolocked; needed if quorate cannot determine this" } },
   outputs  = { node_id = { type = "string", description = "the survivor's node ID" } },
   changes  = { "swarm" },

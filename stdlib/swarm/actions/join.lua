@@ -94,7 +94,7 @@ return action {
                left = { type = "boolean", default = false, description = "the engine has just left a swarm, so its swarm folder is empty" },
                advertise_addr = { type = "address", description = "address of the node in the swarm. Default: its address in the site" },
                listen_addr = { type = "address", description = "address and port at which the node listens for other nodes. Default: all addresses, with the port of the leader" },
-               data_path_addr = { type = "address", description = "address or network interface of the node for the traffic of containers. Default: its address in the swarm" },
+               data_path_addr = { type = "address", description = "address or network interface of the node for container traffic. Default: its address in the swarm" },
                old_addresses = { type = "boolean", default = false, description = "the managers answer at their advertised addresses, even if their engines report different addresses" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "new node ID" } },

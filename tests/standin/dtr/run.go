@@ -39,7 +39,7 @@ func binary() string {
 	return path
 }
 
-// volumesOf returns the bind mounts that phase 2 needs for a replica.
+// volumesOf returns the volume mounts that phase 2 needs for a replica, in the format of HostConfig.Binds.
 func volumesOf(id string) []string {
 	return []string{"dtr-rethink-" + id + ":" + dataDir, "dtr-ca-" + id + ":" + caDir}
 }
