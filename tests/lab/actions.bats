@@ -407,7 +407,8 @@ ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
 	until_ 60 same false swarm_of node3 .ControlAvailable
 	until_ 30 docker_on node3 swarm leave
 	until_ 30 docker_on node1 node rm --force "$id"
-	docker_on node3 unpause ucp-proxy
+	# If the proxy continued, it would pass on the stand-in's waiting request, and the stand-in would then delete all volumes.
+	docker_on node3 rm --force ucp-proxy
 	until_ 60 same 200 ping_of node1
 	until_ 60 same 200 ping_of node2
 	same "$before" ucp_volumes node3
