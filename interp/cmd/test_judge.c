@@ -32,7 +32,7 @@ void test_faults_of(struct trial *x, const struct err *err) {
     }
 }
 
-/* Whether a message contains the expected words. Sites have copied the tests of release 0.1.0, so the words that these tests expect remain as aliases. */
+/* Whether a message contains the expected words. Sites may use copies of the tests of release 0.1.0. The aliases keep these tests working. */
 static bool message_matches(const char *message, const char *words) {
     static const struct {
         const char *released, *current;

@@ -221,8 +221,8 @@ void sandbox_tidy(struct sandbox *b) {
         sandbox_collect(b);
 }
 
-size_t sandbox_memory_limit(const struct sandbox *b) {
-    return b->max;
+const char *sandbox_describe_memory_limit(const struct sandbox *b, struct arena *a) {
+    return arena_printf(a, "quorate stopped the script, because scripts can use at most %zu MiB of memory", b->max >> 20);
 }
 
 size_t sandbox_used(const struct sandbox *b) {
@@ -402,7 +402,7 @@ static enum call_result failed(struct sandbox *b, lua_State *L, int rc, struct a
                arena_printf(a, "quorate stopped the script, because one evaluation can take at most %lld instructions and 30s", (long long)b->budget), err);
     else if (rc == LUA_ERRMEM) {
         b->fault.n = 0;
-        report(b, "memory-limit", arena_printf(a, "quorate stopped the script, because scripts can use at most %zu MiB of memory", b->max >> 20), err);
+        report(b, "memory-limit", sandbox_describe_memory_limit(b, a), err);
     } else
         report(b, "lua-error", error_text(L, lua_gettop(L)), err);
     return CALL_ERROR;

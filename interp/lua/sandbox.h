@@ -63,7 +63,6 @@ struct call_signal {
 void sandbox_many_states(struct sandbox *b);
 void sandbox_few_states(struct sandbox *b);
 bool sandbox_is_foreign(const struct sandbox *b); /* whether the sandbox has loaded a file from outside the binary */
-size_t sandbox_memory_limit(const struct sandbox *b); /* in bytes */
 size_t sandbox_used(const struct sandbox *b);     /* the memory in use in bytes, including garbage */
 void sandbox_collect(struct sandbox *b);          /* frees the garbage now */
 /* The cost of all scripts and states so far, in allocated bytes. An instruction counts as 64 bytes. The result does not depend on the speed of the
@@ -78,5 +77,6 @@ bool sandbox_try(struct sandbox *b, void (*fn)(void *ud), void *ud);
  * sandbox_limit_hit returns the limit that was reached. */
 void sandbox_arm(struct sandbox *b, struct lua_State *co, int64_t instructions);
 const char *sandbox_limit_hit(struct sandbox *b); /* "instruction-limit", "memory-limit" or NULL */
+const char *sandbox_describe_memory_limit(const struct sandbox *b, struct arena *a);
 
 #endif

@@ -220,7 +220,7 @@ static void co_fault(struct co *co, int rc) {
         d.text = arena_printf(a, "quorate stopped the script. A script can use at most %lld Lua instructions and 30 s between two waits [instruction-limit]",
                               (long long)max_instructions);
     } else if (rc == LUA_ERRMEM) {
-        d.text = limit ? arena_printf(a, "quorate stopped the script, because scripts can use at most %zu MiB of memory [memory-limit]", sandbox_memory_limit(sandbox) >> 20)
+        d.text = limit ? arena_printf(a, "%s [memory-limit]", sandbox_describe_memory_limit(sandbox, a))
                        : "quorate stopped the script, because the machine has no memory left [out-of-memory]";
     } else {
         lua_pushcfunction(main, describe);

@@ -300,9 +300,8 @@ static size_t command_break(const char *s, const char *separator) {
     return i;
 }
 
-/* Returns the length of the longest prefix of a word that ends with a slash and has at most max_len bytes. If there is no such prefix, returns the length of
- * the shortest prefix that ends with a slash. Returns 0 if the word has no slash before its last byte, or if it has quotes. In single quotes, a backslash
- * does not continue the line. */
+/* Returns the position after the last slash within max_len bytes. If these bytes have no slash, uses the next slash. Returns 0 if the path cannot be
+ * broken. A quoted path cannot be broken, because a backslash in single quotes does not continue the line. */
 static size_t find_path_break(const char *word, size_t len, size_t max_len) {
     size_t found = 0;
     if (memchr(word, '\'', len))

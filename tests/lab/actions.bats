@@ -237,7 +237,7 @@ unlock_now() {
 	act 0 swarm.put_in_place node=node3 "root=$root"
 	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
 	act 0 swarm.start_engine node=node3
-	until_ 60 same "node1 node2 node3" eval 'reachable_managers | xargs'
+	managers_are node1 node2 node3
 	unlock_now
 	act 0 swarm.stop_engine node=node3 "command=['$lab', stop, '{node}']" "start_command=['$lab', start, '{node}']" only_manager=false
 	unlock_later
@@ -245,7 +245,7 @@ unlock_now() {
 	act 0 swarm.archive node=node3 "file=$work/other.tgz" "${about[@]}" cluster_id=abc autolock=true
 	same "abc true" jq -r '"\(.cluster_id) \(.autolock)"' "$work/other.tgz.json"
 	act 0 swarm.start_engine node=node3 "command=['$lab', start, '{node}']" "root=$root" locked=false restored=false
-	until_ 60 same "node1 node2 node3" eval 'reachable_managers | xargs'
+	managers_are node1 node2 node3
 	unlock_now
 }
 

@@ -120,7 +120,7 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	docker_on node2 swarm leave
 	move node1
 	until_ 60 same "active true" raft_state node1
-	# While node2 has the old address in its ARP cache, the connection can time out instead of failing. The outcome of the join is then unknown.
+	# The connection can time out instead of failing (seen once on Docker Engine 28.5.2). The suspected cause is an old entry in the ARP cache of node2.
 	in_net node2 ip neighbour flush dev eth0
 	cat >"$BATS_FILE_TMPDIR/join.yaml" <<-END
 		{ runbook: join, version: 1.0.0, title: Join node2, state: { swarm: { probe: swarm.cluster } },

@@ -95,7 +95,7 @@ changed() {
 	docker_on node1 node update --availability drain node2
 	until_ 60 same $'node1\nnode1' containers web
 	docker_on node1 node update --availability active node2
-	# The predicted placement of tasks depends on the order of the random node IDs. In one order, the loss of the worker breaks swarm.local_volume.
+	# The predicted placement of tasks depends on the order of the random node IDs. In one order, the loss of the worker appears to break swarm.local_volume.
 	quorate_as by_scale run swarm/rebalance --yes --input services=web --input by=scale --accept-risk swarm.local_volume
 	exits by_scale 0
 	"$lab" changes | grep -c /services/ | grep -qx '[2-9]'
