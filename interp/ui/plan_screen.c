@@ -41,18 +41,19 @@ static bool may_change(const struct plan_step *steps, size_t n, const char *part
     return false;
 }
 
-/* part: the name to print before the text, unless the text begins with this name, as in "UCP 3.2.5: …". NULL: print only the text. */
+const char *named_picture(struct arena *a, const char *part, const char *text) {
+    return part && strncasecmp(part, text, strlen(part)) != 0 ? arena_printf(a, "%s: %s", part, text) : text;
+}
+
 static void print_picture(const char *label, const char *part, const char *text, struct style s, struct buf *out) {
+    struct arena *a = arena_new();
     struct para p;
-    part = part && strncasecmp(part, text, strlen(part)) != 0 ? part : NULL;
     para_begin(&p, out, s, 2, label_column);
     para_add(&p, LOOK_BOLD, label);
     para_column(&p, label_column);
-    if (part)
-        para_add(&p, LOOK_PLAIN, part);
-    para_add(&p, LOOK_PLAIN, part ? ": " : "");
-    para_add(&p, LOOK_PLAIN, text);
+    para_add(&p, LOOK_PLAIN, named_picture(a, part, text));
     para_end(&p);
+    arena_free(a);
 }
 
 static void print_before(const struct plan_words *w, struct style s, struct buf *out) {
@@ -343,8 +344,8 @@ static void command_add(const char *text, size_t column, struct style s, struct 
     arena_free(a);
 }
 
-/* Prints the command that attests the machines, and the condition for using this command. Users must keep the old disks until the recovery has ended,
- * because a disk could have the last copy of the data. */
+/* Prints the command that attests the machines, and the condition for using this command. The operator must keep the old disks until the recovery has
+ * ended, because a disk could have the last copy of the data. */
 static void print_attesting(struct arena *a, struct decision d, const char *command, struct style s, struct buf *out) {
     if (!val_len(d.off))
         note(out, s, LOOK_PLAIN, "Only if nothing needs this data, run:");

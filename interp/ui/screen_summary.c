@@ -57,10 +57,11 @@ static void print_row(const char *label, const char *text, struct style s, struc
     para_end(&p);
 }
 
-static void print_pictures(const char *label, const struct map *pictures, struct style s, struct buf *out) {
+/* named: each line begins with the name of its part. */
+static void print_pictures(struct arena *a, const char *label, const struct map *pictures, bool named, struct style s, struct buf *out) {
     for (struct map_iter i = map_iter(pictures); map_next(&i);)
         if (*(const char *)i.value) {
-            print_row(label, i.value, s, out);
+            print_row(label, named_picture(a, named ? i.key : NULL, i.value), s, out);
             label = "";
         }
 }
@@ -126,9 +127,10 @@ static const char *attested_text(struct arena *a, const struct summary *v, const
 bool summary_print(const struct summary *v, const struct run *r, struct style s, struct buf *out) {
     struct arena *a = arena_new();
     bool final, all_failed;
-    print_pictures("before", v->before, s, out);
-    print_pictures("now", v->now, s, out);
-    print_pictures("", v->tolerance, s, out);
+    const bool several = map_count(v->now) > 1;
+    print_pictures(a, "before", v->before, several, s, out);
+    print_pictures(a, "now", v->now, several, s, out);
+    print_pictures(a, "", v->tolerance, false, s, out);
     print_gone(a, r, s, out, &final, &all_failed);
     print_kept(a, r, s, out);
     if (v->blocked)
