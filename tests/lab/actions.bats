@@ -251,7 +251,6 @@ unlock_now() {
 
 # ---- swarm: certificates and keys
 
-serials() { local node; for node in node{1..5}; do openssl x509 -noout -serial -in "$(certificate "$node")"; done | sort; }
 encrypted_keys() { grep -l ENCRYPTED "$QUORATE_LAB"/node[123]/data/swarm/certificates/swarm-node.key; }
 key_requests() { grep -h /swarm/unlockkey "$QUORATE_LAB"/node?/log; }
 
@@ -264,9 +263,9 @@ lock_node3() {
 
 @test "swarm.renew_certificates gives every node a new certificate" {
 	local before
-	before=$(serials)
+	before=$(serials node{1..5})
 	act 0 swarm.renew_certificates
-	same 5 count comm -13 <(echo "$before") <(serials)
+	same 5 count comm -13 <(echo "$before") <(serials node{1..5})
 	until_ 30 one_leader
 }
 

@@ -15,21 +15,18 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-# Prints the serial numbers of the certificates of all nodes.
-serials() { local n; for n in 1 2 3 4; do openssl x509 -noout -serial -in "$(certificate "node$n")"; done; }
-
 @test "every node gets a new certificate, and the tasks keep running" {
 	local before after
 	rest_depends
 	lab_up 4 --workers 1
 	"$lab" service web 4
 	until_ 60 tasks_run web 4
-	before=$(serials)
+	before=$(serials node{1..4})
 	tasks=$(engine_get node1 /tasks | jq -r '.[].ID' | sort)
 	quorate_as renew run swarm/renew-certificates --yes
 	exits renew 0
-	after=$(serials)
-	same "" comm -12 <(sort <<<"$before") <(sort <<<"$after")
+	after=$(serials node{1..4})
+	same "" comm -12 <(echo "$before") <(echo "$after")
 	same "$tasks" bash -c 'curl -s --unix-socket "$1/node1/docker.sock" http://engine/tasks | jq -r ".[].ID" | sort' - "$QUORATE_LAB"
 	one_leader
 }
@@ -54,10 +51,10 @@ serials() { local n; for n in 1 2 3 4; do openssl x509 -noout -serial -in "$(cer
 	expire node3 >"$BATS_FILE_TMPDIR/expire" 2>&1
 	until_ 30 expired node3
 	until_ 60 same down docker_on node1 node inspect node3 --format '{{.Status.State}}'
-	before=$(serials)
+	before=$(serials node{1..4})
 	run_killed swarm/renew-certificates --input rotate=true
 	exits killed 0
 	nothing_left_for swarm/renew-certificates
 	cli_shows "node1 node2 node3" node4
-	same "" comm -12 <(sort <<<"$before") <(serials | sort)
+	same "" comm -12 <(echo "$before") <(serials node{1..4})
 }

@@ -1,7 +1,10 @@
 # shellcheck shell=bash disable=SC2154
-# expire.bash: gives a node an expired certificate.
+# expire.bash: reads the certificates of nodes, and gives a node an expired certificate.
 
 certificate() { echo "$QUORATE_LAB/$1/data/swarm/certificates/swarm-node.crt"; }
+
+# serials NODE...: prints the serial numbers of the nodes' certificates. The list is sorted, because `comm` needs sorted input.
+serials() { local node; for node; do openssl x509 -noout -serial -in "$(certificate "$node")"; done | sort; }
 
 # expire NODE: gives the swarm a CA with a known key. Then replaces the node's certificate with an expired certificate from this CA.
 expire() {
