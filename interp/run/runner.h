@@ -26,7 +26,7 @@ struct act_call {
     const char *path;
     int attempt;
     const struct val *with;     /* for a command: see command_words */
-    const struct val *effect;   /* the evaluated `effect` of the step: path → value; or NULL */
+    const struct val *effect;   /* the step's evaluated `effect`, as a map from path to value. Can be NULL */
     /* an earlier process began the action, and the action may still be running. The runner waits for the end of the action, and does not repeat it */
     bool follow;
     int64_t timeout_ms;         /* 0: none */

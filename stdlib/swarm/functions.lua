@@ -3,9 +3,9 @@
 local address = library "address"
 local functions = {}
 
--- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the role of a manager, but no member of
--- Raft. A ghost is the record of a machine that has another node ID now, or is in no swarm. → list of { name, node_id, labels, availability, role } in the
--- order of names
+-- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the manager role. It omits all members
+-- of Raft. A ghost is the record of a machine that has another node ID now, or is not in a swarm. → list of { name, node_id, labels, availability, role } in
+-- the order of names
 local function left_over(s)
   local r = list{}
   for id, n in pairs(s.nodes) do
