@@ -41,8 +41,11 @@ static bool may_change(const struct plan_step *steps, size_t n, const char *part
     return false;
 }
 
-const char *named_picture(struct arena *a, const char *part, const char *text) {
-    return part && strncasecmp(part, text, strlen(part)) != 0 ? arena_printf(a, "%s: %s", part, text) : text;
+const char *label_picture(struct arena *a, const char *part, const char *text) {
+    const size_t first_word = strcspn(text, " :"); /* compare a whole word, because a node can have a name such as "dtr1" */
+    if (!part || (first_word == strlen(part) && !strncasecmp(part, text, first_word)))
+        return text;
+    return arena_printf(a, "%s: %s", part, text);
 }
 
 static void print_picture(const char *label, const char *part, const char *text, struct style s, struct buf *out) {
@@ -51,7 +54,7 @@ static void print_picture(const char *label, const char *part, const char *text,
     para_begin(&p, out, s, 2, label_column);
     para_add(&p, LOOK_BOLD, label);
     para_column(&p, label_column);
-    para_add(&p, LOOK_PLAIN, named_picture(a, part, text));
+    para_add(&p, LOOK_PLAIN, label_picture(a, part, text));
     para_end(&p);
     arena_free(a);
 }

@@ -121,9 +121,9 @@ static void add_block(struct arena *a, const struct live_screen *v, struct style
     }
     if (n > most_running)
         para_line(out, s, word_column, word_column, LOOK_PLAIN, arena_printf(a, "and %zu more", n - most_running));
-    const bool several = map_count(v->summary.now) > 1;
+    const bool has_several_parts = map_count(v->summary.now) > 1;
     for (struct map_iter i = map_iter(v->summary.now); waiting && map_next(&i);)
-        para_line(out, s, word_column, word_column + 5, LOOK_PLAIN, arena_printf(a, "now: %s", named_picture(a, several ? i.key : NULL, i.value)));
+        para_line(out, s, word_column, word_column + 5, LOOK_PLAIN, arena_printf(a, "now: %s", label_picture(a, has_several_parts ? i.key : NULL, i.value)));
     if (n)
         add_hint(a, v, acting, s, out);
 }

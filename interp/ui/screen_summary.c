@@ -57,11 +57,10 @@ static void print_row(const char *label, const char *text, struct style s, struc
     para_end(&p);
 }
 
-/* named: each line begins with the name of its part. */
-static void print_pictures(struct arena *a, const char *label, const struct map *pictures, bool named, struct style s, struct buf *out) {
+static void print_pictures(struct arena *a, const char *label, const struct map *pictures, bool shows_part_names, struct style s, struct buf *out) {
     for (struct map_iter i = map_iter(pictures); map_next(&i);)
         if (*(const char *)i.value) {
-            print_row(label, named_picture(a, named ? i.key : NULL, i.value), s, out);
+            print_row(label, label_picture(a, shows_part_names ? i.key : NULL, i.value), s, out);
             label = "";
         }
 }
@@ -127,9 +126,9 @@ static const char *attested_text(struct arena *a, const struct summary *v, const
 bool summary_print(const struct summary *v, const struct run *r, struct style s, struct buf *out) {
     struct arena *a = arena_new();
     bool final, all_failed;
-    const bool several = map_count(v->now) > 1;
-    print_pictures(a, "before", v->before, several, s, out);
-    print_pictures(a, "now", v->now, several, s, out);
+    const bool has_several_parts = map_count(v->now) > 1;
+    print_pictures(a, "before", v->before, has_several_parts, s, out);
+    print_pictures(a, "now", v->now, has_several_parts, s, out);
     print_pictures(a, "", v->tolerance, false, s, out);
     print_gone(a, r, s, out, &final, &all_failed);
     print_kept(a, r, s, out);
