@@ -18,8 +18,9 @@ static const struct {
                     "questions, answer on a terminal or use --yes. To continue a run that had begun: quorate resume last"},
     {EXIT_MOVED, "Check the cluster with quorate diagnose, then make a new plan."},
     {EXIT_UNKNOWN, "Do not repeat the step by hand. Make sure that the step is not still running. Then quorate resume last checks whether the step was done, or "
-                   "asks you on a terminal. Without a terminal, check the step yourself. If it was done, add --done STEP. If quorate cannot confirm "
-                   "this, or if you do not need the step, add --skip STEP --because WHY. If it was not done and you need it, resume on a terminal and answer no."},
+                   "asks you on a terminal. Without a terminal, check the step yourself. If it was done, resume with --done STEP. If quorate cannot "
+                   "confirm the result, or if you do not need the step, resume with --skip STEP --because WHY. To repeat a step that was not done, resume "
+                   "on a terminal. Answer no when quorate asks whether the step happened."},
     {EXIT_LOCKED, "quorate unlock shows which run holds the lock. Wait until this run ends. If its process died, continue the run: quorate resume RUN"},
     {EXIT_JOURNAL, "The message names the problem, for example with the disk, the permissions or etcd. Correct it. To continue a run that had begun: quorate resume last"},
     {EXIT_CHANGES, "Nothing was changed yet."},

@@ -18,7 +18,8 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     const struct step *st = f->at.fan->step;
     const struct scope sc = eval_scope(&w->ev, f->at);
     const bool maybe = f->maybe && (will == WILL_RUN || will == WILL_WAIT || will == WILL_EACH);
-    /* A title describes a running step or item. Otherwise, the expressions in the title can fail or give a wrong sentence. */
+    /* A title describes a step or an item that runs. For a skipped step, its expressions can fail or give a wrong sentence. A blocked step without
+     * `for_each` keeps its title, because the short plan lists this step. */
     const bool untitled = st->for_each ? will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT : will == WILL_SKIP && st->title && !tmpl_is_const(st->title);
     struct plan_line *l = arena_push(w->arena, w->lines, w->nlines, w->cap);
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
