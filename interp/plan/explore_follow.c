@@ -27,7 +27,8 @@ void machine_end_attempt(struct machine *m, struct item *it, enum outcome end) {
         it->cause = "precondition"; /* in the exploration, only preconditions cause refusals */
     it->begun = NULL;
     item_end(&m->agenda, it, end, after_attempt(it, end, it->cause));
-    if (it->status == ITEM_OVER && it->fan->status == FAN_OPEN && machine_reads(m, it->fan->step))
+    /* The exploration moves items within fan.items. So store the result of every item, even if this item has ended its step. */
+    if (it->status == ITEM_OVER && machine_reads(m, it->fan->step))
         item_set_value(m->scratch, it, cluster_val(m->set, item_value(m->scratch, it, end)));
     store_result(m, it->fan);
 }
