@@ -2,6 +2,9 @@
 # shellcheck disable=SC2154
 # When quorate changes a service, it must keep all other settings. These services have nearly all settings that the engine knows (see service.jq). The tests
 # read the settings with curl, in the engine's newest API version.
+#
+# The service web has a local volume, and the engine can start its task on either node. If the task runs on the worker, the loss of this worker can break the
+# rule swarm.local_volume. So the runs that move this task accept this risk.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -61,7 +64,7 @@ changed() {
 @test "swarm/rebalance restarts the tasks and changes nothing else" {
 	local before
 	before=$(engine_get node1 /containers/json | jq -r '.[].Id')
-	quorate_as rebalance run swarm/rebalance --yes --input services=idle,web
+	quorate_as rebalance run swarm/rebalance --yes --input services=idle,web --accept-risk swarm.local_volume
 	exits rebalance 0
 	changed '.TaskTemplate.ForceUpdate += 1' idle web
 	until_ 30 tasks_run web 1
@@ -83,7 +86,6 @@ changed() {
 		  - { id: active, uses: swarm.set_availability, with: { node_id: $node, availability: active } }
 		  - { id: back, uses: swarm.scale, with: { service: idle, replicas: 0 } }
 	YAML
-	# web has a local volume. If its task runs on the worker, the loss of this worker can break the rule swarm.local_volume.
 	quorate_as scale run "$BATS_TEST_TMPDIR/scale.yaml" --yes --accept-risk swarm.local_volume
 	exits scale 0
 	changed . idle
@@ -160,7 +162,7 @@ restart_through_node2() {
 	exits refused 1
 	says refused 'node2 runs Docker Engine .*, and the leader node1 runs'
 	same "" services_changed
-	quorate_as leader run swarm/rebalance --yes --input services=idle,web
+	quorate_as leader run swarm/rebalance --yes --input services=idle,web --accept-risk swarm.local_volume
 	exits leader 0
 	changed '.TaskTemplate.ForceUpdate += 1' idle web
 	quorate_as mixed run swarm/export-objects --yes --input file=mixed.json
