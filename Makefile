@@ -21,7 +21,7 @@ PREFIX ?= /usr/local
 # Sanitizers, as in SAN=address,undefined. Each choice of compiler and sanitizers has its own output folder.
 SAN ?=
 # Folders of interp/ to compile, as in DIRS="base value".
-DIRS ?= base value lua io store task runbook steps plan run ui cmd
+DIRS ?= base value lua io docker store task docker/ctx runbook steps plan run ui session docker/site tester cmd cmd/doc cmd/new
 # Selects tests by a part of their names, as in T=yaml. Unit tests and the lab accept several words: T="arena buf". `make fuzz` needs the full name.
 T ?=
 
@@ -42,7 +42,7 @@ LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o
 
 # Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. The list is sorted, so that its
 # order is the same on every machine.
-EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); find interp/cmd/skeleton -type f; ls interp/cmd/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
+EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); find interp/cmd/new/skeleton -type f; ls interp/cmd/*/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
 
 UNIT_ALL := $(sort $(wildcard tests/unit/test_*.c))
 UNIT_SRC := $(if $(T),$(sort $(foreach t,$(T),$(wildcard tests/unit/test_*$(t)*.c))),$(UNIT_ALL))
@@ -101,8 +101,8 @@ $(OUT)/embedded.o: build/embedded.c $(EMBED) $(OUT)/flags
 	$(call say,CC,$@)
 	$(Q)$(compile)
 
-build/embedded.c: build/embedded.list interp/cmd/embed.awk
-	$(Q)LC_ALL=C awk -f interp/cmd/embed.awk $< >$@
+build/embedded.c: build/embedded.list interp/session/embed.awk
+	$(Q)LC_ALL=C awk -f interp/session/embed.awk $< >$@
 
 # Writes flags or a list of files to the target, but only if the text has changed. So make does not rebuild the files that depend on an unchanged target.
 define remember

@@ -2,6 +2,14 @@
 -- working. An old name refers to the shipped definition, even if the site has a definition with the new name.
 
 return {
+  -- helpers
+  ["address"] = "common/address",
+  ["engine_control"] = "swarm/engine_control",
+  ["objects"] = "swarm/objects",
+  ["tasks"] = "swarm/tasks",
+  ["text"] = "common/text",
+  ["upkeep"] = "common/upkeep",
+  -- definitions
   ["docker.has"] = "docker.has_image",
   ["dtr.age_text"] = "dtr.format_age",
   ["dtr.best_candidate"] = "dtr.best_repair_candidate",

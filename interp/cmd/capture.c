@@ -1,4 +1,5 @@
-#include "cmd/observe.h"
+#include "cmd/cmd.h"
+#include "session/observe.h"
 
 #include "base/clock.h"
 #include "run/runner.h"

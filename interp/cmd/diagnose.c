@@ -1,5 +1,6 @@
-#include "cmd/observe.h"
-#include "cmd/picture.h"
+#include "cmd/cmd.h"
+#include "session/observe.h"
+#include "session/picture.h"
 
 #include "base/clock.h"
 #include "plan/findings.h"

@@ -1,4 +1,5 @@
-#include "cmd/picture.h"
+#include "cmd/cmd.h"
+#include "session/picture.h"
 
 #include "base/clock.h"
 #include "store/store.h"

@@ -1,119 +1,14 @@
-#include "cmd/picture.h"
-#include "cmd/replan.h"
-#include "cmd/suggestion.h"
+#include "cmd/cmd.h"
+#include "session/picture.h"
+#include "session/replan.h"
 
 #include "store/store.h"
 #include "ui/asker.h"
 #include "ui/out.h"
 #include "ui/plan_screen.h"
 
-#include <pwd.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-const char *user_name(void) {
-    const char *name = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("USER");
-    const struct passwd *pw = name ? NULL : getpwuid(getuid());
-    return name ? name : pw ? pw->pw_name : NULL;
-}
-
-static const struct val *about(struct app *c, const struct runbook *rb) {
-    struct val *m = val_map_new(c->arena);
-    char host[256] = "?";
-    gethostname(host, sizeof host - 1);
-    const char *user = user_name();
-    val_map_set(c->arena, m, "version", val_str(c->arena, QUORATE_VERSION));
-    val_map_set(c->arena, m, "host", val_str(c->arena, c->world ? "rehearsal" : host));
-    if (user)
-        val_map_set(c->arena, m, "user", val_str(c->arena, user));
-    val_map_set(c->arena, m, "uid", val_int(c->arena, getuid()));
-    val_map_set(c->arena, m, "pid", val_int(c->arena, getpid()));
-    val_map_set(c->arena, m, "yes", val_bool(c->arena, c->opt.yes));
-    const struct val *git = git_of(c, rb);
-    if (git)
-        val_map_set(c->arena, m, "git", git);
-    return m;
-}
-
-static bool parallel_of(struct app *c, int *ret) {
-    *ret = 4;
-    if (!c->opt.parallel)
-        return true;
-    char *end;
-    const long n = strtol(c->opt.parallel, &end, 10);
-    if (!*c->opt.parallel || *end || n < 1 || n > 1000) {
-        err_add(c->err, mark_none(), "usage", "--parallel needs a number from 1 to 1000, not '%s'", c->opt.parallel);
-        return false;
-    }
-    *ret = (int)n;
-    return true;
-}
-
-int check_runnable(struct app *c, const struct plan *p, const char *word) {
-    const char *why = plan_refusal(c->arena, p);
-    const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
-    if (!why && planned)
-        why = arena_printf(c->arena, "quorate can plan and rehearse %s, but cannot carry it out yet", planned->name);
-    struct suggestion s;
-    if (p->refused && suggestion_parse(c, p->rb, why, c->world ? "rehearse" : "run", &s))
-        why = arena_printf(c->arena, "%s %s %s", s.reason, s.condition, s.command);
-    if (why) {
-        struct buf b = BUF_INIT;
-        buf_adds(&b, "quorate: the run is refused, and nothing was changed.\n  ");
-        buf_add_lines(&b, why, strlen(why), 2);
-        buf_addc(&b, '\n');
-        out_buf(stderr, &b);
-        buf_done(&b);
-        return EXIT_REFUSED;
-    }
-    if (val_len(p->attests) && !isatty(STDIN_FILENO)) {
-        struct buf b = BUF_INIT;
-        attest_refusal(p, c->site, next_command(c, p, word), style_for(stderr, c->opt.color), &b);
-        out_buf(stderr, &b);
-        buf_done(&b);
-        return EXIT_APPROVAL;
-    }
-    return 0;
-}
-
-struct asker *asker_of(struct app *c) {
-    return asker_new(c->arena, c->loop, c->opt.yes, c->opt.approve.items, c->opt.approve.n);
-}
-
-int interrupted_before(struct app *c) {
-    c->err->first = c->err->last = NULL; /* do not report errors that the interrupt has caused */
-    c->err->nerrors = c->err->nwarnings = 0;
-    out_printf(stderr, "quorate: the command was interrupted. Nothing was changed\n");
-    return EXIT_INTERRUPTED;
-}
-
-void run_identify(struct app *c, const char *id) {
-    c->run_val = val_map_with(c->arena, c->run_val, "id", val_str(c->arena, id));
-}
-
-int execute(struct app *c, struct execution *e) {
-    int parallel;
-    struct explore_limits limits;
-    const char *const *accepted;
-    if (c->interrupted)
-        return interrupted_before(c);
-    if (!parallel_of(c, &parallel) || !explore_options(c, &limits, &accepted))
-        return EXIT_USAGE;
-    struct screen *screens[2] = {screen_for(c, e), NULL};
-    c->task_world.run = c->run_val;
-    char *folder = getcwd(NULL, 0);
-    const struct exec_spec spec = {.ld = &c->loader, .loop = c->loop, .store = e->store, .runner = c->runner, .asker = e->asker, .screens = screens,
-                                   .run_id = e->run_id, .plan = e->plan, .state = e->state, .site = c->site_val, .run = c->run_val, .about = about(c, e->plan->rb),
-                                   .parallel = parallel, .limits = limits, .accepted = accepted,
-                                   .lock = e->lock, .broke_off = e->site ? &e->broke_off : NULL, .locked = e->locked, .resume = e->resume,
-                                   .asked = c->argv[0], .folder = folder ? arena_strdup(c->arena, folder) : NULL,
-                                   .plan_id = c->saved ? c->saved->id : NULL, .plan_digest = c->saved_digest};
-    free(folder);
-    const int status = exec_run(c->arena, &spec, c->err);
-    const char *code = status == EXIT_JOURNAL && c->err->first ? c->err->first->code : "";
-    return !strcmp(code, "plan-used") ? EXIT_REFUSED /* another process has used the plan since saved_begin */ : !strcmp(code, "usage") ? EXIT_USAGE : status;
-}
 
 static int lock_and_execute(struct app *c, const char *word, struct prepared *p, struct execution *e) {
     int status = lock_begin(c, p->rb, NULL, e);

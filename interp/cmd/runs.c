@@ -16,16 +16,6 @@ static const char *when(struct arena *a, int64_t at) {
     return s;
 }
 
-const struct runbook *runbook_then(struct app *c, const struct event *first) {
-    const struct runbook *rb;
-    const char *name = val_get_str(first->data, "runbook", ""), *digest = val_get_str(first->data, "digest", "");
-    const char *const names[] = {name, val_get_str(first->data, "file", name)};
-    for (size_t i = 0; i < 2; i++)
-        if (runbook_load(&c->loader, names[i], mark_none(), &rb, err_new(c->arena)) && !strcmp(rb->digest, digest))
-            return rb;
-    return NULL;
-}
-
 /* Whether this record could name the wrong step as the cause of the failure. Only versions up to 0.1.0 wrote records with this mistake. These records
  * have no `step`. */
 static bool may_blame_another(const struct event *e) {

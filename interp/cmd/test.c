@@ -1,4 +1,5 @@
-#include "cmd/test.h"
+#include "cmd/cmd.h"
+#include "tester/test.h"
 
 #include "plan/explore.h"
 #include "ui/out.h"

@@ -1,10 +1,9 @@
-#include "cmd/lock.h"
+#include "cmd/cmd.h"
+#include "session/lock.h"
 
-#include "ui/asker.h"
 #include "ui/out.h"
 
 #include <string.h>
-#include <unistd.h>
 
 static bool has(const struct lock_answer *ans, const char *run) {
     return ans->seen == LOCK_OTHERS && !strcmp(ans->holder.run, run);
@@ -42,13 +41,6 @@ static void tell(struct app *c, const struct lock_answer *answers, size_t n) {
     buf_done(&b);
 }
 
-static void answered(void *ud, bool yes, const char *how) {
-    struct lock_waiting *w = ud;
-    w->over = true;
-    w->yes = yes;
-    w->how = how;
-}
-
 static int none_of(const struct lock_answer *answers, size_t n, const char *run) {
     struct buf b = BUF_INIT;
     buf_adds(&b, "quorate: no engine that answers has a lock of the run ");
@@ -67,33 +59,6 @@ static int ask(struct app *c, const struct lock_answer *answers, size_t n, const
         if (has(&answers[i], run))
             h = &answers[i].holder;
     return unlock_confirm(c, h, w);
-}
-
-int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiting *w) {
-    struct buf b = BUF_INIT;
-    if (lock_process(h) == OWNER_ALIVE) {
-        buf_printf(&b, "quorate: process %lld on this machine still works on that run, so nothing was changed. End the process first\n",
-                   (long long)h->pid);
-        lock_say(&b);
-        buf_done(&b);
-        return EXIT_LOCKED;
-    }
-    buf_adds(&b, "Remove the lock of ");
-    lock_describe(h, &b);
-    buf_adds(&b, "? Do this only if that run will certainly never continue. Two runs at the same time can destroy the cluster.");
-    const struct question q = {.path = "unlock", .text = arena_strdup(c->arena, b.data)};
-    buf_done(&b);
-    if (!c->opt.yes && (isatty(STDOUT_FILENO) || !isatty(STDIN_FILENO))) /* in all other cases, the asker shows the text */
-        out_printf(stderr, "%s\n", q.text);
-    struct asker *asker = asker_of(c);
-    w->over = false;
-    asker->ask(asker, &q, answered, w);
-    lock_wait(c, w);
-    if (w->yes)
-        return 0;
-    out_printf(stderr, "quorate: nothing was changed, because you did not confirm the removal (%s)%s\n", w->how,
-               strstr(w->how, "no terminal") ? ". To confirm it, add --yes" : "");
-    return EXIT_APPROVAL;
 }
 
 static int report(const struct lock_answer *answers, const bool *had, size_t n) {
@@ -125,12 +90,12 @@ static int report(const struct lock_answer *answers, const bool *had, size_t n) 
 
 static int unlock(struct app *c, const char *run) {
     size_t n;
-    struct cluster_lock *k = lock_new(c, lock_inventory(c), "", NULL);
+    struct engine_lock *k = lock_new(c, lock_inventory(c), "", NULL);
     struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting);
     *w = (struct lock_waiting){.lock = k};
-    cluster_lock_look(k, lock_over, w);
+    engine_lock_look(k, lock_over, w);
     lock_wait(c, w);
-    const struct lock_answer *answers = cluster_lock_answers(k, &n);
+    const struct lock_answer *answers = engine_lock_answers(k, &n);
     tell(c, answers, n);
     if (!run) {
         struct buf b = BUF_INIT;
@@ -147,7 +112,7 @@ static int unlock(struct app *c, const char *run) {
     bool *had = arena_array(c->arena, bool, n + 1);
     for (size_t i = 0; i < n; i++)
         had[i] = has(&answers[i], run);
-    cluster_lock_break(k, run, lock_over, w);
+    engine_lock_break(k, run, lock_over, w);
     lock_wait(c, w);
     return report(answers, had, n);
 }

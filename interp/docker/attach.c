@@ -1,7 +1,7 @@
-#include "io/attach.h"
+#include "docker/attach.h"
 
 #include "base/redact.h"
-#include "io/container_output.h"
+#include "docker/container_output.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,10 +6,10 @@
  *
  * quorate writes standard output to a file, or keeps its first part in memory. quorate keeps only the last part of standard error. So a backup of any size
  * needs the same memory. */
-#ifndef IO_ATTACH_H
-#define IO_ATTACH_H
+#ifndef DOCKER_ATTACH_H
+#define DOCKER_ATTACH_H
 
-#include "io/engines.h"
+#include "docker/engines.h"
 
 struct attach;
 

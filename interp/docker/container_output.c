@@ -1,4 +1,4 @@
-#include "io/container_output.h"
+#include "docker/container_output.h"
 
 #include "base/arena.h"
 #include "base/redact.h"

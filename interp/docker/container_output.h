@@ -1,7 +1,7 @@
 /* container_output.h: reads the output of a container that has no terminal. The engine sends standard output and standard error over one connection. These
  * functions separate the two streams, report each line, and keep the output up to a limit. Standard output can go to a file instead. */
-#ifndef IO_CONTAINER_OUTPUT_H
-#define IO_CONTAINER_OUTPUT_H
+#ifndef DOCKER_CONTAINER_OUTPUT_H
+#define DOCKER_CONTAINER_OUTPUT_H
 
 #include "base/buf.h"
 #include "base/sha256.h"

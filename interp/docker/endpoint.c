@@ -1,6 +1,6 @@
 #define _GNU_SOURCE 1 /* memrchr */
 
-#include "io/endpoint.h"
+#include "docker/endpoint.h"
 
 #include <ctype.h>
 #include <stdio.h>

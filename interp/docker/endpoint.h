@@ -1,6 +1,6 @@
 /* endpoint.h: an endpoint is the URL of an engine. For an ssh:// URL, an ssh process forwards the engine's socket to this machine. */
-#ifndef IO_ENDPOINT_H
-#define IO_ENDPOINT_H
+#ifndef DOCKER_ENDPOINT_H
+#define DOCKER_ENDPOINT_H
 
 #include "base/arena.h"
 #include "io/process.h"

@@ -1,8 +1,8 @@
-#include "io/engine_choice.h"
+#include "docker/engine_choice.h"
 
 #include "base/redact.h"
 #include "base/sha256.h"
-#include "io/endpoint.h"
+#include "docker/endpoint.h"
 #include "value/file.h"
 #include "value/json.h"
 

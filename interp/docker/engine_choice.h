@@ -2,11 +2,11 @@
  *
  * quorate reads the settings in the same order as the docker client (resolveContextName in https://github.com/docker/cli/blob/master/cli/command/cli.go):
  * DOCKER_HOST, DOCKER_CONTEXT, `currentContext` in config.json, /var/run/docker.sock. Contexts and config.json are in DOCKER_CONFIG, by default ~/.docker. */
-#ifndef IO_ENGINE_CHOICE_H
-#define IO_ENGINE_CHOICE_H
+#ifndef DOCKER_ENGINE_CHOICE_H
+#define DOCKER_ENGINE_CHOICE_H
 
 #include "base/err.h"
-#include "io/engines.h"
+#include "docker/engines.h"
 
 /* Sets all fields of *ret except the name. Sends no request. */
 bool engine_choose(struct arena *a, struct engine_spec *ret, struct err *err);

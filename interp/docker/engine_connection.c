@@ -1,4 +1,4 @@
-#include "io/engine_connection.h"
+#include "docker/engine_connection.h"
 
 #include "value/json.h"
 

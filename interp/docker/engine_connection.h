@@ -7,10 +7,10 @@
  * - /version waits for containerd (fillPlatformVersion in moby's daemon/info_unix.go).
  * - From Docker Engine 23.0 on, /_ping also reads the status of the swarm, which can take long if the swarm has no leader (swarmStatus in moby's
  *   api/server/router/system/system_routes.go; Status and Info in daemon/cluster/swarm.go share a lock). */
-#ifndef IO_ENGINE_CONNECTION_H
-#define IO_ENGINE_CONNECTION_H
+#ifndef DOCKER_ENGINE_CONNECTION_H
+#define DOCKER_ENGINE_CONNECTION_H
 
-#include "io/endpoint.h"
+#include "docker/endpoint.h"
 #include "io/http.h"
 
 /* The private folder for forwarded sockets. quorate creates the folder for the first socket. */

@@ -1,4 +1,4 @@
-#include "io/cluster_lock_priv.h"
+#include "docker/engine_lock_priv.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -6,7 +6,7 @@
 static const int64_t watch_ms = 3000;    /* time between two checks */
 /* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. A second `resume` that has already
  * read the labels of the earlier volume can still delete the new volume. Unless an engine is slow, that deletion happens within fresh_ms + remove_ms (see
- * cluster_lock_ask.c). */
+ * engine_lock_ask.c). */
 static const int64_t settle_ms = 4500;
 static const int64_t jitter_ms = 300;    /* minimum delay after LOCK_WAIT before quorate tries again to create the volumes. quorate adds a random delay */
 static const int64_t asleep_ms = 10000;  /* if the last check is older than this, the process or its machine may have been suspended */
@@ -34,9 +34,9 @@ static bool is_in(const char *const *names, const char *name) {
     return false;
 }
 
-struct cluster_lock *cluster_lock_new(struct arena *a, const struct cluster_lock_spec *spec) {
-    struct cluster_lock *k = arena_new_of(a, struct cluster_lock);
-    *k = (struct cluster_lock){.arena = a, .spec = *spec, .who = spec->who};
+struct engine_lock *engine_lock_new(struct arena *a, const struct engine_lock_spec *spec) {
+    struct engine_lock *k = arena_new_of(a, struct engine_lock);
+    *k = (struct engine_lock){.arena = a, .spec = *spec, .who = spec->who};
     while (spec->nodes[k->n])
         k->n++;
     k->engines = arena_array(a, struct site_engine, k->n + 1);
@@ -52,7 +52,7 @@ struct cluster_lock *cluster_lock_new(struct arena *a, const struct cluster_lock
 
 /* ---- acquiring the lock ---- */
 
-static void finish(struct cluster_lock *k, enum lock_verdict v) {
+static void finish(struct engine_lock *k, enum lock_verdict v) {
     k->verdict = v;
     for (size_t i = 0; i < k->n; i++)
         k->had[i] = k->answers[i].seen == LOCK_OURS;
@@ -60,24 +60,24 @@ static void finish(struct cluster_lock *k, enum lock_verdict v) {
     k->done(k->ud);
 }
 
-static void given_back(struct cluster_lock *k) {
+static void given_back(struct engine_lock *k) {
     finish(k, LOCK_REFUSED);
 }
 
-static bool may_be_left(const struct cluster_lock *k, size_t i) {
+static bool may_be_left(const struct engine_lock *k, size_t i) {
     const struct site_engine *e = &k->engines[i];
     return e->ours || e->maybe || (k->gives_back && e->before && k->answers[i].seen == LOCK_SILENT);
 }
 
-static void clear_all(struct cluster_lock *k, void (*next)(struct cluster_lock *k)) {
-    cluster_lock_round_begin(k, next);
+static void clear_all(struct engine_lock *k, void (*next)(struct engine_lock *k)) {
+    engine_lock_round_begin(k, next);
     for (size_t i = 0; i < k->n; i++)
         if (may_be_left(k, i) || (k->engines[i].busy && k->engines[i].op == OP_EXTEND))
-            cluster_lock_round_clear(&k->engines[i]);
-    cluster_lock_round_one_over(k);
+            engine_lock_round_clear(&k->engines[i]);
+    engine_lock_round_one_over(k);
 }
 
-static void refuse(struct cluster_lock *k) {
+static void refuse(struct engine_lock *k) {
     k->refused_for = arena_array(k->arena, struct lock_answer, k->n + 1);
     memcpy(k->refused_for, k->answers, k->n * sizeof *k->answers);
     if (k->resumed && k->stopped)
@@ -86,15 +86,15 @@ static void refuse(struct cluster_lock *k) {
         clear_all(k, given_back);
 }
 
-static void create(struct cluster_lock *k);
+static void create(struct engine_lock *k);
 
 static void again(void *ud) {
-    struct cluster_lock *k = ud;
+    struct engine_lock *k = ud;
     k->timer = 0;
     create(k);
 }
 
-static void judge(struct cluster_lock *k) {
+static void judge(struct engine_lock *k) {
     const enum lock_verdict v = k->stopped ? LOCK_REFUSED : lock_judge(k->answers, k->n, k->who.run);
     if (v == LOCK_REFUSED || (v == LOCK_WAIT && ++k->tries >= max_tries)) {
         refuse(k);
@@ -107,16 +107,16 @@ static void judge(struct cluster_lock *k) {
 }
 
 static void confirm(void *ud) {
-    struct cluster_lock *k = ud;
+    struct engine_lock *k = ud;
     k->timer = 0;
-    cluster_lock_round_begin(k, judge);
+    engine_lock_round_begin(k, judge);
     for (size_t i = 0; i < k->n; i++)
         if (k->answers[i].seen == LOCK_OURS)
-            cluster_lock_round_ask(&k->engines[i], OP_LOOK);
-    cluster_lock_round_one_over(k);
+            engine_lock_round_ask(&k->engines[i], OP_LOOK);
+    engine_lock_round_one_over(k);
 }
 
-static void created(struct cluster_lock *k) {
+static void created(struct engine_lock *k) {
     if (!k->took_over || k->stopped) {
         judge(k);
         return;
@@ -125,38 +125,38 @@ static void created(struct cluster_lock *k) {
     k->timer = loop_timer(k->spec.loop, settle_ms, confirm, k);
 }
 
-static void create(struct cluster_lock *k) {
-    cluster_lock_round_begin(k, created);
+static void create(struct engine_lock *k) {
+    engine_lock_round_begin(k, created);
     for (size_t i = 0; i < k->n && !k->stopped; i++)
         if (k->answers[i].seen == LOCK_FREE || k->answers[i].seen == LOCK_OTHERS)
-            cluster_lock_round_ask(&k->engines[i], OP_CREATE);
-    cluster_lock_round_one_over(k);
+            engine_lock_round_ask(&k->engines[i], OP_CREATE);
+    engine_lock_round_one_over(k);
 }
 
-static void replaced(struct cluster_lock *k) {
+static void replaced(struct engine_lock *k) {
     k->replaces = false;
     create(k);
 }
 
 /* Removes the volumes that belonged to `run` in the last check. */
-static void clear_theirs(struct cluster_lock *k, const char *run, void (*next)(struct cluster_lock *k)) {
-    cluster_lock_round_begin(k, next);
+static void clear_theirs(struct engine_lock *k, const char *run, void (*next)(struct engine_lock *k)) {
+    engine_lock_round_begin(k, next);
     for (size_t i = 0; i < k->n; i++)
         if (k->answers[i].seen == LOCK_OTHERS && !strcmp(k->answers[i].holder.run, run)) {
             k->engines[i].theirs = k->answers[i].holder;
-            cluster_lock_round_clear(&k->engines[i]);
+            engine_lock_round_clear(&k->engines[i]);
         }
-    cluster_lock_round_one_over(k);
+    engine_lock_round_one_over(k);
 }
 
-static void name_holder(struct cluster_lock *k) {
+static void name_holder(struct engine_lock *k) {
     struct clock *c = loop_clock(k->spec.loop);
     k->who.since = c->wall_ms(c);
     k->who.fence = lock_fence(k->answers, k->n, k->who.since);
     k->who.token = arena_printf(k->arena, "%016llx", (unsigned long long)c->random(c));
 }
 
-static void looked(struct cluster_lock *k) {
+static void looked(struct engine_lock *k) {
     bool own = false, others = k->stopped;
     for (size_t i = 0; i < k->n; i++)
         if (k->answers[i].seen == LOCK_OTHERS) {
@@ -177,45 +177,45 @@ static void looked(struct cluster_lock *k) {
     clear_theirs(k, k->who.run, replaced);
 }
 
-static void look_all(struct cluster_lock *k, void (*next)(struct cluster_lock *k)) {
-    cluster_lock_round_begin(k, next);
+static void look_all(struct engine_lock *k, void (*next)(struct engine_lock *k)) {
+    engine_lock_round_begin(k, next);
     for (size_t i = 0; i < k->n; i++)
         if (!k->engines[i].same)
-            cluster_lock_round_ask(&k->engines[i], OP_LOOK);
-    cluster_lock_round_one_over(k);
+            engine_lock_round_ask(&k->engines[i], OP_LOOK);
+    engine_lock_round_one_over(k);
 }
 
-void cluster_lock_take(struct cluster_lock *k, cluster_lock_fn *done, void *ud) {
+void engine_lock_take(struct engine_lock *k, engine_lock_fn *done, void *ud) {
     k->done = done;
     k->ud = ud;
     look_all(k, looked);
 }
 
-void cluster_lock_stop(struct cluster_lock *k) {
+void engine_lock_stop(struct engine_lock *k) {
     k->stopped = true;
 }
 
-enum lock_verdict cluster_lock_verdict(const struct cluster_lock *k) {
+enum lock_verdict engine_lock_verdict(const struct engine_lock *k) {
     return k->verdict;
 }
 
-const struct lock_answer *cluster_lock_answers(const struct cluster_lock *k, size_t *ret_n) {
+const struct lock_answer *engine_lock_answers(const struct engine_lock *k, size_t *ret_n) {
     *ret_n = k->n;
     return k->refused_for ? k->refused_for : k->answers;
 }
 
-bool cluster_lock_left(const struct cluster_lock *k, size_t i) {
+bool engine_lock_left(const struct engine_lock *k, size_t i) {
     return may_be_left(k, i) || (k->engines[i].removed && k->answers[i].seen == LOCK_SILENT);
 }
 
-const struct lock_holder *cluster_lock_holder(const struct cluster_lock *k) {
+const struct lock_holder *engine_lock_holder(const struct engine_lock *k) {
     return &k->who;
 }
 
 /* ---- watching ---- */
 
 static void tell(void *ud) {
-    struct cluster_lock *k = ud;
+    struct engine_lock *k = ud;
     if (k->told && k->lost) {
         void (*told)(void *, const char *) = k->told;
         k->told = NULL;
@@ -223,7 +223,7 @@ static void tell(void *ud) {
     }
 }
 
-static const char *lost_text(struct cluster_lock *k) {
+static const char *lost_text(struct engine_lock *k) {
     struct buf b = BUF_INIT;
     buf_adds(&b, "this run has lost the lock:");
     const size_t intro_len = b.len;
@@ -243,10 +243,10 @@ static const char *lost_text(struct cluster_lock *k) {
 }
 
 static void judge_watched(struct site_engine *e) {
-    struct cluster_lock *k = e->k;
+    struct engine_lock *k = e->k;
     const struct lock_answer *ans = &k->answers[e->at];
     if (k->minority && ans->seen == LOCK_FREE && !k->had[e->at] && !e->removed && e->op == OP_WATCH) {
-        cluster_lock_ask(e, OP_EXTEND);
+        engine_lock_ask(e, OP_EXTEND);
         return;
     }
     size_t ours = 0, others = 0;
@@ -263,20 +263,20 @@ static void judge_watched(struct site_engine *e) {
     }
 }
 
-static bool any_busy(const struct cluster_lock *k) {
+static bool any_busy(const struct engine_lock *k) {
     for (size_t i = 0; i < k->n; i++)
         if (k->engines[i].busy)
             return true;
     return false;
 }
 
-void cluster_lock_watched(struct site_engine *e) {
-    struct cluster_lock *k = e->k;
+void engine_lock_watched(struct site_engine *e) {
+    struct engine_lock *k = e->k;
     if (!k->watching)
         return;
     if (e->again) {
         e->again = false;
-        cluster_lock_ask(e, OP_WATCH);
+        engine_lock_ask(e, OP_WATCH);
         return;
     }
     judge_watched(e);
@@ -288,7 +288,7 @@ void cluster_lock_watched(struct site_engine *e) {
 }
 
 static void look_again(void *ud) {
-    struct cluster_lock *k = ud;
+    struct engine_lock *k = ud;
     struct clock *c = loop_clock(k->spec.loop);
     k->timer = 0;
     if (!k->watching)
@@ -297,16 +297,16 @@ static void look_again(void *ud) {
     k->looked_wall = c->wall_ms(c);
     for (size_t i = 0; i < k->n; i++)
         if (!k->engines[i].busy && !k->engines[i].same && (k->minority || k->had[i]))
-            cluster_lock_ask(&k->engines[i], OP_WATCH);
+            engine_lock_ask(&k->engines[i], OP_WATCH);
     k->timer = loop_timer(k->spec.loop, watch_ms, look_again, k);
 }
 
-void cluster_lock_watch(struct cluster_lock *k) {
+void engine_lock_watch(struct engine_lock *k) {
     k->watching = true;
     look_again(k);
 }
 
-void cluster_lock_tell(struct cluster_lock *k, void (*told)(void *ud, const char *why), void *ud) {
+void engine_lock_tell(struct engine_lock *k, void (*told)(void *ud, const char *why), void *ud) {
     k->told = told;
     k->told_ud = ud;
     k->used |= told != NULL;
@@ -314,7 +314,7 @@ void cluster_lock_tell(struct cluster_lock *k, void (*told)(void *ud, const char
         loop_timer(k->spec.loop, 0, tell, k);
 }
 
-bool cluster_lock_sure(struct cluster_lock *k, cluster_lock_fn *go, void *ud) {
+bool engine_lock_sure(struct engine_lock *k, engine_lock_fn *go, void *ud) {
     struct clock *c = loop_clock(k->spec.loop);
     /* the monotonic clock stops while the machine is suspended, but the wall clock continues (clock_gettime(2)) */
     const bool slept = c->mono_ms(c) - k->looked_mono > asleep_ms || c->wall_ms(c) - k->looked_wall > asleep_ms;
@@ -332,37 +332,37 @@ bool cluster_lock_sure(struct cluster_lock *k, cluster_lock_fn *go, void *ud) {
     return false;
 }
 
-bool cluster_lock_untouched(const struct cluster_lock *k) {
+bool engine_lock_untouched(const struct engine_lock *k) {
     return k->resumed && !k->used;
 }
 
-const char *cluster_lock_lost(const struct cluster_lock *k) {
+const char *engine_lock_lost(const struct engine_lock *k) {
     return k->lost;
 }
 
-static void unwatch(struct cluster_lock *k) {
+static void unwatch(struct engine_lock *k) {
     k->watching = false;
     k->waiting = NULL;
     loop_timer_stop(k->spec.loop, k->timer);
     k->timer = 0;
 }
 
-void cluster_lock_keep(struct cluster_lock *k) {
+void engine_lock_keep(struct engine_lock *k) {
     unwatch(k);
     k->kept = true;
 }
 
-bool cluster_lock_kept(const struct cluster_lock *k) {
+bool engine_lock_kept(const struct engine_lock *k) {
     return k->kept;
 }
 
 /* ---- releasing the lock, and removing the lock of another run ---- */
 
-static void done(struct cluster_lock *k) {
+static void done(struct engine_lock *k) {
     k->done(k->ud);
 }
 
-void cluster_lock_release(struct cluster_lock *k, cluster_lock_fn *fn, void *ud) {
+void engine_lock_release(struct engine_lock *k, engine_lock_fn *fn, void *ud) {
     unwatch(k);
     k->gives_back = true;
     k->done = fn;
@@ -370,13 +370,13 @@ void cluster_lock_release(struct cluster_lock *k, cluster_lock_fn *fn, void *ud)
     clear_all(k, done);
 }
 
-void cluster_lock_look(struct cluster_lock *k, cluster_lock_fn *fn, void *ud) {
+void engine_lock_look(struct engine_lock *k, engine_lock_fn *fn, void *ud) {
     k->done = fn;
     k->ud = ud;
     look_all(k, done);
 }
 
-void cluster_lock_break(struct cluster_lock *k, const char *run, cluster_lock_fn *fn, void *ud) {
+void engine_lock_break(struct engine_lock *k, const char *run, engine_lock_fn *fn, void *ud) {
     k->done = fn;
     k->ud = ud;
     clear_theirs(k, run, done);

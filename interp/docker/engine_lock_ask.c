@@ -1,4 +1,4 @@
-#include "io/cluster_lock_priv.h"
+#include "docker/engine_lock_priv.h"
 
 #include "value/json.h"
 
@@ -43,7 +43,7 @@ static const struct {
 static void on_answer(void *ud, const struct http_result *r);
 
 static void send_request(struct site_engine *e, enum request request) {
-    struct cluster_lock *k = e->k;
+    struct engine_lock *k = e->k;
     struct buf b = BUF_INIT;
     struct engine_call call = {.node = k->spec.nodes[e->via], .method = requests[request].method, .path = requests[request].path,
                                .timeout_ms = requests[request].timeout_ms, .done = on_answer, .ud = e};
@@ -69,7 +69,7 @@ static enum request first_request(const struct site_engine *e) {
     return (seen == LOCK_OURS || seen == LOCK_OTHERS) && !e->hangs ? REQUEST_INSPECT : REQUEST_LIST;
 }
 
-void cluster_lock_ask(struct site_engine *e, enum op op) {
+void engine_lock_ask(struct site_engine *e, enum op op) {
     assert(!e->busy);
     e->op = op;
     e->second = false;
@@ -88,7 +88,7 @@ static bool second_request(const struct site_engine *e, const struct http_result
 
 /* An engine can have several node names. Selects the next name. Returns false after quorate has tried all names. */
 static bool next_name(struct site_engine *e) {
-    const struct cluster_lock *k = e->k;
+    const struct engine_lock *k = e->k;
     do
         e->via = (e->via + 1) % k->n;
     while (e->via != e->at && k->engines[e->via].same != e);
@@ -106,7 +106,7 @@ static const char *engine_words(struct arena *a, const struct http_result *r) {
     return s;
 }
 
-static bool is_ours(const struct cluster_lock *k, const struct lock_holder *h) {
+static bool is_ours(const struct engine_lock *k, const struct lock_holder *h) {
     return k->who.token && !strcmp(h->token, k->who.token) && !strcmp(h->run, k->who.run);
 }
 
@@ -118,7 +118,7 @@ static bool is_earlier(const struct site_engine *e, const struct lock_holder *h)
 /* Stores the holder of the volume as the engine's answer. Copies the strings only if the holder has changed. A watch can last for hours, and the arena never
  * frees the old copies. */
 static void seen_holder(struct site_engine *e, const struct lock_holder *h) {
-    struct cluster_lock *k = e->k;
+    struct engine_lock *k = e->k;
     struct lock_answer *ans = &k->answers[e->at];
     const struct lock_holder *old = &ans->holder;
     e->maybe = false; /* the volume exists, so a delayed request of this run can no longer create the volume */
@@ -140,7 +140,7 @@ static void seen_holder(struct site_engine *e, const struct lock_holder *h) {
 /* Each volume has a label with the node name under which quorate created it. So if quorate finds the same volume under two node names, both names
  * belong to the same engine. Returns the other node, or NULL if no other node has this volume. */
 static struct site_engine *same_engine(const struct site_engine *e, const struct lock_holder *h) {
-    struct cluster_lock *k = e->k;
+    struct engine_lock *k = e->k;
     const bool ours = is_ours(k, h);
     for (size_t i = 0; *h->node && i < k->n; i++) {
         struct site_engine *other = &k->engines[i];
@@ -156,7 +156,7 @@ static struct site_engine *same_engine(const struct site_engine *e, const struct
 
 /* Treats `e` as another name of `other`. From now on, quorate asks and counts only `other`. */
 static void join(struct site_engine *e, struct site_engine *other, const struct lock_holder *h) {
-    struct cluster_lock *k = e->k;
+    struct engine_lock *k = e->k;
     for (size_t i = 0; i < k->n; i++)
         if (k->engines[i].same == e || &k->engines[i] == e) {
             k->engines[i].same = other;
@@ -212,26 +212,26 @@ static void silent(struct site_engine *e, const struct http_result *r) {
 
 /* ---- rounds: operations on several engines ---- */
 
-void cluster_lock_round_begin(struct cluster_lock *k, void (*next)(struct cluster_lock *k)) {
+void engine_lock_round_begin(struct engine_lock *k, void (*next)(struct engine_lock *k)) {
     k->next = next;
-    k->pending = 1; /* keeps the round open until quorate has asked all engines. cluster_lock_round_one_over subtracts this 1 */
+    k->pending = 1; /* keeps the round open until quorate has asked all engines. engine_lock_round_one_over subtracts this 1 */
 }
 
-void cluster_lock_round_one_over(struct cluster_lock *k) {
+void engine_lock_round_one_over(struct engine_lock *k) {
     if (--k->pending == 0)
         k->next(k);
 }
 
-void cluster_lock_round_ask(struct site_engine *e, enum op op) {
+void engine_lock_round_ask(struct site_engine *e, enum op op) {
     e->round = true;
     e->k->pending++;
-    cluster_lock_ask(e, op);
+    engine_lock_ask(e, op);
 }
 
-void cluster_lock_round_clear(struct site_engine *e) {
+void engine_lock_round_clear(struct site_engine *e) {
     e->looks = 0;
     if (!e->busy) {
-        cluster_lock_round_ask(e, OP_CLEAR);
+        engine_lock_round_ask(e, OP_CLEAR);
         return;
     }
     e->clear = true;
@@ -239,7 +239,7 @@ void cluster_lock_round_clear(struct site_engine *e) {
 }
 
 static bool may_remove(const struct site_engine *e) {
-    const struct cluster_lock *k = e->k;
+    const struct engine_lock *k = e->k;
     const struct lock_answer *ans = &k->answers[e->at];
     if (e->removed)
         return false;
@@ -250,7 +250,7 @@ static bool may_remove(const struct site_engine *e) {
 
 static void on_answer(void *ud, const struct http_result *r) {
     struct site_engine *e = ud;
-    struct cluster_lock *k = e->k;
+    struct engine_lock *k = e->k;
     const bool round = e->round;
     enum request next = e->request;
     e->busy = false;
@@ -268,23 +268,23 @@ static void on_answer(void *ud, const struct http_result *r) {
     if (e->op == OP_CLEAR && told && may_remove(e)) {
         const bool fresh = loop_now(k->spec.loop) - e->asked <= fresh_ms || ++e->looks == max_looks;
         e->round = true;
-        cluster_lock_ask(e, fresh ? OP_REMOVE : OP_CLEAR);
+        engine_lock_ask(e, fresh ? OP_REMOVE : OP_CLEAR);
         return;
     }
     if (e->op == OP_REMOVE && told && k->replaces) { /* create the new volume immediately, so that no other run finds the lock free */
         e->removed = false;
         e->round = true;
-        cluster_lock_ask(e, OP_CREATE);
+        engine_lock_ask(e, OP_CREATE);
         return;
     }
     if (e->clear) {
         e->clear = false;
         e->round = true;
-        cluster_lock_ask(e, OP_CLEAR);
+        engine_lock_ask(e, OP_CLEAR);
         return;
     }
     if (round)
-        cluster_lock_round_one_over(k);
+        engine_lock_round_one_over(k);
     else
-        cluster_lock_watched(e);
+        engine_lock_watched(e);
 }

@@ -1,4 +1,4 @@
-#include "io/lock.h"
+#include "docker/engine_lock_rules.h"
 
 #include "base/clock.h"
 #include "value/json.h"

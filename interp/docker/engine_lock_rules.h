@@ -1,4 +1,4 @@
-/* lock.h: the rules of the cluster lock. These functions read the answers of the engines and decide which run holds the lock. They send no requests.
+/* engine_lock_rules.h: the rules of the cluster lock. These functions read the answers of the engines and decide which run holds the lock. They send no requests.
  *
  * The lock is a volume named quorate-lock on the engines, because the engines may be the only part of the cluster that still works. The labels of the
  * volume name the holder. If the volume exists already, a request to create it returns the existing volume with its labels, as one atomic operation
@@ -7,8 +7,8 @@
  * A run holds the lock if it has the volume on more than half of all engines in the site. Engines that do not answer count in the total. Two majorities always
  * share an engine, so two runs never hold the lock at the same time. With the approval of an operator, a run may also begin with the volume on fewer
  * engines (LOCK_MINORITY). The lock does not expire: an engine that cannot be reached keeps its volume. */
-#ifndef IO_LOCK_H
-#define IO_LOCK_H
+#ifndef DOCKER_ENGINE_LOCK_RULES_H
+#define DOCKER_ENGINE_LOCK_RULES_H
 
 #include "base/buf.h"
 #include "value/val.h"

@@ -1,7 +1,7 @@
-#include "io/engines.h"
+#include "docker/engines.h"
 
 #include "base/map.h"
-#include "io/engine_connection.h"
+#include "docker/engine_connection.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,8 +7,8 @@
  *
  * For an ssh endpoint, quorate runs `ssh -N -L` to the remote socket, with BatchMode, ExitOnForwardFailure and StrictHostKeyChecking. The endpoint is
  * ready when the engine answers through the forwarded socket. The ssh process ends when quorate exits. */
-#ifndef IO_ENGINES_H
-#define IO_ENGINES_H
+#ifndef DOCKER_ENGINES_H
+#define DOCKER_ENGINES_H
 
 #include "base/arena.h"
 #include "io/http.h"

@@ -8,6 +8,7 @@
  *   stdlib/swarm/leave.lua            the definition swarm.leave, of any kind. Sites use this layout
  *   stdlib/replica_id.lua             the definition hooks.replica_id
  *   stdlib/swarm/lib.lua              helper functions. Files of the family call them through `lib`. Other files use library "swarm"
+ *   stdlib/swarm/lib/tasks.lua        more helper functions: library "swarm/tasks"
  *   stdlib/old_names.lua              the old and the current names of shipped definitions
  *
  * quorate loads a definition when it is first needed. Lua files and expressions call functions and capabilities by name (swarm.best_survivor).
@@ -80,6 +81,10 @@ bool library_has(const struct library *lib, const char *name);
 /* Stores the sorted current names of a family, such as "swarm.leave", in *ret, and returns their number. With family == NULL, stores the names of all
  * families. */
 size_t library_names(const struct library *lib, const char *family, const char *const **ret);
+/* Returns the file of the helpers FAMILY or FAMILY/NAME, or NULL. */
+const char *library_helpers_file(const struct library *lib, const char *name);
+/* Stores the sorted names FAMILY/NAME of a family's helper modules in *ret, and returns their number. */
+size_t library_helpers_names(const struct library *lib, const char *family, const char *const **ret);
 bool library_is_family(const struct library *lib, const char *name);
 /* Stores a digest of the names and contents of all files that were loaded so far. The digest has 64 hex digits and ends with a NUL. */
 void library_digest(const struct library *lib, char ret[65]);

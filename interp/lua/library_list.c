@@ -115,6 +115,18 @@ static bool list_module(struct library *lib, const char *family, const char *fil
     return m != NULL;
 }
 
+static struct helpers *helpers_named(struct library *lib, const char *name) {
+    struct helpers *h = map_get(lib->helpers, name);
+    if (!h)
+        map_put(lib->helpers, name, h = arena_array(lib->arena, struct helpers, READERS));
+    return h;
+}
+
+static void add_helpers(struct library *lib, const char *name, const char *family, const char *file) {
+    const enum reader owner = files_is_own(lib->files, file) ? READER_SITE : READER_SHIPPED;
+    helpers_named(lib, name)[owner] = (struct helpers){.family = family, .file = file};
+}
+
 static void list_file(struct library *lib, const char *file) {
     struct arena *a = lib->arena;
     const bool own = files_is_own(lib->files, file);
@@ -123,6 +135,10 @@ static void list_file(struct library *lib, const char *file) {
     int kind = -1;
     if (folder) {
         const bool actions = folder == 7 && !memcmp(slash + 1, "actions", folder), probes = folder == 6 && !memcmp(slash + 1, "probes", folder);
+        if (folder == 3 && !memcmp(slash + 1, "lib", folder)) {
+            const char *family = arena_strndup(a, rest, (size_t)(slash - rest));
+            add_helpers(lib, arena_printf(a, "%s/%.*s", family, (int)len, base), family, file);
+        }
         if (!actions && !probes)
             return;
         kind = actions ? DEF_ACTION : DEF_PROBE;
@@ -133,7 +149,7 @@ static void list_file(struct library *lib, const char *file) {
     f->shipped |= !own;
     const char *member = arena_strndup(a, base, len);
     if (!folder && !strcmp(member, "lib")) {
-        f->lib[own ? READER_SITE : READER_SHIPPED].file = file;
+        add_helpers(lib, f->name, f->name, file);
         return;
     }
     if (slash && !folder && list_module(lib, f->name, file))
@@ -141,7 +157,7 @@ static void list_file(struct library *lib, const char *file) {
     add(lib, entry_new(lib, f->name, member, file, kind));
 }
 
-/* Adds the old names of shipped definitions. The file old_names.lua has pairs such as ["swarm.old"] = "swarm.new". */
+/* Adds the old names of shipped definitions and helpers. The file old_names.lua has pairs such as ["swarm.old"] = "swarm.new". */
 static void list_old_names(struct library *lib) {
     const char *hidden = files_hidden(lib->files, old_names), *file = hidden ? hidden : old_names;
     const struct source *src = files_is_own(lib->files, file) ? NULL : read_quietly(lib, file);
@@ -156,6 +172,9 @@ static void list_old_names(struct library *lib) {
             old = name;
             continue;
         }
+        const struct helpers *moved = map_get(lib->helpers, name);
+        if (moved && !helpers_named(lib, old)[READER_SHIPPED].file)
+            helpers_named(lib, old)[READER_SHIPPED] = moved[READER_SHIPPED];
         struct entry *now = map_get(lib->entries, name), *there = map_get(lib->entries, old);
         now = now && now->own ? now->shipped : now;
         if (now && !there)
@@ -170,6 +189,7 @@ void library_list(struct library *lib) {
     if (lib->listed)
         return;
     lib->listed = true;
+    lib->helpers = map_new(lib->arena);
     const char *const *files;
     const size_t n = files_list(lib->files, root, ".lua", &files);
     for (size_t i = 0; i < n; i++) {
@@ -205,6 +225,37 @@ struct entry *library_entry(const struct library *lib, const char *name, enum re
 struct family *library_family(const struct library *lib, const char *name) {
     library_list((struct library *)(uintptr_t)lib);
     return map_get(lib->families, name);
+}
+
+/* Files of the site get the site's helpers, if they exist. In a family that quorate ships, shipped files never get the site's
+ * helpers. The reason is that shipped files pass a ctx with all permissions to the helpers. */
+struct helpers *library_helpers_for(const struct library *lib, const char *name, enum reader reader) {
+    library_list((struct library *)(uintptr_t)lib);
+    struct helpers *h = map_get(lib->helpers, name);
+    if (!h)
+        return NULL;
+    struct helpers *own = &h[READER_SITE], *shipped = &h[READER_SHIPPED];
+    const struct family *f = own->file ? map_get(lib->families, own->family) : NULL;
+    if (own->file && (reader == READER_SITE || !(shipped->file || (f && f->shipped))))
+        return own;
+    return shipped->file ? shipped : NULL;
+}
+
+const char *library_helpers_file(const struct library *lib, const char *name) {
+    const struct helpers *h = library_helpers_for(lib, name, READER_SITE);
+    return h ? h->file : NULL;
+}
+
+size_t library_helpers_names(const struct library *lib, const char *family, const char *const **ret) {
+    library_list((struct library *)(uintptr_t)lib);
+    const char **names = arena_array(lib->arena, const char *, map_count(lib->helpers) + 1);
+    size_t n = 0;
+    for (struct map_iter it = map_iter(lib->helpers); map_next(&it);)
+        if (!strncmp(it.key, family, strlen(family)) && it.key[strlen(family)] == '/')
+            names[n++] = it.key;
+    qsort(names, n, sizeof *names, by_name);
+    *ret = names;
+    return n;
 }
 
 bool library_has(const struct library *lib, const char *name) {

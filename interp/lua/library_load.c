@@ -331,17 +331,9 @@ const struct def *entry_find(struct library *lib, lua_State *L, struct entry *e)
     return d;
 }
 
-/* Chooses between the site's lib.lua and the shipped lib.lua. Files of the site get the site's lib.lua, if it exists. In a family that quorate ships, shipped
- * files never get the site's lib.lua. The reason is that shipped files pass a ctx with all permissions to the functions of lib.lua. */
-static struct helpers *helpers_for(struct family *f, enum reader reader) {
-    struct helpers *own = &f->lib[READER_SITE], *shipped = &f->lib[READER_SHIPPED];
-    return own->file && (reader == READER_SITE || !f->shipped) ? own : shipped;
-}
-
-bool library_push_lib(struct library *lib, lua_State *L, const char *family, enum reader reader) {
-    struct family *f = library_family(lib, family);
-    struct helpers *h = f ? helpers_for(f, reader) : NULL;
-    if (!h || !h->file)
+bool library_push_lib(struct library *lib, lua_State *L, const char *name, enum reader reader) {
+    struct helpers *h = library_helpers_for(lib, name, reader);
+    if (!h)
         return false;
     if (!h->ref) {
         if (h->loading) /* after an error during loading, `loading` stays set */
@@ -353,7 +345,7 @@ bool library_push_lib(struct library *lib, lua_State *L, const char *family, enu
         scratch_done(x);
         lua_pop(L, 1);
         h->loading = true;
-        compile(L, src, family, files_is_own(lib->files, h->file));
+        compile(L, src, h->family, files_is_own(lib->files, h->file));
         lua_call(L, 0, 1);
         if (!lua_istable(L, -1))
             luaL_error(L, "%s must return a table, but returned a %s", files_path(h->file), view_type(L, -1));

@@ -35,16 +35,15 @@ struct entry { /* a definition, which may not be loaded yet */
  * shipped files get the shipped definition. */
 enum reader { READER_SITE, READER_SHIPPED, READERS };
 
-struct helpers { /* a lib.lua */
-    const char *file; /* NULL: the family has no lib.lua */
+struct helpers { /* FAMILY/lib.lua or FAMILY/lib/NAME.lua */
+    const char *family, *file; /* file NULL: there is no such file */
     bool loading;
     int ref; /* registry reference of the table that the file returned. 0: not loaded */
 };
 
 struct family {
     const char *name;
-    struct helpers lib[READERS]; /* indexed by enum reader */
-    bool shipped;                /* at least one file of the family is part of quorate */
+    bool shipped; /* at least one file of the family is part of quorate */
     const char **names;
     size_t n;
 };
@@ -55,6 +54,7 @@ struct library {
     const struct files *files;
     bool listed;
     struct map *entries, *families; /* entries: name → struct entry, also for old names. families: name → struct family */
+    struct map *helpers; /* FAMILY or FAMILY/NAME → struct helpers[READERS] */
     const char **names;
     size_t nnames;
     struct map *loaded;   /* file → struct source */
@@ -64,6 +64,7 @@ struct library {
 /* library_list.c: finds all definitions without running Lua. */
 void library_list(struct library *lib); /* only the first call has an effect */
 struct entry *library_entry(const struct library *lib, const char *name, enum reader reader); /* NULL if this reader cannot use a definition with this name */
+struct helpers *library_helpers_for(const struct library *lib, const char *name, enum reader reader); /* or NULL */
 struct family *library_family(const struct library *lib, const char *name);
 
 /* library.c: returns READER_SHIPPED if the position is in a shipped file */
@@ -73,8 +74,8 @@ enum reader reader_at(const struct library *lib, struct mark at);
 const struct def *entry_load(struct library *lib, lua_State *L, struct entry *e, struct err *err);
 void tell_again(const struct err *why, struct err *err);
 const struct def *entry_find(struct library *lib, lua_State *L, struct entry *e); /* raises a Lua error if the definition cannot be loaded */
-/* Pushes a read-only view of the table that the family's lib.lua returned. Returns false if the family has no lib.lua. Can raise a Lua error. */
-bool library_push_lib(struct library *lib, lua_State *L, const char *family, enum reader reader);
+/* Pushes a read-only view of the helpers FAMILY or FAMILY/NAME. Returns false if they do not exist. Can raise a Lua error. */
+bool library_push_lib(struct library *lib, lua_State *L, const char *name, enum reader reader);
 
 /* library_env.c: pushes the environment of a library file of this family. */
 void env_push(lua_State *L, const char *family, enum reader reader);

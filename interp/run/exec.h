@@ -7,7 +7,7 @@
 #ifndef RUN_EXEC_H
 #define RUN_EXEC_H
 
-#include "io/cluster_lock.h"
+#include "docker/engine_lock.h"
 #include "plan/explore.h"
 #include "run/run.h"
 #include "run/runner.h"
@@ -71,7 +71,7 @@ struct exec_spec {
     int parallel;                 /* maximum number of actions at a time in the whole run */
     struct explore_limits limits; /* for runbooks that are planned during the run */
     const char *const *accepted;  /* rules whose risk was accepted, ended by NULL; or NULL */
-    struct cluster_lock *lock;          /* the run must hold the lock, and cluster_lock_watch must have been called. NULL: the run has no lock on engines */
+    struct engine_lock *lock;          /* the run must hold the lock, and engine_lock_watch must have been called. NULL: the run has no lock on engines */
     bool *broke_off;              /* can be NULL. exec_run sets it to true if an outcome is unknown or may be missing from the journal */
     const struct val *locked;     /* data for EV_LOCK, or NULL: how quorate acquired the lock, or why the run has no lock */
     const struct resume *resume;  /* NULL: a new run */

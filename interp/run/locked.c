@@ -32,20 +32,20 @@ void locked_started(struct exec *x) {
     if (x->spec->locked)
         record_event(x, EV_LOCK, NULL, 0, x->spec->locked);
     if (x->spec->lock)
-        cluster_lock_tell(x->spec->lock, lost, x);
+        engine_lock_tell(x->spec->lock, lost, x);
 }
 
 void locked_ending(struct exec *x) {
     if (!x->spec->lock)
         return;
     if (!x->run->unknown) {
-        tell(x, "released", cluster_lock_lost(x->spec->lock) ? "quorate removes the remaining volumes of the lock" : "the run has ended, so quorate removes the lock");
+        tell(x, "released", engine_lock_lost(x->spec->lock) ? "quorate removes the remaining volumes of the lock" : "the run has ended, so quorate removes the lock");
         return;
     }
-    cluster_lock_keep(x->spec->lock);
+    engine_lock_keep(x->spec->lock);
     const size_t n = x->run->unknown;
     tell(x, "kept", arena_printf(x->scratch, "quorate keeps %s, because the outcome of %zu step%s is unknown. Resume this run before you begin another run",
-                                 cluster_lock_lost(x->spec->lock) ? "the remaining volumes of the lock" : "the lock", n, n == 1 ? "" : "s"));
+                                 engine_lock_lost(x->spec->lock) ? "the remaining volumes of the lock" : "the lock", n, n == 1 ? "" : "s"));
 }
 
 void locked_ended(struct exec *x) {
@@ -54,7 +54,7 @@ void locked_ended(struct exec *x) {
         *x->spec->broke_off = broken || x->run->unknown;
     if (!x->spec->lock)
         return;
-    cluster_lock_tell(x->spec->lock, NULL, NULL);
+    engine_lock_tell(x->spec->lock, NULL, NULL);
     if (broken)
-        cluster_lock_keep(x->spec->lock);
+        engine_lock_keep(x->spec->lock);
 }

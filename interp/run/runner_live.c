@@ -159,7 +159,7 @@ static void command_done(void *ud, const struct process_result *r) {
 
 static void refuse(void *ud) {
     struct act *act = ud;
-    const char *lost = act->runner->world->lock ? cluster_lock_lost(act->runner->world->lock) : NULL;
+    const char *lost = act->runner->world->lock ? engine_lock_lost(act->runner->world->lock) : NULL;
     const char *why = lost             ? lost
                       : act->cancelled ? "the action was cancelled before it began"
                                        : "an argument of the command is not text, or contains a NUL byte";
@@ -220,10 +220,10 @@ static void start_command(struct act *act) {
     arena_free(a);
 }
 
-/* Called after the lock was checked again, see cluster_lock_sure. */
+/* Called after the lock was checked again, see engine_lock_sure. */
 static void go(void *ud) {
     struct act *act = ud;
-    if (act->cancelled || cluster_lock_lost(act->runner->world->lock))
+    if (act->cancelled || engine_lock_lost(act->runner->world->lock))
         refuse(act);
     else
         start_command(act);
@@ -235,12 +235,12 @@ static void live_act(struct runner *r, const struct act_call *call) {
     struct act *act = mem_alloc(sizeof *act);
     *act = (struct act){.runner = lr, .call = *call};
     map_put(lr->acts, call->path, act);
-    if (lr->world->lock && cluster_lock_lost(lr->world->lock)) {
+    if (lr->world->lock && engine_lock_lost(lr->world->lock)) {
         loop_timer(r->loop, 0, refuse, act);
         return;
     }
     if (!call->def) {
-        if (!lr->world->lock || cluster_lock_sure(lr->world->lock, go, act))
+        if (!lr->world->lock || engine_lock_sure(lr->world->lock, go, act))
             start_command(act);
         return;
     }

@@ -1,7 +1,7 @@
-#include "cmd/cmd.h"
+#include "session/session.h"
 
-#include "cmd/embedded.h"
-#include "io/engine_choice.h"
+#include "session/embedded.h"
+#include "docker/engine_choice.h"
 #include "store/store.h"
 #include "ui/out.h"
 #include "value/file.h"

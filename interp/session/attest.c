@@ -1,4 +1,4 @@
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 #include "plan/attest.h"
 

@@ -1,8 +1,8 @@
 # embed.awk: reads file names, one on each line, and writes the C file that contains all these files. embedded.h describes the result.
 
 BEGIN {
-    print "/* Made by interp/cmd/embed.awk. */"
-    print "#include \"cmd/embedded.h\"\n"
+    print "/* Made by interp/session/embed.awk. */"
+    print "#include \"session/embedded.h\"\n"
     # .popsection restores the previous section. quorate assumes that the compiler does not notice a change of the section inside __asm__.
     print "#define FILE_DATA(n, path)                                                                                        \\"
     print "    __asm__(\".pushsection .rodata\\nembedded_\" #n \":\\n.incbin \\\"\" path \"\\\"\\n\"                              \\"

@@ -1,8 +1,8 @@
 /* embedded.h: declares the table of the files that are embedded in the binary. The table has the library, and the runbooks with their tests and world files.
  * The table also has the runbooks of earlier releases, and the examples of `quorate doc` and `quorate new`. embed.awk writes the table when the program is
  * built. */
-#ifndef CMD_EMBEDDED_H
-#define CMD_EMBEDDED_H
+#ifndef SESSION_EMBEDDED_H
+#define SESSION_EMBEDDED_H
 
 #include "value/files.h"
 

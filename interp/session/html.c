@@ -1,5 +1,5 @@
-#include "cmd/embedded.h"
-#include "cmd/picture.h"
+#include "session/embedded.h"
+#include "session/picture.h"
 
 #include "base/clock.h"
 #include "ui/html.h"

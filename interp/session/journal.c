@@ -1,4 +1,4 @@
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 #include "store/store.h"
 #include "ui/out.h"
@@ -57,4 +57,14 @@ bool journal_open(struct app *c, enum journal_use use, struct store **ret) {
             out_printf(stderr, "quorate: %s\n", journal_others(c));
     }
     return true;
+}
+
+const struct runbook *runbook_then(struct app *c, const struct event *first) {
+    const struct runbook *rb;
+    const char *name = val_get_str(first->data, "runbook", ""), *digest = val_get_str(first->data, "digest", "");
+    const char *const names[] = {name, val_get_str(first->data, "file", name)};
+    for (size_t i = 0; i < 2; i++)
+        if (runbook_load(&c->loader, names[i], mark_none(), &rb, err_new(c->arena)) && !strcmp(rb->digest, digest))
+            return rb;
+    return NULL;
 }

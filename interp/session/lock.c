@@ -1,4 +1,4 @@
-#include "cmd/lock.h"
+#include "session/lock.h"
 
 #include "ui/out.h"
 
@@ -13,7 +13,7 @@ static void interrupted(void *ud, int signo) {
     w->c->interrupted = true;
     w->over |= w->asking;
     if (w->lock)
-        cluster_lock_stop(w->lock);
+        engine_lock_stop(w->lock);
 }
 
 static bool changes(const struct runbook *rb, bool only_actions) {
@@ -35,12 +35,12 @@ const char *const *lock_inventory(struct app *c) {
     return names;
 }
 
-struct cluster_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held) {
+struct engine_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held) {
     const char *user = user_name();
-    const struct cluster_lock_spec spec = {.loop = c->loop, .wire = lock_wire_engines(c->arena, c->engines), .nodes = nodes, .held = held,
+    const struct engine_lock_spec spec = {.loop = c->loop, .wire = lock_wire_engines(c->arena, c->engines), .nodes = nodes, .held = held,
                                      .who = {.run = run_id, .user = user ? user : "", .host = lock_own_host(c->arena), .process = lock_own_process(c->arena),
                                              .pid = getpid()}};
-    return cluster_lock_new(c->arena, &spec);
+    return engine_lock_new(c->arena, &spec);
 }
 
 static void answered(void *ud, bool yes, const char *how) {
@@ -82,9 +82,9 @@ static const struct val *silent_of(struct app *c, const struct lock_answer *answ
     return m;
 }
 
-static const struct val *told(struct app *c, const struct cluster_lock *k, const char *how) {
+static const struct val *told(struct app *c, const struct engine_lock *k, const char *how) {
     size_t n;
-    const struct lock_answer *answers = cluster_lock_answers(k, &n);
+    const struct lock_answer *answers = engine_lock_answers(k, &n);
     struct val *m = val_map_new(c->arena);
     const struct val *on = names_of(c, answers, n, LOCK_OURS), *silent = silent_of(c, answers, n);
     struct buf b = BUF_INIT;
@@ -100,7 +100,7 @@ static const struct val *told(struct app *c, const struct cluster_lock *k, const
     if (how)
         buf_printf(&b, ". lock.minority was approved by %s", how);
     val_map_set(c->arena, m, "what", val_str(c->arena, how ? "minority" : "held"));
-    val_map_set(c->arena, m, "fence", val_int(c->arena, cluster_lock_holder(k)->fence));
+    val_map_set(c->arena, m, "fence", val_int(c->arena, engine_lock_holder(k)->fence));
     val_map_set(c->arena, m, "on", on);
     if (val_len(silent))
         val_map_set(c->arena, m, "silent", silent);
@@ -112,23 +112,23 @@ static const struct val *told(struct app *c, const struct cluster_lock *k, const
 }
 
 /* Appends the engines from which quorate could not remove the lock. */
-static void add_left(const struct cluster_lock *k, struct buf *b) {
+static void add_left(const struct engine_lock *k, struct buf *b) {
     size_t n;
-    const struct lock_answer *answers = cluster_lock_answers(k, &n);
+    const struct lock_answer *answers = engine_lock_answers(k, &n);
     bool first = true;
     for (size_t i = 0; i < n; i++)
-        if (cluster_lock_left(k, i)) {
+        if (engine_lock_left(k, i)) {
             buf_adds(b, first ? "quorate: the lock could not be removed from " : ", ");
             lock_visible(b, answers[i].node);
             first = false;
         }
     if (!first)
-        buf_printf(b, ". To remove it later: quorate unlock %s\n", cluster_lock_holder(k)->run);
+        buf_printf(b, ". To remove it later: quorate unlock %s\n", engine_lock_holder(k)->run);
 }
 
-static int refused(struct app *c, const struct cluster_lock *k) {
+static int refused(struct app *c, const struct engine_lock *k) {
     size_t n;
-    const struct lock_answer *answers = cluster_lock_answers(k, &n);
+    const struct lock_answer *answers = engine_lock_answers(k, &n);
     struct buf b = BUF_INIT;
     if (c->interrupted) {
         buf_adds(&b, "quorate: the command was interrupted while it was taking the lock. Nothing was changed\n");
@@ -141,7 +141,7 @@ static int refused(struct app *c, const struct cluster_lock *k) {
         lock_show_holders(c, answers, n, &b);
         lock_show_way(answers, n, &b);
     }
-    if (!cluster_lock_untouched(k))
+    if (!engine_lock_untouched(k))
         add_left(k, &b);
     lock_say(&b);
     buf_done(&b);
@@ -179,9 +179,9 @@ bool lock_approved(struct app *c, const char *name, const struct buf *text, bool
 }
 
 /* Asks whether to continue without a majority of the engines. */
-static bool minority(struct app *c, const struct cluster_lock *k, bool resume, struct asker *asker, struct lock_waiting *w) {
+static bool minority(struct app *c, const struct engine_lock *k, bool resume, struct asker *asker, struct lock_waiting *w) {
     size_t n;
-    const struct lock_answer *answers = cluster_lock_answers(k, &n);
+    const struct lock_answer *answers = engine_lock_answers(k, &n);
     struct buf b = BUF_INIT;
     buf_printf(&b, "Another run could change the cluster at the same time. The lock is held on %zu of %zu engines of site ",
                val_len(names_of(c, answers, n, LOCK_OURS)),
@@ -235,15 +235,15 @@ static bool has_ended(struct app *c, const struct lock_holder *h, struct asker *
 }
 
 /* Checks that no other process still works on this run, because `resume` takes over the lock of the run. Returns 0 or the exit status. */
-static int goes_on(struct app *c, struct cluster_lock *k, const struct lock_before *before, struct asker *asker, struct lock_waiting *w) {
+static int goes_on(struct app *c, struct engine_lock *k, const struct lock_before *before, struct asker *asker, struct lock_waiting *w) {
     size_t n;
     const char *asked = "";
-    cluster_lock_look(k, lock_over, w);
+    engine_lock_look(k, lock_over, w);
     lock_wait(c, w);
-    const struct lock_answer *answers = cluster_lock_answers(k, &n);
+    const struct lock_answer *answers = engine_lock_answers(k, &n);
     for (size_t i = 0; i < n; i++) {
         const struct lock_holder *h = &answers[i].holder;
-        if (answers[i].seen != LOCK_OTHERS || strcmp(h->run, cluster_lock_holder(k)->run) != 0)
+        if (answers[i].seen != LOCK_OTHERS || strcmp(h->run, engine_lock_holder(k)->run) != 0)
             continue;
         const enum owner_life p = lock_process(h);
         if (p == OWNER_ALIVE) {
@@ -260,18 +260,18 @@ static int goes_on(struct app *c, struct cluster_lock *k, const struct lock_befo
 }
 
 static int take_engines(struct app *c, const char *const *nodes, const struct lock_before *before, struct lock_waiting *w, struct execution *e) {
-    struct cluster_lock *k = w->lock = lock_new(c, nodes, e->run_id, before ? held_before(c, before) : NULL);
+    struct engine_lock *k = w->lock = lock_new(c, nodes, e->run_id, before ? held_before(c, before) : NULL);
     const int alive = before ? goes_on(c, k, before, e->asker, w) : 0;
     if (alive)
         return alive;
     *w = (struct lock_waiting){.c = c, .lock = k};
-    cluster_lock_take(k, lock_over, w);
+    engine_lock_take(k, lock_over, w);
     lock_wait(c, w);
-    if (cluster_lock_verdict(k) == LOCK_REFUSED)
+    if (engine_lock_verdict(k) == LOCK_REFUSED)
         return refused(c, k);
-    cluster_lock_watch(k);
+    engine_lock_watch(k);
     e->lock = k;
-    if (cluster_lock_verdict(k) == LOCK_MINORITY && !minority(c, k, before != NULL, e->asker, w)) {
+    if (engine_lock_verdict(k) == LOCK_MINORITY && !minority(c, k, before != NULL, e->asker, w)) {
         lock_end(c, e);
         e->lock = NULL;
         return c->interrupted ? EXIT_INTERRUPTED : EXIT_APPROVAL;
@@ -293,9 +293,9 @@ int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before
     return nodes[0] ? take_engines(c, nodes, before, w, e) : lock_site(c, before != NULL, w, e);
 }
 
-static void give_back(struct app *c, struct cluster_lock *k, struct buf *b) {
+static void give_back(struct app *c, struct engine_lock *k, struct buf *b) {
     struct lock_waiting w = {.lock = k};
-    cluster_lock_release(k, lock_over, &w);
+    engine_lock_release(k, lock_over, &w);
     lock_wait(c, &w);
     add_left(k, b);
 }
@@ -306,9 +306,9 @@ void lock_end(struct app *c, struct execution *e) {
         e->store->ops->give_site(e->store, e->site, e->broke_off, c->err);
     if (!e->lock)
         return;
-    if (cluster_lock_untouched(e->lock))
-        cluster_lock_keep(e->lock);
-    if (cluster_lock_kept(e->lock))
+    if (engine_lock_untouched(e->lock))
+        engine_lock_keep(e->lock);
+    if (engine_lock_kept(e->lock))
         buf_printf(&b, "quorate: the run keeps its lock for a later resume. If you will never continue the run: quorate unlock %s\n", e->run_id);
     else
         give_back(c, e->lock, &b);

@@ -1,21 +1,21 @@
 /* lock.h: functions with which the commands acquire, release, show and remove the lock of a site. */
-#ifndef CMD_LOCK_H
-#define CMD_LOCK_H
+#ifndef SESSION_LOCK_H
+#define SESSION_LOCK_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "store/owner.h"
 
 /* ---- waiting on the loop ---- */
 
 struct lock_waiting {
     struct app *c; /* a signal sets c->interrupted. NULL if no signal handler uses this struct */
-    struct cluster_lock *lock;
+    struct engine_lock *lock;
     bool over;
     bool asking; /* quorate waits for the answer to a question, so a signal must end the wait */
     bool yes;
     const char *how;
 };
-void lock_over(void *ud); /* a cluster_lock_fn that sets `over`. ud: a struct lock_waiting */
+void lock_over(void *ud); /* a engine_lock_fn that sets `over`. ud: a struct lock_waiting */
 void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `over` is set, then clears `over` */
 
 /* ---- lock.c ---- */
@@ -23,7 +23,7 @@ void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `o
 /* Returns the names of the nodes that have an engine, ended by NULL. Without a site file, the only node is the engine that the docker client would
  * use. */
 const char *const *lock_inventory(struct app *c);
-struct cluster_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held);
+struct engine_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held);
 /* Asks a question after lock_begin and before the run, and waits for the answer or an interrupt. */
 const struct lock_waiting *lock_ask(struct app *c, struct asker *asker, const struct question *q);
 /* Asks a question about the lock. If the answer is no, prints the option that approves the question, and returns false. */
@@ -34,7 +34,7 @@ bool lock_approved(struct app *c, const char *name, const struct buf *text, bool
 int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct execution *e); /* returns the same values as lock_begin */
 int unlock_site(struct app *c, const char *run_id); /* run_id NULL: only shows the holder */
 
-/* ---- unlock.c ---- */
+/* ---- unlock_confirm.c ---- */
 
 /* Asks for approval to remove the lock of this holder. Refuses without a question if the process of the holder still runs on this machine. Returns 0 if
  * the user approves. Otherwise prints the reason and returns the exit status. */

@@ -1,4 +1,4 @@
-#include "cmd/lock.h"
+#include "session/lock.h"
 
 #include "base/clock.h"
 #include "ui/out.h"

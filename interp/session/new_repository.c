@@ -1,6 +1,6 @@
-#include "cmd/new_repository.h"
+#include "session/new_repository.h"
 
-#include "cmd/embedded.h"
+#include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"
 
@@ -10,7 +10,7 @@
 
 /* Returns the path of an embedded file in the new repository, or NULL if the file is not part of the skeleton. */
 static const char *skeleton_path(const struct embedded_file *f) {
-    static const char prefix[] = "interp/cmd/skeleton/";
+    static const char prefix[] = "interp/cmd/new/skeleton/";
     return strncmp(f->name, prefix, sizeof prefix - 1) ? NULL : f->name + sizeof prefix - 1;
 }
 

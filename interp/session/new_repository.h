@@ -1,8 +1,8 @@
-/* new_repository.h: creates the repository of `quorate new site DIR` from the files in interp/cmd/skeleton, which the binary contains. */
-#ifndef CMD_NEW_REPOSITORY_H
-#define CMD_NEW_REPOSITORY_H
+/* new_repository.h: creates the repository of `quorate new site DIR` from the files in interp/cmd/new/skeleton, which the binary contains. */
+#ifndef SESSION_NEW_REPOSITORY_H
+#define SESSION_NEW_REPOSITORY_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 /* Checks that no new file would replace an existing one. On failure, returns false with an error in c->err. */
 bool repository_check_folder(struct app *c, const char *dir);

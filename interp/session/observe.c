@@ -1,5 +1,5 @@
-#include "cmd/lock.h"
-#include "cmd/observe.h"
+#include "session/lock.h"
+#include "session/observe.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* observe.h: observes all parts of the state that the available runbooks read. */
-#ifndef CMD_OBSERVE_H
-#define CMD_OBSERVE_H
+#ifndef SESSION_OBSERVE_H
+#define SESSION_OBSERVE_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "plan/advise.h"
 
 enum seen_how {

@@ -1,6 +1,6 @@
-#include "cmd/picture.h"
+#include "session/picture.h"
 
-#include "cmd/suggestion.h"
+#include "session/suggestion.h"
 #include "ui/screens.h"
 
 const char *picture_text(struct app *c, const struct model *state, const char *part) {

@@ -1,11 +1,11 @@
 /* picture.h: shows plans and runs, for several commands. */
-#ifndef CMD_PICTURE_H
-#define CMD_PICTURE_H
+#ifndef SESSION_PICTURE_H
+#define SESSION_PICTURE_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "ui/plan_screen.h"
 
-/* ---- plan.c ---- */
+/* ---- prepare.c, next_command.c ---- */
 
 /* Works like prepare, but also shows a line on the terminal while quorate probes and plans. */
 bool prepare_watched(struct app *c, const char *name, struct prepared *ret);

@@ -1,4 +1,7 @@
-#include "cmd/cmd.h"
+#include "session/lock.h"
+#include "session/picture.h"
+
+#include "ui/progress.h"
 
 /* Runs the probes that the inputs or the state need. If a probe fails, its part gets an unobserved value with the reason. */
 static void observe_wants(struct arena *a, struct runner *r, struct bind *b, const struct bind_want *wants, size_t n) {
@@ -160,4 +163,19 @@ bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, stru
         return false;
     *ret_same = !ret->plan->refused && val_equal(ret->plan->before, p->plan->before);
     return *ret_same || explore_whole(c->arena, &spec, ret, c->err);
+}
+
+bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {
+    const char *const *nodes = lock_inventory(c);
+    size_t n = 0;
+    while (nodes[n])
+        n++;
+    struct progress progress;
+    const char *text = c->world           ? "Planning"
+                       : c->choice.source ? arena_printf(c->arena, "Probing %s (%s)", c->choice.endpoints[0], c->choice.source)
+                                          : arena_printf(c->arena, "Probing %zu engine%s and planning", n, n == 1 ? "" : "s");
+    progress_begin(&progress, c->loop, text);
+    const bool ok = prepare(c, name, ret);
+    progress_end(&progress);
+    return ok;
 }

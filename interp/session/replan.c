@@ -1,7 +1,7 @@
-#include "cmd/replan.h"
+#include "session/replan.h"
 
-#include "cmd/lock.h"
-#include "cmd/picture.h"
+#include "session/lock.h"
+#include "session/picture.h"
 #include "ui/out.h"
 #include "value/json.h"
 

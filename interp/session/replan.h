@@ -1,8 +1,8 @@
 /* replan.h: makes the plan again after a run has acquired the lock. While quorate plans, machines can return and other runs can change the cluster. */
-#ifndef CMD_REPLAN_H
-#define CMD_REPLAN_H
+#ifndef SESSION_REPLAN_H
+#define SESSION_REPLAN_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 /* Returns 0 if the run can begin. *p is then the newest plan. Otherwise prints the reason or adds it to c->err, and returns the exit status. If the plan has
  * changed, shows the new plan and asks for approval. --yes does not approve a plan that destroys more data, has a new command or needs a new attestation. This
@@ -14,7 +14,7 @@ int replan(struct app *c, const char *word, struct prepared *p, struct execution
 /* Whether the runs of two plans would differ. If so, appends the observed facts that have changed. */
 bool plans_differ(struct app *c, const struct prepared *then, const struct prepared *now, struct buf *facts);
 
-/* ---- run.c ---- */
+/* ---- execute.c ---- */
 
 /* Returns 0 if the plan can be carried out. If the plan is refused, prints the reason and returns the exit status. */
 int check_runnable(struct app *c, const struct plan *p, const char *word);

@@ -1,4 +1,4 @@
-#include "cmd/replan.h"
+#include "session/replan.h"
 
 #include "base/sha256.h"
 #include "store/store.h"

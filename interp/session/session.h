@@ -1,9 +1,9 @@
-/* cmd.h: the table of commands and their options, and the functions that several commands use. */
-#ifndef CMD_CMD_H
-#define CMD_CMD_H
+/* session.h: one invocation of the program, and the functions that lead from its options to a prepared run. */
+#ifndef SESSION_SESSION_H
+#define SESSION_SESSION_H
 
 #include "base/exits.h"
-#include "io/engines.h"
+#include "docker/engines.h"
 #include "plan/explore.h"
 #include "plan/saved.h"
 #include "run/exec.h"
@@ -183,6 +183,9 @@ enum journal_use { JOURNAL_LOOK, JOURNAL_READ, JOURNAL_WRITE };
 bool journal_open(struct app *c, enum journal_use use, struct store **ret);
 /* Returns a hint about using the journal of another account. Returns NULL unless the command uses the default journal of this account. */
 const char *journal_others(struct app *c);
+/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the caller can replay the events and compute the
+ * times and outcomes of the steps. */
+const struct runbook *runbook_then(struct app *c, const struct event *first);
 
 /* ---- attest.c ---- */
 
@@ -271,7 +274,7 @@ void lock_end(struct app *c, struct execution *e);
 /* Whether the word names a question about the lock. Returns true only for the questions that --approve can answer. */
 bool lock_is_question(const char *word);
 
-/* ---- run.c ---- */
+/* ---- execute.c ---- */
 
 /* Returns the name of the user who started quorate, or NULL if the name is unknown. Prefers SUDO_USER to USER. */
 const char *user_name(void);
@@ -284,15 +287,11 @@ struct execution {
     const struct resume *resume; /* NULL: a new run */
     struct asker *asker;
     /* set by lock_begin */
-    struct cluster_lock *lock;         /* the lock on the engines, or NULL */
+    struct engine_lock *lock;         /* the lock on the engines, or NULL */
     const char *site;            /* the ID of the site that was locked in the journal, or NULL */
     bool broke_off;              /* an outcome is unknown or not recorded, so the lock's entry must stay in the journal to warn the next run */
     const struct val *locked;
 };
-/* Lists the steps that a rollback would undo, and asks for approval. If the rollback is approved, returns 0, and *ret_how is the source of the approval, such
- * as "--yes". Otherwise returns the exit status. The function has then printed the reason, or has added it to c->err. events: all recorded events of the
- * run. */
-int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct event *const *events, size_t n, struct asker *asker, const char **ret_how);
 /* Returns an asker with the options of the command line. */
 struct asker *asker_of(struct app *c);
 /* Prints a message and returns the exit status of a run that was interrupted before it started. */
@@ -305,23 +304,6 @@ int execute(struct app *c, struct execution *e);
 /* ---- here.c ---- */
 
 extern const struct here this_machine;
-
-/* ---- runs.c ---- */
-
-/* Finds a run in the store by its ID. The word "last" means the newest run. */
-bool find_run(struct app *c, struct store *s, const char *word, const char **ret_id);
-/* Returns all records of a run. Also adds the records that are only in the spool file (store/spool.h), and prints a note about them. If the spool file
- * conflicts with the journal, omits the spooled records and prints the reason. If `whole` is set, a conflict is an error instead. */
-bool read_records(struct app *c, struct store *s, const char *id, bool whole, struct store_record **ret, size_t *ret_n);
-bool read_events(struct app *c, struct store *s, const char *id, struct event ***ret, size_t *ret_n);
-/* Adds the error for a run without records. Either the process of the run ended before the first record, or the run has only just begun. */
-void no_records(struct app *c, const char *id);
-/* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the caller can replay the events and compute the
- * times and outcomes of the steps. */
-const struct runbook *runbook_then(struct app *c, const struct event *first);
-/* Corrects the cause of a failure in `events`, if the runbook has not changed. The journal stays the same. Versions up to 0.1.0 could record the wrong
- * step as the cause. */
-void correct_ends(struct app *c, struct event **events, size_t n);
 
 /* ---- saved.c ---- */
 
@@ -362,37 +344,5 @@ const char *git_init(struct arena *a, const char *dir);
 /* Reads the files of a folder from the commit of --rev. Adds each file to c->files once under each prefix. `prefixes` ends with NULL. Does not change the work
  * tree. */
 bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, struct mark at);
-
-/* ---- test_file.c ---- */
-
-extern const struct field test_fields[]; /* the fields of a *.test.yaml file */
-
-/* ---- the commands ---- */
-
-int cmd_export(struct app *c);
-int cmd_import(struct app *c);
-
-int cmd_check(struct app *c);
-int cmd_diagnose(struct app *c);
-int cmd_plan(struct app *c);
-int cmd_run(struct app *c);
-int cmd_rehearse(struct app *c);
-int cmd_resume(struct app *c);
-int cmd_undo(struct app *c);
-int cmd_test(struct app *c);
-int cmd_capture(struct app *c);
-/* Writes a world file with the state after a rehearsal. */
-bool capture_save(struct app *c, const char *path);
-int cmd_runs(struct app *c);
-int cmd_show(struct app *c);
-int cmd_report(struct app *c);
-int cmd_unlock(struct app *c);
-int cmd_new(struct app *c);
-int new_site(struct app *c); /* called by cmd_new */
-int cmd_doc(struct app *c);
-int cmd_schema(struct app *c);
-int cmd_completion(struct app *c);
-int cmd_man(struct app *c);
-void version_print(void);
 
 #endif

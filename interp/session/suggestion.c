@@ -1,6 +1,6 @@
-#include "cmd/suggestion.h"
+#include "session/suggestion.h"
 
-#include "cmd/picture.h"
+#include "session/picture.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* suggestion.h: adds the user's options to the command that a failed precondition suggests. The runbook itself does not know these options. */
-#ifndef CMD_SUGGESTION_H
-#define CMD_SUGGESTION_H
+#ifndef SESSION_SUGGESTION_H
+#define SESSION_SUGGESTION_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 struct suggestion {
     const char *reason;    /* the first sentence of the message */

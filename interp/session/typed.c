@@ -1,4 +1,4 @@
-#include "cmd/picture.h"
+#include "session/picture.h"
 
 #include <string.h>
 

@@ -7,9 +7,9 @@
 #ifndef TASK_TASK_H
 #define TASK_TASK_H
 
-#include "io/engines.h"
+#include "docker/engines.h"
 #include "io/http.h"
-#include "io/cluster_lock.h"
+#include "docker/engine_lock.h"
 #include "io/loop.h"
 #include "lua/library.h"
 
@@ -24,7 +24,7 @@ struct task_world {
     const struct val *run;
     const struct val *hooks; /* hook file → the permissions that the site grants to the hook. NULL: none */
     const char *site_dir;    /* folder for relative paths in permissions. NULL: the working directory */
-    struct cluster_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
+    struct engine_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
 };
 
 enum task_rights { TASK_READ, TASK_CHANGE };

@@ -1,8 +1,8 @@
 /* test.h: declarations for test*.c, which run the tests of runbooks (*.test.yaml). */
-#ifndef CMD_TEST_H
-#define CMD_TEST_H
+#ifndef TESTER_TEST_H
+#define TESTER_TEST_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "run/coverage.h"
 #include "ui/test_print.h"
 
@@ -63,6 +63,8 @@ struct trial {
 bool test_find(struct tester *t);
 
 /* ---- test_file.c ---- */
+
+extern const struct field test_fields[]; /* the fields of a *.test.yaml file */
 
 /* Parses the text of a test file, loads its runbook, and checks the file without running a case. */
 bool test_load(struct tester *t, const struct source *src, struct test_file *f);

@@ -1,4 +1,4 @@
-#include "cmd/test.h"
+#include "tester/test.h"
 
 #include "value/file.h"
 #include "value/yaml.h"

@@ -1,6 +1,6 @@
-#include "cmd/test.h"
+#include "tester/test.h"
 
-#include "cmd/embedded.h"
+#include "session/embedded.h"
 #include "value/file.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "cmd/test.h"
+#include "tester/test.h"
 
 #include "plan/explore.h"
 #include "run/step_name.h"

@@ -71,7 +71,7 @@ findings.certificate = finding {
     for id, r in pairs(state.dtr.replicas) do
       if r.cert_expires or r.health == "healthy" then members[r.node or id] = r end
     end
-    return library "upkeep".find_expiring_certificates(members, now, "DTR", "Install a new certificate in DTR. Clients refuse an expired certificate")
+    return library "common/upkeep".find_expiring_certificates(members, now, "DTR", "Install a new certificate in DTR. Clients refuse an expired certificate")
   end,
 }
 
@@ -82,7 +82,7 @@ findings.backup_missing = finding {
   needs = { "swarm", "dtr", "backup_folder" },
   when = function(state, now)
     if lib.missing(state.dtr) then return nil end
-    return library "upkeep".find_missing_backup(state, now, "dtr", "DTR", ".tar")
+    return library "common/upkeep".find_missing_backup(state, now, "dtr", "DTR", ".tar")
   end,
 }
 

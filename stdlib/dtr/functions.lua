@@ -1,6 +1,6 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
-local address, products, text = library "address", library "products", library "text"
+local address, products, text = library "common/address", library "products", library "common/text"
 local functions = {}
 
 -- Chooses the replica through which other replicas are removed and joined (--existing-replica-id). The function prefers a healthy replica of the group with the

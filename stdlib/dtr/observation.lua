@@ -1,6 +1,6 @@
 -- Sends requests to engines and replicas, and parses their answers.
 
-local address, products = library "address", library "products"
+local address, products = library "common/address", library "products"
 local observation = {}
 
 local function replica_id(s)

@@ -3,7 +3,7 @@
 local swarm_lib = library "swarm"
 local functions = {}
 
-local names_text, plural = library "text".names, library "text".plural
+local names_text, plural = library "common/text".names, library "common/text".plural
 
 -- The value of the input `keep` that selects the swarm of this leader. The value is the leader's name in the site. If the leader is not in the site, the value
 -- is the name of a manager that reports this leader.

@@ -3,7 +3,7 @@
 -- The advertised address of a manager cannot be changed. Neither a restart nor a forced new cluster with another AdvertiseAddr changes the address in its
 -- record (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again. Until then, its old address has to work.
 
-local address = library "address"
+local address = library "common/address"
 
 local function new_item(s, name, id, old, new) return lib.node_item(s, name, id, { old = old, address = address.host(new) }) end
 

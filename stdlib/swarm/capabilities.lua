@@ -1,6 +1,6 @@
 -- The capabilities of a swarm. A capability is a condition that runbooks can require (`requires`).
 
-local address = library "address"
+local address = library "common/address"
 local capabilities = {}
 
 -- Without a leader, quorate knows only the errors that the engines report.

@@ -1,7 +1,7 @@
 -- Describes a swarm for HTML pages. The state can come from the journal of an older release.
 
-local address = library "address"
-local text = library "text"
+local address = library "common/address"
+local text = library "common/text"
 
 local function read_quorum(q)
   local held, why = seen(q, "held")

@@ -1,10 +1,10 @@
 -- The findings of `quorate diagnose` about the quorum and the nodes of a swarm. Each cause is reported once. Without a leader, swarm.no_quorum describes all
 -- managers, so most other findings only apply if the swarm has its quorum.
 
-local address = library "address"
+local address = library "common/address"
 local findings = {}
 
-local names_text, plural = library "text".few_names, library "text".plural
+local names_text, plural = library "common/text".few_names, library "common/text".plural
 
 local function has_quorum(s) return seen(s.quorum, "held") == true and not s.split end
 

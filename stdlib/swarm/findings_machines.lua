@@ -1,6 +1,6 @@
 -- The faults and risks of the machines of a swarm: certificates, clocks and disks.
 
-local names_text, plural = library "text".few_names, library "text".plural
+local names_text, plural = library "common/text".few_names, library "common/text".plural
 local findings = {}
 
 -- By default, each node renews its certificate every three months (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). quorate assumes that the

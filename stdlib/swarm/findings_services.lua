@@ -1,6 +1,6 @@
 -- The faults and risks of services. quorate can only read services while the swarm has its quorum.
 
-local names_text, plural = library "text".few_names, library "text".plural
+local names_text, plural = library "common/text".few_names, library "common/text".plural
 local findings = {}
 
 findings.tasks_missing = finding {

@@ -32,7 +32,7 @@ findings.backup_missing = finding {
   description = "The key `backups` of the site sets the backup folder and the maximum age in days.",
   severity = "warning",
   needs = { "swarm", "backup_folder" },
-  when = function(state, now) return library "upkeep".find_missing_backup(state, now, "swarm", "the swarm", ".tar.gz") end,
+  when = function(state, now) return library "common/upkeep".find_missing_backup(state, now, "swarm", "the swarm", ".tar.gz") end,
 }
 
 return findings

@@ -1,6 +1,6 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
-local address = library "address"
+local address = library "common/address"
 local functions = {}
 
 -- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the manager role. It omits all members

@@ -1,6 +1,6 @@
 -- Functions that only the library itself uses.
 
-local address = library "address"
+local address = library "common/address"
 local internal = {}
 
 -- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version

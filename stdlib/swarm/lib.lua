@@ -5,7 +5,7 @@
 
 local lib = {}
 
-lib.host = library "address".host -- for hooks that use this older name
+lib.host = library "common/address".host -- for hooks that use this older name
 
 -- ---- texts ----------------------------------------------------------------------------------------------------------
 

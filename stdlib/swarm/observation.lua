@@ -1,7 +1,7 @@
 -- Functions that describe a swarm and its problems as texts for people.
 
-local address = library "address"
-local text = library "text"
+local address = library "common/address"
+local text = library "common/text"
 local observation = {}
 
 local function known(v, text)

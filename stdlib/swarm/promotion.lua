@@ -1,6 +1,6 @@
 -- Functions for runbooks that add managers.
 
-local address = library "address"
+local address = library "common/address"
 local promotion = {}
 
 promotion.next_manager_count = func {

@@ -5,7 +5,7 @@
 -- `ingress`. Docker Engine 20.10.24 returns this address as "Host IP", even without a quorum. Docker Engine 28.5.2 does not return it. The data path port is
 -- part of the swarm's state and survives a forced new cluster (seen on both versions).
 
-local address = library "address"
+local address = library "common/address"
 
 -- The address at which other engines reach the containers of this engine, or nil.
 local function tunnel_address(ctx, node)

@@ -52,7 +52,7 @@ local function contents(n)
   for k, v in pairs(n.labels or {}) do labels[#labels + 1] = v == "" and k or k .. "=" .. v end
   if #labels > 0 then parts[1] = (#labels == 1 and "it has the label " or "it has the labels ") .. table.concat(labels, ", ") end
   local services = n.last_services or list{}
-  if #services > 0 then parts[#parts + 1] = "tasks of " .. library "text".names(sorted(services)) .. " ran there" end
+  if #services > 0 then parts[#parts + 1] = "tasks of " .. library "common/text".names(sorted(services)) .. " ran there" end
   return #parts > 0 and " (" .. table.concat(parts, ", and ") .. ")" or ""
 end
 

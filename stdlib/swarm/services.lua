@@ -1,6 +1,6 @@
 -- Functions about services, and about the networks, configs and secrets that they use.
 
-local objects, text = library "objects", library "text"
+local objects, text = library "swarm/objects", library "common/text"
 local services = {}
 
 local function usable_nodes(s)

@@ -1,6 +1,6 @@
 -- The faults that `quorate diagnose` looks for in UCP.
 
-local text = library "text"
+local text = library "common/text"
 local findings = {}
 
 local function has_quorum(u) return lib.installed(u) and u.quorum.held and u.auth.held end
@@ -64,7 +64,7 @@ findings.certificate = finding {
   needs = { "ucp" },
   when = function(state, now)
     local members = filter(state.ucp.managers, function(m) return m.ping == "healthy" or m.ping == "unhealthy" end)
-    return library "upkeep".find_expiring_certificates(members, now, "UCP", "Install a new certificate in UCP. Clients refuse an expired certificate")
+    return library "common/upkeep".find_expiring_certificates(members, now, "UCP", "Install a new certificate in UCP. Clients refuse an expired certificate")
   end,
 }
 
@@ -75,7 +75,7 @@ findings.backup_missing = finding {
   needs = { "swarm", "ucp", "backup_folder" },
   when = function(state, now)
     if not lib.installed(state.ucp) then return nil end
-    return library "upkeep".find_missing_backup(state, now, "ucp", "UCP", ".tar")
+    return library "common/upkeep".find_missing_backup(state, now, "ucp", "UCP", ".tar")
   end,
 }
 

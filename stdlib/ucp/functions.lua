@@ -1,6 +1,6 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
-local products, text = library "products", library "text"
+local products, text = library "products", library "common/text"
 local functions = {}
 
 functions.advice = func {

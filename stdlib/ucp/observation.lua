@@ -1,6 +1,6 @@
 -- Asks the engines, the swarm and UCP's managers, and builds the state of UCP from their answers.
 
-local address, products = library "address", library "products"
+local address, products = library "common/address", library "products"
 local observation = {}
 
 -- ---- containers, volumes and services ------------------------------------------------------------------------------------

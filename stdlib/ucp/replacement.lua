@@ -1,6 +1,6 @@
 -- Functions for the runbook ucp/replace-manager.
 
-local text = library "text"
+local text = library "common/text"
 local replacement = {}
 
 local function is_healthy(m) return m ~= nil and m.ping == "healthy" and (not m.answers or m.kv == "running" and m.auth == "running") end

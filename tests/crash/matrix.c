@@ -4,7 +4,7 @@
  * actions. If the runbook has undo steps, the test also rolls back each run after its end, and kills the process during this rollback, too.
  * A kill is a longjmp out of exec_run(). The simulated cluster survives the kill, but the actions that were running never report an outcome.
  * With QUORATE_FEW=1, each runbook gets only one kill for each combination of `enum way` and record type. */
-#include "cmd/test.h"
+#include "tester/test.h"
 
 #include "base/clock.h"
 #include "run/compare.h"

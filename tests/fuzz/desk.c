@@ -1,6 +1,6 @@
 #include "desk.h"
 
-#include "cmd/embedded.h"
+#include "session/embedded.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef FUZZ_DESK_H
 #define FUZZ_DESK_H
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 /* The memory, errors and library for one input. Files in the folder $QUORATE_LIBRARY override files of the shipped library. */
 struct desk {

@@ -7,7 +7,7 @@
 #include "desk.h"
 
 #include "base/clock.h"
-#include "io/attach.h"
+#include "docker/attach.h"
 
 #include <fcntl.h>
 #include <stdio.h>

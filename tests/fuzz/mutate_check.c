@@ -1,7 +1,7 @@
 /* Damages the shipped runbooks at random and parses them like `check`. The result must be a runbook or errors. Each check must end within 20 seconds, and the
  * sanitizers must report no error. The arguments name more runbooks. QUORATE_LIBRARY names a folder with the files that these runbooks use. QUORATE_SEED=N
  * repeats a test. QUORATE_COUNT=N sets the number of damaged runbooks (default 10000). */
-#include "cmd/embedded.h"
+#include "session/embedded.h"
 #include "runbook/runbook.h"
 #include "value/file.h"
 

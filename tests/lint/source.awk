@@ -17,6 +17,13 @@ function tell(rule, line, text) {
     }
 }
 
+function layer_of(path) {
+    sub(/\/[^\/]*$/, "", path)
+    if (!(path in known))
+        sub(/\/.*/, "", path)
+    return path
+}
+
 FILENAME ~ /lint\/layers$/ {
     if ($1 == "layer") {
         known[$2] = 1
@@ -36,8 +43,7 @@ FNR == 1 {
     module = file
     sub(/^interp\//, "", module)
     ours = module != file
-    folder = module
-    sub(/\/.*/, "", folder)
+    folder = layer_of(module)
     in_comment = 0
     if (ours && !(folder in known))
         tell("layers", 1, "interp/" folder " is not in tests/lint/layers")
@@ -61,10 +67,10 @@ FNR == 1 {
             if (name in banned)
                 tell("banned", FNR, name "() " banned[name])
             if (name in speaks && module != "ui/out.c")
-                tell("banned", FNR, name "() outside ui/out.c: " (folder == "ui" || folder == "cmd" ? "use out_printf or another function of ui/out.h" : "return an error instead"))
+                tell("banned", FNR, name "() outside ui/out.c: " (folder == "ui" || (folder, "ui") in may ? "use out_printf or another function of ui/out.h" : "return an error instead"))
             # Two calls are allowed: exit(127) in a child process whose program cannot be started, and the exit in base/arena.c when memory runs out.
-            if (folder != "ui" && folder != "cmd" && module != "base/arena.c" && name ~ /^_?exit$/ && rest !~ /^127\)/)
-                tell("banned", FNR, name "() outside ui/ and cmd/")
+            if (folder != "ui" && !((folder, "ui") in may) && module != "base/arena.c" && name ~ /^_?exit$/ && rest !~ /^127\)/)
+                tell("banned", FNR, name "() below ui/")
         }
         code = rest
     }
@@ -121,8 +127,7 @@ function include(s,    name, outside, to, i, k, n, where, ok) {
         tell("layers", FNR, "\"" name "\": include the header with its folder")
         return
     }
-    to = name
-    sub(/\/.*/, "", to)
+    to = layer_of(name)
     if (!((folder, to) in may))
         tell("layers", FNR, folder "/ may not include " to "/ (\"" name "\")")
     if (module ~ /\.h$/) {

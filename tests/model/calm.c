@@ -2,7 +2,7 @@
 
 #include "base/clock.h"
 #include "base/map.h"
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "store/none.h"
 #include "value/json.h"
 

@@ -1,6 +1,6 @@
 #include "world.h"
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "run/record.h"
 #include "store/spool.h"
 

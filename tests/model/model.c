@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "base/map.h"
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "store/spool.h"
 
 #include <signal.h>

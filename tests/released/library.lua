@@ -37,13 +37,15 @@ end
 local all = {}
 for path in io.popen("cd '" .. root .. "' && find stdlib -mindepth 2 -name '*.lua'"):lines() do
   local family, name = path:match("^stdlib/([^/]+)/.-([^/]+)%.lua$")
-  if name ~= "lib" then
+  if name ~= "lib" and not path:find("/lib/") then
     local result = assert(loadfile(root .. "/" .. path, "t", env))()
     for member, def in pairs(result.kind and { [name] = result } or result) do all[family .. "." .. member] = def end
   end
 end
 for name, def in pairs(all) do define(name, def) end
 local old_names = loadfile(root .. "/stdlib/old_names.lua")
-for old, name in pairs(old_names and old_names() or {}) do define(old, all[name]) end
+for old, name in pairs(old_names and old_names() or {}) do
+  if not name:find("/") then define(old, all[name]) end
+end
 table.sort(facts)
 print(table.concat(facts, "\n"))

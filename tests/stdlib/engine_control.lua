@@ -4,7 +4,7 @@
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
 local E, test, same = H.env, H.test, H.same
-local control = H.family("engine_control").lib
+local control = H.env.library "swarm/engine_control"
 local list = E.list
 
 local function output(command)

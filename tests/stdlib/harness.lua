@@ -97,9 +97,13 @@ for _, kind in ipairs{ "action", "probe", "func", "capability", "finding", "rule
   E[kind] = function(decl) decl.kind = kind return decl end
 end
 
--- Returns lib.lua of another family. A test can put a replacement in H.libs.
+-- Returns the helpers FAMILY or FAMILY/NAME. A test can put a replacement in H.libs.
 H.libs = {}
-function E.library(name) return H.libs[name] or H.family(name).lib end
+function E.library(name)
+  local family, module = name:match("^(.-)/(.*)$")
+  if H.libs[name] or not family then return H.libs[name] or H.family(name).lib end
+  return assert(loadfile(H.root .. "/stdlib/" .. family .. "/lib/" .. module .. ".lua", "t", setmetatable({}, { __index = E })))()
+end
 
 -- Runs a file of the library. Returns nil if the file does not exist.
 local function run(path, env)

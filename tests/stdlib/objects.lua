@@ -4,7 +4,7 @@
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
 local E, test, same = H.env, H.test, H.same
-local swarm, objects = H.family("swarm"), H.family("objects").lib
+local swarm, objects = H.family("swarm"), H.env.library "swarm/objects"
 
 local function has(text, part) if not tostring(text):find(part, 1, true) then error("'" .. tostring(text) .. "' does not contain '" .. part .. "'", 2) end end
 

@@ -290,7 +290,7 @@ test("equal host names do not make a worker a ghost", function()
 end)
 
 test("addresses are compared in all their spellings", function()
-  local same_host = H.family("address").lib.same_host
+  local same_host = H.env.library "common/address".same_host
   for a, b in E.pairs{ ["[2001:db8::3]:2377"] = "2001:DB8:0:0:0:0:0:3", ["::ffff:10.0.0.1"] = "10.0.0.1:2377", ["fe80::1%eth0"] = "fe80::1", ["Node1.Example.com."] = "node1.example.com:2377" } do
     same(true, same_host(a, b), a)
   end

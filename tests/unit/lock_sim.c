@@ -147,12 +147,12 @@ static void on_released(void *ud) {
     struct operator *op = ud;
     op->over = true;
     for (size_t i = 0; i < op->sim->names; i++)
-        op->left[i] = cluster_lock_left(op->lock, i);
+        op->left[i] = engine_lock_left(op->lock, i);
 }
 
 static void release(struct operator *op) {
     op->holds = false;
-    cluster_lock_release(op->lock, on_released, op);
+    engine_lock_release(op->lock, on_released, op);
 }
 
 static void act(void *ud) {
@@ -165,13 +165,13 @@ static void act(void *ud) {
         op->holds = false;
         return;
     }
-    if (cluster_lock_lost(op->lock)) {
+    if (engine_lock_lost(op->lock)) {
         s->lost++;
         release(op);
         return;
     }
     for (size_t i = 0; s->takeover && i < s->nops; i++)
-        if (&s->ops[i] != op && s->ops[i].holds && !cluster_lock_lost(s->ops[i].lock))
+        if (&s->ops[i] != op && s->ops[i].holds && !engine_lock_lost(s->ops[i].lock))
             fail_msg("seed %llu: operator %d acts, but operator %d may act, too", s->seed, op->id, s->ops[i].id);
     /* An operator may make a change only if it really holds the lock on a majority of the engines, or if lock.minority was approved. */
     if (!op->approved && !s->takeover && really_held(s, op) < lock_majority(s->n))
@@ -186,11 +186,11 @@ static void act(void *ud) {
 static void on_verdict(void *ud) {
     struct operator *op = ud;
     struct sim *s = op->sim;
-    switch (cluster_lock_verdict(op->lock)) {
+    switch (engine_lock_verdict(op->lock)) {
     case LOCK_HELD:
         s->held++;
         for (size_t i = 0; i < s->nops; i++)
-            if (s->ops[i].holds && !s->ops[i].approved && !s->takeover && !cluster_lock_lost(s->ops[i].lock))
+            if (s->ops[i].holds && !s->ops[i].approved && !s->takeover && !engine_lock_lost(s->ops[i].lock))
                 fail_msg("seed %llu: operators %d and %d both hold the lock", s->seed, op->id, s->ops[i].id);
         break;
     case LOCK_MINORITY:
@@ -207,13 +207,13 @@ static void on_verdict(void *ud) {
         return;
     }
     op->holds = true;
-    cluster_lock_watch(op->lock);
+    engine_lock_watch(op->lock);
     loop_timer(s->loop, op->approved ? (int64_t)below(s, 3000) : 0, act, op);
 }
 
 static void begin(void *ud) {
     struct operator *op = ud;
-    cluster_lock_take(op->lock, on_verdict, op);
+    engine_lock_take(op->lock, on_verdict, op);
 }
 
 const char *const nowhere[] = {NULL};
@@ -225,9 +225,9 @@ void add_operator(struct sim *s, const char *run, bool resume, int64_t starts) {
     const char **nodes = arena_array(s->a, const char *, s->names + 1);
     memcpy(nodes, node_names, s->names * sizeof *nodes);
     nodes[s->names] = NULL;
-    const struct cluster_lock_spec spec = {.loop = s->loop, .wire = &op->wire, .nodes = nodes, .held = resume ? nowhere : NULL,
+    const struct engine_lock_spec spec = {.loop = s->loop, .wire = &op->wire, .nodes = nodes, .held = resume ? nowhere : NULL,
                                      .who = {.run = run, .user = "u", .host = "h", .pid = 1}};
-    op->lock = cluster_lock_new(s->a, &spec);
+    op->lock = engine_lock_new(s->a, &spec);
     s->nops++;
     loop_timer(s->loop, starts, begin, op);
 }

@@ -1,6 +1,6 @@
 /* Tests the two output streams of a container. The streams can be interleaved, split into pieces of any size, truncated, refused or larger than memory. */
 #include "base/sha256.h"
-#include "io/attach.h"
+#include "docker/attach.h"
 #include "skip_time.h"
 
 #include <linux/sockios.h>

@@ -1,6 +1,6 @@
 #include "lua_kit.h"
 
-#include "cmd/doc.h"
+#include "cmd/doc/doc.h"
 #include "lua/sandbox_priv.h"
 
 /* `quorate doc expressions` must describe exactly the functions that exist. */

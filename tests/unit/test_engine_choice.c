@@ -1,7 +1,7 @@
 /* Without a site file, quorate uses the engine that the docker client would use. The expected URLs were seen with the docker client 28.2.2. */
-#include "io/engine_choice.h"
+#include "docker/engine_choice.h"
 
-#include "io/endpoint.h"
+#include "docker/endpoint.h"
 #include "value/file.h"
 
 #include <setjmp.h>

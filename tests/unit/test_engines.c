@@ -1,7 +1,7 @@
 /* Connections to engines. quorate tries the endpoints of a node in order. All waiting calls share one search, and an error names each endpoint. Some tests
  * need an sshd. */
 #include "base/arena.h"
-#include "io/engines.h"
+#include "docker/engines.h"
 #include "io/process.h"
 #include "skip_time.h"
 #include "wire.h"
@@ -164,7 +164,7 @@ static void the_newest_common_api_version_is_used(void **state) {
     forget(&c);
 }
 
-/* From API 1.42 on, a manager also asks the swarm for volumes. That request takes up to 20 s if the swarm has no leader (see io/cluster_lock_ask.c). */
+/* From API 1.42 on, a manager also asks the swarm for volumes. That request takes up to 20 s if the swarm has no leader (see docker/engine_lock_ask.c). */
 static void volumes_are_requested_with_an_api_version_before_1_42_if_the_engine_supports_one(void **state) {
     static const char *const cases[][3] = {{"1.24", "1.51", "/v1.41/volumes/x"}, {"1.44", "1.51", "/v1.51/volumes/x"}, {"1.12", "1.39", "/v1.39/volumes/x"}};
     struct bench *b = *state;
@@ -203,7 +203,7 @@ static void without_a_common_api_version_both_ranges_are_reported(void **state) 
 }
 
 /* A proxy such as https://github.com/Tecnativa/docker-socket-proxy can refuse GET /version or GET /_ping. An engine can answer one of these
- * requests late (see io/engine_connection.h). */
+ * requests late (see docker/engine_connection.h). */
 static void one_answer_to_version_or_ping_is_enough(void **state) {
     static const struct {
         struct wire_spec spec;

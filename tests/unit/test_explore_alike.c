@@ -2,7 +2,7 @@
  * runbooks, the verdict must be the same as with all choices. */
 #include "explore_kit.h"
 
-#include "cmd/cmd.h"
+#include "session/session.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* The same state must always give the same plan. The order of keys in the observed state, and other random differences, must not matter. */
-#include "cmd/cmd.h"
+#include "session/session.h"
 #include "ui/plan_print.h"
 #include "value/file.h"
 #include "value/json.h"

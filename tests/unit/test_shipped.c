@@ -1,7 +1,7 @@
 /* Checks of all shipped runbooks and definitions. */
 #include "lua_kit.h"
 
-#include "cmd/embedded.h"
+#include "session/embedded.h"
 #include "runbook/runbook.h"
 
 #include <ctype.h>

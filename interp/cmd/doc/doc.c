@@ -1,4 +1,4 @@
-#include "cmd/doc.h"
+#include "cmd/doc/doc.h"
 
 #include "ui/out.h"
 #include "value/file.h"
@@ -222,11 +222,15 @@ static void unknown(struct app *c, const char *name) {
     diag_note(c->err, d, "to list all names of a family, such as swarm: quorate doc swarm");
 }
 
-/* For a name of the form FAMILY.lib, such as "swarm.lib", returns the Lua file with the family's helpers. Otherwise returns NULL. */
-static const struct source *helpers_of(struct app *c, const char *name) {
+/* For FAMILY.lib, returns FAMILY. This is the name that the Lua function `library` accepts. Returns FAMILY/NAME unchanged. */
+static const char *helpers_name(struct app *c, const char *name) {
     const size_t n = strcspn(name, ".");
-    const char *file = arena_printf(c->arena, "stdlib/%.*s/lib.lua", (int)n, name);
-    return !strcmp(name + n, ".lib") && files_has(c->files, file) ? files_read(c->files, file, c->err) : NULL;
+    return !strcmp(name + n, ".lib") ? arena_strndup(c->arena, name, n) : strchr(name, '/') ? name : "";
+}
+
+static const struct source *helpers_of(struct app *c, const char *name) {
+    const char *file = library_helpers_file(c->lib, helpers_name(c, name));
+    return file ? files_read(c->files, file, c->err) : NULL;
 }
 
 static void print_def(struct app *c, const struct def *d, const char *name) {
@@ -244,6 +248,9 @@ static bool print_family(struct app *c, const char *name) {
         return false;
     if (helpers_of(c, arena_printf(c->arena, "%s.lib", name)))
         out_printf(stdout, "\nquorate doc %s.lib lists the helpers for actions and probes of this family.\n", name);
+    const char *const *modules;
+    for (size_t i = 0, n = library_helpers_names(c->lib, name, &modules); i < n; i++)
+        out_printf(stdout, "quorate doc %s lists more helpers.\n", modules[i]);
     return true;
 }
 
@@ -253,7 +260,8 @@ int cmd_doc(struct app *c) {
     const char *name = c->argc ? c->argv[0] : NULL;
     const struct def *d = name && library_has(c->lib, name) ? any_def(c, name) : NULL;
     const struct runbook *rb = NULL;
-    const struct source *helpers = name ? helpers_of(c, name) : NULL;
+    const bool is_runbook = name && files_has(c->files, arena_printf(c->arena, "runbooks/%s.yaml", name));
+    const struct source *helpers = name && !is_runbook ? helpers_of(c, name) : NULL;
     if (!name) {
         list(c, NULL);
         out_adds(stdout, "\nquorate doc NAME describes an entry of these lists, and quorate doc NAME --source prints its text.\n"
@@ -264,10 +272,10 @@ int cmd_doc(struct app *c) {
     } else if (helpers && c->opt.source) {
         doc_file(helpers->text, helpers->len);
     } else if (helpers) {
-        doc_helpers(c->arena, arena_strndup(c->arena, name, strcspn(name, ".")), helpers);
+        doc_helpers(c->arena, helpers_name(c, name), helpers);
     } else if (library_has(c->lib, name)) {
         (void)library_get(c->lib, name, DEF_ACTION, mark_none(), c->err);
-    } else if (files_has(c->files, arena_printf(c->arena, "runbooks/%s.yaml", name)) || (name && path_stem_len(name))) {
+    } else if (is_runbook || path_stem_len(name)) {
         if (!runbook_load(&c->loader, name, mark_none(), &rb, c->err))
             return app_report(c);
         if (c->opt.source)

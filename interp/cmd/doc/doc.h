@@ -1,8 +1,9 @@
 /* doc.h: prints the reference for `quorate doc`. The reference and the parsers use the same tables of keys. */
-#ifndef CMD_DOC_H
-#define CMD_DOC_H
+#ifndef CMD_DOC_DOC_H
+#define CMD_DOC_DOC_H
 
 #include "cmd/cmd.h"
+#include "tester/test.h"
 
 /* ---- doc_print.c: wraps texts at 80 columns, and makes control characters visible ---- */
 

@@ -1,4 +1,4 @@
-#include "cmd/doc.h"
+#include "cmd/doc/doc.h"
 
 #include "ui/out.h"
 

@@ -1,4 +1,4 @@
-#include "cmd/doc.h"
+#include "cmd/doc/doc.h"
 
 #include "runbook/fields.h"
 #include "ui/out.h"
@@ -18,7 +18,7 @@ void doc_runbook_keys(void) {
         else if (!strcmp(f->key, "state"))
             doc_fields(4, state_fields);
     }
-    doc_example("example", "interp/cmd/new.yaml");
+    doc_example("example", "interp/cmd/new/new.yaml");
 }
 
 void doc_inputs(void) {
@@ -84,7 +84,7 @@ void doc_step_keys(void) {
             if (in_group(g, f->key) || (g == ngroups - 1 && !in_any_group(f->key)))
                 doc_field(2, f);
     }
-    doc_example("example", "interp/cmd/doc_step.yaml");
+    doc_example("example", "interp/cmd/doc/doc_step.yaml");
 }
 
 /* ---- tests and sites ---- */
@@ -99,7 +99,7 @@ void doc_test_keys(void) {
     doc_entry(2, "lost-before", "", "the step was not done, and quorate got no answer");
     doc_entry(2, "timeout, holds", "", "for a wait: the timeout expires, or the condition becomes true");
     doc_entry(2, "others", "", "outcomes that the action declares, as in quorate doc swarm.force_new_cluster");
-    doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new.test.yaml");
+    doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new/new.test.yaml");
 }
 
 void doc_site_keys(void) {
@@ -111,5 +111,5 @@ void doc_site_keys(void) {
         if (!strcmp(f->key, "nodes"))
             doc_fields(4, node_fields);
     }
-    doc_example("example", "interp/cmd/doc_site.yaml");
+    doc_example("example", "interp/cmd/doc/doc_site.yaml");
 }

@@ -1,6 +1,6 @@
-#include "cmd/doc.h"
+#include "cmd/doc/doc.h"
 
-#include "cmd/embedded.h"
+#include "session/embedded.h"
 #include "ui/out.h"
 
 #include <string.h>

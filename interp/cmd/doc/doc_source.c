@@ -1,4 +1,4 @@
-#include "cmd/doc.h"
+#include "cmd/doc/doc.h"
 
 #include "ui/out.h"
 
@@ -68,7 +68,10 @@ void doc_helpers(struct arena *a, const char *family, const struct source *src) 
             const char *name = source_line(src, i) + strlen("return ");
             table = arena_printf(a, "function %.*s.", (int)strcspn(name, " \n"), name);
         }
-    doc_text(arena_printf(a, "Helpers for actions and probes. The Lua files of the family %s call them as lib.NAME, and other Lua files as library(\"%s\").NAME.", family, family));
+    if (strchr(family, '/'))
+        doc_text(arena_printf(a, "Helpers for actions and probes. Lua files call them as library(\"%s\").NAME.", family));
+    else
+        doc_text(arena_printf(a, "Helpers for actions and probes. The Lua files of the family %s call them as lib.NAME, and other Lua files as library(\"%s\").NAME.", family, family));
     doc_heading("helpers");
     for (uint32_t i = 1; i <= src->nlines && *table; i++) {
         const char *line = source_line(src, i), *name = line + strlen(table);

@@ -1,6 +1,7 @@
 #include "cmd/cmd.h"
 
-#include "cmd/embedded.h"
+#include "docker/site/new_site.h"
+#include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"
 #include "value/yaml_print.h"
@@ -9,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Creates a runbook and its tests from the examples interp/cmd/new.yaml and interp/cmd/new.test.yaml, which the binary contains. */
+/* Creates a runbook and its tests from the examples interp/cmd/new/new.yaml and interp/cmd/new/new.test.yaml, which the binary contains. */
 
 /* Returns FILE without ".yaml", or NULL with an error if FILE is not a valid name. */
 static const char *stem_of(struct app *c, const char *file) {
@@ -73,9 +74,9 @@ int cmd_new(struct app *c) {
     for (size_t i = 0; name && i < 2; i++)
         if (!lstat(both[i], &st))
             err_add(c->err, mark_none(), "file", "'%s' exists already. Choose another name", both[i]);
-    if (c->err->nerrors || !write_from(c, "interp/cmd/new.yaml", name, file))
+    if (c->err->nerrors || !write_from(c, "interp/cmd/new/new.yaml", name, file))
         return app_report(c);
-    if (!write_from(c, "interp/cmd/new.test.yaml", name, tests)) {
+    if (!write_from(c, "interp/cmd/new/new.test.yaml", name, tests)) {
         unlink(file);
         return app_report(c);
     }

@@ -1,6 +1,6 @@
 #include "task/rights.h"
 
-#include "io/attach.h"
+#include "docker/attach.h"
 #include "task/host_output.h"
 
 #include <string.h>
@@ -25,7 +25,7 @@ static void on_line(void *ud, bool is_err, const char *line, size_t len) {
     const struct attaching *at = ud;
     const struct task_spec *spec = &at->op.co->task->spec;
     (void)is_err;
-    char text[4097]; /* io/container_output.c limits each line to 4096 bytes (max_line) */
+    char text[4097]; /* docker/container_output.c limits each line to 4096 bytes (max_line) */
     while (len && line[len - 1] == '\r')
         len--;
     if (!spec->log || !len)

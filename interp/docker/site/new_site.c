@@ -1,9 +1,9 @@
-#include "cmd/new_site.h"
+#include "docker/site/new_site.h"
 
 #include "base/redact.h"
-#include "cmd/cmd.h"
-#include "cmd/new_repository.h"
-#include "io/engine_choice.h"
+#include "session/session.h"
+#include "session/new_repository.h"
+#include "docker/engine_choice.h"
 #include "ui/out.h"
 #include "value/file.h"
 #include "value/json.h"

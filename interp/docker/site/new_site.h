@@ -1,11 +1,15 @@
 /* new_site.h: collects the machines of a swarm and makes the text of the site file. new_site.c sends the requests to the engines. */
-#ifndef CMD_NEW_SITE_H
-#define CMD_NEW_SITE_H
+#ifndef DOCKER_SITE_NEW_SITE_H
+#define DOCKER_SITE_NEW_SITE_H
 
-#include "io/endpoint.h"
+#include "docker/endpoint.h"
 #include "value/val.h"
 
 enum { max_ways = 4 };
+
+struct app;
+/* Carries out `quorate new site`, and returns the exit status. */
+int new_site(struct app *c);
 
 struct machine {
     const char *id;             /* ID of the node, or "" if the engine reports no ID */

@@ -1,4 +1,4 @@
-#include "cmd/new_site.h"
+#include "docker/site/new_site.h"
 
 #include "value/yaml_print.h"
 

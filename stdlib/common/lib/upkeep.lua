@@ -1,6 +1,6 @@
 -- Shared checks for the findings of Swarm, UCP and DTR. Both functions return the results of a finding's `when`.
 
-local text = library "text"
+local text = library "common/text"
 local lib = {}
 
 local day = 24 * 60 * 60 * 1000 -- ms

@@ -3,7 +3,7 @@
 -- also needs the unlock key (https://docs.docker.com/engine/swarm/admin_guide/). Store this key separately (docker swarm unlock-key -q). quorate reads the
 -- whole new archive before it replaces the old backup.
 
-local docker, control = library "docker", library "engine_control"
+local docker, control = library "docker", library "swarm/engine_control"
 
 return action {
   summary  = "Pack a node's swarm folder into a file on this machine; the engine must be stopped",

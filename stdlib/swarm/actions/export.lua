@@ -2,7 +2,7 @@
 -- An engine does not return the contents of secrets (https://docs.docker.com/reference/api/engine/). The file contains the environment variables and the
 -- arguments of services. These values may contain passwords.
 
-local objects = library "objects"
+local objects = library "swarm/objects"
 
 return action {
   summary  = "Write a swarm's networks, configs, services and secret names to a file that you can keep in git",

@@ -1,7 +1,7 @@
 -- Replace the swarm folder of a node by the folder in a backup of the same node. The node's engine must be stopped. quorate renames the old folder, and never
 -- deletes it. swarm.unpack and swarm.put_in_place replace the folder in two steps. Only the second step needs a stopped engine.
 
-local control = library "engine_control"
+local control = library "swarm/engine_control"
 
 return action {
   summary  = "Replace a node's swarm folder by the folder in a backup, and keep the old folder; the engine must be stopped",

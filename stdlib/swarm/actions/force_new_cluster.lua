@@ -6,7 +6,7 @@
 -- (https://github.com/moby/moby/issues/36852). On a worker, the engine may hang (https://github.com/moby/moby/pull/34881).
 -- The engine removes the containers of its own tasks, and the swarm then starts new tasks (seen on Docker Engine 20.10.24).
 
-local address = library "address"
+local address = library "common/address"
 
 local unlock = "Unlock a majority of the old managers (docker swarm unlock). The swarm then has its quorum again."
 

@@ -2,7 +2,7 @@
 -- This request corresponds to `docker service update --force`. The service's own settings for rolling updates apply
 -- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 
-local objects = library "objects"
+local objects = library "swarm/objects"
 
 -- Converts a duration such as "500ms", "30s", "5m" or "2h" to seconds. A number is returned unchanged.
 local function seconds(v, default)

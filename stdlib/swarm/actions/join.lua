@@ -2,7 +2,7 @@
 -- An engine answers 400 after 10 s if the token was rotated (seen on Docker Engine 20.10.24). A join that takes longer than 20 s continues in the background
 -- (swarmConnectTimeout in https://github.com/moby/moby/blob/master/daemon/cluster/cluster.go).
 
-local address, merge = library "address", library "merge"
+local address, merge = library "common/address", library "merge"
 
 -- Members of Raft, by ID.
 local function voters(s)

@@ -1,7 +1,7 @@
 -- Replace the swarm folder of a node by the folder that swarm.unpack has unpacked. The node's engine must be stopped. quorate renames the old folder, and never
 -- deletes it.
 
-local control = library "engine_control"
+local control = library "swarm/engine_control"
 
 return action {
   summary  = "Replace a node's swarm folder by the folder that swarm.unpack has unpacked, and keep the old folder; the engine must be stopped",

@@ -2,7 +2,7 @@
 -- differ. It is safe to retry the action, because it does not change objects that match the file. quorate reads the content of a secret from SECRETS/NAME,
 -- where SECRETS is the input `secrets`. It sends this content only to the engine.
 
-local objects = library "objects"
+local objects = library "swarm/objects"
 
 local path_of = { networks = "/networks/create", configs = "/configs/create", secrets = "/secrets/create", services = "/services/create" }
 

@@ -1,6 +1,6 @@
 -- Set the number of replicas of a service, as `docker service scale` does: POST /services/{id}/update with Replicas.
 
-local objects = library "objects"
+local objects = library "swarm/objects"
 
 -- Predicts where the tasks run. The prediction assumes that new tasks go to the ready, active nodes with the fewest tasks. It also assumes that the nodes with
 -- the most tasks lose tasks first.

@@ -3,7 +3,7 @@
 -- A manager of an autolocked swarm is locked after every start (https://docs.docker.com/engine/swarm/swarm_manager_locking/). While the swarm has its quorum,
 -- quorate reads the unlock key from another manager. quorate sends the key only to the locked engine.
 
-local control = library "engine_control"
+local control = library "swarm/engine_control"
 
 return action {
   summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",

@@ -1,10 +1,10 @@
 -- Stop the engine of a node with the site's command. Wait until the engine's process has ended and its socket refuses connections.
 -- quorate assumes that the containers of the node stop, too. The default command also stops docker.socket, because otherwise the next request would start the
 -- engine again (systemd.socket(5)). Before the engine stops, quorate reads the values of the action's outputs, because the manifest of a backup needs them. A
--- timer starts the engine again if quorate crashes (see engine_control/lib.lua).
+-- timer starts the engine again if quorate crashes (see lib/engine_control.lua).
 
-local address = library "address"
-local control = library "engine_control"
+local address = library "common/address"
+local control = library "swarm/engine_control"
 
 -- The outputs of the action, from the state.
 local function known_of(s, node)

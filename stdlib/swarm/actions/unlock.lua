@@ -16,7 +16,7 @@ end
 local function assume_managers(s)
   for name, e in pairs(s.engines) do
     if e.answers and e.local_state == "locked" then
-      s.managers[lib.future_id(name)] = { name = name, host = e.host, addr = library "address".with_port(e.address, 2377), answers = false, in_raft = true,
+      s.managers[lib.future_id(name)] = { name = name, host = e.host, addr = library "common/address".with_port(e.address, 2377), answers = false, in_raft = true,
                                           reachability = "unknown", members = list{} }
     end
   end

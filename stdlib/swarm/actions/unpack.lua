@@ -2,7 +2,7 @@
 -- has to rename two folders.
 -- This step also requires the approval and the attestations of a restore, so that quorate requests them before it stops the engine.
 
-local control = library "engine_control"
+local control = library "swarm/engine_control"
 
 return action {
   summary  = "Unpack the swarm folder of a backup on its node, beside the folder in use",

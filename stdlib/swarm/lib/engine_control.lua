@@ -6,11 +6,11 @@
 -- engine) or `removed`. Each change of the state is a rename of this file. A rename is atomic (rename(2)), so either the timer starts the engine or quorate
 -- removes the timer, but never both. A rename writes no file contents, so quorate assumes that it usually works on a full disk, too.
 
-local address, docker, swarm = library "address", library "docker", library "swarm"
+local address, docker, swarm = library "common/address", library "docker", library "swarm"
 local lib = {}
 
 -- Seconds until the timer starts the engine. While a step is running, it renews the timer every 5 s. A renewal over ssh takes up to 5 s to connect, and ssh
--- notices a dead connection after 15 s (see the options of ssh in interp/io/endpoint.c). So with a value below 30 s, the timer could start the engine during a
+-- notices a dead connection after 15 s (see the options of ssh in interp/docker/endpoint.c). So with a value below 30 s, the timer could start the engine during a
 -- healthy run.
 lib.lease = 30
 -- Seconds until the timer starts the engine, counted from the end of the step that stops the engine. Until the next step, nothing renews the timer. In this

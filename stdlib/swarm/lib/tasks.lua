@@ -5,7 +5,7 @@ local lib = {}
 
 local most = 5 -- longer lists of names are truncated, because a swarm can have hundreds of nodes
 
-local list_names = library "text".names
+local list_names = library "common/text".names
 local function names_text(names) return list_names(names, most) end
 
 -- Quotes a text for a shell, because constraints can contain spaces and quotes.

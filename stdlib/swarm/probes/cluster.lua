@@ -1,8 +1,8 @@
 -- Reads the engines, managers, nodes and services of a swarm, and finds out whether the swarm has its quorum. The sources are GET /version, /info, /nodes,
 -- /swarm, /services, /tasks and /networks/bridge, and the files of the engines if quorate can read them.
 
-local address = library "address"
-local tasks_of = library "tasks"
+local address = library "common/address"
+local tasks_of = library "swarm/tasks"
 
 local apart = 3 -- seconds between two attempts to list the services
 

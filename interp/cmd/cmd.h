@@ -1,0 +1,55 @@
+/* cmd.h: the commands, and the functions that one command offers to others. */
+#ifndef CMD_CMD_H
+#define CMD_CMD_H
+
+#include "session/session.h"
+
+/* ---- runs.c ---- */
+
+/* Finds a run in the store by its ID. The word "last" means the newest run. */
+bool find_run(struct app *c, struct store *s, const char *word, const char **ret_id);
+/* Returns all records of a run. Also adds the records that are only in the spool file (store/spool.h), and prints a note about them. If the spool file
+ * conflicts with the journal, omits the spooled records and prints the reason. If `whole` is set, a conflict is an error instead. */
+bool read_records(struct app *c, struct store *s, const char *id, bool whole, struct store_record **ret, size_t *ret_n);
+bool read_events(struct app *c, struct store *s, const char *id, struct event ***ret, size_t *ret_n);
+/* Adds the error for a run without records. Either the process of the run ended before the first record, or the run has only just begun. */
+void no_records(struct app *c, const char *id);
+/* Corrects the cause of a failure in `events`, if the runbook has not changed. The journal stays the same. Versions up to 0.1.0 could record the wrong
+ * step as the cause. */
+void correct_ends(struct app *c, struct event **events, size_t n);
+
+/* ---- undo.c ---- */
+
+/* Lists the steps that a rollback would undo, and asks for approval. If the rollback is approved, returns 0, and *ret_how is the source of the approval, such
+ * as "--yes". Otherwise returns the exit status. The function has then printed the reason, or has added it to c->err. events: all recorded events of the
+ * run. */
+int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct event *const *events, size_t n, struct asker *asker, const char **ret_how);
+
+/* ---- the commands ---- */
+
+int cmd_export(struct app *c);
+int cmd_import(struct app *c);
+
+int cmd_check(struct app *c);
+int cmd_diagnose(struct app *c);
+int cmd_plan(struct app *c);
+int cmd_run(struct app *c);
+int cmd_rehearse(struct app *c);
+int cmd_resume(struct app *c);
+int cmd_undo(struct app *c);
+int cmd_test(struct app *c);
+int cmd_capture(struct app *c);
+/* Writes a world file with the state after a rehearsal. */
+bool capture_save(struct app *c, const char *path);
+int cmd_runs(struct app *c);
+int cmd_show(struct app *c);
+int cmd_report(struct app *c);
+int cmd_unlock(struct app *c);
+int cmd_new(struct app *c);
+int cmd_doc(struct app *c);
+int cmd_schema(struct app *c);
+int cmd_completion(struct app *c);
+int cmd_man(struct app *c);
+void version_print(void);
+
+#endif
