@@ -21,6 +21,8 @@ static const struct corpus {
 } corpora[] = {
     {.folder = "tests/journals/1.0", .exports = "tests/journals/1.0", .min_runs = 15},
     {.folder = "tests/released/0.1.0", .exports = "tests/released/0.1.0/exports", .journals = {"journal.db", "killed.db"}, .facts = "expected/facts.jsonl", .min_runs = 25},
+    {.folder = "tests/released/0.2.0", .exports = "tests/released/0.2.0/exports", .journals = {"journal.db", "killed.db"},
+     .facts = "expected/facts.jsonl", .min_runs = 25},
 };
 enum { max_file = 8 << 20, statuses = 132 /* 0: the run has no end, else 1 + exit status */ };
 

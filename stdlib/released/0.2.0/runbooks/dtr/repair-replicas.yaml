@@ -1,0 +1,109 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: dtr/repair-replicas
+version: 1.0.0
+title: Repair a DTR cluster that still has its quorum
+description: |
+  Use this runbook if some replicas are unhealthy, but a majority is healthy. The runbook first removes the unhealthy replicas from the cluster. Then new
+  replicas join, one at a time. If a new replica joined before the removal, it could join the smaller side of a network cut. Both sides could then have a
+  majority.
+source: { document: disaster-recovery, section: Repair a single replica }
+requires: [swarm.quorum]
+
+inputs:
+  image:
+    type: image
+    default: ${{ dtr.default_image(state.dtr) }}
+    description: The image of DTR's tool, in the installed version. quorate does not pull this image
+  replicas:
+    type: integer
+    default: ${{ math.max(1, dtr.target_replica_count(state.dtr, 0)) }}
+    min: 1
+    max: 7
+    description: The number of replicas at the end, which must be odd
+  join_on:
+    type: list
+    items: node
+    default: ${{ dtr.best_join_nodes(state.dtr, site.nodes, inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
+    description: The nodes that get a new replica, in this order
+  local_images:
+    type: string
+    enum: [unknown, elsewhere, copied]
+    default: unknown
+    description: "The reason why quorate may delete the volumes dtr-registry-ID of the unhealthy replicas: their images are stored elsewhere, or were copied"
+  join_options:
+    type: map
+    default: {}
+    description: "Additional options for the tool that joins replicas, such as { replica-https-port: 4443 }"
+
+state:
+  swarm: { probe: swarm.cluster }
+  dtr: { probe: dtr.cluster }
+  docker: { probe: docker.images }
+
+preconditions:
+  - check: dtr.is_installed(state.dtr)
+    message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
+  - check: state.dtr.quorum.held
+    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed. Repair DTR from one replica: quorate run dtr/emergency-repair"
+  - check: count(dtr.unhealthy_replicas(state.dtr)) > 0 or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
+    message: "Every replica is healthy, so there is nothing to repair. To add replicas: quorate run dtr/repair-replicas --input replicas=N --input join_on=NODE,NODE"
+  - check: inputs.replicas % 2 == 1
+    message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas + 1 }}"
+  - check: state.dtr.credentials == "proved"
+    message: "${{ dtr.credentials_problem(state.dtr) }}"
+  - check: dtr.same_release(inputs.image, state.dtr.version)
+    message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/repair-replicas --input image=${{ dtr.default_image(state.dtr) }}"
+  - check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
+    message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/repair-replicas --input join_on=NODE,NODE"
+  - check: products.options_problem(inputs.join_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}."
+  - check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
+    message: "The removal of the unhealthy replicas would delete these volumes, which may contain the only copy of some images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node). Then repeat the repair (quorate run dtr/repair-replicas --input local_images=copied). If the images are stored elsewhere, use --input local_images=elsewhere instead."
+
+steps:
+  - id: remove
+    title: Remove the unhealthy replicas from the cluster
+    if: swarm.quorum() and state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) > 0
+    uses: dtr.remove
+    with:
+      existing_replica: ${{ dtr.best_healthy_replica(state.dtr).id }}
+      replicas: ${{ dtr.ids(dtr.unhealthy_replicas(state.dtr)) }}
+      image: ${{ inputs.image }}
+      protect_images: ${{ inputs.local_images == "unknown" }}
+    timeout: 15m
+
+  - id: join
+    title: Add a replica on ${{ item }}
+    for_each: ${{ take(inputs.join_on, inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
+    steps:
+      - id: replica
+        title: Join a new replica on ${{ item }}
+        if: swarm.quorum() and state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0    # the unhealthy replicas must be removed first
+        unless: dtr.has_replica(state.dtr, item)
+        uses: dtr.join
+        with:
+          node: ${{ item }}
+          existing_replica: ${{ dtr.best_healthy_replica(state.dtr).id }}
+          image: ${{ inputs.image }}
+          options: ${{ inputs.join_options }}
+        timeout: 20m
+      - id: ready
+        title: Wait until every replica reports that it is healthy
+        wait_for: count(dtr.unhealthy_replicas(state.dtr)) == 0
+        every: 3s
+        timeout: 3m
+        message: "Waiting until these replicas are healthy: ${{ table.concat(dtr.ids(dtr.unhealthy_replicas(state.dtr)), ', ') }}"
+
+  - id: well
+    title: Wait until every replica reports that it is healthy
+    wait_for: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
+    every: 3s
+    timeout: 3m
+    message: "Waiting until these replicas are healthy: ${{ table.concat(dtr.ids(dtr.unhealthy_replicas(state.dtr)), ', ') }}"
+    on_failure: continue
+
+postconditions:
+  - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
+    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
+  - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
+    message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas. To add replicas: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas }} --input join_on=NODE,NODE"

@@ -1,0 +1,104 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/add-managers
+version: 1.0.0
+title: Add managers, so that the swarm tolerates more failures
+description: |
+  The runbook adds managers one at a time, until their number is odd and the swarm tolerates one more failure. It promotes workers, or joins machines that are
+  not in a swarm. After each new manager, it waits until all managers name the same leader.
+  A promotion fails if the worker joined through a manager that is gone (seen on Docker Engine 20.10.24). So if that manager is gone or unknown, the worker
+  leaves and joins again as a manager. The node keeps its labels and availability, and its tasks start on other nodes.
+
+inputs:
+  managers:
+    type: integer
+    min: 3
+    default: ${{ swarm.next_manager_count(state.swarm) }}
+    description: The number of managers at the end, which must be odd. The default lets the swarm tolerate one more failure than now
+  nodes:
+    type: list
+    items: node
+    default: []
+    description: The machines to choose from. By default, quorate does not make a worker leave the swarm if its tasks use local volumes
+  spread_by:
+    type: string
+    default: zone
+    description: The name of a node label. quorate prefers new managers with different values of this label
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
+
+state:
+  swarm: { probe: swarm.cluster }
+
+preconditions:
+  - check: not swarm.two_swarms and state.swarm.others == nil
+    message: ${{ merge.why_first(state.swarm) }}
+  - check: state.swarm.quorum.held
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: count(swarm.lost_managers(state.swarm)) == 0
+    message: "These managers are not available: ${{ table.concat(swarm.lost_managers(state.swarm), ', ') }}. Start or replace them first: quorate run swarm/replace-manager"
+  - check: swarm.managers_agree(state.swarm)
+    message: "First repair the engines that have an error or do not name the leader. ${{ swarm.problem_summary(state.swarm) }}"
+  - check: inputs.managers % 2 == 1
+    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/add-managers --input managers=${{ inputs.managers + 1 }}"
+  - check: state.swarm.quorum.voters < inputs.managers
+    message: "The swarm has ${{ state.swarm.quorum.voters }} managers already. To add more: quorate run swarm/add-managers --input managers=${{ swarm.next_manager_count(state.swarm) }}"
+  - check: state.swarm.quorum.voters + count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) == inputs.managers
+    message: "For ${{ inputs.managers }} managers, you need ${{ inputs.managers - state.swarm.quorum.voters }} more machines, but quorate found ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) }}. Add machines to the site file (they must not be in a swarm). You can also name workers that may leave the swarm and join again: quorate run swarm/add-managers --input nodes=NODE,NODE"
+
+steps:
+  - id: add
+    title: Make ${{ item.name }} a manager
+    for_each: ${{ swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by) }}
+    steps:
+      - id: leave
+        if: item.way == "rejoin"
+        title: Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown. ${{ swarm.task_loss(state.swarm, item.name) }}
+        uses: swarm.leave
+        with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
+        timeout: 5m
+      - id: remove
+        if: item.way == "rejoin"
+        title: Delete the old record of ${{ item.name }}
+        uses: swarm.remove_node
+        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
+        timeout: 3m
+      - id: join
+        if: item.way ~= "promote"
+        title: Join ${{ item.name }} with the role manager
+        uses: swarm.join
+        with:
+          node: ${{ item.name }}
+          role: manager
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: ${{ item.way == 'rejoin' }}
+          listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
+          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
+        timeout: 4m
+      - id: promote
+        if: item.way == "promote"
+        title: Promote the worker ${{ item.name }}
+        uses: swarm.promote
+        with: { node_id: "${{ item.node_id }}" }
+        timeout: 2m
+      - id: agreed
+        title: Make sure that ${{ item.name }} is reachable, and that every manager names the same leader
+        wait_for: swarm.is_working_manager(state.swarm, item.name) and swarm.managers_agree(state.swarm)
+        every: 2s
+        timeout: 1m
+        message: Waiting until every manager names the same leader, and the leader reaches ${{ item.name }}.
+
+  - id: services
+    title: Wait until every service runs all its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
+
+postconditions:
+  - check: state.swarm.quorum.voters % 2 == 1
+    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager: quorate run swarm/add-managers"

@@ -1,0 +1,75 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/rebalance
+version: 1.0.0
+title: Distribute the tasks of services evenly over the nodes
+description: |
+  A swarm does not move running tasks to balance the load, so a node that is new or was down can stay idle (see "Force the swarm to rebalance" in Docker's
+  administration guide). With Docker 1.13 or later, this runbook restarts the tasks of one service after the other, according to the update settings of the
+  service. The swarm then starts the new tasks on the nodes with the fewest tasks. The restart may disrupt clients of the service.
+source: { document: disaster-recovery, section: Force the swarm to rebalance }
+routine: true
+
+inputs:
+  services:
+    type: list
+    items: string
+    default: ${{ swarm.unbalanced_services(state.swarm) }}
+    description: The services to rebalance. By default, quorate chooses a replicated service if one node has at least two more of its tasks than another node. quorate skips services with placement constraints
+
+  by:
+    type: string
+    enum: [force, scale]
+    default: ${{ swarm.rebalance_method(state.swarm) }}
+    description: "'force' restarts the tasks, and needs Docker 1.13 or later. 'scale' adds replicas in at most three small steps, until the tasks are spread evenly. Then it removes the additional replicas"
+
+state:
+  swarm: { probe: swarm.cluster }
+
+preconditions:
+  - check: not state.swarm.split
+    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: state.swarm.quorum.held
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
+    message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
+  - check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
+    message: "quorate found no unbalanced services, so there is nothing to rebalance. To restart the tasks of a service anyway: quorate run swarm/rebalance --input services=NAME"
+
+steps:
+  - id: update
+    title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service
+    for_each: ${{ inputs.by == "force" and inputs.services or list{} }}
+    uses: swarm.force_update
+    with: { service: "${{ item }}" }
+    verify: swarm.has_all_tasks(state.swarm, item)
+    timeout: 15m
+
+  - id: scale
+    title: Scale ${{ item.service }} to ${{ item.to }}${{ item.back and ' replicas again' or ' replicas, so that idle nodes get tasks' }}
+    for_each: ${{ inputs.by == "scale" and swarm.scale_steps(state.swarm, inputs.services) or list{} }}
+    steps:
+      - id: set
+        title: Set ${{ item.service }} to ${{ item.to }} replicas
+        if: item.back or swarm.is_spread_unevenly(state.swarm, item.service)
+        uses: swarm.scale
+        with: { service: "${{ item.service }}", replicas: "${{ item.to }}" }
+        timeout: 2m
+        on_failure: continue
+      - id: settled
+        title: Wait until ${{ item.service }} runs all its tasks
+        wait_for: swarm.has_all_tasks(state.swarm, item.service)
+        every: 3s
+        timeout: 2m
+        message: Waiting until ${{ item.service }} runs all its tasks.
+        on_failure: continue
+      - id: as_it_was
+        title: Check that ${{ item.service }} is scaled back to ${{ item.to }} replicas
+        if: item.back
+        wait_for: (state.swarm.services[item.service] or {}).desired == item.to
+        every: 1s
+        timeout: 5s
+        message: "quorate could not confirm that ${{ item.service }} has ${{ item.to }} replicas again. Run on a manager: docker service scale ${{ item.service }}=${{ item.to }}"
+
+postconditions:
+  - check: count(swarm.underreplicated_services(state.swarm)) == 0
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."

@@ -1,0 +1,57 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/recreate-objects
+version: 1.0.0
+title: Create the objects that swarm/export-objects has exported
+description: |
+  Create the networks, configs, secrets and services that are in the file, but not in the swarm. The runbook does not change existing objects, but reports those
+  that differ from the file. With --input replace=true, it updates the services that differ. The file does not have the contents of secrets. The runbook reads
+  these contents from a folder with one file for each secret. Each file has the name of its secret. You can safely run this runbook again.
+source: { document: disaster-recovery, section: Recreate objects within Orchestrators that Docker Enterprise supports }
+routine: true
+
+inputs:
+  file:
+    type: path
+    required: true
+    description: The file that swarm/export-objects wrote
+  only:
+    type: list
+    items: string
+    default: []
+    description: Create only these services and the objects that they use. By default, the runbook creates all objects in the file
+  replace:
+    type: boolean
+    default: false
+    description: Update services that differ from the file. An update can restart their tasks
+  secrets:
+    type: path
+    default: secrets
+    description: The folder with one file for each secret. Each file has the name of its secret
+state:
+  swarm: { probe: swarm.cluster }
+
+preconditions:
+  - check: not state.swarm.split
+    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: state.swarm.quorum.held
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+
+steps:
+  - id: recreate
+    title: Create the objects that are in ${{ inputs.file }}, but not in the swarm${{ inputs.replace and ', and update services that differ' or '' }}
+    uses: swarm.recreate
+    with: { file: "${{ inputs.file }}", only: "${{ inputs.only }}", replace: "${{ inputs.replace }}", secrets: "${{ inputs.secrets }}" }
+    timeout: 15m
+
+  - id: services
+    title: Wait until every service runs all its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
+
+postconditions:
+  - check: count(swarm.underreplicated_services(state.swarm)) == 0
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."

@@ -1,0 +1,71 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/repair-services
+version: 1.0.0
+title: Start the missing tasks of services
+description: |
+  Use this runbook if services have too few running tasks. If tasks are stuck without a known cause, for example after a recovery, the runbook restarts the
+  tasks of the service. The restart may disrupt clients. If the cause is known, the runbook names the cause and the next command. Examples are a missing image,
+  or a constraint that no node meets. The run then ends with status 11. The runbook never sets labels, loads images or changes the settings of a service.
+
+inputs:
+  services:
+    type: list
+    items: string
+    default: ${{ swarm.stuck_services(state.swarm) }}
+    description: The services whose tasks may be restarted. The default is every service whose tasks are stuck without a known cause. If the restart policy of a service does not restart its tasks, name the service here
+  patience:
+    type: duration
+    default: 30s
+    description: How long to wait for the tasks to start before quorate restarts them
+  restart:
+    type: duration
+    default: 3m
+    description: How long the restart of a service may take
+
+state:
+  swarm: { probe: swarm.cluster }
+
+preconditions:
+  - check: not swarm.two_swarms and state.swarm.others == nil
+    message: ${{ merge.why_first(state.swarm) }}
+  - check: state.swarm.quorum.held
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
+    message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
+  - check: not swarm.has_quorum(state.swarm) or count(swarm.underreplicated_services(state.swarm)) > 0
+    message: All services run all their tasks, so there is nothing to repair.
+
+steps:
+  - id: patience
+    if: count(inputs.services) > 0
+    title: Give the tasks time to start without a restart
+    wait_for: all(inputs.services, function(name) return swarm.has_all_tasks(state.swarm, name) end)
+    every: 3s
+    timeout: ${{ inputs.patience }}
+    message: "Waiting until these services run all their tasks: ${{ table.concat(inputs.services, ', ') }}."
+    on_failure: continue
+
+  - id: restart
+    title: Start the missing tasks of ${{ item }}
+    for_each: ${{ inputs.services }}
+    steps:
+      - id: update
+        if: swarm.can_restart(state.swarm, item)
+        title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service
+        uses: swarm.force_update
+        with: { service: "${{ item }}", wait: false }
+        timeout: 2m
+        on_failure: continue
+      - id: running
+        if: steps.update.ok and not steps.update.skipped
+        title: Wait until ${{ item }} runs all its tasks
+        wait_for: swarm.has_all_tasks(state.swarm, item) and state.swarm.services[item].update ~= "updating"
+        every: 3s
+        timeout: ${{ inputs.restart }}
+        message: Waiting until the restarted tasks of ${{ item }} run.
+        effect: { swarm: "${{ swarm.after_tasks_restarted(state.swarm, item) }}" }
+        on_failure: continue
+
+postconditions:
+  - check: count(swarm.underreplicated_services(state.swarm)) == 0
+    message: "Some services have too few running tasks.\n${{ swarm.missing_tasks(state.swarm) }}"

@@ -1,0 +1,151 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/restore
+version: 1.0.0
+title: Restore a swarm from the backup of a manager
+description: |
+  Use this runbook if no manager has its state any more. The runbook copies the swarm folder from the backup to its original
+  machine. It starts the engine and forces a new cluster there. Then new machines join in place of the other managers. The
+  runbook keeps the existing swarm folder under another name. All changes that were made after the backup are lost. The
+  machine must have the same address and the same engine version as in the backup. With another address, the swarm seems to
+  work, but it loses its quorum as soon as another manager joins (seen on Docker Engine 20.10.24). If another old manager
+  does not answer, it needs an attestation (--attest NODE). You confirm that the machine can never start again with its old
+  state.
+source: { document: disaster-recovery, section: Recover from losing the quorum }
+
+inputs:
+  file:
+    type: path
+    required: true
+    description: The backup, a tar.gz or tar of a manager's swarm folder
+  node:
+    type: node
+    default: ${{ swarm.node_of_backup(state.swarm, state.backup.node, state.backup.address) }}
+    description: The machine that the backup was made on
+  address:
+    type: string
+    default: ${{ state.backup.address or "" }}
+    description: The swarm address of the backed-up machine when the backup was made
+  engine:
+    type: string
+    default: ${{ state.backup.engine or "" }}
+    description: The engine version of the backed-up machine when the backup was made
+  managers:
+    type: integer
+    min: 1
+    default: 3
+    description: The number of managers at the end, which must be odd
+  only_manager:
+    type: boolean
+    default: false
+    description: Whether the backed-up machine was the only manager when the backup was made. Only needed if the swarm was autolocked
+  replacements:
+    type: duration
+    default: 1m
+    description: How long to wait for machines that replace the lost managers
+  join:
+    type: list
+    items: node
+    default: []
+    description: Additional machines that join as managers. They must not be in a swarm yet
+  data_path_addr:
+    type: map
+    default: {}
+    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
+  stop_engine:
+    type: list
+    items: string
+    default: [systemctl, stop, docker.socket, docker]
+    description: The command that stops the engine. The command runs on the node. If one of its words contains {node}, it runs on this machine instead
+  start_engine:
+    type: list
+    items: string
+    default: [systemctl, start, docker]
+    description: The command that starts the engine. The command runs on the node. If one of its words contains {node}, it runs on this machine instead
+
+state:
+  swarm: { probe: swarm.cluster }
+  backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
+
+preconditions:
+  - check: state.backup.readable and not state.backup.encrypted
+    message: "${{ state.backup.why }}${{ state.backup.encrypted and '. Decrypt it first: gpg --decrypt BACKUP > FILE' or '. Check the file, or name another file (--input file=FILE).' }}"
+  - check: state.backup.kind == "swarm"
+    message: "${{ inputs.file }} is not a backup of a swarm (${{ state.backup.why }}). Choose another file: quorate run swarm/restore --input file=FILE"
+  - check: not swarm.two_swarms
+    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: not swarm.has_quorum(state.swarm)
+    message: The swarm has its quorum, so there is nothing to restore. A restore would undo all changes that were made after the backup.
+  - check: count(swarm.survivors(state.swarm)) == 0
+    message: "The state of a manager still exists on ${{ table.concat(swarm.survivors(state.swarm), ', ') }}. This state is probably newer than the backup. ${{ swarm.quorum_problem(state.swarm) }}."
+  - check: state.swarm.engines[inputs.node].answers
+    message: ${{ swarm.describe_engine(state.swarm, inputs.node) }}. Start the engine first, because quorate must read its version and its data folder.
+  - check: run.rehearsal or site.nodes[inputs.node].shell ~= nil
+    message: quorate cannot copy the backup to ${{ inputs.node }}. Add an ssh:// URL for its engine to the site file.
+  - check: inputs.address ~= "" and inputs.engine ~= ""
+    message: "${{ inputs.file }} does not record the address or the engine version of the backed-up machine. If you know both: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
+  - check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)
+    message: The backup was made at the address ${{ inputs.address }}, but ${{ inputs.node }} has ${{ site.nodes[inputs.node].address and 'the address ' .. site.nodes[inputs.node].address or 'no address in the site file' }}. With another address, other managers could not join, and the swarm would lose its quorum. Give the machine the old address, and write this address into the site file.
+  - check: inputs.engine == state.swarm.engines[inputs.node].version
+    message: The backup was made by engine ${{ inputs.engine }}, but ${{ inputs.node }} has engine ${{ state.swarm.engines[inputs.node].version }}. Install engine ${{ inputs.engine }} on ${{ inputs.node }}.
+  - check: not state.backup.unlock_key or inputs.only_manager
+    message: "The swarm was autolocked, so one backup is not enough if the swarm had several managers. A single manager cannot be unlocked without a leader. Forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each. If this was the only manager: quorate run swarm/restore --input only_manager=true"
+  - check: inputs.managers % 2 == 1
+    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/restore --input managers=${{ inputs.managers + 1 }}"
+
+steps:
+  - id: unpack
+    title: Unpack the backup (${{ dtr.format_age(state.backup.age) }} old) on ${{ inputs.node }}
+    uses: swarm.unpack
+    with: { node: "${{ inputs.node }}", file: "${{ inputs.file }}", root: "${{ state.swarm.engines[inputs.node].root_dir }}" }
+    timeout: 35m
+
+  - id: stop
+    title: Stop the engine of ${{ inputs.node }}
+    uses: swarm.stop_engine
+    with: { node: "${{ inputs.node }}", command: "${{ inputs.stop_engine }}", start_command: "${{ inputs.start_engine }}" }
+    timeout: 5m
+
+  - id: extract
+    title: Replace the swarm folder with the folder from the backup
+    uses: swarm.put_in_place
+    with: { node: "${{ inputs.node }}", root: "${{ steps.stop.outputs.root }}" }
+    timeout: 5m
+
+  - id: start
+    title: Start the engine of ${{ inputs.node }}
+    uses: swarm.start_engine
+    with: { node: "${{ inputs.node }}", command: "${{ inputs.start_engine }}", root: "${{ steps.stop.outputs.root }}", restored: true, locked: "${{ state.backup.unlock_key }}" }
+    timeout: 5m
+
+  - id: address
+    title: Make sure that ${{ inputs.node }} has the address of the restored manager
+    wait_for: swarm.restored_address_problem(state.swarm, inputs.node) == ""
+    every: 2s
+    timeout: 5s
+    message: ${{ swarm.restored_address_problem(state.swarm, inputs.node) }}
+
+  - id: unlock
+    title: "Wait until a new cluster can be forced on the restored manager${{ state.backup.unlock_key and '. The swarm was autolocked, so run docker swarm unlock on ' .. inputs.node .. '. Use the unlock key that was valid when the backup was made' or '' }}"
+    wait_for: state.swarm.engines[inputs.node].local_state ~= "locked" and state.swarm.engines[inputs.node].control
+    every: 2s
+    timeout: 10m
+    message: Waiting until a new cluster can be forced on ${{ inputs.node }}. If its engine is locked, run docker swarm unlock there, with the unlock key that was valid when the backup was made.
+
+  - id: recover
+    title: Force a new cluster on ${{ inputs.node }}, and add managers
+    if: not state.swarm.quorum.held
+    uses: runbook:swarm/recover-quorum
+    with:
+      survivor: ${{ inputs.node }}
+      managers: ${{ inputs.managers }}
+      grace: 1s
+      copy_aside: false
+      replacements: ${{ inputs.replacements }}
+      join: ${{ inputs.join }}
+      data_path_addr: ${{ inputs.data_path_addr }}
+
+postconditions:
+  - check: swarm.problem_summary(state.swarm) == ""
+    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: state.swarm.quorum.voters >= inputs.managers
+    message: "The swarm is restored, but it has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers. Then rotate the join tokens (docker swarm join-token --rotate manager, and the same for worker). If the swarm is autolocked, also rotate the unlock key (docker swarm unlock-key --rotate)."

@@ -1,0 +1,81 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/unlock
+version: 1.0.0
+title: Unlock the engines of an autolocked swarm
+description: |
+  In an autolocked swarm, each manager is locked after a restart of its engine. The runbook first unlocks as many managers as the swarm needs for its quorum,
+  and then the others. The unlock key comes from the file `key_file`, or from a manager that is not locked. quorate never prints or stores the key.
+  A manager returns the key only while the swarm has its quorum. So store the key outside the swarm. To print the key, run docker swarm unlock-key on a manager.
+
+inputs:
+  key_file:
+    type: path
+    description: A file with the unlock key (SWMKEY-1-…). Only needed if the swarm has no quorum, or if the key was changed while an engine was off
+
+state:
+  swarm: { probe: swarm.cluster }
+
+preconditions:
+  - check: not swarm.two_swarms and (state.swarm.others == nil or inputs.key_file ~= nil)
+    message: ${{ merge.why_first(state.swarm) }}
+  - check: count(swarm.locked_engines(state.swarm)) > 0
+    message: No engine is locked. quorate diagnose lists all faults of the swarm.
+  - check: swarm.obstacle_to_unlocking(state.swarm) == ""
+    message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.
+  - check: inputs.key_file ~= nil or swarm.has_quorum(state.swarm)
+    message: "quorate has no unlock key, and without a quorum no manager returns the key. The key begins with SWMKEY-1-, and Docker printed it when autolock was switched on. Write the key into a file, and name that file: quorate run swarm/unlock --input key_file=FILE"
+
+steps:
+  - id: majority
+    title: Unlock ${{ item }}
+    for_each: ${{ swarm.engines_to_unlock(state.swarm) }}
+    uses: swarm.unlock
+    with: { node: "${{ item }}", key_file: "${{ inputs.key_file }}" }
+    timeout: 3m
+
+  - id: quorum
+    title: Wait until the swarm has its quorum
+    wait_for: swarm.has_quorum(state.swarm)
+    every: 2s
+    timeout: 1m
+    message: Waiting until the unlocked managers have elected a leader.
+    on_failure: continue
+
+  - id: others
+    title: Unlock ${{ item }}
+    for_each: ${{ swarm.locked_engines(state.swarm) }}
+    uses: swarm.unlock
+    with: { node: "${{ item }}", key_file: "${{ inputs.key_file }}" }
+    timeout: 3m
+
+  - id: agreed
+    title: Make sure that every manager names the same leader
+    wait_for: swarm.managers_agree(state.swarm)
+    every: 2s
+    timeout: 1m
+    message: Waiting until every manager names the same leader.
+    on_failure: continue
+
+  - id: nodes
+    title: Wait until the nodes are ready
+    wait_for: swarm.has_quorum(state.swarm) and swarm.workers_ready(state.swarm)
+    every: 2s
+    timeout: 1m
+    message: Waiting until every node whose engine answers has connected to the managers.
+    effect: { swarm: "${{ swarm.after_workers_ready(state.swarm) }}" }
+    on_failure: continue
+
+  - id: services
+    title: Wait until every service runs all its tasks
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
+
+postconditions:
+  - check: swarm.has_quorum(state.swarm)
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: count(swarm.locked_engines(state.swarm)) == 0
+    message: "These engines are still locked: ${{ table.concat(swarm.locked_engines(state.swarm), ', ') }}. Run docker swarm unlock on each of them."

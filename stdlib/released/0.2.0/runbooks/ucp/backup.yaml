@@ -1,0 +1,78 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: ucp/backup
+version: 1.0.0
+title: Back up UCP
+description: |
+  Write a backup of UCP to a file on this machine. Up to UCP 3.1, a backup stops UCP only on the manager that makes the backup. Later versions keep running
+  during a backup. The backup does not contain the swarm (services, secrets, networks) or DTR.
+  The file contains keys and is not encrypted, and only its owner can read it. Encrypt the file before you store it (gpg --symmetric). quorate does not let
+  UCP's tool encrypt the file, because every user of the machine that runs the tool could read the passphrase.
+source: { document: disaster-recovery, section: Recover a UCP cluster without an existing backup (not recommended) }
+routine: true
+
+inputs:
+  file:
+    type: path
+    required: true
+    description: The file to write. An existing backup is replaced only when the new one is complete
+  node:
+    type: node
+    default: ${{ ucp.best_manager(state.ucp, state.swarm) }}
+    description: The manager to back up. All managers have the same data
+  image:
+    type: image
+    default: ${{ ucp.default_image(state.ucp.version) }}
+    description: UCP's bootstrap image, in the installed version
+  allow_outage:
+    type: boolean
+    default: false
+    description: Make the backup even if UCP is unavailable during the backup (up to UCP 3.1, if no other manager is healthy)
+
+state:
+  swarm: { probe: swarm.cluster }
+  ucp: { probe: ucp.cluster }
+  docker: { probe: docker.images }
+
+preconditions:
+  - check: not state.swarm.split
+    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: state.ucp.doubt == nil
+    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
+  - check: state.swarm.quorum.held
+    message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first (quorate run swarm/recover-quorum). If UCP has no quorum afterwards, restore an older backup (quorate run ucp/restore-from-backup --input file=BACKUP). If you have no backup: quorate run ucp/recover-without-backup --input file=FILE"
+  - check: state.ucp.installed
+    message: "UCP is not installed (${{ state.ucp.why }}), so there is nothing to back up. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
+  - check: not ucp.has_lost_quorum(state.ucp)
+    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+  - check: ucp.has_data(state.ucp, state.swarm, inputs.node)
+    message: "${{ inputs.node }} is not a manager that answers and has UCP. Choose another manager: quorate run ucp/backup --input file=FILE --input node=NODE"
+  - check: ucp.version_of(inputs.image) ~= ""
+    message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/backup --input file=FILE --input image=docker/ucp:VERSION"
+  - check: ucp.same_release(inputs.image, state.ucp.version)
+    message: "UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version. Only the installed version can make the backup: quorate run ucp/backup --input file=FILE --input image=${{ ucp.default_image(state.ucp.version) }}"
+  - check: docker.has_image(state.docker, inputs.node, inputs.image)
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/backup --input file=FILE --input image=IMAGE"
+  - check: inputs.allow_outage or not ucp.backup_causes_outage(state.ucp, inputs.image, inputs.node)
+    message: "Up to UCP 3.1, a backup stops UCP on ${{ inputs.node }}. No other manager is healthy, so UCP would be unavailable during the backup. To accept this outage: quorate run ucp/backup --input file=FILE --input allow_outage=true"
+
+steps:
+  - id: backup
+    title: Save a backup of UCP ${{ state.ucp.version }} on ${{ inputs.node }} to ${{ inputs.file }}
+    uses: ucp.backup
+    with: { node: "${{ inputs.node }}", image: "${{ inputs.image }}", file: "${{ inputs.file }}" }
+    timeout: 30m
+
+  - id: again
+    title: Wait until UCP on ${{ inputs.node }} is healthy again
+    if: ucp.backup_stops_ucp(inputs.image)
+    wait_for: not ucp.has_lost_quorum(state.ucp) and state.ucp.managers[inputs.node].ping == "healthy"
+    every: 5s
+    timeout: 5m
+    message: "Waiting until UCP on ${{ inputs.node }} is healthy again: ${{ ucp.problem_summary(state.ucp) }}"
+    on_failure: continue
+
+postconditions:
+  - check: not ucp.has_lost_quorum(state.ucp)
+    message: "The backup is complete, but UCP has lost its quorum: ${{ ucp.problem_summary(state.ucp) }}. If managers are missing, start them. If UCP still has no quorum: quorate run ucp/restore-from-backup --input file=${{ inputs.file }}"
+  - check: ucp.problem_summary(state.ucp) == ""
+    message: "The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}"

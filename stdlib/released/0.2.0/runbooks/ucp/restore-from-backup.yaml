@@ -1,0 +1,150 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: ucp/restore-from-backup
+version: 1.0.0
+title: Recover UCP from a backup
+description: |
+  Uninstall the existing UCP, and restore a backup on a manager of the swarm. If there is no swarm, you can restore the backup on any new machine. The
+  restore then creates a swarm. The uninstall waits for every node of the swarm, so the runbook first removes the records of dead nodes. After the restore,
+  the other managers reconfigure themselves. Users, grants and settings come from the backup. After a restore in a new swarm, download all client bundles
+  again.
+source: { document: disaster-recovery, section: Recover a UCP cluster from an existing backup }
+
+inputs:
+  file:
+    type: path
+    required: true
+    description: The backup, a tar file that is not encrypted (gpg --decrypt BACKUP > FILE)
+  node:
+    type: node
+    default: ${{ ucp.best_restore_node(state.swarm) }}
+    description: The machine that UCP is restored on. If there is a swarm, choose one of its managers
+  version:
+    type: string
+    default: ${{ state.backup.version or "" }}
+    description: The version of UCP that made the backup. The default is the version in the manifest of the backup
+  image:
+    type: image
+    default: ${{ ucp.default_image(inputs.version ~= "" and inputs.version or state.ucp.version) }}
+    description: UCP's bootstrap image, with the major and minor version of the backup
+  uninstall_image:
+    type: image
+    default: ${{ ucp.image_of_version(inputs.image, state.ucp.version) }}
+    description: The bootstrap image that uninstalls UCP. This image must have the version of the installed UCP
+  unrecognised:
+    type: boolean
+    default: false
+    description: Restore the file even if quorate does not recognize it as a backup of UCP
+  though_healthy:
+    type: boolean
+    default: false
+    description: Restore the backup even if UCP has its quorum, or if it is not clear whether UCP is installed
+  uninstall_options:
+    type: map
+    default: {}
+    description: "Additional options for the tool that uninstalls UCP, such as { unmanaged-cni: true }"
+  restore_options:
+    type: map
+    default: {}
+    description: "Additional options for the tool that restores UCP, such as { san: ucp.example }"
+
+state:
+  swarm: { probe: swarm.cluster }
+  ucp: { probe: ucp.cluster }
+  docker: { probe: docker.images }
+  backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
+
+preconditions:
+  - check: state.backup.found
+    message: "quorate found no backup at ${{ inputs.file }} (${{ state.backup.why }}). If you have another backup, restore it (quorate run ucp/restore-from-backup --input file=BACKUP). If you have no other backup, but a manager still has UCP's data: quorate run ucp/recover-without-backup --input file=FILE"
+  - check: not state.backup.encrypted
+    message: "${{ inputs.file }} is encrypted. quorate gives UCP's tool no passphrase, because every user of the machine that runs the tool could read it. Decrypt the file on this machine first: gpg --decrypt ${{ inputs.file }} > FILE"
+  - check: state.backup.readable
+    message: "${{ inputs.file }} cannot be read to its end (${{ state.backup.why }}), so quorate cannot restore it. Name another file: quorate run ucp/restore-from-backup --input file=BACKUP"
+  - check: state.backup.kind == "ucp" or (state.backup.kind == "unknown" and inputs.unrecognised)
+    message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file. If quorate could not identify the file, but you know that it is a backup of UCP: quorate run ucp/restore-from-backup --input file=${{ inputs.file }} --input unrecognised=true"
+  - check: not state.swarm.split
+    message: ${{ swarm.problem_summary(state.swarm) }}
+  - check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
+    message: UCP can be restored only when the swarm has its quorum. ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: state.ucp.doubt ~= "product"
+    message: "quorate cannot restore a backup, because ${{ ucp.problem_summary(state.ucp) }}"
+  - check: state.ucp.doubt ~= "silence" or all(ucp.silent_nodes(state.ucp, site.nodes), function(node) return contains(run.attested, node) end)
+    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again. Only if these machines can never start again with their old state: quorate run ucp/restore-from-backup --input file=BACKUP --attest ${{ table.concat(ucp.silent_nodes(state.ucp, site.nodes), ',') }}"
+  - check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
+    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works. To remove all parts of UCP that were found, and restore the backup: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+  # ucp.trouble is an alias of ucp.problem_summary. The check has the same text as in version 0.1.0, because scripts may search plans for this text.
+  - check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
+    message: "UCP is healthy on every manager, so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+  - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
+    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If you cannot repair the manager, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=BACKUP --input though_healthy=true"
+  - check: ucp.can_restore(state.swarm, inputs.node)
+    message: "UCP cannot be restored on ${{ inputs.node }}. Choose a manager of the swarm that answers. If there is no swarm, choose a machine that has no state of an old swarm: quorate run ucp/restore-from-backup --input file=BACKUP --input node=NODE"
+  - check: ucp.version_of(inputs.image) ~= ""
+    message: "The tag of ${{ inputs.image }} is not a version. Name the image with the major and minor version of the backup: quorate run ucp/restore-from-backup --input file=BACKUP --input image=docker/ucp:VERSION"
+  - check: ucp.can_restore_version(inputs.image, inputs.version)
+    message: "${{ inputs.image }} cannot restore a backup of UCP ${{ inputs.version }}. The image must have the same major and minor version, and the same or a later patch version: quorate run ucp/restore-from-backup --input file=BACKUP --input image=${{ ucp.default_image(inputs.version) }}"
+  - check: docker.has_image(state.docker, inputs.node, inputs.image)
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input image=IMAGE"
+  - check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
+    message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which uninstalls the existing UCP. quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=BACKUP --input uninstall_image=IMAGE"
+  - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
+    message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead. To do so, run docker swarm join-token worker on a manager, and then the printed command on each machine."
+  - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}."
+
+steps:
+  - id: settled
+    title: Wait until the swarm knows which nodes are up
+    if: ucp.needs_uninstall(state.ucp)
+    wait_for: ucp.node_states_settled(state.swarm)
+    every: 3s
+    timeout: 2m
+    message: Waiting until each node is ready or down. If the swarm reports a node as down but its engine answers, the wait continues. In this case, restart that engine.
+
+  - id: dead
+    title: Delete the record of ${{ item.name }} (${{ item.state }}), because uninstalling UCP waits for every node
+    if: ucp.needs_uninstall(state.ucp)
+    for_each: ${{ ucp.dead_nodes(state.swarm) }}
+    uses: swarm.remove_node
+    with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}" }
+    timeout: 3m
+
+  - id: uninstall
+    title: Remove UCP from every node, using ${{ inputs.node }}
+    if: ucp.needs_uninstall(state.ucp)
+    uses: ucp.uninstall
+    with: { node: "${{ inputs.node }}", image: "${{ inputs.uninstall_image }}", options: "${{ inputs.uninstall_options }}", only_ready: true }
+    timeout: 10m
+
+  - id: clean
+    title: Check that UCP is removed from every node
+    wait_for: not ucp.needs_uninstall(state.ucp)
+    every: 3s
+    timeout: 2m
+    message: "Waiting until no part of UCP is left (${{ ucp.picture(state.ucp) }}). If parts remain, remove the services, containers and volumes ucp-* by hand."
+
+  - id: restore
+    title: Restore UCP on ${{ inputs.node }} from ${{ inputs.file }}, which is ${{ dtr.format_age(state.backup.age) }} old
+    uses: ucp.restore
+    with:
+      node: ${{ inputs.node }}
+      image: ${{ inputs.image }}
+      file: ${{ inputs.file }}
+      version: ${{ inputs.version }}
+      options: ${{ inputs.restore_options }}
+    timeout: 30m
+
+  - id: healed
+    title: Wait until UCP is healthy on every manager
+    wait_for: ucp.problem_summary(state.ucp) == ""
+    every: 10s
+    timeout: 15m
+    message: "Waiting until UCP is healthy on every manager. ${{ ucp.problem_summary(state.ucp) }}"
+    effect: { ucp: "${{ ucp.after_recovery(state.ucp, state.swarm) }}" }
+    on_failure: continue
+
+postconditions:
+  - check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
+    message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}"
+  - check: ucp.problem_summary(state.ucp) == ""
+    message: "UCP is restored, but not healthy yet: ${{ ucp.problem_summary(state.ucp) }}"
