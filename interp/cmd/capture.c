@@ -30,7 +30,7 @@ static const struct val *without_secrets(struct arena *a, const struct val *v) {
     return v;
 }
 
-/* Returns the nodes with only their addresses and labels. */
+/* Returns the nodes with only their addresses, groups and labels. */
 static const struct val *nodes(struct app *c) {
     struct val *out = val_map_new(c->arena);
     for (size_t i = 0; i < c->site->nnodes; i++) {
@@ -38,6 +38,8 @@ static const struct val *nodes(struct app *c) {
         struct val *one = val_map_new(c->arena);
         if (n->address)
             val_map_set(c->arena, one, "address", val_str(c->arena, n->address));
+        if (val_len(n->groups))
+            val_map_set(c->arena, one, "groups", n->groups);
         if (val_len(n->labels))
             val_map_set(c->arena, one, "labels", without_secrets(c->arena, n->labels));
         val_map_set(c->arena, out, n->name, one);

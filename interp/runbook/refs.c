@@ -111,13 +111,13 @@ static void check_word(const struct place *p, const struct expr_ref *r, size_t i
 /* Checks references to `site` and `run`. For UCP and DTR, expressions can read only the URLs and the username. Only tasks can use passwords and
  * certificates. */
 static void check_words(const struct place *p, const struct expr_ref *r) {
-    static const char *const of_site[] = {"name", "nodes", "ucp", "dtr"}, *const of_run[] = {"id", "attested", "rehearsal"};
+    static const char *const of_site[] = {"name", "nodes", "groups", "ucp", "dtr"}, *const of_run[] = {"id", "attested", "rehearsal"};
     static const char *const of_ucp[] = {"url", "username"}, *const of_dtr[] = {"url"};
     if (strcmp(r->names[0], "site")) {
         check_word(p, r, 1, of_run, 3);
         return;
     }
-    check_word(p, r, 1, of_site, 4);
+    check_word(p, r, 1, of_site, 5);
     if (r->n > 2 && !strcmp(r->names[1], "ucp"))
         check_word(p, r, 2, of_ucp, 2);
     if (r->n > 2 && !strcmp(r->names[1], "dtr"))

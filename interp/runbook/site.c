@@ -10,30 +10,6 @@
 
 static const size_t max_site = 4 << 20; /* bytes */
 
-static const struct field tls_fields[] = {
-    {"ca", F_STRING, false, "file with the certificates that are trusted", NULL, NULL},
-    {"cert", F_STRING, false, "file with the client certificate", NULL, NULL},
-    {"key", F_STRING, false, "file with the key of the client certificate", NULL, NULL},
-    {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be this node", NULL, NULL},
-    {0},
-};
-
-static const struct field ssh_fields[] = {
-    {"config", F_STRING, false, "the configuration file for ssh, as in ssh -F FILE", NULL, NULL},
-    {0},
-};
-
-const struct field node_fields[] = {
-    {"engine", F_STRING | F_LIST, false,
-     "the URL of the engine, or several URLs that are tried in order: unix://PATH, tcp://HOST:PORT, ssh://[USER@]HOST[:PORT][/PATH]", NULL,
-     NULL},
-    {"address", F_STRING, false, "the address at which other nodes reach this node", NULL, NULL},
-    {"tls", F_MAP, false, "files for tcp:// with TLS", tls_fields, NULL},
-    {"ssh", F_MAP, false, "settings for ssh://", ssh_fields, NULL},
-    {"labels", F_MAP, false, "values that runbooks can read as site.nodes.NAME.labels", NULL, NULL},
-    {0},
-};
-
 static const struct field password_fields[] = {
     {"from", F_LIST | F_STRING, true, "where to look for the password: env:NAME, file:PATH, command:WORDS, prompt", NULL, NULL},
     {0},
@@ -97,73 +73,11 @@ struct reading {
     struct arena *arena;
     struct site *site;
     struct err *err;
-    bool (*check_url)(const char *url, const char **why);
 };
 
 static const char *path_in(struct reading *r, const struct val *map, const char *key) {
     const char *s = val_get_str(map, key, NULL);
     return s ? path_join(r->arena, r->site->dir, s) : NULL;
-}
-
-static const char *url_in(struct reading *r, const struct val *v) {
-    const char *why = NULL;
-    if (!val_cstr(v)) {
-        err_add(r->err, v->mark, "wrong-type", "the URL of an engine must be a string, not %s", val_kind_name(v->kind));
-        return NULL;
-    }
-    if (r->check_url && !r->check_url(val_cstr(v), &why)) {
-        redact_url(val_cstr(v));
-        struct diag *d = err_add(r->err, v->mark, "bad-url", "'%s' is not the URL of an engine: %s", val_cstr(v), why);
-        diag_note(r->err, d, "accepted: unix://PATH, tcp://HOST:PORT, ssh://[USER@]HOST[:PORT][/PATH]");
-        return NULL;
-    }
-    return val_cstr(v);
-}
-
-/* Adds the host in tcp://HOST:PORT or ssh://USER@HOST to n->hosts. IPv6 addresses keep their brackets. unix:// URLs have no host. */
-static void add_host(struct arena *a, struct site_node *n, const char *url) {
-    const char *host = strstr(url, "://"), *user;
-    if (!host || !strncmp(url, "unix:", 5))
-        return;
-    host += 3;
-    const size_t authority = strcspn(host, "/");
-    user = memchr(host, '@', authority);
-    const char *end = host + authority;
-    if (user)
-        host = user + 1;
-    const size_t len = *host == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":/");
-    if (host + len <= end)
-        val_list_add(a, n->hosts, val_str(a, arena_strndup(a, host, len)));
-}
-
-static void read_node(struct reading *r, const struct val_pair *p, struct site_node *n) {
-    *n = (struct site_node){.name = p->key, .mark = p->mark, .labels = val_map_new(r->arena), .hosts = val_list_new(r->arena)};
-    n->engines = arena_array(r->arena, const char *, 1);
-    if (!*p->key || p->key[strcspn(p->key, " ,[]#/\t\n")])
-        err_add(r->err, p->mark, "bad-name", "'%s' cannot be the name of a node: it must be one word without the characters , [ ] # /", p->key);
-    if (!schema_check(p->val, node_fields, NULL, arena_printf(r->arena, "the node '%s'", p->key), r->err))
-        return;
-    const struct val *v = p->val, *engine = val_get(v, "engine"), *tls = val_get(v, "tls");
-    const size_t count = val_is(engine, VAL_LIST) ? val_len(engine) : engine ? 1 : 0;
-    n->engines = arena_array(r->arena, const char *, count + 1);
-    size_t k = 0;
-    for (size_t i = 0; i < count; i++) {
-        const char *url = url_in(r, val_is(engine, VAL_LIST) ? val_at(engine, i) : engine);
-        if (url)
-            n->engines[k++] = url;
-    }
-    for (size_t i = 0; i < k; i++)
-        add_host(r->arena, n, n->engines[i]);
-    n->address = val_get_str(v, "address", NULL);
-    n->ca = path_in(r, tls, "ca");
-    n->cert = path_in(r, tls, "cert");
-    n->key = path_in(r, tls, "key");
-    n->tls_insecure = tls && !val_get_bool(tls, "verify", true);
-    n->ssh_config = path_in(r, val_get(v, "ssh"), "config");
-    if (!n->cert != !n->key)
-        err_add(r->err, val_pair(v, "tls")->mark, "missing-key", "the node '%s' has only one of 'cert' and 'key', but needs both", n->name);
-    if (val_get(v, "labels"))
-        n->labels = val_keep_texts(r->arena, val_get(v, "labels"));
 }
 
 /* Returns the URL of the journal. A relative path in the site file is relative to the folder of the site file. So the site file works from any working
@@ -328,7 +242,7 @@ static void read_backups(struct reading *r, const struct val *v) {
 bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why), struct site **ret,
                struct err *err) {
     struct site *s = arena_new_of(a, struct site);
-    struct reading r = {.arena = a, .site = s, .err = err, .check_url = check_url};
+    struct reading r = {.arena = a, .site = s, .err = err};
     const size_t errors = err->nerrors;
     const struct val *v;
     if (!file_read(a, path, NULL, max_site, &s->src, err) || !yaml_parse(a, s->src, NULL, &v, err))
@@ -341,7 +255,7 @@ bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *
     const struct val *nodes = val_get(v, "nodes");
     s->nodes = arena_array(a, struct site_node, val_len(nodes) + 1);
     for (size_t i = 0; i < val_len(nodes); i++)
-        read_node(&r, &nodes->map.pairs[i], &s->nodes[s->nnodes++]);
+        site_node_read(a, &nodes->map.pairs[i], s->dir, check_url, &s->nodes[s->nnodes++], err);
     if (!s->nnodes)
         err_add(err, val_pair(v, "nodes")->mark, "no-nodes", "the site has no nodes. Add at least one node under 'nodes'");
     read_store(&r, val_get(v, "store"));
@@ -388,6 +302,10 @@ const struct val *site_nodes_val(const struct site *s, struct arena *a) {
             val_map_set(a, n, "address", val_str(a, s->nodes[i].address));
         if (val_len(s->nodes[i].hosts))
             val_map_set(a, n, "hosts", s->nodes[i].hosts);
+        if (val_len(s->nodes[i].groups))
+            val_map_set(a, n, "groups", s->nodes[i].groups);
+        if (s->nodes[i].become)
+            val_map_set(a, n, "become", val_str(a, s->nodes[i].become));
         val_map_set(a, n, "labels", s->nodes[i].labels);
         val_map_set(a, all, s->nodes[i].name, n);
     }

@@ -3,20 +3,7 @@
 #define RUNBOOK_SITE_H
 
 #include "base/map.h"
-#include "value/schema.h"
-
-struct site_node {
-    const char *name;
-    struct mark mark;
-    const char **engines; /* the URLs of the engine, in the order in which quorate tries them. Ended by NULL; can be empty */
-    const char *address;  /* the address at which other nodes reach this node, or NULL */
-    const char *ca, *cert, *key; /* paths relative to the working directory, or NULL */
-    bool tls_insecure;    /* quorate does not check the certificate, because of tls: { verify: false } */
-    const char *ssh_config; /* the file for ssh -F, or NULL */
-    const char *unreached;  /* "URL: reason" for each URL that failed when the state was observed. NULL: the engine answered, or was not asked */
-    const struct val *labels; /* a map, which can be empty */
-    struct val *hosts;        /* a list of the host names and addresses in `engines` */
-};
+#include "runbook/site_node.h"
 
 struct site_ucp {
     const char *url;       /* "https://ucp.example:443", without a path */
@@ -60,7 +47,7 @@ struct site {
     const struct site_dtr *dtr; /* or NULL */
 };
 
-extern const struct field site_fields[], node_fields[];
+extern const struct field site_fields[];
 
 /* Reads and checks a site file. check_url checks the URL of an engine. If check_url is NULL, site_load does not check these URLs. check_url is a parameter
  * because runbook/ must not include io/. */
@@ -70,7 +57,7 @@ void site_rights_check(const struct val *rights, struct err *err);
 /* Returns the site that quorate uses if it has no site file. This site has only the node "local", without a URL. */
 struct site *site_none(struct arena *a);
 const struct site_node *site_node(const struct site *s, const char *name);
-/* The value of site.nodes for tasks and expressions: {name → {name, address, hosts, labels}}. This value has no URLs and no secrets. */
+/* The value of site.nodes for tasks and expressions: {name → {name, address, hosts, groups, become, labels}}. This value has no URLs and no secrets. */
 const struct val *site_nodes_val(const struct site *s, struct arena *a);
 
 #endif

@@ -168,8 +168,8 @@ static void add_engines(struct app *c) {
     }
     for (size_t i = 0; i < c->site->nnodes; i++) {
         const struct site_node *n = &c->site->nodes[i];
-        const struct engine_spec spec = {.name = n->name, .endpoints = n->engines, .ca = n->ca, .cert = n->cert, .key = n->key,
-                                         .insecure = n->tls_insecure, .ssh_config = n->ssh_config};
+        const struct engine_spec spec = {.name = n->name, .endpoints = n->engines, .ca = n->tls.ca, .cert = n->tls.cert, .key = n->tls.key,
+                                         .insecure = n->tls.insecure, .ssh_config = n->ssh_config};
         engines_add(c->engines, &spec);
     }
 }

@@ -14,7 +14,7 @@ bool world_check(const struct val *world, bool named, struct err *err) {
     const struct field fields[] = {{"world", F_STRING, named, "the name of the world", NULL, NULL},
                                    {"description", F_STRING, false, "a description for people", NULL, NULL},
                                    {"at", F_STRING, false, "the time at which the state was observed, such as 2026-03-01T12:00:00Z (default: now)", NULL, NULL},
-                                   {"nodes", F_MAP, true, "the nodes: node name → {address, labels}", NULL, NULL},
+                                   {"nodes", F_MAP, true, "the nodes: node name → {address, groups, labels}", NULL, NULL},
                                    {"state", F_MAP, true, "the results of the probes, by part", NULL, NULL},
                                    {0}};
     const struct val *at = val_get(world, "at");
@@ -42,6 +42,7 @@ struct site *world_site(struct arena *a, const struct val *world, const struct s
         const struct val_pair *p = &nodes->map.pairs[i];
         const struct val *labels = val_get(p->val, "labels");
         s->nodes[i] = (struct site_node){.name = p->key, .mark = p->mark, .engines = none, .address = val_get_str(p->val, "address", NULL),
+                                         .groups = site_node_groups(a, p->val, NULL),
                                          .labels = labels ? val_keep_texts(a, labels) : val_map_new(a)};
     }
     if (real) {
@@ -58,6 +59,7 @@ const struct val *site_seen(struct arena *a, const struct site *s, const struct 
     struct val *v = val_map_new(a);
     val_map_set(a, v, "name", val_str(a, s->name));
     val_map_set(a, v, "nodes", nodes);
+    val_map_set(a, v, "groups", site_groups_val(a, nodes));
     if (s->ucp) {
         struct val *ucp = val_map_new(a);
         val_map_set(a, ucp, "url", val_str(a, s->ucp->url));

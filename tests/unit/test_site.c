@@ -53,10 +53,10 @@ static void all_keys_are_read_and_paths_are_relative_to_the_file(void **state) {
     assert_string_equal(kit_text(k, s->nodes[0].labels), "{\"dtr\":\"yes\"}");
     const struct site_node *n2 = site_node(s, "n2");
     assert_string_equal(n2->engines[1], "tcp://n2:2376");
-    assert_string_equal(n2->ca, arena_printf(k->a, "%s/ca.pem", dir));
-    assert_string_equal(n2->cert, "/c.pem");
+    assert_string_equal(n2->tls.ca, arena_printf(k->a, "%s/ca.pem", dir));
+    assert_string_equal(n2->tls.cert, "/c.pem");
     assert_string_equal(n2->ssh_config, arena_printf(k->a, "%s/cfg", dir));
-    assert_true(n2->tls_insecure && !s->nodes[0].tls_insecure);
+    assert_true(n2->tls.insecure && !s->nodes[0].tls.insecure);
     assert_true(!s->nodes[2].engines[0] && !s->nodes[2].address && !val_len(s->nodes[2].labels));
     assert_string_equal(s->store, arena_printf(k->a, "sqlite:%s/journal.db", dir));
     assert_string_equal(s->library[0], arena_printf(k->a, "%s/runbooks/", dir));
@@ -64,6 +64,43 @@ static void all_keys_are_read_and_paths_are_relative_to_the_file(void **state) {
     assert_null(s->library[2]);
     assert_int_equal(val_get_int(val_get(s->inputs, "x/t"), "n", 0), 3);
     assert_null(site_node(s, "n4"));
+}
+
+static void the_key_ssh_becomes_arguments_of_ssh(void **state) {
+    static const char *const cases[][2] = {
+        {"deploy@app1", "-l deploy app1"},
+        {"'ann@corp@app1:2222'", "-l ann@corp -p 2222 app1"},
+        {"'ssh://[::1]:22'", "-p 22 ::1"},
+        {"'app1 -4Cp2222 -J bastion -o \"User x\"'", "-4 -C -p 2222 -J bastion -o User x app1"},
+        {"{ host: db1, user: u, port: 2, key: /k, config: /c }", "-F /c -i /k -p 2 -l u db1"},
+        {"{ config: /c }", ""},
+        {"'-t app1'", "!quorate cannot use the option -t"},
+        {"'app1 uptime'", "!a second word 'uptime'"},
+        {"'app1 -p'", "!the option -p has no value"},
+        {"'u@-oProxyCommand=x'", "!begins with '-'"},
+        {"''", "!it has no host"},
+        {"{ user: u }", "!it has no 'host'"},
+        {"{ host: h, port: 70000 }", "!from 1 to 65535"},
+    };
+    struct kit *k = *state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const struct site *s = load(k, arena_printf(k->a, "site: s\nnodes: { n: { ssh: %s } }\n", cases[i][0]), NULL);
+        if (*cases[i][1] == '!') {
+            assert_null(s);
+            assert_non_null(strstr(kit_errors(k), cases[i][1] + 1));
+            continue;
+        }
+        const char *line = "";
+        for (const char **word = s->nodes[0].ssh; word && *word; word++)
+            line = arena_printf(k->a, "%s%s%s", line, *line ? " " : "", *word);
+        assert_string_equal(line, cases[i][1]);
+    }
+}
+
+static void a_group_is_the_sorted_list_of_its_nodes(void **state) {
+    struct kit *k = *state;
+    const struct site *s = load(k, "site: s\nnodes: { b: { groups: [app, db, app] }, c: {}, a: { groups: app } }\n", NULL);
+    assert_string_equal(kit_text(k, site_groups_val(k->a, site_nodes_val(s, k->a))), "{\"app\":[\"a\",\"b\"],\"db\":[\"b\"]}");
 }
 
 static void certificates_are_verified_unless_the_site_disables_this(void **state) {
@@ -78,7 +115,7 @@ static void certificates_are_verified_unless_the_site_disables_this(void **state
                                                     "ucp: { url: 'https://ucp', ca: c%s }\ndtr: { url: 'https://dtr', ca: c%s }\n", v, v, v), NULL);
         if (!s)
             fail_msg("%s", kit_errors(k));
-        assert_int_equal(s->nodes[0].tls_insecure, cases[i].insecure);
+        assert_int_equal(s->nodes[0].tls.insecure, cases[i].insecure);
         assert_int_equal(s->ucp->insecure, cases[i].insecure);
         assert_int_equal(s->dtr->insecure, cases[i].insecure);
     }
@@ -164,6 +201,8 @@ static void without_a_site_file_there_is_one_node(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         KIT_TEST(all_keys_are_read_and_paths_are_relative_to_the_file),
+        KIT_TEST(the_key_ssh_becomes_arguments_of_ssh),
+        KIT_TEST(a_group_is_the_sorted_list_of_its_nodes),
         KIT_TEST(certificates_are_verified_unless_the_site_disables_this),
         KIT_TEST(scripts_see_no_endpoints_and_no_secrets),
         KIT_TEST(the_url_of_a_store_is_not_changed),

@@ -14,7 +14,7 @@ static const struct {
                  "item. A step with try_each also has `item`, the item that succeeded. `verify` and `outputs` can also read their own step"},
     {"steps.ID.outputs", "the outputs of a step. An action declares its outputs. A probe has {value}. A command has {stdout, stderr, status}, and also `value` if "
                          "stdout is JSON"},
-    {"site", "{name, nodes, ucp, dtr}. nodes.NAME has {name, address, hosts, labels, shell}"},
+    {"site", "{name, nodes, groups, ucp, dtr}. nodes.NAME has {name, address, hosts, groups, labels, shell}. groups.NAME is a sorted list of nodes"},
     {"run", "{id, attested, rehearsal}. `attested` lists the members that cannot come back with their old state"},
     {"FAMILY.NAME(…)", "a function or a capability of the library, such as swarm.quorum(). `quorate doc swarm` lists the functions of this family"},
 };

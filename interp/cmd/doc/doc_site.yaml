@@ -10,6 +10,9 @@ nodes:
     labels: { dtr: "true" }      # for runbooks, as site.nodes.node1.labels
   node2: { engine: "ssh://root@10.0.0.2", address: 10.0.0.2 }
   node3: { engine: "unix:///var/run/docker.sock", address: 10.0.0.3 }
+  app1:                          # a node without an engine, for commands
+    ssh: deploy@app1.example.org # the words that you type after `ssh`
+    groups: [app]                # for runbooks, as site.groups.app
 store: "sqlite:journal.db"       # the journal of all runs
 library: [runbooks/, hooks/]     # the site's own runbooks and Lua files
 inputs:                          # defaults for this site
