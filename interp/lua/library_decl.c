@@ -96,6 +96,9 @@ static const struct field action_fields[] = {
     {"attests", F_ANY, false, "function(state, with): returns the members that must be attested before the action, as { MEMBER = REASON }", NULL, NULL},
     {"follow", F_ANY, false, "function(ctx, with): waits for the work that the action started, or completes this work. It must not start the action again. "
      "If quorate stopped during the action, `quorate resume` calls `follow` before `done`", NULL, NULL},
+    {"put_back", F_ANY, false, "function(ctx, with): ends a temporary change of the action, such as a stopped service. "
+     "quorate calls it after the first Ctrl-C if the action has run. It must do nothing if a later step has ended the change",
+     NULL, NULL},
     {"images", F_ANY, false, "function(state, with): returns the images from which the action starts containers, as { NODE = IMAGE or a list }", NULL, NULL},
     {"run", F_ANY, false, "function(ctx, with): carries out the action. Required, unless `planned` is true", NULL, NULL},
     {0},
@@ -165,7 +168,8 @@ static const struct {
     const struct field *fields;
     unsigned fns;
 } kinds[] = {
-    [DEF_ACTION] = {"action", action_fields, 1u << FN_RUN | 1u << FN_EFFECT | 1u << FN_BEFORE | 1u << FN_DONE | 1u << FN_ATTESTS | 1u << FN_FOLLOW | 1u << FN_IMAGES},
+    [DEF_ACTION] = {"action", action_fields, 1u << FN_RUN | 1u << FN_EFFECT | 1u << FN_BEFORE | 1u << FN_DONE | 1u << FN_ATTESTS | 1u << FN_FOLLOW | 1u << FN_IMAGES |
+                                                 1u << FN_PUT_BACK},
     [DEF_PROBE] = {"probe", probe_fields, 1u << FN_RUN},
     [DEF_RULE] = {"rule", rule_fields, 1u << FN_NEVER | 1u << FN_FINALLY},
     [DEF_EVENT] = {"event", event_fields, 1u << FN_WHEN | 1u << FN_EFFECT},
@@ -189,7 +193,8 @@ const struct field *def_fields(enum def_kind k) {
 const char *def_fn_key(enum def_fn fn) {
     static const char *const keys[FN_COUNT] = {[FN_RUN] = "run",     [FN_EFFECT] = "effect", [FN_BEFORE] = "before",
                                                [FN_DONE] = "done",   [FN_ATTESTS] = "attests", [FN_FOLLOW] = "follow", [FN_IMAGES] = "images", [FN_HOLDS] = "holds",
-                                               [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_CALL] = "call"};
+                                               [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_CALL] = "call",
+                                               [FN_PUT_BACK] = "put_back"};
     return keys[fn];
 }
 

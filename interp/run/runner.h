@@ -29,8 +29,11 @@ struct act_call {
     const struct val *effect;   /* the step's evaluated `effect`, as a map from path to value. Can be NULL */
     /* an earlier process began the action, and the action may still be running. The runner waits for the end of the action, and does not repeat it */
     bool follow;
+    bool put_back;              /* the runner calls the action's function `put_back`. Only for a real runner */
+    bool stopped;               /* an interrupt came before this call. A runner with `stop` does not begin the action */
     int64_t timeout_ms;         /* 0: none */
     void (*log)(void *ud, const char *line);
+    /* OUT_SKIPPED: the action was stopped, and has changed nothing */
     void (*done)(void *ud, enum outcome outcome, const struct val *outputs, const char *message);
     void *ud;
 };
@@ -43,6 +46,8 @@ struct runner_ops {
     /* Called if the condition of a wait_for is not true at the first check. A rehearsal then applies the step's effects. NULL for a real cluster. */
     void (*waited)(struct runner *r, const char *path, const struct step *st, const struct val *effect);
     void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path. The runner still calls `done` */
+    /* Ends the action of the item with this path, unless the action has sent a change. May be NULL. */
+    void (*stop)(struct runner *r, const char *path);
     void (*close)(struct runner *r);
 };
 

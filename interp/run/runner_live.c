@@ -74,7 +74,10 @@ static void act_log(void *ud, const char *line) {
 
 static void task_done(void *ud, const struct task_result *r) {
     struct act *act = ud;
-    const enum outcome outcome = r->outcome == TASK_OK ? OUT_OK : r->outcome == TASK_FAILED ? OUT_FAILED : OUT_UNKNOWN;
+    const enum outcome outcome = r->stopped                  ? OUT_SKIPPED
+                                 : r->outcome == TASK_OK     ? OUT_OK
+                                 : r->outcome == TASK_FAILED ? OUT_FAILED
+                                                             : OUT_UNKNOWN;
     act->call.done(act->call.ud, outcome, outcome == OUT_OK ? r->value : NULL, r->message);
     act_over(act);
 }
@@ -163,7 +166,7 @@ static void refuse(void *ud) {
     const char *why = lost             ? lost
                       : act->cancelled ? "the action was cancelled before it began"
                                        : "an argument of the command is not text, or contains a NUL byte";
-    act->call.done(act->call.ud, OUT_FAILED, NULL, why);
+    act->call.done(act->call.ud, act->call.stopped ? OUT_SKIPPED : OUT_FAILED, NULL, why);
     act_over(act);
 }
 
@@ -223,7 +226,7 @@ static void start_command(struct act *act) {
 /* Called after the lock was checked again, see engine_lock_sure. */
 static void go(void *ud) {
     struct act *act = ud;
-    if (act->cancelled || engine_lock_lost(act->runner->world->lock))
+    if (act->cancelled || act->call.stopped || engine_lock_lost(act->runner->world->lock))
         refuse(act);
     else
         start_command(act);
@@ -235,7 +238,7 @@ static void live_act(struct runner *r, const struct act_call *call) {
     struct act *act = mem_alloc(sizeof *act);
     *act = (struct act){.runner = lr, .call = *call};
     map_put(lr->acts, call->path, act);
-    if (lr->world->lock && engine_lock_lost(lr->world->lock)) {
+    if (call->stopped || (lr->world->lock && engine_lock_lost(lr->world->lock))) {
         loop_timer(r->loop, 0, refuse, act);
         return;
     }
@@ -244,7 +247,8 @@ static void live_act(struct runner *r, const struct act_call *call) {
             start_command(act);
         return;
     }
-    const struct task_spec spec = {.world = lr->world, .def = call->def, .fn = call->follow ? FN_FOLLOW : FN_RUN, .with = call->with,
+    const enum def_fn fn = call->follow ? FN_FOLLOW : call->put_back ? FN_PUT_BACK : FN_RUN;
+    const struct task_spec spec = {.world = lr->world, .def = call->def, .fn = fn, .with = call->with,
                                    .rights = TASK_CHANGE, .hooks = val_get(call->step->in->doc, "hooks"), .step = call->path,
                                    .attempt = call->attempt, .timeout_ms = call->timeout_ms, .log = act_log, .done = task_done, .ud = act};
     act->task = task_start(&spec);
@@ -262,11 +266,24 @@ static void live_cancel(struct runner *r, const char *path) {
         act->cancelled = true;
 }
 
+static void live_stop(struct runner *r, const char *path) {
+    struct live_runner *lr = (struct live_runner *)r;
+    void *p = map_get(lr->acts, path);
+    struct act *act = p != lr ? p : NULL;
+    if (!act || act->process || act->call.follow || act->call.put_back)
+        return;
+    if (act->task)
+        task_stop(act->task);
+    else
+        act->call.stopped = true;
+}
+
 static void live_close(struct runner *r) {
     (void)r;
 }
 
-static const struct runner_ops ops = {.probe = live_probe, .act = live_act, .cancel = live_cancel, .close = live_close};
+static const struct runner_ops ops = {.probe = live_probe, .act = live_act, .cancel = live_cancel, .stop = live_stop,
+                                      .close = live_close};
 
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change) {
     struct live_runner *lr = arena_new_of(a, struct live_runner);

@@ -74,6 +74,8 @@ void op_finished(struct op *op) {
     op->waiting = false;
     if (op->changing && op->touched && !t->touched)
         t->touched = arena_strdup(t->arena, op->label);
+    if (t->stop_asked) /* the change that task_stop has waited for may have been rejected, or may not have been sent */
+        task_stop(t);
     if (t->ending)
         co_ended(co);
     else

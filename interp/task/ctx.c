@@ -33,10 +33,11 @@ static const struct host {
     {{"ctx.login", "{url, username, password, timeout, ca, insecure}",
       "logs in to UCP and returns {ok, token, status, message, failure}. The token is a secret. `timeout`, `ca` and `insecure` are the same as in ctx.http",
       TASK_READ}, host_login},
-    {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, timeout}",
+    {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, timeout, reads}",
       "runs a command on the operator's machine, or on the node `on`. The input is the text `stdin` or the file `stdin_file`. `env` adds variables to the "
       "environment, but not over ssh. The default timeout is 600 seconds. Returns {ok, status, stdout, stderr, message, failure}. If stdout goes to a file, the "
-      "result has {bytes, sha256} instead of the text. A script cannot use an output of more than 4 MiB, because quorate marks it as unobserved",
+      "result has {bytes, sha256} instead of the text. A script cannot use an output of more than 4 MiB, because quorate marks it as unobserved. "
+      "`reads = true` declares that the command changes nothing, so Ctrl-C can still stop the action after it",
       TASK_CHANGE}, host_exec},
     {{"ctx.read", "(node, path[, max])",
       "returns the text of a file on a node, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_read},

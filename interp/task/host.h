@@ -85,6 +85,7 @@ struct task {
     uint64_t start, deadline; /* timers */
     bool ending;              /* no coroutine is allowed to continue */
     bool timed_out, cancelled;
+    bool stop_asked, stopped; /* task_stop was called; task_stop has ended the task */
     const char *touched;      /* label of the first change that may have happened */
     const char *waited;       /* label of an operation that was running when the task was cancelled or timed out, or NULL */
     int64_t started;

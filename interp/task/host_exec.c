@@ -191,7 +191,7 @@ static const char *path_of(lua_State *L, struct arena *a, const char *option) {
 }
 
 int host_exec(lua_State *L) {
-    static const char *const accepted[] = {"argv", "on", "stdin", "stdin_file", "stdout", "env", "timeout"};
+    static const char *const accepted[] = {"argv", "on", "stdin", "stdin_file", "stdout", "env", "timeout", "reads"};
     co_may_change(L, "ctx.exec");
     struct command *c = op_new(L, &command_kind, sizeof *c);
     struct arena *a = c->op.arena;
@@ -230,7 +230,9 @@ int host_exec(lua_State *L) {
     lua_settop(L, 1);
     c->spec.timeout_ms = arg_timeout(L, 1, "ctx.exec", default_timeout_ms);
     c->spec.max_output = max_output;
-    c->op.changing = true;
+    lua_getfield(L, 1, "reads");
+    c->op.changing = !lua_toboolean(L, -1) || c->file;
+    lua_settop(L, 1);
     c->op.label = arena_printf(a, "%s%s%s", node ? node : "", node ? ": " : "", c->program);
     return op_wait(L, &c->op);
 }

@@ -81,7 +81,7 @@ static void task_free(struct task *t) {
 
 static void finish(void *ud) {
     struct task *t = ud;
-    struct task_result r = {.timed_out = t->timed_out, .cancelled = t->cancelled};
+    struct task_result r = {.timed_out = t->timed_out, .cancelled = t->cancelled, .stopped = t->stopped};
     loop_timer_stop(t->spec.world->loop, t->deadline);
     judge(t, &r);
     t->spec.done(t->spec.ud, &r);
@@ -123,6 +123,21 @@ void task_cancel(struct task *t) {
     t->cancelled = true;
     if (!t->ending)
         end(t);
+}
+
+static bool is_changing(const struct task *t) {
+    for (const struct co *co = t->all; co; co = co->next)
+        if (co->op && co->op->changing && co->op->waiting && !co->op->held)
+            return true;
+    return false;
+}
+
+void task_stop(struct task *t) {
+    t->stop_asked = true;
+    if (t->ending || t->touched || is_changing(t))
+        return;
+    t->stopped = true;
+    end(t);
 }
 
 /* ---- starting a task ---- */

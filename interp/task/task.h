@@ -35,12 +35,13 @@ struct task_result {
     const struct val *value;   /* the result of the Lua function, in the task's arena. Valid only while `done` runs */
     const char *message;       /* the reason for a failure, on one or more lines */
     bool timed_out, cancelled;
+    bool stopped;              /* task_stop has ended the task, which has changed nothing. The outcome is TASK_FAILED */
 };
 
 struct task_spec {
     const struct task_world *world;
     const struct def *def;
-    enum def_fn fn;             /* FN_RUN, or FN_FOLLOW to wait for an action that an earlier process began */
+    enum def_fn fn;             /* FN_RUN, FN_FOLLOW or FN_PUT_BACK */
     const struct val *with;
     enum task_rights rights;
     const struct val *hooks; /* the permissions that the runbook asks for: a list of {file, allow}. NULL: none */
@@ -56,6 +57,9 @@ struct task_spec {
 struct task;
 struct task *task_start(const struct task_spec *spec);
 void task_cancel(struct task *t); /* the event loop still calls `done`, with `cancelled` set */
+/* Ends the task, unless it has sent a change. A task that has sent a change continues to its end, because half of an action
+ * is usually worse than the whole action. The event loop still calls `done`. */
+void task_stop(struct task *t);
 
 /* Documentation of ctx and engines. The two functions below return NULL after the last entry. */
 struct task_help {

@@ -65,15 +65,7 @@ return action {
     end
     if not up then return ctx.fail(node .. ": its engine was started (" .. done.command .. "), but does not answer after 120 s", { unknown = true }) end
     if timer then control.remove_timer(ctx, timer) end
-    if swarm.LocalNodeState ~= "locked" then return {} end
-    local via, other = lib.spokesman(ctx, node, true)
-    local key = via and other:get("/swarm/unlockkey", { timeout = 20 })
-    if not key or not key.ok then
-      ctx.log(node .. ": its swarm is autolocked, and no other manager returned the key. Run `docker swarm unlock` on " .. node)
-      return {}
-    end
-    local done = engine:post("/swarm/unlock", { UnlockKey = key.body.UnlockKey }, { timeout = 60 })
-    if not done.ok then ctx.log(node .. ": quorate could not unlock it with the key from " .. via .. " (" .. lib.answer_text(done) .. "). Run `docker swarm unlock` on " .. node) end
+    if swarm.LocalNodeState == "locked" then control.unlock(ctx, node) end
     return {}
   end,
 }

@@ -102,6 +102,11 @@ return action {
     return control.refused(e.why) and (before or {}) or "pending"
   end,
 
+  put_back = function(ctx, with)
+    local start = with.start_command or control.start_command(with.command)
+    if start then control.fire_timer(ctx, with.node, start) end
+  end,
+
   run = function(ctx, with)
     local node = with.node
     local answer, swarm = lib.info(ctx, node, 30)

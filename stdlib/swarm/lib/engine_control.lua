@@ -170,7 +170,8 @@ end
 -- The PIDs of a node's engine, as a list; nil and the reason if quorate cannot read them. `known`: the PIDs from an earlier call. With these PIDs, the function
 -- also finds an engine that has closed its files, but has not ended yet.
 function lib.processes(ctx, node, root, known)
-  local done = shell(ctx, node, engine_script, root, table.unpack(known or {}))
+  local argv = list{ "sh", "-c", engine_script, "quorate", root, table.unpack(known or {}) }
+  local done = ctx.exec{ argv = argv, on = node, timeout = 30, reads = true }
   if not done.ok then return nil, tostring(done.message) end
   local pids = list{}
   for pid in string.gmatch(done.stdout, "%d+") do pids[#pids + 1] = pid end
@@ -348,6 +349,38 @@ function lib.renewing(ctx, timer, work)
         ctx.sleep(0.2)
       end
     end }.work
+end
+
+-- ---- starting an engine ------------------------------------------------------------------------------------------
+
+-- Unlocks an engine with the key from another manager. If that is not possible, the log names the command for the operator.
+function lib.unlock(ctx, node)
+  local via, other = swarm.spokesman(ctx, node, true)
+  local key = via and other:get("/swarm/unlockkey", { timeout = 20 })
+  local advice = "Run `docker swarm unlock` on " .. node
+  if not key or not key.ok then
+    return ctx.log(node .. ": its swarm is autolocked, and no other manager returned the key. " .. advice)
+  end
+  local done = ctx.docker(node):post("/swarm/unlock", { UnlockKey = key.body.UnlockKey }, { timeout = 60 })
+  if done.ok then return end
+  ctx.log(node .. ": quorate could not unlock it with the key from " .. via .. " (" .. swarm.answer_text(done) .. "). " .. advice)
+end
+
+-- Lets the timer start the engine now, if the timer still runs. The timer stays in the state `fired`, so the steps of a resumed
+-- run notice that the engine was started.
+function lib.fire_timer(ctx, node, start)
+  local timer, state, why = lib.find_timer(ctx, node, start)
+  if not state then return ctx.fail(node .. ": quorate could not reach the timer that starts its engine: " .. why) end
+  if not timer then return end
+  ctx.log(node .. ": starting its engine again")
+  if state == "dead" then lib.run(ctx, node, start) else lib.renew(ctx, timer, 0) end
+  local own = swarm.poll(ctx, 120, 1, function()
+    local answer, its = swarm.info(ctx, node, 30)
+    return answer.ok and its
+  end)
+  if not own then return ctx.fail(node .. ": its engine does not answer after 120 s. Start it: " .. table.concat(start, " ")) end
+  if own.LocalNodeState == "locked" then lib.unlock(ctx, node) end
+  ctx.log(node .. ": its engine runs again")
 end
 
 -- ---- replacing a swarm folder ------------------------------------------------------------------------------------------------------------
