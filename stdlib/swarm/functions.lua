@@ -1,6 +1,7 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
 local address = library "common/address"
+local identity = library "swarm/identity"
 local functions = {}
 
 -- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the manager role. It omits all members
@@ -140,12 +141,11 @@ functions.has_quorum = func {
   call = function(s) return seen(s.quorum, "held") == true end,
 }
 
--- An engine in the state `error` does not always report its node ID (see actions/leave.lua).
 functions.has_old_state = func {
   summary = "has_old_state(swarm, name, node_id) → whether that engine answers and still has the state of this node",
   call = function(s, name, id)
     local e = s.engines[name]
-    return e ~= nil and e.answers and (e.node_id == id or e.node_id == nil and e.local_state == "error")
+    return e ~= nil and e.answers and (e.node_id == id or e.local_state == "error" and identity.may_be(s, e, id))
   end,
 }
 

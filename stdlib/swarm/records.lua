@@ -1,12 +1,12 @@
 -- Functions that select the records of nodes for the steps of runbooks.
 
+local identity = library "swarm/identity"
 local records = {}
 
--- An engine with an expired certificate reports its node ID only in its error: "certificate (1 - ID) not valid after" (seen on Docker Engine 20.10.24).
--- Older records of its machine have other IDs.
+-- Older records of a machine have other IDs than its engine.
 local function is_other_node(s, name, id)
-  local own = string.match(tostring((s.engines[name] or {}).error), "certificate %(1 %- (%w+)%)")
-  return own ~= nil and own ~= id and s.nodes[own] ~= nil
+  local own = identity.node_id(s.engines[name] or {})
+  return own ~= nil and own ~= id
 end
 
 records.node_records = func {

@@ -223,7 +223,7 @@ return action {
     end
     if swarm.read_engine_files(ctx, node, answer.body).swarm_dir == "present" then
       return ctx.fail(node .. ": its engine is inactive, but there is swarm state in " .. answer.body.DockerRootDir ..
-        "/swarm. A join would delete it. If this state is not needed, stop the engine and move the folder away.")
+        "/swarm. A join would delete it. To copy the state and clear it: quorate plan swarm/reset-node --input nodes=" .. node)
     end
     local via, engine, nodes, leader = lib.spokesman(ctx, node)
     local addr = with.advertise_addr or ctx.nodes[node].address
@@ -267,7 +267,8 @@ return action {
       local _, now = lib.info(ctx, node, 20)
       local advice = not id and now.LocalNodeState == "error" and advice_for_connection(now.Error, remotes[1])
       if advice then
-        ctx.fail(node .. ": it could not join (" .. lib.own_words(now.Error) .. "). Before the next attempt, run docker swarm leave --force on " .. node .. ".\n" .. advice)
+        ctx.fail(node .. ": it could not join (" .. lib.own_words(now.Error) .. ").\n" .. advice ..
+          "\nThen clear its incomplete state: quorate plan swarm/reset-node --input nodes=" .. node)
       end
       if (now.NodeID or "") == "" then return false end
       id = now.NodeID

@@ -1,16 +1,16 @@
 -- Make an engine leave its swarm: POST /swarm/leave?force=true. If the node is a member of Raft, quorate demotes it first.
 -- The swarm keeps the record of the node (seen on Docker Engine 20.10.24). swarm.remove_node deletes this record.
 
-local merge = library "merge"
+local identity, merge = library "swarm/identity", library "merge"
 
--- Whether the engine can leave in this state. The engine must answer, and must not be locked. If the engine is in a swarm, it must have the expected node ID.
+-- Whether the engine can leave in this state. The engine must answer, and must not be locked, unless the step allows this. If the engine is in a swarm, it must have the expected node ID.
 -- If the engine is a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must
 -- instead be the only member.
 local function possible(s, e, with)
-  if not e or not e.answers or e.local_state == "locked" then return false end
+  if not e or not e.answers or e.local_state == "locked" and not with.locked then return false end
   if e.local_state == "inactive" then return true end
-  if type(with.node_id) == "string" and e.node_id and e.node_id ~= with.node_id then return false end
-  local hides_id = with.node_id and not e.node_id and e.local_state == "error"
+  if type(with.node_id) == "string" and (identity.node_id(e) or with.node_id) ~= with.node_id then return false end
+  local hides_id = e.local_state == "locked" or with.node_id and not e.node_id and e.local_state == "error"
   if not e.control and not hides_id then return true end
   if with.replaced_by then return e.node_id ~= nil and s.managers[e.node_id] ~= nil and count(s.managers) == 1 end
   local leader
@@ -65,6 +65,7 @@ return action {
   describe = "make ${node} leave the swarm",
   inputs   = { node = { type = "node", required = true, description = "node that leaves" },
                node_id = { type = "string", description = "expected node ID; an engine that reports another ID does not leave" },
+               locked = { type = "boolean", description = "the engine also leaves if it is locked, provided that another manager has the state of the swarm" },
                replaced_by = { type = "node", description = "a manager of another swarm with a quorum; allows the last manager of a swarm to leave" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "former node ID; if the engine was in no swarm, the input `node_id` or an empty text" },
@@ -116,14 +117,15 @@ return action {
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     local id = its.NodeID or ""
     if (its.LocalNodeState or "inactive") == "inactive" then return { node_id = with.node_id or "", addresses = {} } end
-    if its.LocalNodeState == "locked" then
+    if its.LocalNodeState == "locked" and not with.locked then
       return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then make it leave")
     end
     -- An engine with an error may report neither its node ID nor its role (Info in https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). This
     -- engine could be a manager, so it leaves only if another manager has the state of the swarm.
-    local hides_id = with.node_id and id == "" and its.LocalNodeState == "error"
-    if with.node_id and id ~= with.node_id and not hides_id then
-      return ctx.fail(node .. ": its node ID is " .. (id == "" and "not known" or id) .. ", but the step expects " .. with.node_id .. ". So the node stays in its swarm")
+    local hides_id = id == "" and (its.LocalNodeState == "locked" or with.node_id and its.LocalNodeState == "error")
+    local own = hides_id and (identity.node_id{ error = its.Error } or with.node_id) or id
+    if with.node_id and own ~= with.node_id then
+      return ctx.fail(node .. ": its node ID is " .. (own == "" and "not known" or own) .. ", but the step expects " .. with.node_id .. ". So the node stays in its swarm")
     end
     if its.ControlAvailable and with.replaced_by then
       local nodes, theirs = ctx.docker(node):get("/nodes", { timeout = 20 }), ctx.docker(with.replaced_by):get("/nodes", { timeout = 25 })

@@ -1,0 +1,190 @@
+# Three managers and the worker node4. Most cases give node4 the disk of a manager that was removed.
+runbook: swarm/reset-node
+world: worlds/healthy.yaml
+inputs: { nodes: [node4] }
+
+unreachable:
+  "reset: list empty": the input needs at least one machine
+  "reset.leave: ghost": a member of Raft is demoted before it leaves
+
+cases:
+  - name: a removed manager with its old disk is copied and cleared, and joins as a worker
+    set: &dropped
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.services: {}
+      swarm.engines.node4.local_state: pending
+      swarm.engines.node4.control: true
+    expect:
+      verdict: safe
+      order: [reset.copy, reset.leave, reset.join]
+      never: [reset.clear, reset.remove]
+      state:
+        - swarm.problem_summary(state.swarm) == ""
+        - state.swarm.nodes[swarm.node_id(state.swarm, "node4")].role == "worker"
+
+  - name: a manager that is not a member of Raft does not become the second manager
+    world: worlds/one-manager.yaml
+    set:
+      swarm.nodes.dddd4node4ddddddddddddddd.role: manager
+      swarm.engines.node4.control: true
+    expect:
+      order: [reset.copy, reset.leave, reset.remove, reset.join]
+      state: [ state.swarm.quorum.voters == 1, count(state.swarm.nodes) == 2 ]
+
+  - name: a manager that the leader does not reach joins again as a manager, with its labels
+    inputs: { nodes: [node3] }
+    set:
+      swarm.managers.cccc3node3ccccccccccccccc.reachability: unreachable
+      swarm.nodes.cccc3node3ccccccccccccccc.labels: { zone: c }
+      swarm.quorum.answering: 2
+    expect:
+      order: [reset.copy, reset.leave, reset.remove, reset.join]
+      state:
+        - state.swarm.quorum.answering == 3
+        - state.swarm.nodes[swarm.node_id(state.swarm, "node3")].labels.zone == "c"
+
+  - name: the folder of a worker is not copied, and with join=no the machine stays outside
+    inputs: { nodes: [node4], join: "no" }
+    expect:
+      order: [reset.leave, reset.remove]
+      never: [reset.copy, reset.join]
+      state: state.swarm.engines.node4.local_state == "inactive"
+
+  - name: a locked engine is cleared
+    set:
+      swarm.engines.node4.local_state: locked
+      swarm.engines.node4.node_id: null
+    expect: { order: [reset.copy, reset.leave, reset.remove, reset.join] }
+
+  - name: the record of another node at the machine's address needs an attestation
+    set:
+      swarm.engines.node4.local_state: error
+      swarm.engines.node4.node_id: null
+      swarm.engines.node4.error: "certificate (1 - zzzz9) not valid after Mon, 01 Jun 2026"
+      swarm.nodes.dddd4node4ddddddddddddddd.state: down
+    expect: { exit: 5, message: node4, never: [reset.leave] }
+
+  - name: old state of an engine that is in no swarm is copied and deleted
+    set: &inactive
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.services: {}
+      swarm.engines.node4.local_state: inactive
+      swarm.engines.node4.node_id: null
+    expect: { order: [reset.copy, reset.clear, reset.join], never: [reset.leave] }
+
+  - name: if the old state cannot be deleted, the machine does not join
+    set: *inactive
+    fail: { reset.clear: failed }
+    expect: { exit: 1, never: [reset.join] }
+
+  - name: if the copy fails, the state stays
+    set: *dropped
+    fail: { reset.copy: failed }
+    expect: { exit: 1, never: [reset.leave] }
+
+  - name: if the engine does not leave, its record stays
+    fail: { reset.leave: failed }
+    expect: { exit: 1, never: [reset.remove] }
+
+  - name: a manager that cannot be demoted keeps its state
+    inputs: { nodes: [node3] }
+    fail: { reset.demote: failed }
+    expect: { exit: 1, never: [reset.leave] }
+
+  - name: a manager that is only half demoted keeps its state
+    inputs: { nodes: [node3] }
+    fail: { reset.demote: half }
+    expect: { exit: 7, never: [reset.leave] }
+
+  - name: a demotion that reports an error after its success is a failure
+    inputs: { nodes: [node3] }
+    fail: { reset.demote: late_error }
+    expect: { exit: 1, never: [reset.leave] }
+
+  - name: a manager that the quorum needs keeps its state
+    inputs: { nodes: [node3] }
+    set:
+      swarm.managers.bbbb2node2bbbbbbbbbbbbbbb.reachability: unreachable
+      swarm.quorum.answering: 2
+    expect: { exit: 1, never: [reset.demote, reset.leave] }
+
+  - name: if the record of a broken manager is only demoted, the machine does not join
+    inputs: { nodes: [node3] }
+    set:
+      swarm.engines.node3: { answers: true, local_state: error, error: broken log, control: false,
+        address: 10.0.0.3, host: node3, root_dir: /var/lib/docker, swarm_dir: present, members: {} }
+      swarm.managers.cccc3node3ccccccccccccccc.answers: false
+      swarm.managers.cccc3node3ccccccccccccccc.reachability: unreachable
+      swarm.quorum.answering: 2
+    fail: { reset.remove: half }
+    expect: { exit: 1, order: [reset.copy, reset.leave], never: [reset.join] }
+
+  - name: if the record stays, the machine does not join
+    fail: { reset.remove: failed }
+    expect: { exit: 1, never: [reset.join] }
+
+  - name: a record that was deleted in spite of an error is a failure
+    fail: { reset.remove: late_error }
+    expect: { exit: 1, never: [reset.join] }
+
+  - name: if a machine does not join, the next one is left alone
+    inputs: { nodes: [node3, node4] }
+    fail: { "reset[node3].join": failed }
+    expect: { exit: 1, never: ["reset[node4].leave"] }
+
+  - name: a join that continues in the background has an unknown outcome
+    fail: { reset.join: slow }
+    expect: { exit: 7 }
+
+  - name: a join through a wrong address of the leader has an unknown outcome
+    inputs: { nodes: [node3], join: manager }
+    happen: { reset.join: { swarm.managers.aaaa1node1aaaaaaaaaaaaaaa.addr: "10.9.9.9:2377" } }
+    fail: { reset.join: pending }
+    expect: { exit: 7 }
+
+  - name: a machine that joins the wrong side of a split brain has an unknown outcome
+    happen:
+      reset.join:
+        swarm.split: true
+        swarm.leaders.cccc3node3ccccccccccccccc: { name: node3, named_by: [node3] }
+    fail: { reset.join: lands_apart }
+    expect: { exit: 7 }
+
+  - name: a machine that does not stay ready is reported
+    happen: { reset.services: { swarm.nodes.new-node4.state: down, swarm.services.web.running: 3 } }
+    fail: { reset.services: timeout }
+    expect: { exit: 11, message: "not ready or not reachable: node4" }
+
+  - name: the state of a manager is not cleared without a copy
+    set: &unreadable
+      swarm.engines.node3.swarm_dir: unknown
+    inputs: { nodes: [node3] }
+    expect: { verdict: refused, message: only copy of an old swarm }
+
+  - name: with copy=false, it is cleared
+    set: *unreadable
+    inputs: { nodes: [node3], copy: false }
+    expect: { order: [reset.leave, reset.join], never: [reset.copy] }
+
+  - name: the leader is refused
+    inputs: { nodes: [node1] }
+    expect: { verdict: refused, message: node1 leads the swarm }
+
+  - name: a machine that does not answer is refused
+    world: worlds/lost-one.yaml
+    inputs: { nodes: [node3] }
+    expect: { verdict: refused, message: Start its engine first }
+
+  - name: a clone is refused
+    set: { swarm.clones: { dddd4node4ddddddddddddddd: [node4, node5] } }
+    expect: { verdict: refused, message: have the same node ID }
+
+  - name: without a quorum, the run is refused
+    world: worlds/lost-quorum.yaml
+    inputs: { nodes: [node1] }
+    expect: { verdict: refused, message: no quorum }
+
+  - name: a split brain is refused
+    world: worlds/two-leaders.yaml
+    inputs: { nodes: [node1] }
+    expect: { verdict: refused, message: swarm/merge }

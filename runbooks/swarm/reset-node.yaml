@@ -1,0 +1,138 @@
+# yaml-language-server: $schema=runbook.schema.json
+runbook: swarm/reset-node
+version: 1.0.0
+title: Clear the old swarm state of machines, and join them again
+description: |
+  Use this runbook if a machine answers, but cannot take part in the swarm. Examples are a removed
+  manager that starts with its old disk, a manager that never becomes a member of Raft, and a worker
+  that the swarm does not know. The swarm must have its quorum.
+  The runbook copies the machine's swarm folder, clears the folder, and deletes the machine's old
+  records. Then the machine joins again with its labels and availability. Its tasks end, but its
+  volumes and images stay. The runbook resets one machine at a time.
+
+inputs:
+  nodes:
+    type: list
+    items: node
+    min: 1
+    required: true
+    description: The machines to reset
+  join:
+    type: string
+    enum: [auto, manager, worker, "no"]
+    default: auto
+    description: >-
+      The role with which the machines join again. With auto, a former manager joins as a worker if
+      the swarm has enough managers, or would get an even number of them
+  copy:
+    type: boolean
+    default: true
+    description: Copy the swarm folder first, if the machine may have the state of a manager
+  data_path_addr:
+    type: map
+    default: {}
+    description: >-
+      The address or network interface that each node uses for container traffic, such as
+      {node2: eth1}. By default, each node keeps its address if quorate can read this address
+
+state:
+  swarm: { probe: swarm.cluster }
+
+preconditions:
+  - check: not swarm.two_swarms and state.swarm.others == nil
+    message: ${{ merge.why_first(state.swarm) }}
+  - check: state.swarm.quorum.held
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - check: swarm.obstacle_to_reset(state.swarm, inputs.nodes) == ""
+    message: ${{ swarm.obstacle_to_reset(state.swarm, inputs.nodes) }}.
+  - check: not inputs.copy or count(swarm.without_copy(state.swarm, inputs.nodes)) == 0
+    message: >-
+      quorate cannot copy the swarm folder of
+      ${{ table.concat(swarm.without_copy(state.swarm, inputs.nodes), ", ") }}, which may have the
+      only copy of an old swarm. Add an ssh:// URL to the site file. If you have copied the folder
+      yourself, or do not need it: quorate run swarm/reset-node --input copy=false
+
+steps:
+  - id: reset
+    title: Reset ${{ item.name }}
+    for_each: ${{ swarm.reset_items(state.swarm, inputs.nodes, inputs.join) }}
+    steps:
+      - id: copy
+        if: inputs.copy and item.has_raft_state
+        title: >-
+          Copy ${{ item.name }}'s swarm folder to
+          ${{ state.swarm.engines[item.name].root_dir }}/swarm.quorate-*
+        uses: swarm.copy_directory
+        with: { node: "${{ item.name }}", root: "${{ state.swarm.engines[item.name].root_dir }}" }
+      - id: demote
+        if: swarm.can_demote(state.swarm, item.name)
+        title: Make ${{ item.name }} a worker
+        uses: swarm.demote
+        with: { node_id: "${{ item.node_id }}" }
+        timeout: 2m
+      - id: demoted
+        if: item.is_member
+        title: Make sure that ${{ item.name }} does not count for the quorum
+        wait_for: not swarm.is_member(state.swarm, item.name)
+        every: 2s
+        timeout: 10s
+        message: >-
+          The swarm needs ${{ item.name }} for its quorum. Start the other managers, and plan again.
+      - id: leave
+        if: state.swarm.engines[item.name].local_state ~= "inactive"
+        title: >-
+          Clear the swarm state of ${{ item.name }}${{ item.has_raft_state and not inputs.copy
+          and ", with NO copy" or "" }}. ${{ swarm.task_loss(state.swarm, item.name) }}
+        uses: swarm.leave
+        with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}", locked: true }
+        timeout: 5m
+      - id: clear
+        if: state.swarm.engines[item.name].swarm_dir == "present"
+        title: Delete the old swarm state of ${{ item.name }}
+        uses: swarm.clear_directory
+        with: { node: "${{ item.name }}" }
+        timeout: 3m
+      - id: remove
+        title: >-
+          Delete the old record of
+          ${{ item.name }}${{ swarm.record_contents(state.swarm, item.node_id) }}
+        for_each: ${{ item.records }}
+        uses: swarm.remove_node
+        with:
+          node_id: ${{ item.node_id }}
+          name: ${{ item.name }}
+          left: ${{ item.left }}
+          may_return: ${{ not item.certain }}
+        timeout: 3m
+      - id: join
+        if: inputs.join ~= "no"
+        title: Join ${{ item.name }} again, with the role ${{ item.role }}
+        uses: swarm.join
+        with:
+          node: ${{ item.name }}
+          role: ${{ item.role }}
+          labels: ${{ item.labels }}
+          availability: ${{ item.availability }}
+          left: ${{ steps.leave.ok and not steps.leave.skipped }}
+          listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
+          data_path_addr: >-
+            ${{ inputs.data_path_addr[item.name]
+            or (steps.leave.outputs.addresses or {}).data_path_addr }}
+        timeout: 4m
+      - id: services
+        title: Wait until every service runs all its tasks
+        wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+        every: 3s
+        timeout: 2m
+        message: >-
+          Services with too few running tasks:
+          ${{ table.concat(swarm.underreplicated_services(state.swarm), ", ") }}
+        effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+        on_failure: continue
+
+postconditions:
+  - check: inputs.join == "no" or count(swarm.not_joined(state.swarm, inputs.nodes)) == 0
+    message: >-
+      These machines have joined, but are not ready or not reachable:
+      ${{ table.concat(swarm.not_joined(state.swarm, inputs.nodes), ", ") }}. Check the network
+      between them and the managers (TCP port 2377), and read the logs of their engines.

@@ -1,0 +1,110 @@
+-- Functions for the runbook swarm/reset-node.
+
+local identity = library "swarm/identity"
+local text = library "common/text"
+local resetting = {}
+
+-- The records of a machine, with its current record first. `left`: the record belongs to the state that the reset clears. `certain`: its node cannot return.
+local function find_records(s, name)
+  local e, r = s.engines[name], list{}
+  for id, n in pairs(s.nodes) do
+    if n.name == name then
+      local own = e.node_id == id or identity.may_be(s, e, id)
+      local certain = own or n.host == e.host and (e.node_id ~= nil or e.swarm_dir == "empty")
+      r[#r + 1] = { name = name, node_id = id, left = own, certain = certain }
+    end
+  end
+  return sorted(r, function(x) return (x.left and "0 " or "1 ") .. x.node_id end)
+end
+
+-- Only managers can be locked. An engine with an error does not report its role, so it counts as a manager unless its record shows a worker.
+local function may_have_raft_state(s, name, records)
+  local e, own = s.engines[name], find(records, "left")
+  if e.local_state == "inactive" then return e.swarm_dir == "present" end
+  if e.control or e.local_state == "locked" then return true end
+  local role = own and s.nodes[own.node_id].role
+  return role == "manager" or e.local_state == "error" and role ~= "worker"
+end
+
+local function new_item(s, name)
+  local e, records = s.engines[name], find_records(s, name)
+  local id = records[1] and records[1].node_id
+  local item = lib.node_item(s, name, id or "", { records = records, has_raft_state = may_have_raft_state(s, name, records) })
+  item.node_id = identity.node_id(e) or ""
+  item.is_member = any(records, function(x) return s.managers[x.node_id] ~= nil end)
+  item.role = (e.control or e.local_state == "locked" or id and s.nodes[id].role == "manager") and "manager" or "worker"
+  return item
+end
+
+-- Former managers fill the swarm up to its current number of managers, or up to three. The others become workers, so that the number is odd.
+local function limit_managers(s, items)
+  local others = s.quorum.voters - count(items, "is_member")
+  local managers = sorted(filter(items, function(x) return x.role == "manager" end), function(x) return (x.is_member and "0 " or "1 ") .. x.name end)
+  local total = math.min(others + #managers, math.max(3, s.quorum.voters + 1 - s.quorum.voters % 2))
+  for i = math.max(0, odd_at_most(math.max(1, total)) - others) + 1, #managers do managers[i].role = "worker" end
+end
+
+resetting.reset_items = func {
+  summary = "reset_items(swarm, names, join) → the machines to reset, as a list of {name, node_id, labels, availability, role, records, " ..
+    "has_raft_state, is_member}. join: the input of swarm/reset-node",
+  call = function(s, names, join)
+    local r = list{}
+    for name in pairs(s.engines) do
+      if contains(names, name) then r[#r + 1] = new_item(s, name) end
+    end
+    if join == "auto" then limit_managers(s, r) end
+    for _, x in ipairs((join == "manager" or join == "worker") and r or list{}) do x.role = join end
+    return r
+  end,
+}
+
+resetting.obstacle_to_reset = func {
+  summary = "obstacle_to_reset(swarm, names) → why quorate cannot reset these machines, and what to do; or \"\"",
+  call = function(s, names)
+    for _, name in ipairs(names) do
+      local e = s.engines[name]
+      if not e.answers then
+        return name .. " " .. lib.no_report(e) .. (e.refuses and ". Give quorate access to its engine" or ". Start its engine first")
+      elseif swarm.is_leader(s, name) then
+        return name .. " leads the swarm, so quorate does not clear its state. If the other managers have a majority without it, restart its " ..
+          "engine. Wait until they have elected a new leader, and plan again"
+      end
+      for _, clones in pairs(s.clones or {}) do
+        if contains(clones, name) then
+          return text.names(clones) .. " have the same node ID, so the reset of one would remove all from the swarm. Switch off the copies. " ..
+            "Start each copy without its network, and move its folder " .. (e.root_dir or "/var/lib/docker") .. "/swarm away"
+        end
+      end
+    end
+    return ""
+  end,
+}
+
+resetting.without_copy = func {
+  summary = "without_copy(swarm, names) → the machines that may have the state of a manager, and whose swarm folder quorate cannot read",
+  call = function(s, names)
+    local items = filter(swarm.reset_items(s, names), function(x) return x.has_raft_state and not swarm.can_copy_directory(s, x.name) end)
+    return map(items, function(x) return x.name end)
+  end,
+}
+
+resetting.can_demote = func {
+  summary = "can_demote(swarm, name) → whether that engine is a member of Raft, and the leader reaches a majority of the other members",
+  call = function(s, name)
+    if not s.quorum.held or not swarm.is_member(s, name) then return false end
+    local id = s.engines[name].node_id
+    return count(s.managers, function(m, other) return other ~= id and m.reachability == "reachable" end) >= quorum(s.quorum.voters - 1)
+  end,
+}
+
+resetting.not_joined = func {
+  summary = "not_joined(swarm, names) → the machines that have no ready record in the swarm, or are managers that the leader does not reach",
+  call = function(s, names)
+    return filter(names, function(name)
+      local n = s.nodes[swarm.node_id(s, name)]
+      return not n or n.state ~= "ready" or n.role == "manager" and not swarm.is_working_manager(s, name)
+    end)
+  end,
+}
+
+return resetting
