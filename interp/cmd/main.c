@@ -1,4 +1,5 @@
 #include "cmd/cmd.h"
+#include "session/picture.h"
 
 #include "base/redact.h"
 #include "ui/out.h"
@@ -313,6 +314,7 @@ int main(int argc, char **argv) {
         out_printf(stderr, "See quorate %s --help\n", cmd->name);
     } else {
         c.style = style_for(stdout, c.opt.color);
+        typed_remember(&c);
         status = cmd->run(&c);
     }
 #ifndef __SANITIZE_ADDRESS__

@@ -1,5 +1,6 @@
 #include "plan/plan.h"
 
+#include "plan/fixes.h"
 #include "base/redact.h"
 #include "plan/predict.h"
 
@@ -206,7 +207,7 @@ static bool check_capability(struct arena *a, const struct check *c, const struc
     enum call_result r = model_call(scope->state, c->capability, FN_HOLDS, NULL, 0, a, &holds, &why, &sig, err);
     if (r == CALL_ERROR)
         return false;
-    out->text = c->capability->name;
+    out->id = out->text = c->capability->name;
     out->held = r == CALL_OK && val_is(holds, VAL_BOOL) && holds->boolean;
     out->untold = r == CALL_OK ? NULL : sig.text ? sig.text : "?";
     const char *reason = val_cstr(why);
@@ -227,7 +228,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
         for (size_t i = 0; i < n[part]; i++) {
             const struct check *c = &checks[part][i];
             struct plan_check *o = &out[k++];
-            *o = (struct plan_check){.mark = c->mark, .known = known};
+            *o = (struct plan_check){.id = c->id, .mark = c->mark, .known = known};
             if (c->capability) {
                 if (!check_capability(a, c, scope, o, err))
                     return false;
@@ -247,6 +248,8 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
                 o->held = false;
                 o->untold = sig.text ? sig.text : "?";
                 o->message = not_determined(a, arena_printf(a, "'%s'", c->expr->text), r, o->untold);
+            } else if (!o->held) {
+                fixes_eval(a, ld, c, scope, o);
             }
             failed |= !post && !o->held;
         }

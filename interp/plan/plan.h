@@ -58,6 +58,8 @@ struct plan_line {
 };
 
 struct plan_check { /* the result of a precondition, a postcondition or a capability in `requires` */
+    const char *id;             /* the `id`, or the name of the capability; or NULL */
+    const struct val *fixes;    /* if the check is false: a list of fixes (value/suggest.h). Otherwise NULL */
     const char *message, *text; /* text: the expression, or the name of the capability */
     struct mark mark;
     bool held;

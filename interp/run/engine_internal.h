@@ -54,6 +54,7 @@ struct live {
     enum outcome outcome;    /* outcome of the attempt, which can change until the attempt is settled */
     const struct val *outputs;
     const char *message;
+    const struct val *checks;      /* for a runbook step: its checks that do not hold, until end_item records them; or NULL */
     struct prediction *prediction; /* the predicted changes of the attempt, or NULL */
     int64_t settle_ms;       /* maximum time until the change is visible */
     int64_t look_ms;         /* for settling: when the last probes began; monotonic ms */

@@ -65,7 +65,8 @@ const struct event_info event_infos[EV_COUNT] = {
                    {"again", "true if a resumed run begins the action again, because the action has not happened or can be repeated"},
                    {"cause", "refused: approval, precondition, rule, or moved (the action destroys data and differs from the plan). "
                              "failed: prediction (the observed change breaks a rule), or interrupted. "
-                             "skipped: if (the `if` of the step has become false), or skip (by the operator)"}}},
+                             "skipped: if (the `if` of the step has become false), or skip (by the operator)"},
+                   {"checks", "for a runbook step: the precondition or the postconditions that do not hold, as in run.ended"}}},
     [EV_LOG] = {"step.log", "The step printed a line.", {{"line", "the text"}}},
     [EV_NOTE] = {"note", "Information for the operator.",
                  {{"text", "the text"}, {"check", "the postcondition that does not hold; absent in other notes"}}},
@@ -75,7 +76,9 @@ const struct event_info event_infos[EV_COUNT] = {
                       {{"outcome", "ok, failed, unknown, refused or undone"},
                        {"exit", "exit status"},
                        {"message", "one line"},
-                       {"step", "if a step is the reason for the outcome: the path of the step instance"}}},
+                       {"step", "if a step is the reason for the outcome: the path of the step instance"},
+                       {"checks", "if checks are the reason for the outcome: a list of {id, check, message, unknown, fix}. "
+                                  "unknown: a fact was missing. fix: a list of {runbook, inputs, attest, advice}"}}},
     [EV_LOCK] = {"run.lock", "The lock was taken, lost, released or kept, or the run has no lock. The lock is on the engines, or in the journal if the site has no engines.",
                  {{"what", "held, lost, released, minority (the operator approved a lock on fewer engines than a majority), "
                            "none (the operator approved a run without a lock), or kept (the lock stays until the run is resumed)"},

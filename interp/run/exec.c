@@ -133,6 +133,9 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
         val_map_set(x->scratch, d, "outputs", outputs);
     field_str(x, d, "message", message);
     field_str(x, d, "cause", cause);
+    if (l->checks)
+        val_map_set(x->scratch, d, "checks", l->checks);
+    l->checks = NULL;
     if (retry) {
         val_map_set(x->scratch, d, "retry", val_bool(x->scratch, true));
         val_map_set(x->scratch, d, "delay", val_int(x->scratch, retry_delay(st, it->retries)));

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "base/exits.h"
+#include "plan/fixes.h"
 
 #include <string.h>
 
@@ -9,6 +10,7 @@ struct verdict {
     int status;
     const char *message;
     const char *step; /* path of the step that caused this verdict, or NULL */
+    const struct val *checks; /* the checks that caused this verdict, or NULL */
 };
 
 static void run_end(struct exec *x, struct verdict v) {
@@ -18,12 +20,14 @@ static void run_end(struct exec *x, struct verdict v) {
     val_map_set(x->scratch, d, "exit", val_int(x->scratch, v.status));
     field_str(x, d, "message", v.message);
     field_str(x, d, "step", v.step);
+    if (val_len(v.checks))
+        val_map_set(x->scratch, d, "checks", v.checks);
     record_event(x, EV_RUN_ENDED, NULL, 0, d);
 }
 
 static struct verdict due_to(struct exec *x, enum outcome outcome, int status, struct blame b) {
     const char *message = b.path ? arena_printf(x->scratch, "'%s': %s", b.path, b.why) : "a step did not succeed";
-    return (struct verdict){outcome, status, message, b.path};
+    return (struct verdict){outcome, status, message, b.path, b.path ? map_get(x->run->step_checks, b.path) : NULL};
 }
 
 static bool is_unknown(const struct item *it) {
@@ -148,6 +152,7 @@ static void judge(struct live *l) {
             record_event(x, EV_NOTE, NULL, 0, d);
             v = (struct verdict){.outcome = OUT_FAILED, .status = EXIT_POSTCONDITION, .message = post[i].message};
         }
+    v.checks = failed_checks_val(x->scratch, post, n);
     run_end(x, v);
 }
 

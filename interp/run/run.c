@@ -8,7 +8,8 @@
 
 struct run *run_new(struct arena *a, const char *id, const struct runbook *rb) {
     struct run *r = arena_new_of(a, struct run);
-    *r = (struct run){.arena = a, .id = id, .rb = rb, .fans = map_new(a), .items = map_new(a), .state = map_new(a), .agenda.arena = a};
+    *r = (struct run){.arena = a, .id = id, .rb = rb, .fans = map_new(a), .items = map_new(a), .state = map_new(a), .agenda.arena = a,
+                      .step_checks = map_new(a)};
     r->root = (struct item){.path = "", .rb = rb};
     return r;
 }
@@ -190,6 +191,8 @@ static bool on_ended(struct run *r, const struct event *e, struct err *err) {
     it->masked |= e->masked;
     it->ended_at = e->at;
     it->cause = val_get_str(e->data, "cause", NULL);
+    if (val_get(e->data, "checks") || map_get(r->step_checks, it->path))
+        map_put(r->step_checks, it->path, (void *)(uintptr_t)(val_get(e->data, "checks") ? val_get(e->data, "checks") : val_null()));
     if (it->cause && !strcmp(it->cause, "prediction"))
         r->cause = it->cause;
     if (val_get_bool(e->data, "again", false)) {
@@ -241,6 +244,7 @@ static bool on_run_ended(struct run *r, const struct event *e, struct err *err) 
     r->outcome = outcome_of(val_get_str(e->data, "outcome", NULL));
     r->exit_status = (int)val_get_int(e->data, "exit", EXIT_JOURNAL);
     r->message = val_get_str(e->data, "message", "");
+    r->checks = val_get(e->data, "checks");
     r->root.ended_at = e->at;
     return true;
 }

@@ -47,6 +47,8 @@ struct run {
     enum outcome outcome;
     int exit_status;
     const char *message;
+    const struct val *checks; /* `checks` of the last EV_RUN_ENDED, or NULL */
+    struct map *step_checks;  /* path → `checks` of the step's last EV_ENDED */
     size_t acting;            /* number of items in ITEM_ACTING */
     size_t unknown;           /* number of items that ended with an unknown outcome */
     const char *cause;        /* why the run stops: "prediction" or "lock". NULL for all other reasons */

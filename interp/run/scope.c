@@ -1,5 +1,7 @@
 #include "run/engine_internal.h"
 
+#include "plan/fixes.h"
+
 #include <string.h>
 
 const struct item *home_of(const struct item *it) {
@@ -29,10 +31,11 @@ struct evaluated live_check_runbook(struct live *l, bool post) {
     size_t n;
     if (!plan_checks(x->scratch, x->spec->ld, l->item->rb, post, &sc, KNOWN_PROBED, &checks, &n, errs))
         return (struct evaluated){.status = CALL_ERROR, .why = eval_error_text(x->scratch, errs)};
-    for (size_t i = 0; i < n; i++)
-        if (!checks[i].held)
-            return (struct evaluated){.status = checks[i].untold ? CALL_UNOBSERVED : CALL_OK, .why = checks[i].message};
-    return (struct evaluated){.status = CALL_OK, .ok = true};
+    const struct plan_check *failed = first_failed_check(checks, n);
+    if (!failed)
+        return (struct evaluated){.status = CALL_OK, .ok = true};
+    l->checks = val_copy(x->arena, failed_checks_val(x->scratch, failed, post ? n - (size_t)(failed - checks) : 1));
+    return (struct evaluated){.status = failed->untold ? CALL_UNOBSERVED : CALL_OK, .why = failed->message};
 }
 
 /* ---- parts of the state that a step reads or changes ---- */

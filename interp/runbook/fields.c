@@ -21,9 +21,23 @@ const struct field state_fields[] = {
     {0},
 };
 
+const struct field fix_fields[] = {
+    {"runbook", F_STRING | F_TEMPLATE, true, "the runbook that the suggested command plans", NULL, NULL},
+    {"inputs", F_MAP | F_TEMPLATE, false, "values for --input. quorate omits an input whose value is nil", NULL, NULL},
+    {"attest", F_LIST | F_TEMPLATE, false, "machines for --attest. The advice must say what the operator confirms", NULL, NULL},
+    {"advice", F_STRING | F_TEMPLATE, false, "the words before the command, such as 'To add managers'", NULL, NULL},
+    {"if", F_EXPR, false, "suggests the command only if this condition is true", NULL, NULL},
+    {0},
+};
+
+const struct field_alias fix_aliases[] = {{"with", "inputs"}, {"uses", "runbook"}, {"when", "if"}, {"message", "advice"}, {0}};
+
 const struct field check_fields[] = {
+    {"id", F_STRING, false, "a name for tests and for programs that read JSON, such as even-managers", NULL, NULL},
     {"check", F_EXPR, true, "a condition that must be true", NULL, NULL},
     {"message", F_STRING | F_TEMPLATE, true, "the message if the condition is false", NULL, NULL},
+    {"fix", F_MAP | F_LIST | F_TEMPLATE | F_LATER, false, "the command to suggest if the condition is false, or a list of them",
+     fix_fields, NULL},
     {0},
 };
 

@@ -4,7 +4,7 @@
 
 #include "runbook/runbook.h"
 
-extern const struct field source_fields[];
-extern const struct field_alias step_aliases[], runbook_aliases[];
+extern const struct field source_fields[], fix_fields[];
+extern const struct field_alias step_aliases[], runbook_aliases[], fix_aliases[];
 
 #endif

@@ -56,6 +56,10 @@ void step_uses_load(struct loading *ld, const struct val *v, struct step *st);
  * for errors about missing inputs. state: `with` belongs to a probe under `state`. */
 void with_check(struct loading *ld, const struct val *with, struct mark at, const struct def *def, bool state);
 
+/* ---- check.c ---- */
+/* Reads a list of preconditions or postconditions. ret and ret_n must point into ld->rb. */
+void checks_load(struct loading *ld, const struct val *list, struct check **ret, size_t *ret_n);
+
 /* ---- hooks.c ---- */
 /* Checks the permissions that the runbook requests for its hooks, and whether the site grants them. */
 void hooks_check(struct loading *ld);
@@ -89,6 +93,8 @@ void refs_check_item(const struct place *p, const struct expr_ref *r);
 const struct step *refs_resolve(const struct place *p, const char *id, bool *ret_broken);
 
 /* ---- runbook.c ---- */
+/* Whether the name of a runbook is the path of a file, or "-". */
+bool runbook_is_path(const char *name);
 /* Adds the parts of the state with these names to the runbook, unless the runbook declares them itself. The probe of a part is NAME.cluster. */
 void parts_add(struct loading *ld, const struct val *names, struct mark at);
 /* Loads a runbook. outer: the runbook that uses this runbook in a step, or NULL. */

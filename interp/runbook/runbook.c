@@ -11,7 +11,7 @@ static const size_t max_runbook = 4 << 20; /* bytes */
 
 /* ---- finding the file ---- */
 
-static bool is_path(const char *name) {
+bool runbook_is_path(const char *name) {
     return !strcmp(name, "-") || path_stem_len(name);
 }
 
@@ -52,7 +52,7 @@ static const struct source *find_text(struct loading *ld, struct mark at) {
         diag_hint(ld->err, d, "%s", beside(ld->name));
         return NULL;
     }
-    if (is_path(ld->name))
+    if (runbook_is_path(ld->name))
         return file_read(ld->arena, ld->name, NULL, max_runbook, &src, ld->err) ? src : NULL;
     const char *file = arena_printf(ld->arena, "runbooks/%s.yaml", ld->name);
     if (files_has(ld->ld->files, file))
@@ -136,28 +136,6 @@ static void read_requires(struct loading *ld, const struct val *v) {
     }
 }
 
-static void read_checks(struct loading *ld, const struct val *v, struct check **ret, size_t *ret_n) {
-    struct check *checks = arena_array(ld->arena, struct check, val_len(v) + 1);
-    size_t n = 0;
-    for (size_t i = 0; i < val_len(v); i++) {
-        const struct val *c = val_at(v, i);
-        if (!val_is(c, VAL_MAP)) {
-            err_add(ld->err, c->mark, "wrong-type", "a condition must be a map with 'check' and 'message', not %s", val_kind_name(c->kind));
-            continue;
-        }
-        struct check check = {.mark = val_get(c, "check") ? val_get(c, "check")->mark : c->mark};
-        const struct val *e = val_get(c, "check");
-        const char *text = val_is(e, VAL_BOOL) ? (e->boolean ? "true" : "false") : val_cstr(e);
-        if (!text || !expr_parse(ld->ld->sandbox, ld->arena, text, e->mark, &check.expr, ld->err))
-            continue;
-        if (!val_get(c, "message") || !tmpl_parse(ld->ld->sandbox, ld->arena, val_get(c, "message"), &check.message, ld->err))
-            continue;
-        checks[n++] = check;
-    }
-    *ret = checks;
-    *ret_n = n;
-}
-
 /* The name and the version must each be one word, because they appear inside the lines of screens and journals. */
 static void check_word(struct loading *ld, const char *key) {
     const struct val *v = val_get(ld->rb->doc, key);
@@ -172,7 +150,7 @@ static void check_word(struct loading *ld, const char *key) {
 /* In a library folder, a runbook must have the name of its file, because quorate finds the file by this name. */
 static void check_name(struct loading *ld) {
     const struct val *name = val_get(ld->rb->doc, "runbook");
-    if (is_path(ld->name) || !strcmp(val_cstr(name), ld->name))
+    if (runbook_is_path(ld->name) || !strcmp(val_cstr(name), ld->name))
         return;
     struct diag *d = err_add(ld->err, name->mark, "wrong-name", "the runbook in runbooks/%s.yaml is named '%s', but must have the name of its file",
                              ld->name, val_cstr(name));
@@ -283,11 +261,11 @@ static void read_whole(struct loading *ld, const struct val *doc) {
     read_inputs(ld, val_get(doc, "inputs"));
     read_state(ld, val_get(doc, "state"));
     read_requires(ld, val_get(doc, "requires"));
-    read_checks(ld, val_get(doc, "preconditions"), &rb->pre, &rb->npre);
+    checks_load(ld, val_get(doc, "preconditions"), &rb->pre, &rb->npre);
     rb->root = arena_new_of(ld->arena, struct step);
     *rb->root = (struct step){.id = "", .kind = STEP_GROUP, .in = rb};
     if (!ld->head) {
-        read_checks(ld, val_get(doc, "postconditions"), &rb->post, &rb->npost);
+        checks_load(ld, val_get(doc, "postconditions"), &rb->post, &rb->npost);
         steps_load(ld, val_get(doc, "steps"), NULL, "", &rb->root->children, &rb->root->nchildren);
         hooks_check_use(ld);
     }

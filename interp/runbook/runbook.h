@@ -96,7 +96,15 @@ struct part {                /* a part of the state, and its probe */
     const struct val *hooks; /* `hooks` of the runbook, with the permissions for probes from the site's library; or NULL */
 };
 
+struct fix {                 /* an entry of a check's `fix` */
+    struct expr *cond;       /* `if`, or NULL */
+    struct tmpl *value;      /* the other keys, or an expression that returns fixes */
+};
+
 struct check {               /* a precondition, a postcondition, or a capability in `requires` */
+    const char *id;          /* or NULL */
+    struct fix *fixes;
+    size_t nfixes;
     struct expr *expr;
     struct tmpl *message;
     struct mark mark;

@@ -2,10 +2,12 @@
 #include "session/replan.h"
 #include "session/suggestion.h"
 
+#include "plan/fixes.h"
 #include "store/store.h"
 #include "ui/asker.h"
 #include "ui/out.h"
 #include "ui/plan_screen.h"
+#include "value/suggest.h"
 
 #include <pwd.h>
 #include <stdlib.h>
@@ -50,12 +52,23 @@ static bool parallel_of(struct app *c, int *ret) {
     return true;
 }
 
+static void add_fixes(struct app *c, const struct plan *p, struct buf *b) {
+    const struct plan_check *failed = p->refused ? first_failed_check(p->pre, p->npre) : NULL;
+    for (size_t i = 0; failed && i < val_len(failed->fixes); i++) {
+        const struct val *fix = val_at(failed->fixes, i);
+        const char *advice = fix_advice(c->arena, fix), *command = typed_fix(c, p->rb, fix, c->world ? "rehearse" : "run");
+        const char *line = arena_printf(c->arena, "  %s %s", advice ? advice : i ? "Or:" : "Next:", command);
+        buf_add_lines(b, line, strlen(line), 2);
+        buf_addc(b, '\n');
+    }
+}
+
 int check_runnable(struct app *c, const struct plan *p, const char *word) {
     const char *why = plan_refusal(c->arena, p);
     const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
     if (!why && planned)
         why = arena_printf(c->arena, "quorate can plan and rehearse %s, but cannot carry it out yet", planned->name);
-    struct suggestion s;
+    struct cut_command s;
     if (p->refused && suggestion_parse(c, p->rb, why, c->world ? "rehearse" : "run", &s))
         why = arena_printf(c->arena, "%s %s %s", s.reason, s.condition, s.command);
     if (why) {
@@ -63,6 +76,7 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
         buf_adds(&b, "quorate: the run is refused, and nothing was changed.\n  ");
         buf_add_lines(&b, why, strlen(why), 2);
         buf_addc(&b, '\n');
+        add_fixes(c, p, &b);
         out_buf(stderr, &b);
         buf_done(&b);
         return EXIT_REFUSED;

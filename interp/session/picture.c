@@ -1,7 +1,9 @@
 #include "session/picture.h"
 
+#include "plan/fixes.h"
 #include "session/suggestion.h"
 #include "ui/screens.h"
+#include "value/suggest.h"
 
 const char *picture_text(struct app *c, const struct model *state, const char *part) {
     const char *name = arena_printf(c->arena, "%s.picture", part);
@@ -64,12 +66,18 @@ static const char *harms_text(struct app *c, const struct plan *p) {
 
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command) {
     struct plan_words w = {.refusal = refusal_text(c, p), .command = command, .harms = harms_text(c, p)};
-    struct suggestion s;
-    if (p->refused && suggestion_parse(c, p->rb, w.refusal, "plan", &s)) {
-        w.refusal = s.reason;
-        w.condition = s.condition;
-        w.command = s.command;
+    const struct plan_check *failed = p->refused ? first_failed_check(p->pre, p->npre) : NULL;
+    struct next_step *fixes = arena_array(c->arena, struct next_step, failed ? val_len(failed->fixes) + 1 : 1);
+    for (; failed && w.nfixes < val_len(failed->fixes); w.nfixes++) {
+        const struct val *fix = val_at(failed->fixes, w.nfixes);
+        fixes[w.nfixes] = (struct next_step){fix_advice(c->arena, fix), typed_fix(c, p->rb, fix, "plan")};
     }
+    struct cut_command s;
+    if (p->refused && !w.nfixes && suggestion_parse(c, p->rb, w.refusal, "plan", &s)) {
+        w.refusal = s.reason;
+        fixes[w.nfixes++] = (struct next_step){s.condition, s.command};
+    }
+    w.fixes = fixes;
     return w;
 }
 

@@ -47,7 +47,7 @@ static bool has_input(const struct val *inputs, const char *word) {
     return false;
 }
 
-bool suggestion_parse(struct app *c, const struct runbook *rb, const char *message, const char *verb, struct suggestion *ret) {
+bool suggestion_parse(struct app *c, const struct runbook *rb, const char *message, const char *verb, struct cut_command *ret) {
     struct arena *a = c->arena;
     const char *colon = message && !c->saved ? find_last(message, ": quorate ") : NULL, *s = colon;
     if (!s || !(skip(&s, ": quorate run ") || skip(&s, ": quorate plan ")))
@@ -67,7 +67,7 @@ bool suggestion_parse(struct app *c, const struct runbook *rb, const char *messa
         if (!has_input(inputs, c->opt.inputs.items[i]))
             other.opt.inputs.items[other.opt.inputs.n++] = c->opt.inputs.items[i];
     words_from(c, &other.opt.inputs, inputs);
-    *ret = (struct suggestion){.reason = arena_strndup(a, head, (size_t)(stop + 1 - head)), .condition = stop + 2,
+    *ret = (struct cut_command){.reason = arena_strndup(a, head, (size_t)(stop + 1 - head)), .condition = stop + 2,
                                .command = typed_as(&other, same ? verb : "plan", same ? c->argv[0] : name, NULL)};
     return true;
 }

@@ -1,10 +1,8 @@
 #include "session/picture.h"
 
-#include <string.h>
+#include "value/suggest.h"
 
-static void add(struct app *c, struct buf *b, const char *option, const char *word) {
-    buf_printf(b, " --%s %s", option, arena_shell_word(c->arena, word));
-}
+#include <string.h>
 
 static void add_names(struct buf *b, const char *names) {
     static const char separators[] = ", \t\n";
@@ -19,27 +17,72 @@ static unsigned options_of(const char *command) {
     return i->options;
 }
 
-const char *typed_as(struct app *c, const char *command, const char *word, const char *attest) {
-    const unsigned takes = options_of(command) & ~(unsigned)(OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_SAVE | OPT_ATTEST);
-    struct buf b = BUF_INIT, names = BUF_INIT;
-    buf_printf(&b, "quorate %s%s%s", command, word ? " " : "", word ? arena_shell_word(c->arena, word) : "");
+/* The options that select the cluster, the runbooks and the journal. Each suggested command keeps them. */
+enum { place_options = OPT_SITE | OPT_LIBRARY | OPT_REV | OPT_WORLD | OPT_STORE };
+
+static void add(struct arena *a, struct val *words, const char *option, const char *value) {
+    val_list_add(a, words, val_printf(a, "--%s", option));
+    val_list_add(a, words, val_str(a, value));
+}
+
+static void add_options(struct arena *a, const struct options *opt, unsigned bits, struct val *to) {
     for (const struct option_info *o = option_infos; o->name; o++) {
-        const void *at = (const char *)&c->opt + o->at;
+        const void *at = (const char *)opt + o->at;
         const struct words *words = at;
-        if (!(o->bit & takes))
+        if (!(o->bit & bits))
             continue;
         if (o->kind == KIND_TEXT && *(const char *const *)at)
-            add(c, &b, o->name, *(const char *const *)at);
+            add(a, to, o->name, *(const char *const *)at);
         for (size_t i = 0; o->kind == KIND_WORDS && i < words->n; i++)
-            add(c, &b, o->name, words->items[i]);
+            add(a, to, o->name, words->items[i]);
     }
-    for (size_t i = 0; options_of(command) & OPT_ATTEST && i < c->opt.attest.n; i++)
+}
+
+static void add_place(void *ud, struct arena *a, const char *verb, struct val *words) {
+    const struct app *c = ud;
+    add_options(a, &c->opt, options_of(verb) & place_options, words);
+}
+
+void typed_remember(struct app *c) {
+    suggest_set_options(add_place, c);
+}
+
+static bool sets_input(const struct val *inputs, const char *word) {
+    for (size_t i = 0; i < val_len(inputs); i++)
+        if (!strncmp(val_cstr(val_at(inputs, i)), word, strcspn(word, "=") + 1))
+            return true;
+    return false;
+}
+
+/* changed: a list of NAME=VALUE, which replace the user's inputs with these names; or NULL. */
+static const char *repeat(struct app *c, const char *command, const char *word, const struct val *changed, const char *attest) {
+    const unsigned takes = options_of(command), dropped = OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_SAVE | OPT_ATTEST | place_options;
+    struct arena *a = c->arena;
+    struct val *inputs = val_list_new(a), *more = val_list_new(a);
+    struct options others = c->opt;
+    struct buf names = BUF_INIT;
+    for (size_t i = 0; takes & OPT_INPUT && i < c->opt.inputs.n; i++)
+        if (!sets_input(changed, c->opt.inputs.items[i]))
+            val_list_add(a, inputs, val_str(a, c->opt.inputs.items[i]));
+    for (size_t i = 0; i < val_len(changed); i++)
+        val_list_add(a, inputs, val_at(changed, i));
+    others.inputs.n = 0;
+    add_options(a, &others, takes & ~dropped, more);
+    for (size_t i = 0; takes & OPT_ATTEST && i < c->opt.attest.n; i++)
         add_names(&names, c->opt.attest.items[i]);
     add_names(&names, attest ? attest : "");
     if (names.len)
-        add(c, &b, "attest", names.data);
-    const char *s = arena_strdup(c->arena, b.data);
-    buf_done(&b);
+        add(a, more, "attest", names.data);
     buf_done(&names);
-    return s;
+    return suggestion_text(a, (struct suggestion){command, word, inputs, more});
+}
+
+const char *typed_as(struct app *c, const char *command, const char *word, const char *attest) {
+    return repeat(c, command, word, NULL, attest);
+}
+
+const char *typed_fix(struct app *c, const struct runbook *rb, const struct val *fix, const char *command) {
+    if (c->saved || strcmp(val_get_str(fix, "runbook", ""), rb->name) != 0)
+        return fix_command(c->arena, fix);
+    return repeat(c, command, c->argv[0], fix_inputs(c->arena, fix), fix_attest(c->arena, fix));
 }

@@ -50,6 +50,7 @@ struct trial {
     bool refused;
     int status;
     const char *message;
+    const struct val *checks; /* the checks that refused the plan or ended the run, as in the record run.ended; or NULL */
     const char **begun; /* paths of the started steps, in order */
     size_t nbegun, capbegun;
     /* the failed expectations, allocated in the program's arena */

@@ -1,5 +1,6 @@
 #include "tester/test.h"
 
+#include "plan/fixes.h"
 #include "plan/explore.h"
 #include "store/none.h"
 
@@ -115,8 +116,10 @@ static void watch(struct screen *s, const struct event *e, const struct run *r) 
     struct trial *x = ((struct watcher *)s)->trial;
     coverage_event(x->f->coverage, r, e, x->injections);
     const struct item *it = e->type == EV_STARTED ? run_item(r, e->path) : NULL;
-    if (e->type == EV_RUN_ENDED)
+    if (e->type == EV_RUN_ENDED) {
         x->message = val_get_str(e->data, "message", "");
+        x->checks = val_get(e->data, "checks");
+    }
     if (!it || !it->fan)
         return;
     if (x->nbegun == x->capbegun) {
@@ -168,6 +171,8 @@ static bool refused(struct trial *x, int status, const char *message) {
 static bool refusal(struct trial *x) {
     const struct plan *p = x->prepared.plan;
     const char *why = plan_refusal(x->arena, p);
+    if (p->refused)
+        x->checks = failed_checks_val(x->arena, first_failed_check(p->pre, p->npre), 1);
     if (why)
         return refused(x, EXIT_REFUSED, why);
     if (!val_len(p->attests))

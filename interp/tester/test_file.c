@@ -19,6 +19,10 @@ static const struct field expect_fields[] = {
     {"order", F_LIST, false, "Steps that begin in this order. Other steps can run between them.", NULL, NULL},
     {"never", F_LIST, false, "Steps that must not begin.", NULL, NULL},
     {"message", F_STRING, false, "A text in the last line of the run, in the refusal or in the error.", NULL, NULL},
+    {"check", F_STRING, false, "The ID of the precondition that refuses the plan, or of a check that ends the run. Or a capability in `requires`.",
+     NULL, NULL},
+    {"fix", F_MAP | F_BOOL, false, "A fix that this check suggests: {runbook, inputs, attest}. quorate compares only the given keys and inputs. false: no fix.",
+     NULL, NULL},
     {"state", F_LIST | F_STRING | F_BOOL, false, "Expressions that must be true at the end.", NULL, NULL},
     {0},
 };

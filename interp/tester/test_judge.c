@@ -1,6 +1,7 @@
 #include "tester/test.h"
 
 #include "plan/explore.h"
+#include "run/old_formats.h"
 #include "run/step_name.h"
 
 #include <string.h>
@@ -30,28 +31,6 @@ void test_faults_of(struct trial *x, const struct err *err) {
         for (size_t i = 0; i < d->nnotes; i++)
             test_fault(x, "  %s", d->notes[i]);
     }
-}
-
-/* Whether a message contains the expected words. Sites may use copies of the tests of release 0.1.0. The aliases keep these tests working. */
-static bool message_matches(const char *message, const char *words) {
-    static const struct {
-        const char *released, *current;
-    } aliases[] = {
-        {"Use dtr/restore-from-backup", "To restore a backup: quorate run dtr/restore-from-backup"},
-        {"UCP does not take", "UCP refuses the site's credentials"},
-        {"may hold DTR's data", "may have DTR's data"},
-        {"the state shows that it did not happen", "The state shows that the action did not happen"},
-    };
-    bool found = strstr(message, words);
-    for (size_t i = 0; !found && i < sizeof aliases / sizeof *aliases; i++) {
-        const char *at = strstr(words, aliases[i].released);
-        if (!at)
-            continue;
-        struct arena *a = arena_new();
-        found = strstr(message, arena_printf(a, "%.*s%s%s", (int)(at - words), words, aliases[i].current, at + strlen(aliases[i].released)));
-        arena_free(a);
-    }
-    return found;
 }
 
 /* ---- checks before the case runs ---- */
@@ -96,7 +75,7 @@ void test_judge_error(struct trial *x, const struct err *err) {
     const char *message = val_get_str(x->expect, "message", "");
     if (val_get_int(x->expect, "exit", refused ? EXIT_INVALID : EXIT_DONE) != EXIT_INVALID)
         test_faults_of(x, err);
-    else if (!message_matches(first->message, message))
+    else if (!message_has_words(x->arena, first->message, NULL, message))
         test_fault(x, "expected a message that contains \"%s\", but got: %s", message, first->message);
 }
 
@@ -165,8 +144,49 @@ static void judge_exit(struct trial *x) {
     if (wanted != x->status)
         test_fault(x, "expected exit status %lld, but got %d: %s", (long long)wanted, x->status, x->message);
     const char *message = val_get_str(x->expect, "message", NULL);
-    if (message && !message_matches(x->message, message))
+    if (message && !message_has_words(x->arena, x->message, val_get(val_at(x->checks, 0), "fix"), message))
         test_fault(x, "expected a message that contains \"%s\", but got: %s", message, x->message);
+}
+
+/* Whether `seen` has each key of `wanted` with the same value. Other values than maps must be equal. */
+static bool has_all(const struct val *seen, const struct val *wanted) {
+    if (!val_is(wanted, VAL_MAP))
+        return val_is_null(wanted) ? val_is_null(seen) : seen && val_equal(seen, wanted);
+    for (size_t i = 0; i < val_len(wanted); i++)
+        if (!has_all(val_get(seen, wanted->map.pairs[i].key), wanted->map.pairs[i].val))
+            return false;
+    return true;
+}
+
+static const char *shown(struct arena *a, const struct val *v) {
+    struct buf b = BUF_INIT;
+    val_show(v, &b, 0);
+    const char *text = val_len(v) ? arena_strdup(a, b.data) : "none";
+    buf_done(&b);
+    return text;
+}
+
+static void judge_check(struct trial *x) {
+    const char *id = val_get_str(x->expect, "check", NULL);
+    const struct val *wanted = val_get(x->expect, "fix");
+    struct val *ids = val_list_new(x->arena), *fixes = val_list_new(x->arena);
+    for (size_t i = 0; i < val_len(x->checks); i++) {
+        const struct val *c = val_at(x->checks, i), *own = val_get(c, "fix");
+        val_list_add(x->arena, ids, val_get(c, val_get(c, "id") ? "id" : "check"));
+        for (size_t k = 0; k < val_len(own) && (!id || !strcmp(id, val_get_str(c, "id", ""))); k++)
+            val_list_add(x->arena, fixes, val_at(own, k));
+    }
+    if (id && !names_has(ids, id)) {
+        test_fault(x, "expected that the check '%s' does not hold. Checks that do not hold: %s", id, shown(x->arena, ids));
+        return;
+    }
+    bool fits = !wanted || (val_is(wanted, VAL_BOOL) && wanted->boolean == (val_len(fixes) > 0));
+    for (size_t i = 0; val_is(wanted, VAL_MAP) && i < val_len(fixes); i++)
+        fits |= has_all(val_at(fixes, i), wanted);
+    if (!fits)
+        test_fault(x, "expected %s, but got: %s",
+                   val_is(wanted, VAL_MAP) ? arena_printf(x->arena, "the fix %s", shown(x->arena, wanted)) : wanted->boolean ? "a fix" : "no fix",
+                   shown(x->arena, fixes));
 }
 
 static void judge_order(struct trial *x) {
@@ -239,6 +259,7 @@ void test_judge(struct trial *x) {
         return;
     judge_plan(x);
     judge_exit(x);
+    judge_check(x);
     judge_order(x);
     judge_never(x);
     judge_state(x);

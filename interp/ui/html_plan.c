@@ -169,8 +169,10 @@ const struct val *html_plan(struct canvas *c, const struct plan *plan, const str
     html_set(a, p.page, "site", site ? site->name : "local");
     html_set(a, p.page, "runbook", plan->rb->name);
     html_set(a, p.page, "simulated", site && site->is_world ? "Simulated cluster" : NULL);
-    html_set(a, p.page, "condition", w->refusal ? w->condition : "To carry out the plan:");
-    html_set(a, p.page, "command", w->command);
+    for (size_t i = 0; i < w->nfixes || !i; i++) {
+        const struct next_step next = w->nfixes ? w->fixes[i] : (struct next_step){w->refusal ? NULL : "To carry out the plan:", w->command};
+        html_set(a, html_add(a, p.page, "next", NULL, next.advice), "command", next.command);
+    }
     html_set(a, p.page, "inputs", html_value_text(a, plan->inputs, 0));
     if (w->refusal)
         html_add(a, p.page, "summary", "Reason", html_sentence(a, w->refusal));

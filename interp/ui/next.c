@@ -1,6 +1,9 @@
 #include "ui/screens.h"
 
 #include "base/exits.h"
+#include "value/suggest.h"
+
+#include <string.h>
 
 /* Prints the commands that the user can run after a failed or interrupted run. */
 
@@ -14,20 +17,47 @@ static bool needs_answer(const struct run *r) {
     return false;
 }
 
+static void add_line(struct buf *out, const char *where, const char *advice, const char *command) {
+    buf_adds(out, where);
+    buf_add_visible(out, advice, strlen(advice));
+    buf_addc(out, ' ');
+    buf_add_visible(out, command, strlen(command));
+    buf_addc(out, '\n');
+}
+
+/* Prints each command once, although several checks can have the same fix. */
+static void print_fixes(struct arena *a, const struct val *checks, struct buf *out) {
+    struct val *commands = val_list_new(a);
+    for (size_t i = 0; i < val_len(checks); i++) {
+        const struct val *fixes = val_get(val_at(checks, i), "fix");
+        for (size_t k = 0; k < val_len(fixes); k++) {
+            const char *advice = fix_advice(a, val_at(fixes, k)), *command = fix_command(a, val_at(fixes, k));
+            if (names_has(commands, command))
+                continue;
+            val_list_add(a, commands, val_str(a, command));
+            add_line(out, "", advice ? advice : "to do the remaining work:", command);
+        }
+    }
+}
+
 void next_print(const struct run *r, struct buf *out) {
     const bool real = val_get_bool(r->started, "real", true);
     const char *id = real ? r->id : "last", *where = real ? "" : "in a real run, ";
     if (!r->ended || r->outcome == OUT_OK || r->outcome == OUT_UNDONE)
         return;
+    struct arena *a = arena_new();
+    print_fixes(a, r->checks, out);
     if (run_can_go_on(r->exit_status))
-        buf_printf(out, "%sto continue the %s%s: quorate resume %s\n", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : "", id);
+        add_line(out, where, arena_printf(a, "to continue the %s%s:", r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
+                 suggest(a, "resume", id, NULL));
     else if (r->undo_bad)
-        buf_printf(out, "%sto continue the rollback, after you have removed the cause: quorate undo %s\n", where, id);
+        add_line(out, where, "to continue the rollback, after you have removed the cause:", suggest(a, "undo", id, NULL));
     else if (r->exit_status == EXIT_MOVED)
-        buf_printf(out, "%sto check the cluster before you make a new plan: quorate diagnose\n", where);
+        add_line(out, where, "to check the cluster before you make a new plan:", suggest(a, "diagnose", NULL, NULL));
     else if (run_can_retry(r))
-        buf_printf(out, "%sto repeat the %s step%s, after you have removed the cause: quorate resume %s --retry\n", where,
-                   r->outcome == OUT_REFUSED ? "refused" : "failed", run_rescue_failed(r) ? " of the rescue" : "", id);
+        add_line(out, where, arena_printf(a, "to repeat the %s step%s, after you have removed the cause:", r->outcome == OUT_REFUSED ? "refused" : "failed",
+                                          run_rescue_failed(r) ? " of the rescue" : ""), suggest(a, "resume", id, "--retry"));
     if (!r->undoing && run_undo_next(r))
-        buf_printf(out, "%sto roll back the run: quorate undo %s\n", where, id);
+        add_line(out, where, "to roll back the run:", suggest(a, "undo", id, NULL));
+    arena_free(a);
 }

@@ -1,6 +1,7 @@
 #include "ui/plan_print.h"
 
 #include "plan/attest.h"
+#include "plan/fixes.h"
 
 static void put(struct arena *a, struct val *m, const char *key, const char *s) {
     if (s)
@@ -11,11 +12,14 @@ static const struct val *checks_val(struct arena *a, const struct plan_check *ch
     struct val *list = val_list_new(a);
     for (size_t i = 0; i < n; i++) {
         struct val *c = val_map_new(a);
+        put(a, c, "id", checks[i].id);
         put(a, c, "check", checks[i].text);
         val_map_set(a, c, "held", val_bool(a, checks[i].held));
         put(a, c, "known", known_name(checks[i].known));
         if (!checks[i].held)
             put(a, c, "message", checks[i].message);
+        if (val_len(checks[i].fixes))
+            val_map_set(a, c, "fix", fixes_with_commands(a, checks[i].fixes));
         val_list_add(a, list, c);
     }
     return list;

@@ -372,16 +372,19 @@ static void print_disks(struct arena *a, struct decision d, const struct site *s
 
 static void print_next(const struct plan_words *w, struct style s, struct buf *out) {
     buf_addc(out, '\n');
-    if (w->condition) {
-        struct para t;
-        para_begin(&t, out, s, 0, 6);
-        para_add(&t, LOOK_PLAIN, "NEXT");
-        para_column(&t, 6);
-        para_add_lines(&t, LOOK_PLAIN, w->condition);
-        para_end(&t);
+    for (size_t i = 0; i < w->nfixes || !i; i++) {
+        const struct next_step next = w->nfixes ? w->fixes[i] : (struct next_step){.command = w->command};
+        if (next.advice) {
+            struct para t;
+            para_begin(&t, out, s, 0, 6);
+            para_add(&t, LOOK_PLAIN, i ? "OR" : "NEXT");
+            para_column(&t, 6);
+            para_add_lines(&t, LOOK_PLAIN, next.advice);
+            para_end(&t);
+        }
+        buf_adds(out, next.advice ? "      " : i ? "OR    " : "NEXT  ");
+        command_add(next.command, 6, s, out);
     }
-    buf_adds(out, w->condition ? "      " : "NEXT  ");
-    command_add(w->command, 6, s, out);
 }
 
 static void print_untried(struct arena *a, const struct val *members, const struct site *site, struct style s, struct buf *out) {

@@ -1,0 +1,108 @@
+#include "value/suggest.h"
+
+#include "value/json.h"
+
+#include <string.h>
+
+static struct {
+    suggest_options_fn *fn;
+    void *ud;
+} options;
+
+void suggest_set_options(suggest_options_fn *fn, void *ud) {
+    options.fn = fn;
+    options.ud = ud;
+}
+
+static void add_words(struct arena *a, struct buf *b, const char *option, const struct val *words) {
+    for (size_t i = 0; i < val_len(words); i++)
+        buf_printf(b, "%s %s", option, arena_shell_word(a, val_cstr(val_at(words, i))));
+}
+
+static const char *keep(struct arena *a, struct buf *b) {
+    const char *text = arena_strdup(a, b->data);
+    buf_done(b);
+    return text;
+}
+
+const char *suggestion_text(struct arena *a, struct suggestion s) {
+    struct buf b = BUF_INIT;
+    struct val *kept = val_list_new(a);
+    if (options.fn)
+        options.fn(options.ud, a, s.verb, kept);
+    buf_printf(&b, "quorate %s", s.verb);
+    if (s.argument)
+        buf_printf(&b, " %s", arena_shell_word(a, s.argument));
+    add_words(a, &b, " --input", s.inputs);
+    add_words(a, &b, "", kept);
+    add_words(a, &b, "", s.more);
+    return keep(a, &b);
+}
+
+const char *suggest(struct arena *a, const char *verb, const char *argument, const char *flag) {
+    struct val *more = val_list_new(a);
+    if (flag)
+        val_list_add(a, more, val_str(a, flag));
+    return suggestion_text(a, (struct suggestion){.verb = verb, .argument = argument, .more = more});
+}
+
+/* ---- fixes ---- */
+
+/* An empty Lua table can become a list or a map. */
+static bool is_empty_or(const struct val *v, enum val_kind kind) {
+    return val_is_null(v) || val_is(v, kind) || ((val_is(v, VAL_LIST) || val_is(v, VAL_MAP)) && !val_len(v));
+}
+
+bool fix_is_valid(const struct val *v) {
+    const struct val *attest = val_get(v, "attest");
+    for (size_t i = 0; i < val_len(attest); i++)
+        if (!val_cstr(val_at(attest, i)))
+            return false;
+    return val_get_str(v, "runbook", NULL) && is_empty_or(val_get(v, "inputs"), VAL_MAP) && is_empty_or(attest, VAL_LIST) &&
+           is_empty_or(val_get(v, "advice"), VAL_STRING);
+}
+
+struct val *fix_inputs(struct arena *a, const struct val *fix) {
+    const struct val *inputs = val_get(fix, "inputs");
+    struct val *words = val_list_new(a);
+    for (size_t i = 0; val_is(inputs, VAL_MAP) && i < val_len(inputs); i++) {
+        const struct val *v = inputs->map.pairs[i].val;
+        struct buf b = BUF_INIT;
+        if (val_is_null(v))
+            continue;
+        if (val_is(v, VAL_LIST) || val_is(v, VAL_MAP))
+            json_print(v, JSON_COMPACT, &b);
+        else
+            val_show(v, &b, 0);
+        val_list_add(a, words, val_printf(a, "%s=%s", inputs->map.pairs[i].key, b.data));
+        buf_done(&b);
+    }
+    return words;
+}
+
+const char *fix_attest(struct arena *a, const struct val *fix) {
+    const struct val *names = val_get(fix, "attest");
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; i < val_len(names); i++)
+        if (val_cstr(val_at(names, i)))
+            buf_printf(&b, "%s%s", b.len ? "," : "", val_cstr(val_at(names, i)));
+    return keep(a, &b);
+}
+
+const char *fix_command(struct arena *a, const struct val *fix) {
+    const char *attest = fix_attest(a, fix);
+    struct val *more = val_list_new(a);
+    if (*attest) {
+        val_list_add(a, more, val_str(a, "--attest"));
+        val_list_add(a, more, val_str(a, attest));
+    }
+    return suggestion_text(a, (struct suggestion){"plan", val_get_str(fix, "runbook", "RUNBOOK"), fix_inputs(a, fix), more});
+}
+
+const char *fix_advice(struct arena *a, const struct val *fix) {
+    const char *advice = val_get_str(fix, "advice", "");
+    size_t n = strlen(advice);
+    while (n && strchr(":. \n", advice[n - 1]))
+        n--;
+    return n ? arena_printf(a, "%.*s:", (int)n, advice) : NULL;
+}
