@@ -321,6 +321,10 @@ void refs_check(struct loading *ld) {
             const struct check *c = post ? &rb->post[i] : &rb->pre[i];
             see_condition(outside, c->expr);
             see_all(&outside, c->message);
+            for (size_t k = 0; k < c->nfixes; k++) {
+                see_condition(outside, c->fixes[k].cond);
+                see_all(&outside, c->fixes[k].value);
+            }
         }
     for (size_t i = 0; i < rb->nall; i++)
         check_step(ld, rb->all[i]);
