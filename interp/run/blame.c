@@ -1,8 +1,7 @@
 #include "run/fold.h"
 
 #include "base/exits.h"
-
-#include <string.h>
+#include "run/old_formats.h"
 
 /* Finds the step that made a run fail. */
 
@@ -65,18 +64,7 @@ struct blame run_blame(const struct run *r) {
     return inmost ? item_blame(inmost) : (struct blame){0};
 }
 
-/* Returns the item at PATH for a message of the form "'PATH': WHY", or NULL. */
-static const struct item *named_by(const struct run *r, const char *message) {
-    for (struct map_iter i = map_iter(r->items); *message == '\'' && map_next(&i);) {
-        const struct item *it = i.value;
-        const size_t n = strlen(it->path);
-        if (!strncmp(message + 1, it->path, n) && !strncmp(message + 1 + n, "': ", 3))
-            return it;
-    }
-    return NULL;
-}
-
 struct blame run_blame_corrected(const struct run *r) {
-    const struct item *named = r->exit_status == EXIT_STEP && !r->undoing ? named_by(r, r->message) : NULL;
+    const struct item *named = r->exit_status == EXIT_STEP && !r->undoing ? old_blamed_item(r) : NULL;
     return named && !item_counts(r, named) ? run_blame(r) : (struct blame){0};
 }

@@ -1,10 +1,12 @@
 #include "run/event.h"
 
 #include "base/redact.h"
+#include "run/old_formats.h"
 #include "value/json.h"
 #include "value/redacted.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 const struct event_info event_infos[EV_COUNT] = {
@@ -34,9 +36,16 @@ const struct event_info event_infos[EV_COUNT] = {
                    {{"items", "the list of for_each or try_each; absent without a list"}}},
     [EV_SKIPPED] = {"step.skipped", "The step does not run.",
                     {{"why", "the reason"},
-                     {"blocked", "true if the steps that need this step are skipped, too"}}},
+                     {"blocked", "true if the steps that need this step are skipped, too"},
+                     {"cause", "if (its `if` is false), empty (its list is empty), needs (a needed step blocks it), "
+                               "error (its `if` or its list cannot be evaluated), or skip (by the operator)"}}},
     [EV_ASKED] = {"approval.asked", "The step waits for the operator's answer to a question.",
                   {{"question", "the text"},
+                   {"subject", "for an approval: the text without the site and the loss"},
+                   {"destroys", "for an approval: the data that the action destroys"},
+                   {"permanent", "true if this data cannot be restored"},
+                   {"disk", "for an attestation: true if the operator attests that nothing needs the old data of the machine. "
+                            "Otherwise the operator attests that the member cannot come back with its old state"},
                    {"attest", "the member that must be attested; absent for other questions"},
                    {"members", "all members that need the same kind of attestation before the step: {member: the facts that quorate knows about the member}"},
                    {"word", "the name of the site, which the operator must type to approve the action. "
@@ -66,10 +75,18 @@ const struct event_info event_infos[EV_COUNT] = {
                    {"cause", "refused: approval, precondition, rule, or moved (the action destroys data and differs from the plan). "
                              "failed: prediction (the observed change breaks a rule), or interrupted. "
                              "skipped: if (the `if` of the step has become false), or skip (by the operator)"},
+                   {"timed_out", "true if the step is a wait whose timeout has expired"},
                    {"checks", "for a runbook step: the precondition or the postconditions that do not hold, as in run.ended"}}},
     [EV_LOG] = {"step.log", "The step printed a line.", {{"line", "the text"}}},
     [EV_NOTE] = {"note", "Information for the operator.",
-                 {{"text", "the text"}, {"check", "the postcondition that does not hold; absent in other notes"}}},
+                 {{"text", "the text"},
+                  {"kind", "for a note about the whole run: attested, risk or postcondition"},
+                  {"member", "attested: the member that --attest has named"},
+                  {"disk", "attested: as in approval.asked"},
+                  {"rule", "risk: the rule that --accept-risk has named"},
+                  {"id", "postcondition: its ID"},
+                  {"check", "postcondition: its expression; absent if quorate could not evaluate it"},
+                  {"message", "postcondition: its message"}}},
     [EV_STOPPING] = {"run.stopping", "From now on, no step begins.",
                      {{"why", "the reason"}, {"cause", "'lock' if the lock on the engines was lost"}}},
     [EV_RUN_ENDED] = {"run.ended", "The run is over.",
@@ -213,6 +230,8 @@ bool event_parse(struct arena *a, const char *json, size_t len, struct event **r
         /* Format 1.0 has no field `masked`, so each *** in a value counts as a masked secret. */
         for (const char *const *value = values; *value && !strcmp(format, "1.0"); value++)
             (*ret)->masked |= is_masked(val_get(data, *value));
+        if (strtol(format + 2, NULL, 10) < 3)
+            (*ret)->data = old_record_fields(a, *ret);
         return true;
     }
     err_add(err, mark_none(), "record-type", "a journal record has the unknown type '%s'", name);

@@ -36,6 +36,6 @@ int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiti
     if (w->yes)
         return 0;
     out_printf(stderr, "quorate: nothing was changed, because you did not confirm the removal (%s)%s\n", w->how,
-               strstr(w->how, "no terminal") ? ". To confirm it, add --yes" : "");
+               !strcmp(w->how, ANSWER_NOBODY) ? ". To confirm it, add --yes" : "");
     return EXIT_APPROVAL;
 }

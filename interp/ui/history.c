@@ -6,8 +6,7 @@
 
 #include <string.h>
 
-/* The journal has no fields for the data that a step destroys, or for the kind of an attestation. So this file parses the texts that run/question.c writes. */
-static const char disk_words[] = "nothing needs the old data of ", disk_note[] = "attested that nothing needs the old data of this machine: ";
+static const char disk_words[] = "nothing needs the old data of ";
 
 struct reader {
     struct history *h;
@@ -44,10 +43,6 @@ int64_t history_elapsed(const struct event *from, const struct event *to) {
 
 enum outcome history_outcome(const struct history_entry *e) {
     return e->ended ? outcome_of(val_get_str(e->ended->data, "outcome", NULL)) : OUT_UNKNOWN;
-}
-
-static const char *after_prefix(const char *text, const char *prefix) {
-    return strncmp(text, prefix, strlen(prefix)) ? NULL : text + strlen(prefix);
 }
 
 static struct history_entry *add_entry(struct reader *r, const struct event *e) {
@@ -106,29 +101,22 @@ static void read_process(struct reader *r, const struct event *e) {
         add_decision(r, e, "Set the outcome of a step", val_cstr(val_at(val_get(d, "claimed"), i)), "--done or --skip");
 }
 
-/* The question for a step that destroys data ends with "(site NAME; destroys TEXT)" or "(site NAME; permanently destroys TEXT)". */
-static void read_question(struct reader *r, struct history_step *step, const struct val *d) {
-    const char *text = val_get_str(d, "question", ""), *end = NULL;
-    const char *mark = arena_printf(r->arena, " (site %s", val_get_str(r->h->started->data, "site", "local"));
+static void read_question(struct history_step *step, const struct val *d) {
     step->question = d;
-    for (const char *at = text; !val_get(d, "attest") && (at = strstr(at, mark)); at++)
-        end = at;
-    if (!end)
+    if (!val_get(d, "subject"))
         return;
-    const char *permanent = after_prefix(end + strlen(mark), "; permanently destroys "), *loss = permanent ? permanent : after_prefix(end + strlen(mark), "; destroys ");
-    const struct val *title = val_strn(r->arena, text, (size_t)(end - text));
-    step->question = val_map_with(r->arena, d, "question", title);
-    step->title = step->title ? step->title : val_cstr(title);
-    step->destroys = loss && *loss ? arena_strndup(r->arena, loss, strlen(loss) - 1) : NULL;
-    step->is_permanent = permanent || val_get(d, "word");
+    step->title = step->title ? step->title : val_get_str(d, "subject", NULL);
+    step->destroys = val_get_str(d, "destroys", NULL);
+    step->is_permanent = val_get_bool(d, "permanent", false);
 }
 
 static void read_answer(struct reader *r, const struct history_step *step, const struct event *e) {
-    const char *question = val_get_str(step->question, "question", e->path), *how = val_get_str(e->data, "how", ""), *member = val_get_str(e->data, "attest", NULL);
+    const char *question = val_get_str(step->question, "subject", val_get_str(step->question, "question", e->path));
+    const char *how = val_get_str(e->data, "how", ""), *member = val_get_str(e->data, "attest", NULL);
     if (!val_get_bool(e->data, "yes", false)) {
         add_decision(r, e, !strcmp(how, "no") ? "Answered no" : "Not confirmed", question, !strcmp(how, "no") ? NULL : how);
     } else if (member) {
-        if (strstr(question, disk_words))
+        if (val_get_bool(step->question, "disk", false))
             html_set(r->arena, r->disks, member, "");
         add_attested(r, member);
         add_decision(r, e, "Attested", val_get(r->disks, member) ? arena_printf(r->arena, "%s%s", disk_words, member)
@@ -205,7 +193,7 @@ static void read_step_event(struct reader *r, const struct event *e) {
         step->skipped = val_get_str(e->data, "why", NULL);
         step->is_blocked = val_get_bool(e->data, "blocked", false);
     } else if (e->type == EV_ASKED) {
-        read_question(r, step, e->data);
+        read_question(step, e->data);
     } else if (e->type == EV_ANSWERED) {
         read_answer(r, step, e);
     } else if (e->type == EV_LOG && step->last) {
@@ -257,11 +245,11 @@ static void read_state(struct reader *r, const struct event *e) {
 }
 
 static void read_note(struct reader *r, const struct event *e) {
-    const char *text = val_get_str(e->data, "text", ""), *failure = after_prefix(text, "a postcondition does not hold: ");
-    if (failure) {
-        const char *expression = strstr(failure, arena_printf(r->arena, " (%s)", val_get_str(e->data, "check", "")));
-        val_list_add(r->arena, r->h->remaining, val_strn(r->arena, failure, expression ? (size_t)(expression - failure) : strlen(failure)));
-    } else if (!after_prefix(text, "attested that ") && !after_prefix(text, "accepted risk, ")) { /* these notes repeat decisions */
+    const char *kind = val_get_str(e->data, "kind", "");
+    if (!strcmp(kind, "postcondition")) {
+        val_list_add(r->arena, r->h->remaining, val_str(r->arena, val_get_str(e->data, "message", "")));
+        r->h->has_failed_postcondition = true;
+    } else if (strcmp(kind, "attested") != 0 && strcmp(kind, "risk") != 0) { /* these notes repeat decisions */
         add_entry(r, e);
     }
 }
@@ -275,17 +263,11 @@ static void read_lock(struct reader *r, const struct event *e) {
     add_entry(r, e);
 }
 
-/* After run.started, a note records the kind of each attestation. In the text of this note, disk_note is followed by "NAME: " or "NAME (ADDRESS): ". */
+/* After run.started, a note records the kind of each attestation. */
 static void find_disks(struct reader *r, struct event *const *events, size_t n) {
-    const struct val *attested = val_get(events[0]->data, "attested");
-    for (size_t i = 1; i < n && events[i]->type == EV_NOTE; i++) {
-        const char *text = after_prefix(val_get_str(events[i]->data, "text", ""), disk_note);
-        for (size_t k = 0; text && k < val_len(attested); k++) {
-            const char *name = val_cstr(val_at(attested, k)), *rest = name ? after_prefix(text, name) : NULL;
-            if (rest && (after_prefix(rest, ": ") || after_prefix(rest, " (")))
-                html_set(r->arena, r->disks, name, "");
-        }
-    }
+    for (size_t i = 1; i < n && events[i]->type == EV_NOTE; i++)
+        if (val_get_bool(events[i]->data, "disk", false))
+            html_set(r->arena, r->disks, val_get_str(events[i]->data, "member", ""), "");
 }
 
 const struct history *history_read(struct canvas *c, struct event *const *events, size_t n) {

@@ -1,8 +1,10 @@
 #include "ui/html_pages.h"
 
 #include "base/exits.h"
+#include "plan/fixes.h"
 #include "ui/html.h"
 #include "ui/screens.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -72,7 +74,7 @@ static const char *result_message(const struct report *r) {
     const char *message = val_get_str(r->h->last->data, "message", "");
     if (r->blamed && r->status == EXIT_UNKNOWN)
         return "quorate does not know whether this step was done";
-    return r->status == EXIT_POSTCONDITION && names_has(r->h->remaining, message) ? exits_text(r->status) : message;
+    return r->status == EXIT_POSTCONDITION && r->h->has_failed_postcondition ? exits_text(r->status) : message;
 }
 
 static void add_result(const struct report *r) {
@@ -145,19 +147,32 @@ static void add_task(const struct report *r, const char *text, const char *comma
     html_set(r->arena, html_add(r->arena, r->page, "tasks", NULL, text), "command", command);
 }
 
+/* Returns the number of fixes. */
+static size_t add_fixes(const struct report *r) {
+    const struct val *fixes = fixes_of_checks(r->arena, r->status == no_status ? NULL : val_get(r->h->last->data, "checks"));
+    for (size_t i = 0; i < val_len(fixes); i++) {
+        const char *advice = fix_advice(r->arena, val_at(fixes, i));
+        add_task(r, advice ? advice : "Plan the remaining work:", fix_command(r->arena, val_at(fixes, i)));
+    }
+    return val_len(fixes);
+}
+
 static void add_next_command(const struct report *r) {
     struct arena *a = r->arena;
-    const char *id = r->is_real ? arena_shell_word(a, val_get_str(r->h->started->data, "run", "RUN")) : "RUN", *resume = arena_printf(a, "quorate resume %s", id);
+    const char *id = r->is_real ? val_get_str(r->h->started->data, "run", "RUN") : "RUN", *resume = suggest(a, "resume", id, NULL);
+    const char *diagnose = suggest(a, "diagnose", NULL, NULL);
     if (r->status != no_status && parts_with(r, QUORUM_SPLIT, false))
-        add_task(r, "First find out how to end the split brain:", "quorate diagnose");
+        add_task(r, "First find out how to end the split brain:", diagnose);
+    if (add_fixes(r) && r->status == EXIT_POSTCONDITION)
+        return;
     if (r->status == no_status)
         add_task(r, "Check whether the process still runs. If it has died, continue the run:", resume);
     else if (run_can_go_on(r->status))
         add_task(r, r->open ? "Make sure that the step is not still running. Then let quorate check its outcome and continue:" : "Continue the run:", resume);
     else if (r->status == EXIT_MOVED || r->status == EXIT_POSTCONDITION)
-        add_task(r, "Check the cluster before you make a new plan:", "quorate diagnose");
+        add_task(r, "Check the cluster before you make a new plan:", diagnose);
     else if (r->status)
-        add_task(r, "Remove the cause. This command shows whether you can repeat the step or roll back the run:", arena_printf(a, "quorate show %s", id));
+        add_task(r, "Remove the cause. This command shows whether you can repeat the step or roll back the run:", suggest(a, "show", id, NULL));
 }
 
 static void add_tasks(const struct report *r) {
@@ -171,14 +186,16 @@ static void add_tasks(const struct report *r) {
     for (struct map_iter it = map_iter(r->h->parts); map_next(&it);) {
         const struct history_part *part = it.value;
         const struct val *last = part->last.drawing;
-        const char *problems = drawing_problems(a, last), *backup = val_get_str(last, "backup", NULL);
+        const char *problems = drawing_problems(a, last);
+        const struct val *fix = val_get(last, "backup");
+        const char *backup = fix_is_valid(fix) ? fix_command(a, fix) : val_cstr(fix);
         const enum quorum_state quorum = drawing_quorum(last);
         if (quorum == QUORUM_SPLIT)
             html_add(a, r->page, "warnings", NULL, arena_printf(a, "Do not write to %s until only one group is left. The groups can store different data.", part->title));
         if (!r->is_complete)
             continue;
         if (quorum == QUORUM_LOST && !r->status)
-            add_task(r, arena_printf(a, "Find out how to repair %s:", part->title), "quorate diagnose");
+            add_task(r, arena_printf(a, "Find out how to repair %s:", part->title), suggest(a, "diagnose", NULL, NULL));
         if (problems)
             html_add(a, r->page, "tasks", part->title, arena_printf(a, "check %s.", problems));
         if (backup && quorum == QUORUM_HELD && drawing_quorum(part->first.drawing) != QUORUM_HELD)
@@ -249,7 +266,7 @@ static void add_tag(struct arena *a, struct val *row, const char *look, const ch
 
 static void add_outcome(const struct report *r, const struct history_entry *e, struct val *row) {
     const enum outcome outcome = history_outcome(e);
-    const bool is_timeout = outcome == OUT_FAILED && !strncmp(val_get_str(e->ended->data, "message", ""), "waited ", strlen("waited "));
+    const bool is_timeout = outcome == OUT_FAILED && val_get_bool(e->ended->data, "timed_out", false);
     const bool is_bad = outcome == OUT_REFUSED || (outcome == OUT_FAILED && (!is_timeout || e == r->blamed));
     const char *look = outcome == OUT_OK ? "good" : is_bad ? "bad" : "warn";
     html_set(r->arena, row, "look", look);

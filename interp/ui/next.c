@@ -1,6 +1,7 @@
 #include "ui/screens.h"
 
 #include "base/exits.h"
+#include "plan/fixes.h"
 #include "value/suggest.h"
 
 #include <string.h>
@@ -25,18 +26,10 @@ static void add_line(struct buf *out, const char *where, const char *advice, con
     buf_addc(out, '\n');
 }
 
-/* Prints each command once, although several checks can have the same fix. */
-static void print_fixes(struct arena *a, const struct val *checks, struct buf *out) {
-    struct val *commands = val_list_new(a);
-    for (size_t i = 0; i < val_len(checks); i++) {
-        const struct val *fixes = val_get(val_at(checks, i), "fix");
-        for (size_t k = 0; k < val_len(fixes); k++) {
-            const char *advice = fix_advice(a, val_at(fixes, k)), *command = fix_command(a, val_at(fixes, k));
-            if (names_has(commands, command))
-                continue;
-            val_list_add(a, commands, val_str(a, command));
-            add_line(out, "", advice ? advice : "to do the remaining work:", command);
-        }
+static void print_fixes(struct arena *a, const struct val *fixes, struct buf *out) {
+    for (size_t i = 0; i < val_len(fixes); i++) {
+        const char *advice = fix_advice(a, val_at(fixes, i));
+        add_line(out, "", advice ? advice : "to plan the remaining work:", fix_command(a, val_at(fixes, i)));
     }
 }
 
@@ -46,7 +39,7 @@ void next_print(const struct run *r, struct buf *out) {
     if (!r->ended || r->outcome == OUT_OK || r->outcome == OUT_UNDONE)
         return;
     struct arena *a = arena_new();
-    print_fixes(a, r->checks, out);
+    print_fixes(a, fixes_of_checks(a, r->checks), out);
     if (run_can_go_on(r->exit_status))
         add_line(out, where, arena_printf(a, "to continue the %s%s:", r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
                  suggest(a, "resume", id, NULL));

@@ -89,6 +89,7 @@ return func {
                    title = d.cut and not g.side and "The side of the network cut is not known" or g.title,
                    cut = is_cut and "network cut" or above and g.quorum and "separate group" or nil }
     end
-    return { title = "DTR", unit = "replica", backup = "quorate run dtr/backup --input file=FILE", groups = drawn, split = is_split }
+    return { title = "DTR", unit = "replica", backup = { runbook = "dtr/backup", inputs = { file = "FILE" } },
+      groups = drawn, split = is_split }
   end,
 }

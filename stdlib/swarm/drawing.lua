@@ -117,7 +117,7 @@ return func {
   summary = "drawing(swarm) → the managers, the quorum and the workers, for HTML pages",
   call = function(s)
     local drawn = {}
-    local r = { title = "Swarm", unit = "manager", backup = "quorate run swarm/backup --input file=FILE" }
+    local r = { title = "Swarm", unit = "manager", backup = { runbook = "swarm/backup", inputs = { file = "FILE" } } }
     r.groups, r.split = manager_groups(s, drawn)
     r.workers = workers(s, drawn)
     r.notes = notes(s, drawn)

@@ -26,7 +26,7 @@ return func {
       local state, label = manager_state(m)
       return { state = state, label = label }
     end)
-    return { title = "UCP", unit = "manager", backup = "quorate run ucp/backup --input file=FILE", members = members,
+    return { title = "UCP", unit = "manager", backup = { runbook = "ucp/backup", inputs = { file = "FILE" } }, members = members,
              quorum = list{ read_quorum("ucp-kv", u.quorum), read_quorum("ucp-auth-store", u.auth) } }
   end,
 }
