@@ -75,6 +75,8 @@ static const struct field action_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the action reads but does not change", NULL, NULL},
     {"changes", F_LIST, false, "the parts of the state that the action changes. quorate probes them again after the action", NULL, NULL},
     {"destroys", F_STRING, false, "the data that the action destroys. quorate asks for approval before the action", NULL, NULL},
+    {"targets", F_LIST, false, "the inputs and outputs that name the machine, record or service that the action changes. See `unplanned` in quorate doc step",
+     NULL, NULL},
     {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. To approve the action, the operator must type the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
@@ -318,6 +320,19 @@ static void check_describe(struct decl *d, const struct val *decl) {
     }
 }
 
+static bool check_targets(struct decl *d, const struct val *decl) {
+    static const char *const key = "targets";
+    const struct val *targets = val_get(decl, key);
+    for (size_t i = 0; i < val_len(targets); i++) {
+        const char *name = val_cstr(val_at(targets, i));
+        if (!name || !(val_get(val_get(decl, "inputs"), name) || val_get(val_get(decl, "outputs"), name))) {
+            err_add(d->err, d->marked ? scan_key_mark(d->src, &key, 1) : mark_none(), "bad-target", "'targets' must list names of inputs or outputs");
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool check_all(struct decl *d, enum def_kind kind, const struct val *decl) {
     const char *what = arena_printf(d->a, "%s %s", def_kind_article(kind), kinds[kind].name);
     bool ok = schema_check(at_key(d, decl), kinds[kind].fields, NULL, what, d->err);
@@ -331,7 +346,7 @@ static bool check_all(struct decl *d, enum def_kind kind, const struct val *decl
     }
     if (kind == DEF_ACTION && ok)
         check_describe(d, decl);
-    return ok;
+    return ok && check_targets(d, decl);
 }
 
 bool decl_check(struct arena *a, enum def_kind kind, const struct val *decl, const struct source *src, struct err *err) {

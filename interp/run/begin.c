@@ -1,5 +1,7 @@
 #include "run/engine_internal.h"
 
+#include "run/contract.h"
+
 #include <string.h>
 
 static void begin_act(struct live *l) {
@@ -7,7 +9,7 @@ static void begin_act(struct live *l) {
     const struct step *st = l->item->fan->step;
     const struct evaluated inputs = live_eval(l, eval_inputs);
     const struct val *with = inputs.value;
-    if (!live_require(l, inputs))
+    if (!live_require(l, inputs) || contract_stops(l, with))
         return;
     const char *change = plan_drift(x, l->item, with);
     if (change && st->def && val_get_str(st->def->decl, "destroys", NULL)) {
@@ -113,7 +115,7 @@ void begin(struct live *l) {
         end_item(l, OUT_REFUSED, NULL, why, "approval");
         return;
     }
-    if (refresh_state(l))
+    if (contract_skips(l) || refresh_state(l))
         return;
     const struct evaluated needed = live_eval(l, eval_unless);
     if (!needed.ok) {

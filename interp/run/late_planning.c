@@ -1,5 +1,7 @@
 #include "run/engine_internal.h"
 
+#include "run/contract.h"
+
 /* Some runbook steps cannot be planned before the run, because their inputs or a part of the state are not known yet. For example, this is the case while UCP
  * is down. quorate probes, plans and explores these steps when the run reaches them. */
 
@@ -10,6 +12,21 @@ static const char *broken(struct arena *a, const struct explored *e) {
                                 e->breaches[i].step ? " by " : " at the end", e->breaches[i].step ? e->breaches[i].step : "",
                                 e->breaches[i].message);
     return NULL;
+}
+
+static void note_names(struct live *l, const struct plan *plan) {
+    struct exec *x = l->x;
+    const struct val *names = contract_names(x->scratch, plan);
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; x->run->named && i < val_len(names); i++)
+        if (!val_get(x->run->named, val_cstr(val_at(names, i))))
+            buf_printf(&b, "%s%s", b.len ? ", " : "its plan also names ", val_cstr(val_at(names, i)));
+    struct val *d = event_data(x);
+    field_str(x, d, "text", b.len ? arena_strdup(x->scratch, b.data) : NULL);
+    val_map_set(x->scratch, d, "named", names);
+    if (b.len)
+        record_event(x, EV_NOTE, l->item->path, 0, d);
+    buf_done(&b);
 }
 
 bool plan_late(struct live *l) {
@@ -43,6 +60,7 @@ bool plan_late(struct live *l) {
                                               "quorate explored %zu state%s: %s%s",
                                   plan->changes, plan->changes == 1 ? "" : "s", e->states, e->states == 1 ? "" : "s",
                                   e->nbreaches ? "the plan can break only rules whose risk you accepted" : "no rule is broken", limit));
+        note_names(l, plan);
     }
     explored_free(e);
     return !why;

@@ -53,6 +53,7 @@ struct run {
     size_t unknown;           /* number of items that ended with an unknown outcome */
     const char *cause;        /* why the run stops: "prediction" or "lock". NULL for all other reasons */
     const struct val *attested; /* members attested so far: a list of names */
+    struct val *named;        /* the names in the plan, as keys (contract.h). NULL for runs of release 0.2.0 or earlier */
     size_t events;
     bool undoing;             /* a rollback has begun, so only undo steps begin */
     struct item *undo_now;    /* the item whose undo steps are running, or NULL */

@@ -64,6 +64,15 @@ static void read_fixes(struct loading *ld, const struct val *v, struct check *ch
     }
 }
 
+struct check *unplanned_load(struct loading *ld, const struct val *v) {
+    struct check *check = v ? arena_new_of(ld->arena, struct check) : NULL;
+    if (check) {
+        *check = (struct check){.mark = v->mark};
+        read_fixes(ld, v, check);
+    }
+    return check;
+}
+
 void checks_load(struct loading *ld, const struct val *list, struct check **ret, size_t *ret_n) {
     *ret = arena_array(ld->arena, struct check, val_len(list) + 1);
     *ret_n = 0;

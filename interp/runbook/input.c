@@ -196,20 +196,22 @@ static bool as_path(const struct conversion *c, const struct val *v, const struc
     return true;
 }
 
+static bool check_keys(const struct conversion *c, const struct val *map);
+
 static bool as_map(const struct conversion *c, const struct val *v, const struct val **ret) {
     if (text_for(c, v)) { /* on the command line, a map is written as JSON or YAML */
         const struct val *m = NULL;
         struct err *quiet = err_new(c->a);
         if (yaml_parse(c->a, source_new(c->a, c->in->name, v->string.s, v->string.len), NULL, &m, quiet) && val_is(m, VAL_MAP)) {
             *ret = m;
-            return true;
+            return check_keys(c, m);
         }
         return wrong(c, v, "a map");
     }
     if (v->kind != VAL_MAP && !(v->kind == VAL_LIST && !val_len(v))) /* an empty Lua table can be a list or a map */
         return wrong(c, v, "a map");
     *ret = v->kind == VAL_MAP ? v : val_map_new(c->a);
-    return true;
+    return check_keys(c, *ret);
 }
 
 static bool as_any(const struct conversion *c, const struct val *v, const struct val **ret) {
@@ -232,6 +234,18 @@ static const struct type *type_named(const char *name) {
         if (!strcmp(types[i].name, name))
             return &types[i];
     return NULL;
+}
+
+static bool check_keys(const struct conversion *c, const struct val *map) {
+    const struct type *t = type_named(c->in->keys);
+    struct conversion each = *c;
+    bool ok = true;
+    each.as_is = false; /* a key is always a text */
+    for (size_t i = 0; t && t->convert != as_map && i < val_len(map); i++) {
+        const struct val *key = val_str(c->a, map->map.pairs[i].key);
+        ok &= t->convert(&each, key, &key);
+    }
+    return ok;
 }
 
 /* Rejects text with NUL bytes, because C strings end at the first NUL byte. Returns true if it has rejected the text. Inputs of the type `any` can have

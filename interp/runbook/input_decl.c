@@ -150,6 +150,7 @@ bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret)
     in.type = val_get_str(v, "type", "any");
     in.type_mark = val_get(v, "type")->mark;
     in.items = val_get_str(v, "items", NULL);
+    in.keys = val_get_str(v, "keys", NULL);
     in.required = val_get_bool(v, "required", false);
     in.oneof = !strcmp(in.type, "string") ? all_texts(ld->arena, val_get(v, "enum")) : val_get(v, "enum");
     in.description = val_get_str(v, "description", NULL);
@@ -161,6 +162,8 @@ bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret)
     read_pattern(ld, &in, v);
     if (in.items && strcmp(in.type, "list"))
         needless(ld, v, "items", in.type);
+    if (in.keys && strcmp(in.type, "map"))
+        needless(ld, v, "keys", in.type);
     check_enum(ld, &in);
     read_default(ld, &in, v, errors);
     *ret = in;

@@ -296,6 +296,10 @@ static void check_step(struct loading *ld, const struct step *st) {
     const struct tmpl *const templates[] = {st->title, st->message, st->approve, st->with, st->argv, st->timeout};
     for (size_t i = 0; i < sizeof templates / sizeof *templates; i++)
         see_all(&inside, templates[i]);
+    for (size_t i = 0; st->unplanned && i < st->unplanned->nfixes; i++) {
+        see_condition(inside, st->unplanned->fixes[i].cond);
+        see_all(&inside, st->unplanned->fixes[i].value);
+    }
     see_condition(inside, st->unless);
     see_condition(inside, st->wait);
     see_condition(after, st->verify);

@@ -50,6 +50,7 @@ struct step {
     struct tmpl *title;      /* or NULL */
     struct tmpl *message;    /* only for wait_for: advice for the operator while the step waits; or NULL */
     struct tmpl *approve;    /* or NULL */
+    struct check *unplanned; /* only has fixes, see run/contract.h; or NULL */
     struct expr *cond;       /* the condition in `if`, or NULL */
     struct expr *unless, *verify;
     struct tmpl *for_each;   /* the list of for_each or try_each, or NULL */
@@ -77,6 +78,7 @@ struct input {
     struct mark mark;
     const char *type;        /* "node", "integer", …: one of value_type_names */
     const char *items;       /* the type of the items of a list, or NULL */
+    const char *keys;        /* the type of the keys of a map, or NULL */
     struct tmpl *def;        /* the default, or NULL */
     bool required;
     const struct val *oneof; /* `enum`: the accepted values, or NULL */

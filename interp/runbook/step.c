@@ -231,6 +231,7 @@ static void read_common(struct loading *ld, const struct val *v, struct step *st
     st->title = template_of(ld, val_one_line(ld->arena, val_get(v, "title")));
     st->message = template_of(ld, val_get(v, "message"));
     st->approve = template_of(ld, val_get(v, "approve"));
+    st->unplanned = unplanned_load(ld, val_get(v, "unplanned"));
     st->cond = expression_of(ld, val_get(v, "if"));
     st->unless = expression_of(ld, val_get(v, "unless"));
     st->verify = expression_of(ld, val_get(v, "verify"));

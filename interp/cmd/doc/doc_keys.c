@@ -54,7 +54,7 @@ static const struct {
 } step_groups[] = {
     {"what the step does (exactly one of these keys)", {"uses", "command", "wait_for", "steps", "first_of"}},
     {"details", {"with", "on", "every", "message", "timeout"}},
-    {"whether the step runs, and when", {"if", "unless", "needs", "approve"}},
+    {"whether the step runs, and when", {"if", "unless", "needs", "approve", "unplanned"}},
     {"for each item of a list", {"for_each", "try_each", "parallel", "max_failures"}},
     {"if the step fails or is rolled back", {"retry", "on_failure", "rescue", "undo"}},
     {"the name and the result of the step", {"id", "title", "verify", "effect", "outputs"}},
