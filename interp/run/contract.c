@@ -137,6 +137,7 @@ void contract_report(struct exec *x) {
         fixes_eval(x->scratch, x->spec->ld, it->fan->step->unplanned, &scope, &result);
         struct val *note = event_data(x);
         field_str(x, note, "text", message_with_fixes(x->scratch, result.message, result.fixes));
+        field_str(x, note, "kind", cause);
         val_map_set(x->scratch, note, "fix", result.fixes);
         record_event(x, EV_NOTE, NULL, 0, note);
     }

@@ -29,6 +29,7 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"asked", "the name or file of the runbook on the command line"},
                          {"folder", "the working directory, to which relative paths refer"},
                          {"planned", "the lines of the plan: {path: {will, with, why, arrival}}"},
+                         {"named", "the names and IDs of the machines, records and services that the plan changes"},
                          {"steps", "hashes of the steps, to detect changes of the runbook: {\"RUNBOOK:ID\": 128 bits}"}}},
     [EV_OBSERVED] = {"state.observed", "The observed value of a part of the state is new or has changed.",
                      {{"part", "name"}, {"value", "the result of the probe, or the reason why the probe failed"}}},
@@ -74,13 +75,16 @@ const struct event_info event_infos[EV_COUNT] = {
                    {"again", "true if a resumed run begins the action again, because the action has not happened or can be repeated"},
                    {"cause", "refused: approval, precondition, rule, or moved (the action destroys data and differs from the plan). "
                              "failed: prediction (the observed change breaks a rule), or interrupted. "
-                             "skipped: if (the `if` of the step has become false), or skip (by the operator)"},
+                             "skipped: if (the `if` of the step has become false), skip (by the operator), "
+                             "or unplanned (the plan does not name the item)"},
                    {"timed_out", "true if the step is a wait whose timeout has expired"},
                    {"checks", "for a runbook step: the precondition or the postconditions that do not hold, as in run.ended"}}},
     [EV_LOG] = {"step.log", "The step printed a line.", {{"line", "the text"}}},
     [EV_NOTE] = {"note", "Information for the operator.",
                  {{"text", "the text"},
-                  {"kind", "for a note about the whole run: attested, risk or postcondition"},
+                  {"kind", "for a note about the whole run: attested, risk, postcondition or unplanned"},
+                  {"fix", "unplanned: the fixes for the item that was left out, as in run.ended"},
+                  {"named", "after a step was planned during the run: further names, as in run.started"},
                   {"member", "attested: the member that --attest has named"},
                   {"disk", "attested: as in approval.asked"},
                   {"rule", "risk: the rule that --accept-risk has named"},

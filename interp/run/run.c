@@ -1,6 +1,7 @@
 #include "run/fold.h"
 
 #include "base/exits.h"
+#include "run/contract.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -262,6 +263,7 @@ bool run_apply(struct run *r, const struct event *e, struct err *err) {
     EXPECT(!r->ended || e->type == EV_RESUMED, "the run is over");
     if (!folds[e->type](r, e, err))
         return false;
+    contract_apply(r, e);
     r->events++;
     return true;
 }
