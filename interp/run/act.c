@@ -1,4 +1,4 @@
-#include "run/engine_internal.h"
+#include "run/interrupt.h"
 
 #include "base/redact.h"
 
@@ -9,6 +9,10 @@ enum { max_lines = 2000, max_line = 4096 }; /* limits for the journal. max_lines
 static void acted_handle(struct exec *x, struct pending_event *h) {
     struct live *l = h->live;
     l->in_act = false;
+    if (h->outcome == OUT_SKIPPED) {
+        interrupt_record_unbegun(l);
+        return;
+    }
     struct val *d = event_data(x);
     field_str(x, d, "outcome", outcome_name(h->outcome));
     if (h->value)
@@ -58,7 +62,7 @@ static void logged(void *ud, const char *line) {
 }
 
 static void act_go(struct live *l, void *arg) {
-    const struct act_call *call = arg;
+    struct act_call *call = arg;
     struct runner *r = l->x->spec->runner;
     l->in_act = call->step->kind != STEP_PROBE;
     if (r->ops->begun)
@@ -69,6 +73,7 @@ static void act_go(struct live *l, void *arg) {
         r->ops->probe(r, &probe);
         return;
     }
+    call->stopped = !call->follow && interrupt_stops(l);
     r->ops->act(r, call);
 }
 

@@ -46,7 +46,7 @@ struct live {
     live_fn *next;           /* called after all probes have answered, or when the timer expires */
     int lines;               /* number of lines that the attempt has printed. act.c stops counting after max_lines */
     uint64_t timer;
-    int64_t deadline;        /* end of a wait or of settling; monotonic ms */
+    int64_t deadline;        /* end of a wait, of settling, or of the wait for postconditions; monotonic ms */
     bool announced;          /* for a wait: quorate has added the note that announces the wait */
     bool asked;              /* the operator was asked whether the action has happened */
     const struct val *shown; /* the values of the action in the last request for approval. The approval is valid only for these values */
@@ -60,6 +60,8 @@ struct live {
     int64_t look_ms;         /* for settling: when the last probes began; monotonic ms */
     int64_t no_ms;           /* since when the action's `done` has returned only false, in monotonic ms. -1: the last result was not false */
     int64_t tell_ms;         /* when to add a note that quorate is still probing; monotonic ms */
+    bool is_put_back;        /* quorate has called the action's function `put_back` */
+    live_fn *judge;          /* for a runbook: checks its postconditions, see postconditions.h */
     struct bind *bind;       /* for a runbook step: its inputs while they are being computed, otherwise NULL */
     struct bind *bound;      /* for a runbook step: its inputs after they were computed, otherwise NULL */
 };

@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/exits.h"
 #include "plan/explore.h"
+#include "run/interrupt.h"
 #include "run/record.h"
 
 #include <assert.h>
@@ -255,7 +256,7 @@ static void turn(struct exec *x) {
     advance(x);
     const struct item *root = &x->run->root;
     const bool steps_over = x->run->undoing ? undone(x) : root->fans_over == root->nfans;
-    const bool over = steps_over || (x->run->stopping && !busy(x));
+    const bool over = steps_over || (x->run->stopping && !busy(x) && !interrupt_put_back(x));
     if (over && !x->finishing && !x->run->ended) {
         x->finishing = true;
         finish(x);
@@ -285,7 +286,7 @@ static void interrupt_handle(struct exec *x, struct pending_event *h) {
     (void)h;
     if (x->run->ended)
         return;
-    run_stop(x, "interrupted. The running actions continue. Interrupt again to cancel them");
+    run_stop(x, "interrupted. Actions that have begun a change continue. Interrupt again to cancel them");
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
         struct live *l = it.value;
         const bool settling = l->item->status == ITEM_ACTED && l->outcome == OUT_UNKNOWN;
@@ -307,6 +308,7 @@ static void interrupted(void *ud, int signo) {
     if (signo == SIGHUP && x->interrupts)
         return;
     x->interrupts++;
+    interrupt_stop_actions(x); /* at once, because the next turn may have to wait for the journal */
     if (x->broken)
         cancel_unrecorded(x);
     else

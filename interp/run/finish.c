@@ -2,6 +2,7 @@
 
 #include "base/exits.h"
 #include "plan/fixes.h"
+#include "run/postconditions.h"
 
 #include <string.h>
 
@@ -164,8 +165,5 @@ void finish(struct exec *x) {
         run_end(x, v);
         return;
     }
-    struct map *set = map_new(x->scratch);
-    parts_all(x->run->rb, set);
-    struct live *l = live_of(x, &x->run->root);
-    observe(l, &x->run->root, set, judge);
+    postconditions_await(live_of(x, &x->run->root), judge);
 }

@@ -1,4 +1,4 @@
-#include "run/engine_internal.h"
+#include "run/postconditions.h"
 
 #include <string.h>
 
@@ -251,9 +251,7 @@ void group_over(struct live *l) {
     } else if (it->inside_failed) {
         group_failed(l);
     } else if (it->rb && it->rb->npost) {
-        struct map *parts = map_new(l->x->scratch);
-        parts_all(it->rb, parts);
-        observe(l, it, parts, runbook_over); /* commands may have changed the state since the last probe */
+        postconditions_await(l, runbook_over);
     } else {
         settle_begin(l);
     }

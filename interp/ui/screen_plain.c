@@ -78,7 +78,7 @@ static struct event_words line_ended(struct arena *a, const struct event *e, con
     const bool goes_on = o == OUT_FAILED && it && it->fan && it->fan->step->continue_on_failure && !r->stopping;
     struct event_words l = {words[o].word, goes_on ? LOOK_WARN : words[o].look, val_get_str(e->data, "message", ""), took(a, e, r)};
     if (val_get_bool(e->data, "again", false)) {
-        l.word = "again";
+        l.word = val_get(e->data, "cause") ? "stopped" : "again";
         l.look = LOOK_WARN;
     } else if (val_get_bool(e->data, "retry", false)) {
         struct buf b = BUF_INIT;
