@@ -1,6 +1,8 @@
 #include "cmd/cmd.h"
+#include "docker/site/unlisted.h"
 #include "session/observe.h"
 #include "session/picture.h"
+#include "session/unfinished.h"
 
 #include "base/clock.h"
 #include "plan/findings.h"
@@ -8,6 +10,7 @@
 #include "ui/out.h"
 #include "ui/screens.h"
 #include "value/json.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -20,6 +23,7 @@ struct diagnosis {
                                     The entry "state" means that quorate has probed nothing */
     bool anything;               /* quorate has tried to probe at least one part */
     const struct finding *first; /* see findings_first */
+    struct unfinished run;       /* while run.is_midway is set, quorate gives no advice */
     const char *how; /* options for suggested commands. They select the current site, library and world file */
 };
 
@@ -92,7 +96,7 @@ static const char *command_for(struct app *c, const struct diagnosis *d, const s
 
 /* Returns the command that repairs a finding. Returns NULL if no runbook applies, the runbook cannot be used now, or another layer must be repaired first. */
 static const char *repair_command(struct app *c, const struct diagnosis *d, const struct finding *f) {
-    const bool can = f && f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
+    const bool can = !d->run.is_midway && f && f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
     return can && (!d->first->fault || !strcmp(f->layer, d->first->layer)) ? command_for(c, d, f->repair, f->inputs) : NULL;
 }
 
@@ -128,7 +132,7 @@ static void print_advice(struct app *c, const struct diagnosis *d, const char *l
         if (a->kind == ADVICE_UNTOLD)
             text = arena_printf(c->arena, "cannot be checked: %s", a->message);
         line(c, b, kinds[a->kind].look, kinds[a->kind].word, a->name, text);
-        if (a->kind == ADVICE_APPLIES)
+        if (a->kind == ADVICE_APPLIES && !d->run.is_midway)
             line(c, b, LOOK_PLAIN, "", command_for(c, d, a, NULL), NULL);
     }
 }
@@ -205,6 +209,11 @@ static void print_screen(struct app *c, const struct diagnosis *d, struct buf *b
             layers[w.nlayers++] = (struct layer_line){.title = layer_title(s->part.name), .picture = s->val ? picture_of(c, d->seen.state, s) : NULL, .why = s->why,
                                                       .healthy = is_healthy(d, s->part.name)};
     }
+    if (d->run.id) {
+        w.run.text = d->run.text;
+        w.run.command = d->run.command;
+        w.run.ignore = d->run.is_midway ? suggest(c->arena, "diagnose", NULL, "--ignore-run") : NULL;
+    }
     struct buf at = BUF_INIT;
     time_print(&at, clock_system()->wall_ms(clock_system()));
     w.at = c->world ? val_get_str(c->world, "at", NULL) : at.data;
@@ -250,7 +259,7 @@ static void print_finding(struct app *c, const struct diagnosis *d, const struct
     set_text(a, m, "what", f->what);
     if (f->evidence)
         val_map_set(a, m, "evidence", f->evidence);
-    set_text(a, m, "advice", f->advice);
+    set_text(a, m, "advice", d->run.is_midway ? NULL : f->advice);
     set_text(a, m, "runbook", f->repair ? f->repair->name : NULL);
     set_text(a, m, "refused", f->refused ? f->refused->name : NULL);
     if (f->inputs)
@@ -289,11 +298,20 @@ static void print_json(struct app *c, const struct diagnosis *d) {
         set_text(a, m, "layer", ad->layer);
         set_text(a, m, "advice", advice_kind_name(ad->kind));
         set_text(a, m, "message", ad->message);
-        set_text(a, m, "command", ad->kind == ADVICE_APPLIES ? command_for(c, d, ad, NULL) : NULL);
+        set_text(a, m, "command", ad->kind == ADVICE_APPLIES && !d->run.is_midway ? command_for(c, d, ad, NULL) : NULL);
         record(m);
     }
     for (size_t i = 0; i < d->found.n; i++)
         print_finding(c, d, &d->found.list[i]);
+    if (d->run.id) {
+        struct val *run = record_new(a, "unfinished");
+        set_text(a, run, "run", d->run.id);
+        set_text(a, run, "runbook", d->run.runbook);
+        set_text(a, run, "state", d->run.state);
+        set_text(a, run, "command", d->run.command);
+        val_map_set(a, run, "holds_advice", val_bool(a, d->run.is_midway));
+        record(run);
+    }
     struct val *m = record_new(a, "verdict");
     set_text(a, m, "site", c->site->name);
     val_map_set(a, m, "wrong", d->wrong);
@@ -321,6 +339,13 @@ int cmd_diagnose(struct app *c) {
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, d.seen.skipped));
     else if (c->site->src && !c->site->backups && !val_len(d.wrong) && model_has(d.seen.state, "swarm"))
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "to check the backups, add 'backups: { folder: DIR }' to the site"));
+    if (!c->opt.ignore_run)
+        d.run = unfinished_find(c);
+    if (d.run.unread)
+        val_list_add(c->arena, d.found.unchecked, val_printf(c->arena, "quorate could not look for unfinished runs: %s", d.run.unread));
+    const char *unlisted = unlisted_text(c, d.seen.state);
+    if (unlisted)
+        val_list_add(c->arena, d.found.unchecked, val_str(c->arena, unlisted));
     if (prints_json(c)) {
         json_version(stdout);
         print_json(c, &d);

@@ -16,7 +16,7 @@ enum { LANGUAGE = OPT_SITE | OPT_LIBRARY, BINDING = LANGUAGE | OPT_REV | OPT_INP
 const struct command_info command_infos[] = {
     {"diagnose", "", "Show the faults of the cluster, and how to repair them. The exit status is 1 if there is a fault. With -v, also show all "
                      "runbooks and capabilities.",
-     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE, 0, 0, cmd_diagnose},
+     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose},
     {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
     {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
      (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL, 1, 1, cmd_run},
@@ -44,7 +44,7 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_OUTPUT | OPT_WORLD, 0, 0, cmd_capture},
     {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or the site file of a swarm. 'new site' asks an engine which machines the swarm has. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
-     OPT_FROM, 1, 2, cmd_new},
+     OPT_FROM | OPT_SITE, 1, 2, cmd_new},
     {"export", "RUN", "Print a run as a file for quorate import. The file has a checksum. RUN is the ID of the run, or 'last' for the newest run.",
      OPT_SITE | OPT_STORE, 1, 1, cmd_export},
     {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
@@ -93,6 +93,10 @@ const struct option_info option_infos[] = {
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
      "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
+    {"update", 0, NULL, OPT_FROM, KIND_FLAG, offsetof(struct options, update),
+     "for 'new site': add the machines that the site file lacks, and keep everything else in the file"},
+    {"ignore-run", 0, NULL, OPT_UNFINISHED, KIND_FLAG, offsetof(struct options, ignore_run),
+     "give advice although a run has not finished. Use this only if you will never continue the run"},
     {"source", 0, NULL, OPT_SOURCE, KIND_FLAG, offsetof(struct options, source), "print the Lua or YAML text"},
     {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format. The first format is the default"},
     {"verbose", 'v', NULL, OPT_VERBOSE, KIND_FLAG, offsetof(struct options, verbose), "show more details"},

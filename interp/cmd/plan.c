@@ -1,5 +1,7 @@
 #include "cmd/cmd.h"
+#include "docker/site/unlisted.h"
 #include "session/picture.h"
+#include "session/unfinished.h"
 
 #include "ui/out.h"
 #include "ui/plan_print.h"
@@ -34,6 +36,7 @@ int cmd_plan(struct app *c) {
         return status;
     }
     struct buf b = BUF_INIT;
+    unlisted_print(c, p.state);
     if (prints_json(c)) {
         json_version(stdout);
         out_json(stdout, plan_val(c->arena, p.plan, c->site), JSON_COMPACT);
@@ -47,6 +50,8 @@ int cmd_plan(struct app *c) {
     out_buf(stdout, &b);
     buf_done(&b);
     status = plan_refusal(c->arena, p.plan) ? EXIT_REFUSED : c->opt.detailed && p.plan->changes ? EXIT_CHANGES : EXIT_DONE;
+    if (status == EXIT_REFUSED)
+        unfinished_print(c);
     if (c->opt.out && !save(c, &p, word, status == EXIT_REFUSED))
         status = app_report(c);
     prepared_free(&p);

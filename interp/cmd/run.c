@@ -1,6 +1,8 @@
 #include "cmd/cmd.h"
+#include "docker/site/unlisted.h"
 #include "session/picture.h"
 #include "session/replan.h"
+#include "session/unfinished.h"
 
 #include "store/store.h"
 #include "ui/asker.h"
@@ -64,6 +66,22 @@ static bool inject(struct app *c, const struct prepared *p, struct injections **
     return true;
 }
 
+/* Shows the plan, and asks for its attestations. Returns 0 or the exit status. */
+static int show_and_attest(struct app *c, const char *word, struct prepared *p, struct injections *injections) {
+    bool differs = false;
+    show_plan(c, p);
+    while (val_len(p->plan->attests)) { /* check_runnable has made sure that there is a terminal */
+        const int status = attest_ask(c, word, p, asker_of(c), &differs);
+        if (status)
+            return status;
+        if (differs)
+            show_plan(c, p);
+        if (c->world)
+            runner_world_inject(c->runner, injections, val_get(c->run_val, "attested"));
+    }
+    return 0;
+}
+
 static int plan_and_execute(struct app *c) {
     struct prepared p;
     const char *word = c->argv[0]; /* copy argv[0], because saved_begin replaces the name of a saved plan with the name of its runbook */
@@ -82,9 +100,13 @@ static int plan_and_execute(struct app *c) {
     int status = saved_moved(c, &p);
     if (!status)
         status = check_runnable(c, p.plan, word);
+    if (status == EXIT_REFUSED || status == EXIT_APPROVAL)
+        unfinished_print(c);
+    if (!status)
+        status = show_and_attest(c, word, &p, injections);
     if (!status) {
-        show_plan(c, &p);
         status = execute_new(c, word, &p);
+        unlisted_print(c, p.state);
         if (!inject_judge(injections, c->err) || (c->opt.save_world && !capture_save(c, c->opt.save_world)))
             status = EXIT_INVALID;
     }

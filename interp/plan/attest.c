@@ -19,6 +19,14 @@ const char *attest_untried_text(struct arena *a, const struct site *s, const cha
                         several ? "these machines" : "this machine");
 }
 
+const char *attest_second_question(struct arena *a, const struct site *s, const char *member) {
+    if (!attest_untried(s, member))
+        return NULL;
+    return arena_printf(a, "%s. It is better to stop here, add the engine to the site file, and plan again. "
+                           "Is it still certain that %s cannot come back with its old state?",
+                        attest_untried_text(a, s, member), member);
+}
+
 static bool in_word(char c) {
     return isalnum((unsigned char)c) || c == '-' || c == '_';
 }

@@ -39,12 +39,6 @@ static void ask_go(struct live *l, void *arg) {
     l->x->spec->asker->ask(l->x->spec->asker, &q->q, answer, q);
 }
 
-static const char *second_question(struct arena *a, const struct site *site, const char *member) {
-    return arena_printf(a, "%s. It is better to stop here, add the engine to the site file, and plan again. "
-                           "Is it still certain that %s cannot come back with its old state?",
-                        attest_untried_text(a, site, member), member);
-}
-
 /* Returns the members that need the same kind of attestation as this member. One kind attests that nothing needs the member's old data. The other kind
  * attests that the member cannot come back. */
 static const struct val *asked_alike(struct arena *a, const struct val *with, const struct val *missing, const char *member) {
@@ -59,14 +53,13 @@ static void ask(struct live *l, const char *text, const struct val *with, const 
     struct exec *x = l->x;
     const struct site *site = x->spec->ld->site;
     const char *attest = val_len(missing) ? missing->map.pairs[0].key : NULL;
-    const bool untried = attest && attest_untried(site, attest);
     const struct val *alike = attest ? asked_alike(x->scratch, with, missing, attest) : NULL;
     struct asking *q = arena_new_of(x->arena, struct asking);
     *q = (struct asking){.live = l, .q = {.path = l->item->path, .text = arena_strdup(x->arena, text),
                                           .attest = attest ? arena_strdup(x->arena, attest) : NULL,
                                           .missing = attest ? attest_names(x->arena, site, alike) : NULL,
                                           .disk = attest && attest_is_used(with, attest),
-                                          .again = untried ? second_question(x->arena, site, attest) : NULL, .word = word, .fact = fact,
+                                          .again = attest ? attest_second_question(x->arena, site, attest) : NULL, .word = word, .fact = fact,
                                           .action = fact, .repeats = fact && !left_behind(x, l->item->fan),
                                           .changed = l->item->approval && !is_recorded_as(with, l->item->approval)}};
     struct val *d = event_data(x);

@@ -4,24 +4,24 @@
 #include "ui/progress.h"
 
 /* Runs the probes that the inputs or the state need. If a probe fails, its part gets an unobserved value with the reason. */
-static void observe_wants(struct arena *a, struct runner *r, struct bind *b, const struct bind_want *wants, size_t n) {
+static void observe_wants(struct arena *a, const struct prepare_spec *spec, struct bind *b, const struct bind_want *wants, size_t n) {
     for (size_t i = 0; i < n; i++) {
-        const struct val *v = NULL;
+        const struct val *v = val_get(spec->observed, wants[i].part->name);
         const char *why = NULL;
-        if (!runner_probe_wait(r, a, wants[i].part, wants[i].with, &v, &why))
+        if (!v && !runner_probe_wait(spec->runner, a, wants[i].part, wants[i].with, &v, &why))
             v = val_unobserved(a, arena_printf(a, "%s: %s", wants[i].part->probe->name, why));
         bind_observed(b, wants[i].part, v);
     }
 }
 
-static bool bind_all(struct arena *a, struct runner *r, struct bind *b, struct err *err) {
+static bool bind_all(struct arena *a, const struct prepare_spec *spec, struct bind *b, struct err *err) {
     for (;;) {
         const struct bind_want *wants;
         size_t n;
         const enum bind_status s = bind_step(b, &wants, &n, err);
         if (s != BIND_WANTS)
             return s == BIND_DONE;
-        observe_wants(a, r, b, wants, n);
+        observe_wants(a, spec, b, wants, n);
     }
 }
 
@@ -31,7 +31,7 @@ static bool observe(struct arena *a, const struct prepare_spec *spec, struct pre
     const struct bind_spec bind = {.ld = spec->ld, .rb = p->rb, .given = spec->given, .state = p->state, .site = spec->site, .run = spec->run,
                                    .resumed = spec->resumed};
     p->bind = bind_new(a, &bind);
-    if (bind_all(a, spec->runner, p->bind, err))
+    if (bind_all(a, spec, p->bind, err))
         return true;
     model_free(p->state);
     return false;
@@ -163,6 +163,13 @@ bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, stru
         return false;
     *ret_same = !ret->plan->refused && val_equal(ret->plan->before, p->plan->before);
     return *ret_same || explore_whole(c->arena, &spec, ret, c->err);
+}
+
+bool prepare_attested(struct app *c, const struct prepared *p, struct prepared *ret) {
+    struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .rb = p->rb, .given = p->given, .site = c->site_val,
+                                .run = c->run_val, .observed = p->plan->before};
+    return explore_options(c, &spec.limits, &spec.accepted) && prepare_plan(c->arena, &spec, ret, c->err) &&
+           explore_whole(c->arena, &spec, ret, c->err);
 }
 
 bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {

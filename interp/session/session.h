@@ -21,7 +21,7 @@ struct words { /* the values of an option that users can give several times */
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *because, *from, *save_world;
     struct words inputs, attest, library, fail, event, accept_risk, approve, done, skip;
-    bool yes, verbose, help, detailed, retry, source;
+    bool yes, verbose, help, detailed, retry, source, update, ignore_run;
 };
 
 /* One bit for each group of options. command_infos uses these bits to list the options that a command accepts. */
@@ -45,6 +45,7 @@ enum {
     OPT_RESUME = 65536,
     OPT_FROM = 131072,
     OPT_SOURCE = 262144,
+    OPT_UNFINISHED = 524288,
 };
 
 /* One invocation of the program. app_language, app_world and app_engines initialize the fields that a command needs. app_close frees these fields. */
@@ -231,6 +232,7 @@ struct prepare_spec {
     const struct val *given, *site, *run;
     struct explore_limits limits;
     const char *const *accepted; /* names of the rules that the plan is allowed to break, ended by NULL; or NULL */
+    const struct val *observed; /* part → value. quorate uses these values instead of probes. Can be NULL */
     bool resumed; /* see struct bind_spec */
     bool fails; /* list the possible failures, and the runbooks that apply after them. This search can take as long as the exploration */
 };
@@ -254,6 +256,9 @@ bool prepare(struct app *c, const char *name, struct prepared *ret);
 /* Observes the state and makes the plan again, with the same inputs. *ret_same: the observed state has not changed, so this function has not explored the new
  * plan. */
 bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, struct prepared *ret);
+
+/* Makes the plan again for the same observed state, after run.attested has changed. */
+bool prepare_attested(struct app *c, const struct prepared *p, struct prepared *ret);
 
 /* ---- lock.c ---- */
 

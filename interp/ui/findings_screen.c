@@ -58,6 +58,8 @@ static void print_finding(const struct finding *f, const struct findings_words *
     for (size_t i = 0; i < val_len(f->evidence); i++)
         if (val_cstr(val_at(f->evidence, i)))
             entry(out, s, LOOK_PLAIN, "", val_cstr(val_at(f->evidence, i)), false);
+    if (w->run.ignore)
+        return;
     if (w->first && w->first->fault && strcmp(f->layer, w->first->layer) != 0) {
         if (f->fault) {
             struct arena *a = arena_new();
@@ -66,6 +68,16 @@ static void print_finding(const struct finding *f, const struct findings_words *
         }
     } else if (f->advice && f != w->first) {
         entry(out, s, LOOK_PLAIN, "", f->advice, false);
+    }
+}
+
+static void print_run(const struct findings_words *w, struct style s, struct buf *out) {
+    buf_addc(out, '\n');
+    entry(out, s, LOOK_WARN, "RUN", w->run.text, false);
+    entry(out, s, LOOK_BOLD, w->run.ignore ? "NEXT" : "", w->run.command, true);
+    if (w->run.ignore && w->first) {
+        entry(out, s, LOOK_BOLD, "ELSE", "Other repairs could work against this run. Only if it will never continue:", false);
+        entry(out, s, LOOK_PLAIN, "", w->run.ignore, true);
     }
 }
 
@@ -109,5 +121,8 @@ void findings_screen(const struct findings *f, const struct findings_words *w, s
     for (size_t i = 0; i < val_len(f->unchecked); i++)
         entry(out, s, LOOK_DIM, "unknown", val_cstr(val_at(f->unchecked, i)), false);
     arena_free(a);
-    print_next(w, s, out);
+    if (w->run.text)
+        print_run(w, s, out);
+    if (!w->run.ignore)
+        print_next(w, s, out);
 }

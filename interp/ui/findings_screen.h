@@ -21,6 +21,10 @@ struct findings_words {
     size_t nlayers;
     const struct finding *first;     /* see findings_first */
     const char *command; /* the command that plans the repair of `first`, or NULL */
+    struct {
+        const char *text, *command; /* a run that has not finished, and the command that continues it. NULL: there is none */
+        const char *ignore;         /* if quorate holds back its advice: the command that prints the advice. Otherwise NULL */
+    } run;
     bool in_doubt; /* the exit status is not 0. If quorate found no fault, it could not check a layer or a capability */
 };
 

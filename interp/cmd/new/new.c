@@ -62,9 +62,10 @@ static bool write_from(struct app *c, const char *embedded, const char *name, co
 int cmd_new(struct app *c) {
     if (!strcmp(c->argv[0], "site"))
         return new_site(c);
-    if (c->opt.from || c->argc > 1) {
-        struct diag *d = err_add(c->err, mark_none(), "usage", "%s",
-                                 c->opt.from ? "--from only works with 'new site'" : "'new' creates only one runbook at a time");
+    const char *option = c->opt.from ? "--from" : c->opt.update ? "--update" : c->opt.site ? "--site" : NULL;
+    if (option || c->argc > 1) {
+        struct diag *d = option ? err_add(c->err, mark_none(), "usage", "%s only works with 'new site'", option)
+                                : err_add(c->err, mark_none(), "usage", "'new' creates only one runbook at a time");
         diag_hint(c->err, d, "use quorate new site --from ENGINE, or quorate new FILE.yaml");
         return app_report(c);
     }

@@ -1,15 +1,17 @@
-/* new_site.h: collects the machines of a swarm and makes the text of the site file. new_site.c sends the requests to the engines. */
+/* new_site.h: collects the machines of a swarm and makes the text of the site file. search.c sends the requests to the engines. */
 #ifndef DOCKER_SITE_NEW_SITE_H
 #define DOCKER_SITE_NEW_SITE_H
 
 #include "docker/endpoint.h"
-#include "value/val.h"
+#include "runbook/site.h"
 
 enum { max_ways = 4 };
 
 struct app;
 /* Carries out `quorate new site`, and returns the exit status. */
 int new_site(struct app *c);
+/* Carries out `quorate new site --update`, and returns the exit status. */
+int site_update(struct app *c);
 
 struct machine {
     const char *id;             /* ID of the node, or "" if the engine reports no ID */
@@ -23,6 +25,10 @@ struct machine {
     const char *whys[max_ways]; /* "URL: reason" for each URL that did not work */
     const char *other;          /* ID of another machine that answered at one of these URLs, or NULL */
     bool asked;                 /* the search has sent a request to each URL */
+    bool is_listed, is_down;    /* the leader's list has this node; the list reports it as down */
+    bool is_peer;               /* only a network names the machine, so `id` is the name of the peer */
+    bool is_duplicate;          /* a peer that has turned out to be another machine of the list */
+    const struct site_node *node; /* the node of an existing site that stands for this machine, or NULL */
 };
 
 struct machines {
@@ -35,10 +41,17 @@ struct machines {
 struct machine *machines_add_info(struct machines *all, const struct val *info);
 /* Adds all nodes from a manager's answer to GET /nodes. */
 void machines_add_nodes(struct machines *all, const struct val *nodes);
+/* Adds the peers of a network, from an engine's answer to GET /networks/NAME. Returns whether the network has peers. */
+bool machines_add_peers(struct machines *all, const struct val *network);
+/* Gives a peer the node ID that its engine reports. Sets is_duplicate instead if another machine has this ID. */
+void machine_identify(struct machines *all, struct machine *m, const char *id);
+/* Sets `node` and `asked` of each machine whose address or host name the site has. */
+void machines_match_site(struct machines *all, const struct site *site);
 /* Adds possible URLs of a machine. `from` is the URL of the first engine. The new URLs have the scheme, user, port and path of `from`. If `from` is a unix://
  * URL, adds ssh:// and tcp:// URLs. tls: these tcp:// URLs use port 2376, not 2375. */
 void machine_find_ways(const struct machines *all, struct machine *m, const struct endpoint *from, bool tls);
-/* Removes the old node of each machine that has joined the swarm again. A node counts as old if a new node answers at its address. */
+/* Removes duplicates, and the old node of each machine that has joined the swarm again.
+ * A node counts as old if a new node answers at its address. */
 void machines_leave_out_old(struct machines *all);
 /* Uses the host name of each machine as its name. Adds a suffix if several machines have the same host name. If the host name is unknown, the address
  * or the ID becomes the name. */
@@ -49,6 +62,8 @@ struct tls_files {
     bool insecure;               /* do not check certificates */
 };
 bool tls_is_used(const struct tls_files *tls);
+/* Returns the keys of the machine's node in a site file. */
+const struct val *machine_val(struct arena *a, const struct machine *m, const struct tls_files *tls);
 /* Appends the text of the site file. If an engine did not answer, a comment above its node gives the reason. missing: a sentence that explains why machines
  * could be missing, or NULL. */
 void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out);

@@ -82,6 +82,8 @@ void machines_add_nodes(struct machines *all, const struct val *nodes) {
         if (!m)
             continue;
         m->manager = !strcmp(val_get_str(spec, "Role", ""), "manager");
+        m->is_listed = true;
+        m->is_down = !strcmp(val_get_str(val_get(v, "Status"), "State", ""), "down");
         if (*host)
             m->host = host;
         if (!m->address)
@@ -93,7 +95,67 @@ void machines_add_nodes(struct machines *all, const struct val *nodes) {
     }
 }
 
+static bool has_address(const struct machines *all, const struct machine *besides, const char *address) {
+    for (size_t i = 0; i < all->n; i++)
+        if (all->items[i] != besides && all->items[i]->address && !strcmp(all->items[i]->address, address))
+            return true;
+    return false;
+}
+
+bool machines_add_peers(struct machines *all, const struct val *network) {
+    const struct val *peers = val_get(network, "Peers");
+    const size_t n = val_is(peers, VAL_LIST) ? val_len(peers) : 0;
+    for (size_t i = 0; i < n; i++) {
+        const char *name = val_get_str(val_at(peers, i), "Name", "");
+        const char *address = address_in(all->arena, val_get_str(val_at(peers, i), "IP", NULL));
+        if (!*name || !address || has_address(all, NULL, address))
+            continue;
+        struct machine *m = machine_of(all, name);
+        m->address = address;
+        m->is_peer = true;
+    }
+    return n > 0;
+}
+
+void machine_identify(struct machines *all, struct machine *m, const char *id) {
+    for (size_t i = 0; i < all->n; i++)
+        m->is_duplicate |= !strcmp(all->items[i]->id, id);
+    m->is_peer = false;
+    if (!m->is_duplicate)
+        m->id = id;
+}
+
+static void add_word(struct map *words, const char *word, const struct site_node *n) {
+    if (word)
+        map_put(words, word, (void *)(uintptr_t)n);
+}
+
+void machines_match_site(struct machines *all, const struct site *site) {
+    struct map *words = map_new(all->arena), *answering = map_new(all->arena);
+    for (size_t i = 0; site->src && i < site->nnodes; i++) {
+        const struct site_node *n = &site->nodes[i];
+        add_word(words, n->name, n);
+        add_word(words, n->address, n);
+        for (size_t k = 0; k < val_len(n->hosts); k++)
+            add_word(words, val_cstr(val_at(n->hosts, k)), n);
+    }
+    for (size_t i = 0; i < all->n; i++)
+        if (all->items[i]->node)
+            add_word(answering, all->items[i]->node->name, all->items[i]->node);
+    for (size_t i = 0; i < all->n; i++) {
+        struct machine *m = all->items[i];
+        const struct site_node *named = m->host ? map_get(words, m->host) : NULL;
+        if (!m->node && m->address)
+            m->node = map_get(words, m->address);
+        if (!m->node && named && !map_get(answering, named->name)) /* several machines can have the same host name */
+            m->node = named;
+        m->asked |= m->node != NULL;
+    }
+}
+
 static bool is_old(const struct machines *all, const struct machine *m) {
+    if (m->is_duplicate || (m->is_peer && !m->way && has_address(all, m, m->address)))
+        return true;
     for (size_t i = 0; !m->way && m->other && m->address && i < all->n; i++) {
         const struct machine *other = all->items[i];
         if (!strcmp(other->id, m->other) && other->address && !strcmp(other->address, m->address))
@@ -163,9 +225,11 @@ static bool is_taken(const struct machines *all, const char *name) {
 void machines_name(struct machines *all) {
     struct arena *a = all->arena;
     for (size_t i = 0; i < all->n; i++)
-        all->items[i]->name = NULL;
+        all->items[i]->name = all->items[i]->node ? all->items[i]->node->name : NULL;
     for (size_t i = 0; i < all->n; i++) {
         struct machine *m = all->items[i];
+        if (m->node)
+            continue;
         const char *stable = m->address && !strchr(m->address, ':') ? m->address : *m->id ? arena_printf(a, "%.12s", m->id) : "engine";
         const char *name = !is_host_name(m->host) ? stable : is_shared(all, m) ? arena_printf(a, "%s-%s", m->host, stable) : m->host;
         m->name = is_taken(all, name) ? arena_printf(a, "%s-%s", name, m->id) : name;
@@ -176,7 +240,7 @@ bool tls_is_used(const struct tls_files *tls) {
     return tls->ca || tls->cert || tls->insecure;
 }
 
-static const struct val *node_val(struct arena *a, const struct machine *m, const struct tls_files *tls) {
+const struct val *machine_val(struct arena *a, const struct machine *m, const struct tls_files *tls) {
     struct val *v = val_map_new(a);
     const char *way = m->way ? m->way : m->nways ? m->ways[0] : NULL;
     if (way)
@@ -201,9 +265,12 @@ static const struct val *node_val(struct arena *a, const struct machine *m, cons
 }
 
 static void add_comment(struct buf *out, const char *indent, const char *text) {
-    buf_printf(out, "%s# ", indent);
-    buf_add_visible(out, text, strlen(text));
-    buf_addc(out, '\n');
+    for (size_t n; *text; text += n + (text[n] == '\n')) {
+        n = strcspn(text, "\n");
+        buf_printf(out, "%s# ", indent);
+        buf_add_visible(out, text, n);
+        buf_addc(out, '\n');
+    }
 }
 
 void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out) {
@@ -220,7 +287,7 @@ void machines_print(const struct machines *all, const char *site, const char *mi
             add_comment(out, "  ", arena_printf(a, "no answer: %s", m->whys[k]));
         if (!m->nways)
             add_comment(out, "  ", "no answer: the address of this machine is not known");
-        yaml_print(val_map_with(a, val_map_new(a), m->name, node_val(a, m, tls)), &text);
+        yaml_print(val_map_with(a, val_map_new(a), m->name, machine_val(a, m, tls)), &text);
         for (const char *line = text.data; *line;) {
             const size_t n = strcspn(line, "\n") + 1;
             buf_adds(out, "  ");

@@ -1,0 +1,112 @@
+#include "session/unfinished.h"
+
+#include "base/clock.h"
+#include "session/lock.h"
+#include "store/store.h"
+#include "value/suggest.h"
+
+#include <string.h>
+
+/* People abandon runs without telling quorate. So an old run is no longer the likely cause of a fault, and later it is not named. */
+static const int64_t day_ms = 24 * 3600 * 1000, midway_ms = day_ms, named_ms = 7 * day_ms;
+
+static struct event *parsed(struct arena *a, const char *json) {
+    struct event *e;
+    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
+}
+
+static bool is_of_site(struct app *c, const struct event *first) {
+    return first && val_get_bool(first->data, "real", true) && !strcmp(val_get_str(first->data, "site", "local"), c->site->name);
+}
+
+struct progress_made {
+    bool has_changed; /* an action or a command has begun */
+    bool can_retry;
+};
+
+static struct progress_made read_progress(struct app *c, struct store *s, const char *id, const struct event *first) {
+    struct store_record *records;
+    size_t n, begun = 0, unbegun = 0;
+    if (!s->ops->read(s, id, c->arena, &records, &n, err_new(c->arena)))
+        return (struct progress_made){.has_changed = true};
+    const struct runbook *rb = runbook_then(c, first);
+    struct run *r = rb ? run_new(c->arena, id, rb) : NULL;
+    for (size_t i = 0; i < n; i++) {
+        const struct event *e = parsed(c->arena, records[i].json);
+        if (!e || (r && !run_apply(r, e, err_new(c->arena))))
+            r = NULL;
+        begun += e && e->type == EV_STARTED && val_get(e->data, "with");
+        unbegun += e && e->type == EV_ENDED && val_get_bool(e->data, "again", false) && val_get(e->data, "cause");
+    }
+    return (struct progress_made){.has_changed = begun > unbegun, .can_retry = r && !r->undoing && run_can_retry(r)};
+}
+
+static struct unfinished describe(struct app *c, struct store *s, const struct store_run *run, const struct event *first) {
+    struct arena *a = c->arena;
+    const struct event *last = parsed(a, run->last);
+    const bool has_ended = last && last->type == EV_RUN_ENDED;
+    const int status = has_ended ? (int)val_get_int(last->data, "exit", EXIT_JOURNAL) : EXIT_JOURNAL;
+    const int64_t age = last ? clock_system()->wall_ms(clock_system()) - last->at : 0;
+    const struct store_owner *by = NULL;
+    (void)s->ops->owner(s, run->id, a, &by, err_new(a));
+    if (!last || status == EXIT_DONE || status == EXIT_POSTCONDITION || (!by && age > named_ms))
+        return (struct unfinished){0};
+    const struct progress_made made = read_progress(c, s, run->id, first);
+    struct unfinished u = {.id = run->id, .runbook = val_get_str(first->data, "runbook", "?")};
+    const char *what;
+    if (by) {
+        u.state = "running";
+        what = arena_printf(a, "is still in use by %s. Wait for its end. To see what it does", owner_text(a, by));
+        u.command = suggest(a, "show", u.id, NULL);
+        u.is_midway = true;
+    } else if (run_can_go_on(status)) {
+        u.state = has_ended ? "stopped" : "died";
+        what = has_ended ? "has stopped before its end. To continue it" : "has not ended, but its process has died. To continue it";
+        u.command = suggest(a, "resume", u.id, NULL);
+        u.is_midway = age <= midway_ms && (made.has_changed || !has_ended); /* a dead process has left its lock */
+    } else if (made.can_retry) {
+        u.state = "failed";
+        what = arena_printf(a, "has failed in the step %s. To continue it, after you have removed the cause",
+                            val_get_str(last->data, "step", "?"));
+        u.command = suggest(a, "resume", u.id, "--retry");
+    } else {
+        return (struct unfinished){0};
+    }
+    u.text = arena_printf(a, "The run %s of %s %s:", u.id, u.runbook, what);
+    return u;
+}
+
+struct unfinished unfinished_find(struct app *c) {
+    struct unfinished u = {0};
+    struct store *s = NULL;
+    struct store_run *runs;
+    size_t n = 0;
+    if (c->world)
+        return u;
+    struct err *outer = c->err, *errors = c->err = err_new(c->arena);
+    const bool ok = journal_open(c, JOURNAL_LOOK, &s) && (!s || s->ops->runs(s, c->arena, &runs, &n, errors));
+    c->err = outer;
+    for (size_t i = 0; ok && i < n; i++) {
+        const struct event *first = parsed(c->arena, runs[i].summary);
+        if (is_of_site(c, first)) {
+            u = describe(c, s, &runs[i], first);
+            break;
+        }
+    }
+    if (!ok)
+        u.unread = errors->first ? errors->first->message : "no reason is known";
+    if (s)
+        s->ops->close(s);
+    return u;
+}
+
+void unfinished_print(struct app *c) {
+    const struct unfinished u = unfinished_find(c);
+    if (!u.id)
+        return;
+    struct buf b = BUF_INIT;
+    lock_visible(&b, u.text);
+    buf_printf(&b, "\n  %s\n", u.command);
+    lock_say(&b);
+    buf_done(&b);
+}

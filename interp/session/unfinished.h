@@ -1,0 +1,22 @@
+/* unfinished.h: finds the newest run of the site in the journal, if this run has not finished. */
+#ifndef SESSION_UNFINISHED_H
+#define SESSION_UNFINISHED_H
+
+#include "session/session.h"
+
+struct unfinished {
+    const char *id;      /* NULL: there is no such run, and only `unread` can be set */
+    const char *runbook;
+    const char *state;   /* "running", "died", "stopped" or "failed" */
+    const char *text;    /* sentences about the run, which lead to the command */
+    const char *command; /* continues the run, or shows it if a process still works on it */
+    bool is_midway;      /* the cluster is between two steps of the run, so other repairs could work against the run */
+    const char *unread;  /* the reason why quorate could not read the journal, or NULL */
+};
+
+/* Adds no errors. Finds nothing for a simulated cluster. */
+struct unfinished unfinished_find(struct app *c);
+/* Prints the run and its command to standard error. A half-done run is a common reason for a refused plan. */
+void unfinished_print(struct app *c);
+
+#endif
