@@ -3,6 +3,7 @@
 
 #include "plan/explore.h"
 #include "ui/out.h"
+#include "value/suggest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -49,6 +50,7 @@ int cmd_test(struct app *c) {
     const struct test_format *format = test_formats;
     while (c->opt.output && strcmp(format->name, c->opt.output) != 0)
         format++;
+    suggest_set_options(NULL, NULL); /* a test must get the same messages on each machine */
     if (!min_coverage(c, &r.min_coverage))
         return EXIT_USAGE;
     if (!app_language(c))

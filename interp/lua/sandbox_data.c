@@ -2,10 +2,11 @@
 
 #include "lua/lval.h"
 #include "value/json.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
-/* The libraries json and base64 for scripts, and the helper functions that are written in Lua. */
+/* The libraries json and base64 for scripts, `suggest`, and the helper functions that are written in Lua. */
 
 static int f_json_decode(lua_State *L) {
     size_t len;
@@ -79,6 +80,28 @@ static int f_base64_decode(lua_State *L) {
     return 1;
 }
 
+/* suggest(fix) or suggest(verb, argument, flag) */
+static int f_suggest(lua_State *L) {
+    luaL_checkany(L, 1);
+    lua_settop(L, 3);
+    const char *verb = lua_type(L, 1) == LUA_TSTRING ? lua_tostring(L, 1) : NULL;
+    const char *argument = luaL_optstring(L, 2, NULL), *flag = luaL_optstring(L, 3, NULL);
+    if (verb && (!*verb || verb[strspn(verb, "abcdefghijklmnopqrstuvwxyz")]))
+        return luaL_error(L, "suggest: the first argument must be a table, or one word such as \"diagnose\"");
+    struct scratch *x = scratch_push(L);
+    const struct val *fix = NULL;
+    opaque_raise(L, 1);
+    if (!verb && !lval_to(L, 1, x->arena, "the fix", &fix, x->err))
+        return luaL_error(L, "suggest: %s", x->err->first->message);
+    if (!verb && !fix_is_valid(fix))
+        return luaL_error(L, "suggest: %s", fix_form);
+    const char *command = verb ? suggest(x->arena, verb, argument, flag) : fix_command(x->arena, fix);
+    sandbox_charge(L, strlen(command), 0);
+    lua_pushstring(L, command);
+    scratch_done(x);
+    return 1;
+}
+
 void sandbox_open_data(lua_State *L, int globals) {
     static const luaL_Reg json[] = {{"encode", f_json_encode}, {"decode", f_json_decode}, {0}};
     static const luaL_Reg base64[] = {{"encode", f_base64_encode}, {"decode", f_base64_decode}, {0}};
@@ -86,6 +109,8 @@ void sandbox_open_data(lua_State *L, int globals) {
     lua_setfield(L, globals, "json");
     luaL_newlib(L, base64);
     lua_setfield(L, globals, "base64");
+    lua_pushcfunction(L, f_suggest);
+    lua_setfield(L, globals, "suggest");
 }
 
 /* Helper functions for scripts, written in Lua. This text runs once, with the table of globals as its environment. map and filter return a list for a

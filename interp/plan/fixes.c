@@ -19,7 +19,7 @@ static const char *add_fix(struct arena *a, struct loader *ld, const struct fix 
     for (size_t i = 0; i < (val_is(v, VAL_LIST) ? val_len(v) : !is_empty); i++) {
         const struct val *one = val_is(v, VAL_LIST) ? val_at(v, i) : v;
         if (!fix_is_valid(one))
-            return "a fix must be a map with 'runbook', and optional 'inputs', 'attest' and 'advice'";
+            return fix_form;
         val_list_add(a, to, one);
     }
     return NULL;

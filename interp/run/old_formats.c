@@ -1,6 +1,6 @@
 #include "run/old_formats.h"
 
-#include "value/suggest.h"
+#include "plan/fixes.h"
 
 #include <string.h>
 
@@ -108,21 +108,14 @@ const struct item *old_blamed_item(const struct run *r) {
 
 /* ---- the words that tests expect ---- */
 
-/* Returns a message in the form of release 0.1.0: "MESSAGE. ADVICE (COMMAND). ADVICE: COMMAND", without quotes and without the user's options. */
-static const char *with_commands(struct arena *a, const char *message, const struct val *fixes, const char *verb) {
+/* Earlier messages suggested `run` where they now suggest `plan`. */
+static const char *with_run(struct arena *a, const char *text) {
+    static const char plan[] = "quorate plan ";
     struct buf b = BUF_INIT;
-    buf_adds(&b, message);
-    for (size_t i = 0; i < val_len(fixes); i++) {
-        const struct val *fix = val_at(fixes, i), *inputs = fix_inputs(a, fix);
-        const char *advice = fix_advice(a, fix) ? fix_advice(a, fix) : ":", *attest = fix_attest(a, fix);
-        const bool is_last = i + 1 == val_len(fixes);
-        buf_printf(&b, "%s %.*s%squorate %s %s", b.len && b.data[b.len - 1] == '.' ? "" : ".", (int)strlen(advice) - 1, advice,
-                   is_last ? ": " : " (", verb, val_get_str(fix, "runbook", ""));
-        for (size_t k = 0; k < val_len(inputs); k++)
-            buf_printf(&b, " --input %s", val_cstr(val_at(inputs, k)));
-        buf_printf(&b, "%s%s%s", *attest ? " --attest " : "", attest, is_last ? "" : ")");
-    }
-    const char *text = arena_strdup(a, b.data);
+    for (const char *at; (at = strstr(text, plan)); text = at + strlen(plan))
+        buf_printf(&b, "%.*squorate run ", (int)(at - text), text);
+    buf_adds(&b, text);
+    text = arena_strdup(a, b.data);
     buf_done(&b);
     return text;
 }
@@ -145,5 +138,6 @@ static bool has_words_or_alias(struct arena *a, const char *message, const char 
 }
 
 bool message_has_words(struct arena *a, const char *message, const struct val *fixes, const char *words) {
-    return has_words_or_alias(a, with_commands(a, message, fixes, "run"), words) || has_words_or_alias(a, with_commands(a, message, fixes, "plan"), words);
+    message = message_with_fixes(a, message, fixes);
+    return has_words_or_alias(a, message, words) || has_words_or_alias(a, with_run(a, message), words);
 }

@@ -25,6 +25,7 @@ const struct field fix_fields[] = {
     {"runbook", F_STRING | F_TEMPLATE, true, "the runbook that the suggested command plans", NULL, NULL},
     {"inputs", F_MAP | F_TEMPLATE, false, "values for --input. quorate omits an input whose value is nil", NULL, NULL},
     {"attest", F_LIST | F_TEMPLATE, false, "machines for --attest. The advice must say what the operator confirms", NULL, NULL},
+    {"accept", F_LIST | F_TEMPLATE, false, "rules for --accept-risk", NULL, NULL},
     {"advice", F_STRING | F_TEMPLATE, false, "the words before the command, such as 'To add managers'", NULL, NULL},
     {"if", F_EXPR, false, "suggests the command only if this condition is true", NULL, NULL},
     {0},

@@ -54,10 +54,11 @@ static bool sets_input(const struct val *inputs, const char *word) {
     return false;
 }
 
-/* changed: a list of NAME=VALUE, which replace the user's inputs with these names; or NULL. */
-static const char *repeat(struct app *c, const char *command, const char *word, const struct val *changed, const char *attest) {
+/* fix: its inputs replace the user's inputs with the same names; or NULL. */
+static const char *repeat(struct app *c, const char *command, const char *word, const struct val *fix, const char *attest) {
     const unsigned takes = options_of(command), dropped = OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_SAVE | OPT_ATTEST | place_options;
     struct arena *a = c->arena;
+    const struct val *changed = fix_inputs(a, fix);
     struct val *inputs = val_list_new(a), *more = val_list_new(a);
     struct options others = c->opt;
     struct buf names = BUF_INIT;
@@ -68,6 +69,7 @@ static const char *repeat(struct app *c, const char *command, const char *word, 
         val_list_add(a, inputs, val_at(changed, i));
     others.inputs.n = 0;
     add_options(a, &others, takes & ~dropped, more);
+    fix_add_risks(a, fix, more);
     for (size_t i = 0; takes & OPT_ATTEST && i < c->opt.attest.n; i++)
         add_names(&names, c->opt.attest.items[i]);
     add_names(&names, attest ? attest : "");
@@ -84,5 +86,5 @@ const char *typed_as(struct app *c, const char *command, const char *word, const
 const char *typed_fix(struct app *c, const struct runbook *rb, const struct val *fix, const char *command) {
     if (c->saved || strcmp(val_get_str(fix, "runbook", ""), rb->name) != 0)
         return fix_command(c->arena, fix);
-    return repeat(c, command, c->argv[0], fix_inputs(c->arena, fix), fix_attest(c->arena, fix));
+    return repeat(c, command, c->argv[0], fix, fix_attest(c->arena, fix));
 }

@@ -14,9 +14,20 @@ void suggest_set_options(suggest_options_fn *fn, void *ud) {
     options.ud = ud;
 }
 
+static bool is_plain(struct arena *a, const char *word) {
+    return !strcmp(arena_shell_word(a, word), word);
+}
+
+/* NAME=VALUE needs no quotes, because a shell treats only the words before a command as assignments. */
+static const char *quoted(struct arena *a, const char *word) {
+    const char *equals = strchr(word, '=');
+    const bool is_pair = equals && is_plain(a, arena_strndup(a, word, (size_t)(equals - word))) && is_plain(a, equals + 1);
+    return is_pair ? word : arena_shell_word(a, word);
+}
+
 static void add_words(struct arena *a, struct buf *b, const char *option, const struct val *words) {
     for (size_t i = 0; i < val_len(words); i++)
-        buf_printf(b, "%s %s", option, arena_shell_word(a, val_cstr(val_at(words, i))));
+        buf_printf(b, "%s %s", option, quoted(a, val_cstr(val_at(words, i))));
 }
 
 static const char *keep(struct arena *a, struct buf *b) {
@@ -53,13 +64,18 @@ static bool is_empty_or(const struct val *v, enum val_kind kind) {
     return val_is_null(v) || val_is(v, kind) || ((val_is(v, VAL_LIST) || val_is(v, VAL_MAP)) && !val_len(v));
 }
 
-bool fix_is_valid(const struct val *v) {
-    const struct val *attest = val_get(v, "attest");
-    for (size_t i = 0; i < val_len(attest); i++)
-        if (!val_cstr(val_at(attest, i)))
+static bool is_names(const struct val *v) {
+    for (size_t i = 0; i < val_len(v); i++)
+        if (!val_cstr(val_at(v, i)))
             return false;
-    return val_get_str(v, "runbook", NULL) && is_empty_or(val_get(v, "inputs"), VAL_MAP) && is_empty_or(attest, VAL_LIST) &&
-           is_empty_or(val_get(v, "advice"), VAL_STRING);
+    return is_empty_or(v, VAL_LIST);
+}
+
+const char fix_form[] = "a fix must be a map with 'runbook', and optional 'inputs', 'attest', 'accept' and 'advice'";
+
+bool fix_is_valid(const struct val *v) {
+    return val_get_str(v, "runbook", NULL) && is_empty_or(val_get(v, "inputs"), VAL_MAP) && is_names(val_get(v, "attest")) &&
+           is_names(val_get(v, "accept")) && is_empty_or(val_get(v, "advice"), VAL_STRING);
 }
 
 struct val *fix_inputs(struct arena *a, const struct val *fix) {
@@ -89,9 +105,19 @@ const char *fix_attest(struct arena *a, const struct val *fix) {
     return keep(a, &b);
 }
 
+void fix_add_risks(struct arena *a, const struct val *fix, struct val *words) {
+    const struct val *rules = val_get(fix, "accept");
+    for (size_t i = 0; i < val_len(rules); i++)
+        if (val_cstr(val_at(rules, i))) {
+            val_list_add(a, words, val_str(a, "--accept-risk"));
+            val_list_add(a, words, val_at(rules, i));
+        }
+}
+
 const char *fix_command(struct arena *a, const struct val *fix) {
     const char *attest = fix_attest(a, fix);
     struct val *more = val_list_new(a);
+    fix_add_risks(a, fix, more);
     if (*attest) {
         val_list_add(a, more, val_str(a, "--attest"));
         val_list_add(a, more, val_str(a, attest));

@@ -21,14 +21,17 @@ const char *suggestion_text(struct arena *a, struct suggestion s);
 /* Returns "quorate VERB ARGUMENT OPTIONS FLAG". argument and flag can be NULL. */
 const char *suggest(struct arena *a, const char *verb, const char *argument, const char *flag);
 
-/* A fix is a map {runbook, inputs, attest, advice}, in which only `runbook` is required. Findings and failed checks have fixes. */
+/* A fix is a map {runbook, inputs, attest, accept, advice}, in which only `runbook` is required. Findings and failed checks have fixes. */
 
-/* Whether v has the form of a fix. */
+/* Whether v has the form of a fix. fix_form describes this form for errors. */
+extern const char fix_form[];
 bool fix_is_valid(const struct val *v);
 /* Returns the inputs of a fix as a list of NAME=VALUE. Omits inputs whose value is null. */
 struct val *fix_inputs(struct arena *a, const struct val *fix);
 /* Returns the machines in `attest` as "NAME,NAME", or "". */
 const char *fix_attest(struct arena *a, const struct val *fix);
+/* Appends --accept-risk RULE to the list `words` for each rule in `accept`. */
+void fix_add_risks(struct arena *a, const struct val *fix, struct val *words);
 /* Returns the command that plans the runbook of a fix. */
 const char *fix_command(struct arena *a, const struct val *fix);
 /* Returns the advice of a fix with a colon at its end, or NULL. */
