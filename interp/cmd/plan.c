@@ -51,7 +51,7 @@ int cmd_plan(struct app *c) {
     buf_done(&b);
     status = plan_refusal(c->arena, p.plan) ? EXIT_REFUSED : c->opt.detailed && p.plan->changes ? EXIT_CHANGES : EXIT_DONE;
     if (status == EXIT_REFUSED)
-        unfinished_print(c);
+        unfinished_print(c, p.rb);
     if (c->opt.out && !save(c, &p, word, status == EXIT_REFUSED))
         status = app_report(c);
     prepared_free(&p);

@@ -101,7 +101,7 @@ static int plan_and_execute(struct app *c) {
     if (!status)
         status = check_runnable(c, p.plan, word);
     if (status == EXIT_REFUSED || status == EXIT_APPROVAL)
-        unfinished_print(c);
+        unfinished_print(c, p.rb);
     if (!status)
         status = show_and_attest(c, word, &p, injections);
     if (!status) {

@@ -100,9 +100,9 @@ struct unfinished unfinished_find(struct app *c) {
     return u;
 }
 
-void unfinished_print(struct app *c) {
+void unfinished_print(struct app *c, const struct runbook *rb) {
     const struct unfinished u = unfinished_find(c);
-    if (!u.id)
+    if (!u.id || !(u.is_midway || !strcmp(u.runbook, rb->name)))
         return;
     struct buf b = BUF_INIT;
     lock_visible(&b, u.text);

@@ -16,7 +16,7 @@ struct unfinished {
 
 /* Adds no errors. Finds nothing for a simulated cluster. */
 struct unfinished unfinished_find(struct app *c);
-/* Prints the run and its command to standard error. A half-done run is a common reason for a refused plan. */
-void unfinished_print(struct app *c);
+/* Call this after a plan of `rb` was refused. Prints the run and its command to standard error, if the run could be the reason. */
+void unfinished_print(struct app *c, const struct runbook *rb);
 
 #endif
