@@ -21,6 +21,21 @@ cases:
     fail: { swarm.machines: timeout, ucp.without_backup.rebuild.machines: timeout }
     expect: { exit: 11, message: 1 of 3 managers, order: [swarm.force, ucp.without_backup.rebuild.restore, "dtr_emergency.alone.repair[node4].replica"] }
 
+  - name: without a backup, an old manager with UCP's data joins only after the backup
+    world: ../ucp/worlds/five-lost-three.yaml
+    attest: [node3, node4, node5]
+    set:
+      dtr:
+        installed: false
+        cut: false
+        credentials: unproved
+        replicas: {}
+        quorum: { held: false, voters: 0, needed: 1, healthy: 0, why: none }
+    inputs: { ucp_file: /backups/new.tar }
+    expect:
+      order: [swarm.force, ucp.without_backup.rebuild.backup, "ucp.without_backup.rebuild.reach[node2]"]
+      never: [swarm.odd, "swarm.return[node2].join"]
+
   - name: if there are too few nodes for the replicas, DTR works with fewer replicas
     inputs: { join_on: [node7] }
     expect: { exit: 11, message: 1 of 3 healthy replicas, order: ["dtr_emergency.alone.repair[node4].replica"], never: ["dtr_emergency.join[node7].replica"] }

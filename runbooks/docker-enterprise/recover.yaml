@@ -6,7 +6,8 @@ description: |
   Check the layers in the order Swarm, UCP, DTR. For each layer, run the runbook that applies. Each layer first gets time to recover without help.
   quorate changes a layer only when the layer below works. If quorate cannot read the state of a layer yet, it waits until the run reaches that layer.
   Then it plans and explores that layer's runbook, and asks for approval.
-  If UCP has lost its quorum and you have no backup, run ucp/recover-without-backup first. That runbook saves UCP's data before old managers join again.
+  Without a backup of UCP, old managers with UCP's data stay outside a forced cluster until
+  quorate has saved this data.
 source: { document: disaster-recovery, section: Disaster recovery }
 
 inputs:
@@ -96,7 +97,7 @@ preconditions:
   - check: not state.swarm.quorum.held or ucp.problem_summary(state.ucp) ~= "" or ((state.dtr.installed or inputs.dtr_backup ~= nil) and not state.dtr.quorum.held) or count(dtr.unhealthy_replicas(state.dtr)) > 0
     message: "The swarm has its quorum, UCP is healthy, and no replica of DTR is unhealthy, so there is nothing to recover. If all replicas of DTR are lost: quorate run docker-enterprise/recover --input dtr_backup=BACKUP"
   - check: products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) == ""
-    message: "An input has a wrong option: ${{ products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) }}."
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) }}. Correct or remove this option."
 
 steps:
   - id: swarm
@@ -104,8 +105,11 @@ steps:
     if: not state.swarm.quorum.held
     uses: runbook:swarm/recover-quorum
     with:
-      managers: ${{ inputs.managers }}
       # quorate assumes that UCP may delete its databases on a machine that joins as a worker. Without a backup, an old manager can have the last good copy.
+      # A manager that joins again can be demoted, too. So it joins only after UCP's recovery.
+      managers: >-
+        ${{ inputs.ucp_backup == nil and ucp.has_several_copies(state.ucp) and 1
+        or inputs.managers }}
       rejoin_as_workers: ${{ inputs.ucp_backup ~= nil }}
       grace: ${{ inputs.grace }}
       replacements: ${{ inputs.replacements }}
@@ -224,6 +228,6 @@ postconditions:
   - check: not state.dtr.installed or state.dtr.quorum.held
     message: "DTR has no quorum. Repair DTR (quorate run dtr/emergency-repair). If no replica can be repaired, restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP"
   - check: state.swarm.quorum.voters >= inputs.managers
-    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. To add a machine, run docker swarm join-token manager on a manager, and then the printed command on the machine. To promote a worker, run docker node promote NODE on a manager."
+    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. To add managers: quorate run swarm/add-managers --input managers=${{ inputs.managers }}"
   - check: not state.dtr.installed or count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas. To add replicas: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas }} --input join_on=NODE,NODE"

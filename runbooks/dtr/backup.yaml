@@ -39,11 +39,11 @@ preconditions:
   - check: state.dtr.quorum.held
     message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed. Repair DTR first: quorate run dtr/emergency-repair"
   - check: not state.dtr.quorum.held or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
-    message: "'${{ inputs.replica }}' is not the ID of a healthy replica. Choose a healthy replica (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ') }}): quorate run dtr/backup --input file=FILE --input replica=ID"
+    message: "'${{ inputs.replica }}' is not the ID of a healthy replica. Choose a healthy replica (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ') }}): quorate run dtr/backup --input file=${{ products.shell_word(inputs.file) }} --input replica=ID"
   - check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
   - check: dtr.same_release(inputs.image, state.dtr.version)
-    message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/backup --input file=FILE --input image=${{ dtr.default_image(state.dtr) }}"
+    message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ dtr.default_image(state.dtr) }}"
 
 steps:
   - id: backup

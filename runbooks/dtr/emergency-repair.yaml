@@ -71,7 +71,7 @@ preconditions:
   - check: 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/emergency-repair --input join_on=NODE,NODE"
   - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
-    message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}."
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}. Correct or remove this option."
 
 steps:
   - id: alone

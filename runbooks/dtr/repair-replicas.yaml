@@ -56,7 +56,7 @@ preconditions:
   - check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
     message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/repair-replicas --input join_on=NODE,NODE"
   - check: products.options_problem(inputs.join_options) == ""
-    message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}."
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}. Correct or remove this option."
   - check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
     message: "The removal of the unhealthy replicas would delete these volumes, which may contain the only copy of some images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node). Then repeat the repair (quorate run dtr/repair-replicas --input local_images=copied). If the images are stored elsewhere, use --input local_images=elsewhere instead."
 

@@ -96,37 +96,37 @@ preconditions:
   - check: state.backup.kind == "dtr"
     message: "${{ inputs.file }} is not a backup of DTR (${{ state.backup.why }}). Name another file: quorate run dtr/restore-from-backup --input file=BACKUP"
   - check: state.backup.age <= inputs.max_age * 86400
-    message: "${{ inputs.file }} is ${{ dtr.format_age(state.backup.age) }} old, and all later changes would be lost. If you have no newer backup: quorate run dtr/restore-from-backup --input file=${{ inputs.file }} --input max_age=DAYS"
+    message: "${{ inputs.file }} is ${{ dtr.format_age(state.backup.age) }} old, and all later changes would be lost. If you have no newer backup: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input max_age=DAYS"
   - check: not state.dtr.quorum.held or inputs.though_repairable
-    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy), so a restore is not necessary. If replicas are unhealthy, replace them (quorate run dtr/repair-replicas). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
+    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy), so a restore is not necessary. If replicas are unhealthy, replace them (quorate run dtr/repair-replicas). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input though_repairable=true"
   - check: count(dtr.repair_candidates(state.dtr)) == 0 or inputs.though_repairable
-    message: "DTR can still be repaired from a replica. A repair loses less data than a restore, so repair DTR (quorate run dtr/emergency-repair). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
+    message: "DTR can still be repaired from a replica. A repair loses less data than a restore, so repair DTR (quorate run dtr/emergency-repair). To restore a backup anyway: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input though_repairable=true"
   - check: dtr.same_release(inputs.image, state.backup.version)
-    message: "The backup was made by DTR ${{ dtr.release(state.backup.version) }}, but ${{ inputs.image }} is another version. Only the version of the backup can restore it: quorate run dtr/restore-from-backup --input file=BACKUP --input image=${{ dtr.backup_image(state.backup.version) }}"
+    message: "The backup was made by DTR ${{ dtr.release(state.backup.version) }}, but ${{ inputs.image }} is another version. Only the version of the backup can restore it: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ dtr.backup_image(state.backup.version) }}"
   - check: not dtr.storage_change_drops_tags(dtr.release(state.backup.version), inputs.storage)
-    message: "DTR ${{ dtr.release(state.backup.version) }} loses all tags if it is restored with an NFS address. On each node that gets a replica, create a volume for this NFS folder (docker volume create). Then name the volume: quorate run dtr/restore-from-backup --input file=BACKUP --input storage=VOLUME"
+    message: "DTR ${{ dtr.release(state.backup.version) }} loses all tags if it is restored with an NFS address. On each node that gets a replica, create a volume for this NFS folder (docker volume create). Then name the volume: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input storage=VOLUME"
   - check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
   - check: inputs.node ~= nil
-    message: "quorate could not choose a node for the restored replica. Name a node: quorate run dtr/restore-from-backup --input file=BACKUP --input node=NODE"
+    message: "quorate could not choose a node for the restored replica. Name a node: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input node=NODE"
   - check: state.dtr.doubt ~= "product"
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: state.dtr.doubt == nil or state.dtr.doubt == "silence" or inputs.though_repairable
-    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} If you know that DTR has no replica: quorate run dtr/restore-from-backup --input file=BACKUP --input though_repairable=true"
+    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} If you know that DTR has no replica: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input though_repairable=true"
   - check: count(dtr.unreachable_nodes(state.dtr, site.nodes, run.attested)) == 0
-    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} Only if these machines can never start again with their old state: quorate run dtr/restore-from-backup --input file=BACKUP --attest ${{ table.concat(dtr.unreachable_nodes(state.dtr, site.nodes), ',') }}"
+    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} Only if these machines can never start again with their old state: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --attest ${{ table.concat(dtr.unreachable_nodes(state.dtr, site.nodes), ',') }}"
   - check: docker.has_image(state.docker, inputs.node, inputs.image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Without the image, the run would destroy the old replicas and then fail to restore the backup. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run dtr/restore-from-backup --input file=BACKUP --input image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Without the image, the run would destroy the old replicas and then fail to restore the backup. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input image=IMAGE"
   - check: inputs.replicas % 2 == 1
-    message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/restore-from-backup --input file=BACKUP --input replicas=${{ inputs.replicas + 1 }}"
+    message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input replicas=${{ inputs.replicas + 1 }}"
   - check: 1 + count(inputs.join_on) >= inputs.replicas
-    message: "DTR would have ${{ 1 + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Name more nodes: quorate run dtr/restore-from-backup --input file=BACKUP --input join_on=NODE,NODE"
+    message: "DTR would have ${{ 1 + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Name more nodes: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input join_on=NODE,NODE"
   - check: inputs.local_images ~= "unknown" or not dtr.is_local_storage(inputs.storage) or dtr.images_problem(state.dtr, inputs.replica, inputs.node) == ""
     message: ${{ dtr.images_problem(state.dtr, inputs.replica, inputs.node) }}
   - check: inputs.local_images ~= "copied" or inputs.replica ~= nil
-    message: "The images must be in the volume of the replica that was backed up, but quorate does not know the ID of this replica. Name the ID: quorate run dtr/restore-from-backup --input file=BACKUP --input local_images=copied --input replica=ID"
+    message: "The images must be in the volume of the replica that was backed up, but quorate does not know the ID of this replica. Name the ID: quorate run dtr/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input local_images=copied --input replica=ID"
   - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
-    message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}."
+    message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}. Correct or remove this option."
 
 steps:
   - id: destroy

@@ -46,15 +46,15 @@ preconditions:
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: (state.swarm.engines[inputs.node] or {}).answers ~= false
-    message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). Try again, or choose another manager: quorate run swarm/backup --input node=NODE"
+    message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). ${{ swarm.other_backup_node(state.swarm, inputs.file) }}"
   - check: swarm.is_working_manager(state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a reachable manager. Choose another manager: quorate run swarm/backup --input node=NODE"
+    message: "${{ inputs.node }} is not a reachable manager. ${{ swarm.other_backup_node(state.swarm, inputs.file) }}"
   - check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-    message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. Choose another manager: quorate run swarm/backup --input node=NODE"
+    message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. ${{ swarm.other_backup_node(state.swarm, inputs.file) }}"
   - check: swarm.keeps_quorum_without(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-    message: Without ${{ inputs.node }}, the swarm would lose its quorum. Start the missing managers first. If no manager is missing, add one (docker node promote NODE).
+    message: "Without ${{ inputs.node }}, the swarm would lose its quorum. Start the missing managers first. If no manager is missing, add one: quorate run swarm/add-managers"
   - check: state.swarm.quorum.voters > 1 or inputs.outage
-    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage: quorate run swarm/backup --input outage=true --accept-risk swarm.held_quorum"
+    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage: quorate run swarm/backup --input file=${{ products.shell_word(inputs.file) }} --input outage=true --accept-risk swarm.held_quorum"
 
 steps:
   - id: room
@@ -113,8 +113,8 @@ steps:
     wait_for: state.swarm.engines[inputs.node].answers and steps.archive.ok and not steps.archive.skipped
     every: 1s
     timeout: 1s
-    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ inputs.file }}"
+    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ products.shell_word(inputs.file) }}"
 
 postconditions:
   - check: swarm.problem_summary(state.swarm) == ""
-    message: "The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}"
+    message: "The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}. To find the repair: quorate diagnose"

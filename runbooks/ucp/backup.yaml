@@ -45,15 +45,15 @@ preconditions:
   - check: not ucp.has_lost_quorum(state.ucp)
     message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
   - check: ucp.has_data(state.ucp, state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a manager that answers and has UCP. Choose another manager: quorate run ucp/backup --input file=FILE --input node=NODE"
+    message: "${{ inputs.node }} is not a manager that answers and has UCP. Choose another manager: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input node=${{ ucp.best_manager(state.ucp, state.swarm) }}"
   - check: ucp.version_of(inputs.image) ~= ""
-    message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/backup --input file=FILE --input image=docker/ucp:VERSION"
+    message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ state.ucp.version and ucp.default_image(state.ucp.version) or 'docker/ucp:VERSION' }}"
   - check: ucp.same_release(inputs.image, state.ucp.version)
-    message: "UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version. Only the installed version can make the backup: quorate run ucp/backup --input file=FILE --input image=${{ ucp.default_image(state.ucp.version) }}"
+    message: "UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version. Only the installed version can make the backup: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ ucp.default_image(state.ucp.version) }}"
   - check: docker.has_image(state.docker, inputs.node, inputs.image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/backup --input file=FILE --input image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input image=IMAGE"
   - check: inputs.allow_outage or not ucp.backup_causes_outage(state.ucp, inputs.image, inputs.node)
-    message: "Up to UCP 3.1, a backup stops UCP on ${{ inputs.node }}. No other manager is healthy, so UCP would be unavailable during the backup. To accept this outage: quorate run ucp/backup --input file=FILE --input allow_outage=true"
+    message: "Up to UCP 3.1, a backup stops UCP on ${{ inputs.node }}. No other manager is healthy, so UCP would be unavailable during the backup. To accept this outage: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input allow_outage=true"
 
 steps:
   - id: backup
@@ -73,6 +73,6 @@ steps:
 
 postconditions:
   - check: not ucp.has_lost_quorum(state.ucp)
-    message: "The backup is complete, but UCP has lost its quorum: ${{ ucp.problem_summary(state.ucp) }}. If managers are missing, start them. If UCP still has no quorum: quorate run ucp/restore-from-backup --input file=${{ inputs.file }}"
+    message: "The backup is complete, but UCP has lost its quorum: ${{ ucp.problem_summary(state.ucp) }}. If managers are missing, start them. If UCP still has no quorum: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }}"
   - check: ucp.problem_summary(state.ucp) == ""
-    message: "The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}"
+    message: "The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"

@@ -223,12 +223,24 @@ end
 -- archive depends on whether the archive contains the swarm folder, the engine's data folder or the whole machine.
 local state_files = list{ "docker-state.json", "swarm/docker-state.json", "docker/swarm/docker-state.json", "var/lib/docker/swarm/docker-state.json" }
 
+-- The key for the Raft data is in a header of the manager's TLS key (https://github.com/moby/swarmkit/blob/master/manager/deks.go).
+-- If the list of names is truncated, a missing name proves nothing.
+local function lacks_swarm_key(a)
+  local function has(pattern) return any(a.names, function(name) return string.find(name, pattern) ~= nil end) end
+  return #a.names >= (a.entries or 0) and has("%-v3%-encrypted/.") and not has("swarm%-node%.key$")
+end
+
 -- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has this
--- file at one of the paths in `state_files`.
+-- file at one of the paths in `state_files`. Raft data without its key counts as unreadable.
 function lib.read_archive(ctx, file)
   local a = ctx.archive(file, { members = state_files })
   local prefix = string.match(tostring(a.first), "^%./") or ""
+  local lacks_key = a.ok and lacks_swarm_key(a)
   for name in pairs(a.members) do a.names[#a.names + 1] = prefix .. name end
+  if lacks_key then
+    a.ok, a.message = false, file .. " has only the Raft data of a swarm, without the key of its manager (certificates/swarm-node.key). " ..
+      "The data cannot be decrypted without this key, so a restore needs a backup of the whole swarm folder"
+  end
   return a
 end
 

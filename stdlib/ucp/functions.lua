@@ -152,6 +152,14 @@ functions.has_data = func {
   end,
 }
 
+functions.has_several_copies = func {
+  summary = "has_several_copies(ucp) → whether several machines that answer have UCP's data; true if this is not known",
+  call = function(u)
+    local managers = seen(u, "managers")
+    return not managers or count(managers, function(m) return m.answers and m.kv ~= "absent" end) > 1
+  end,
+}
+
 functions.has_lost_quorum = func {
   public = true,
   summary = "has_lost_quorum(ucp) → whether UCP is installed and one of its databases has lost its quorum",

@@ -288,4 +288,13 @@ test("a load that was interrupted has an unknown outcome, but a missing file is 
   same(false, why.unknown) has(why.failed, "No such file")
 end)
 
+test("Raft data without the key of its manager is not a usable backup", function()
+  local function archive(entries, ...) return { ok = true, format = "tar", entries = entries, bytes = 9, names = list{ ... } } end
+  local snapshot = "swarm/raft/snap-v3-encrypted/02-03e8.snap"
+  local d = looked(archive(2, "swarm/docker-state.json", snapshot))
+  same(false, d.readable) has(d.why, "certificates/swarm-node.key")
+  same(true, looked(archive(2, "swarm/certificates/swarm-node.key", snapshot)).readable)
+  same(true, looked(archive(5000, snapshot)).readable, "the key can be among the names that are not listed")
+end)
+
 H.run()

@@ -440,6 +440,21 @@ test("the network `host` is stored by its name, and used by its ID", function()
   same("h1", made.TaskTemplate.Networks[1].Target)
 end)
 
+test("an export without networks or services does not replace a file that has them", function()
+  local function export(change, old)
+    local lists = raw()
+    change(lists)
+    local one = manager("id1", { ["GET /networks"] = lists.networks, ["GET /configs"] = lists.configs,
+                                 ["GET /secrets"] = lists.secrets, ["GET /services"] = lists.services })
+    return act("export", { file = "/o.json" }, { node1 = one }, { files = { ["/o.json"] = old } }).failed
+  end
+  local good = swarm.to_sorted_json(swarm.portable_objects(raw()))
+  local function only_local(lists) lists.networks = list{ lists.networks[3] } end
+  has(export(only_local), "did not list all networks of the service api")
+  has(export(function(lists) only_local(lists) lists.services[1].Spec.TaskTemplate.Networks = nil end, good), "/o.json has networks")
+  has(export(function(lists) lists.services = list{} end, good), "/o.json has services, but node1 lists none")
+end)
+
 -- ---- rebalancing by scaling --------------------------------------------------------------------------------------------------
 
 test("engines before 1.13 are rebalanced by scaling, and others by a forced update", function()

@@ -26,4 +26,9 @@ function lib.few_names(names) return lib.names(names, 5) end
 
 function lib.plural(n, one, many) return n == 1 and one or many end
 
+-- Quotes a text for a shell, if necessary.
+function lib.shell_word(text)
+  return string.find(text, "^[%w._:/=,@%%+-]+$") and text or "'" .. string.gsub(text, "'", "'\\''") .. "'"
+end
+
 return lib

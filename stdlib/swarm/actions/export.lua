@@ -4,6 +4,18 @@
 
 local objects = library "swarm/objects"
 
+-- A swarm that was set up anew after a disaster has no services, and an engine can omit all networks (see objects.list_all). The
+-- old export is the only copy of these objects then. → the kind of objects that the new export would lose completely, or nil
+local function find_lost_kind(ctx, file, listed, declared)
+  local kinds = list{}
+  if count(declared.services) == 0 then kinds[#kinds + 1] = "services" end
+  if not listed.has_networks then kinds[#kinds + 1] = "networks" end
+  if #kinds == 0 or not ctx.stat(file) then return nil end
+  local old, why = ctx.text(file, 16 << 20)
+  if not old then return ctx.fail("quorate cannot check the old export, and does not replace it: " .. tostring(why)) end
+  return find(kinds, function(kind) return string.find(old, '"' .. kind .. '"%s*:%s*{%s*"') ~= nil end)
+end
+
 return action {
   summary  = "Write a swarm's networks, configs, services and secret names to a file that you can keep in git",
   describe = "export the swarm's objects to ${file}",
@@ -19,7 +31,13 @@ return action {
 
   run = function(ctx, with)
     local via, engine = objects.spokesman(ctx)
-    local declared = swarm.portable_objects(objects.list_all(ctx, via, engine))
+    local listed = objects.list_all(ctx, via, engine)
+    local declared = swarm.portable_objects(listed)
+    local lost = find_lost_kind(ctx, with.file, listed, declared)
+    if lost then
+      return ctx.fail(with.file .. " has " .. lost .. ", but " .. via .. " lists none, so quorate did not replace the file. " ..
+        "swarm/recreate-objects can create them again. If you do not need them any more, delete the file, or export to another file.")
+    end
     local ok, why = ctx.write(with.file, swarm.to_sorted_json(declared))
     if not ok then return ctx.fail(tostring(why)) end
     return { services = count(declared.services), secrets = count(declared.secrets) }

@@ -122,8 +122,8 @@ local function is_removed(network) return network.Scope == "swarm" and network.P
 -- The networks, configs, secrets and services of the swarm, by kind, as the engine returns them. Services can refer to the swarm's own networks `host` and
 -- `bridge` by ID, but the engine does not list these networks (filterPredefinedNetworks in
 -- https://github.com/moby/moby/blob/v28.5.2/daemon/cluster/networks.go). So the function reads them by name. `removed_networks` lists the networks that were
--- removed from the swarm, but still exist on this engine.
-function objects.list_all(ctx, via, engine)
+-- removed from the swarm, but still exist on this engine. `has_networks`: whether the engine has listed any network of the swarm.
+local function list_once(ctx, via, engine)
   local r = {}
   for _, kind in ipairs{ "networks", "configs", "secrets", "services" } do
     local got = engine:get("/" .. kind, newest(30))
@@ -132,6 +132,7 @@ function objects.list_all(ctx, via, engine)
   end
   r.removed_networks = map(filter(r.networks, is_removed), function(n) return n.Name end)
   r.networks = filter(r.networks, function(n) return not is_removed(n) end)
+  r.has_networks = any(r.networks, function(n) return n.Scope == "swarm" end)
   for _, name in ipairs{ "host", "bridge" } do
     local path = "/networks/" .. name .. "?scope=swarm"
     local got = engine:get(path, newest(30))
@@ -139,6 +140,31 @@ function objects.list_all(ctx, via, engine)
     if got.ok then r.networks[#r.networks + 1] = got.body end
   end
   return r
+end
+
+-- The name of a service that uses a network which is not in the list, or nil.
+local function find_unlisted_network(listed)
+  local known = {}
+  for _, n in ipairs(listed.networks) do known[n.Id] = true end
+  for _, s in ipairs(listed.services) do
+    for _, where in ipairs{ s.Spec.TaskTemplate or {}, s.Spec } do
+      if any(where.Networks or {}, function(n) return not known[n.Target] end) then return s.Spec.Name end
+    end
+  end
+  return nil
+end
+
+-- Like list_once, but the task fails if the list of networks stays incomplete. If the swarm returns an error, for example during an
+-- election, GET /networks still succeeds with only the engine's own networks (getNetworksList in
+-- https://github.com/moby/moby/blob/master/daemon/server/router/network/network_routes.go).
+function objects.list_all(ctx, via, engine)
+  local service
+  return swarm.poll(ctx, 30, 3, function()
+    local listed = list_once(ctx, via, engine)
+    service = find_unlisted_network(listed)
+    return not service and listed
+  end) or ctx.fail(via .. ": the engine did not list all networks of the service " .. service .. ". This can happen while the " ..
+    "managers elect a leader. Nothing was changed. Check the swarm (quorate diagnose), and try again.")
 end
 
 -- Name patterns of the objects that UCP and DTR create for themselves, by kind. UCP's documentation lists some of these objects
