@@ -36,15 +36,29 @@ state:
 
 preconditions:
   - check: state.swarm.quorum.held
-    message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first: quorate run docker-enterprise/recover"
+    message: "The swarm has no quorum (${{ state.swarm.quorum.why }})."
+    fix:
+      advice: "Recover the swarm first"
+      runbook: docker-enterprise/recover
   - check: state.ucp.doubt == nil
-    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. To back up only the swarm: quorate run swarm/backup --input file=FILE"
+    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}."
+    fix:
+      advice: "To back up only the swarm"
+      runbook: swarm/backup
+      inputs:
+        file: FILE
   - check: state.dtr.doubt == nil
     message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} To back up only the other layers, start with UCP (quorate run ucp/backup --input file=FILE). Then back up the swarm (quorate run swarm/backup --input file=FILE)."
   - check: not state.ucp.installed or not ucp.has_lost_quorum(state.ucp)
-    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. Recover UCP first: quorate run docker-enterprise/recover"
+    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}."
+    fix:
+      advice: "Recover UCP first"
+      runbook: docker-enterprise/recover
   - check: not state.dtr.installed or state.dtr.quorum.held
-    message: "DTR has lost its quorum. Recover DTR first: quorate run docker-enterprise/recover"
+    message: "DTR has lost its quorum."
+    fix:
+      advice: "Recover DTR first"
+      runbook: docker-enterprise/recover
 
 steps:
   - id: dtr
@@ -66,4 +80,7 @@ steps:
 
 postconditions:
   - check: state.swarm.quorum.held
-    message: "The backups are complete, but the swarm has lost its quorum (${{ state.swarm.quorum.why }}). Recover the swarm: quorate run docker-enterprise/recover"
+    message: "The backups are complete, but the swarm has lost its quorum (${{ state.swarm.quorum.why }})."
+    fix:
+      advice: "Recover the swarm"
+      runbook: docker-enterprise/recover

@@ -22,7 +22,7 @@ cases:
     expect: { exit: 11, message: 1 of 3 managers, order: [swarm.force, ucp.without_backup.rebuild.restore, "dtr_emergency.alone.repair[node4].replica"] }
 
   - name: without a backup, an old manager with UCP's data joins only after the backup
-    world: ../ucp/worlds/five-lost-three.yaml
+    world: ucp/worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     set:
       dtr:

@@ -37,13 +37,29 @@ preconditions:
   - check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed. Repair DTR first: quorate run dtr/emergency-repair"
+    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."
+    fix:
+      advice: "Repair DTR first"
+      runbook: dtr/emergency-repair
   - check: not state.dtr.quorum.held or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
-    message: "'${{ inputs.replica }}' is not the ID of a healthy replica. Choose a healthy replica (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ') }}): quorate run dtr/backup --input file=${{ products.shell_word(inputs.file) }} --input replica=ID"
+    message: "'${{ inputs.replica }}' is not the ID of a healthy replica."
+    fix:
+      advice: >-
+        Choose a healthy replica (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ')
+        }})
+      runbook: dtr/backup
+      inputs:
+        replica: ID
   - check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
   - check: dtr.same_release(inputs.image, state.dtr.version)
-    message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ dtr.default_image(state.dtr) }}"
+    message: >-
+      DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
+    fix:
+      advice: "Use the installed version"
+      runbook: dtr/backup
+      inputs:
+        image: ${{ dtr.default_image(state.dtr) }}
 
 steps:
   - id: backup
@@ -66,4 +82,7 @@ steps:
 
 postconditions:
   - check: state.dtr.quorum.held
-    message: "The backup is complete, but DTR has lost its quorum. Repair DTR: quorate run dtr/emergency-repair"
+    message: "The backup is complete, but DTR has lost its quorum."
+    fix:
+      advice: "Repair DTR"
+      runbook: dtr/emergency-repair

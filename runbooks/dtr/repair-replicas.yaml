@@ -44,17 +44,42 @@ preconditions:
   - check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
   - check: state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed. Repair DTR from one replica: quorate run dtr/emergency-repair"
+    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."
+    fix:
+      advice: "Repair DTR from one replica"
+      runbook: dtr/emergency-repair
   - check: count(dtr.unhealthy_replicas(state.dtr)) > 0 or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
-    message: "Every replica is healthy, so there is nothing to repair. To add replicas: quorate run dtr/repair-replicas --input replicas=N --input join_on=NODE,NODE"
+    message: "Every replica is healthy, so there is nothing to repair."
+    fix:
+      advice: "To add replicas"
+      runbook: dtr/repair-replicas
+      inputs:
+        replicas: N
+        join_on: NODE,NODE
   - check: inputs.replicas % 2 == 1
-    message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }}). Choose an odd number: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas + 1 }}"
+    message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }})."
+    fix:
+      advice: "Choose an odd number"
+      runbook: dtr/repair-replicas
+      inputs:
+        replicas: ${{ inputs.replicas + 1 }}
   - check: state.dtr.credentials == "proved"
     message: "${{ dtr.credentials_problem(state.dtr) }}"
   - check: dtr.same_release(inputs.image, state.dtr.version)
-    message: "DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version. Use the installed version: quorate run dtr/repair-replicas --input image=${{ dtr.default_image(state.dtr) }}"
+    message: >-
+      DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
+    fix:
+      advice: "Use the installed version"
+      runbook: dtr/repair-replicas
+      inputs:
+        image: ${{ dtr.default_image(state.dtr) }}
   - check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
-    message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas. Choose fewer replicas (--input replicas=N), or name more nodes: quorate run dtr/repair-replicas --input join_on=NODE,NODE"
+    message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas."
+    fix:
+      advice: "Choose fewer replicas (--input replicas=N), or name more nodes"
+      runbook: dtr/repair-replicas
+      inputs:
+        join_on: NODE,NODE
   - check: products.options_problem(inputs.join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}. Correct or remove this option."
   - check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
@@ -104,6 +129,15 @@ steps:
 
 postconditions:
   - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas). Otherwise, repair DTR from one replica: quorate run dtr/emergency-repair"
+    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas)."
+    fix:
+      advice: "Otherwise, repair DTR from one replica"
+      runbook: dtr/emergency-repair
   - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
-    message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas. To add replicas: quorate run dtr/repair-replicas --input replicas=${{ inputs.replicas }} --input join_on=NODE,NODE"
+    message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas."
+    fix:
+      advice: "To add replicas"
+      runbook: dtr/repair-replicas
+      inputs:
+        replicas: ${{ inputs.replicas }}
+        join_on: NODE,NODE

@@ -46,15 +46,21 @@ preconditions:
   - check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: (state.swarm.engines[inputs.node] or {}).answers ~= false
-    message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). ${{ swarm.other_backup_node(state.swarm, inputs.file) }}"
+    message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). Start it, and try again."
+    fix: ${{ swarm.other_backup_node(state.swarm) }}
   - check: swarm.is_working_manager(state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a reachable manager. ${{ swarm.other_backup_node(state.swarm, inputs.file) }}"
+    message: "${{ inputs.node }} is not a reachable manager. Name another one, or repair the swarm first (quorate diagnose)."
+    fix: ${{ swarm.other_backup_node(state.swarm) }}
   - check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-    message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. ${{ swarm.other_backup_node(state.swarm, inputs.file) }}"
+    message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. A backup needs another manager that the quorum can spare."
+    fix: ${{ swarm.other_backup_node(state.swarm) }}
   - check: swarm.keeps_quorum_without(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-    message: "Without ${{ inputs.node }}, the swarm would lose its quorum. Start the missing managers first. If no manager is missing, add one: quorate run swarm/add-managers"
+    message: "Without ${{ inputs.node }}, the swarm would lose its quorum. Start the missing managers first."
+    fix:
+      advice: "If no manager is missing, add one"
+      runbook: swarm/add-managers
   - check: state.swarm.quorum.voters > 1 or inputs.outage
-    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage: quorate run swarm/backup --input file=${{ products.shell_word(inputs.file) }} --input outage=true --accept-risk swarm.held_quorum"
+    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage, add --input outage=true --accept-risk swarm.held_quorum to your command."
 
 steps:
   - id: room
@@ -113,7 +119,7 @@ steps:
     wait_for: state.swarm.engines[inputs.node].answers and steps.archive.ok and not steps.archive.skipped
     every: 1s
     timeout: 1s
-    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ products.shell_word(inputs.file) }}"
+    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ inputs.file }}"
 
 postconditions:
   - check: swarm.problem_summary(state.swarm) == ""

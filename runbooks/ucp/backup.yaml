@@ -39,21 +39,57 @@ preconditions:
   - check: state.ucp.doubt == nil
     message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
   - check: state.swarm.quorum.held
-    message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first (quorate run swarm/recover-quorum). If UCP has no quorum afterwards, restore an older backup (quorate run ucp/restore-from-backup --input file=BACKUP). If you have no backup: quorate run ucp/recover-without-backup --input file=FILE"
+    message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first (quorate run swarm/recover-quorum). If UCP has no quorum afterwards, restore an older backup (quorate run ucp/restore-from-backup --input file=BACKUP)."
+    fix:
+      advice: "If you have no backup"
+      runbook: ucp/recover-without-backup
+      inputs:
+        file: FILE
   - check: state.ucp.installed
-    message: "UCP is not installed (${{ state.ucp.why }}), so there is nothing to back up. To restore an older backup: quorate run ucp/restore-from-backup --input file=BACKUP"
+    message: "UCP is not installed (${{ state.ucp.why }}), so there is nothing to back up."
+    fix:
+      advice: "To restore an older backup"
+      runbook: ucp/restore-from-backup
+      inputs:
+        file: BACKUP
   - check: not ucp.has_lost_quorum(state.ucp)
     message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
   - check: ucp.has_data(state.ucp, state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a manager that answers and has UCP. Choose another manager: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input node=${{ ucp.best_manager(state.ucp, state.swarm) }}"
+    message: "${{ inputs.node }} is not a manager that answers and has UCP."
+    fix:
+      advice: "Choose another manager"
+      runbook: ucp/backup
+      inputs:
+        node: ${{ ucp.best_manager(state.ucp, state.swarm) }}
   - check: ucp.version_of(inputs.image) ~= ""
-    message: "The tag of ${{ inputs.image }} is not a version. Name the image of the installed version: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ state.ucp.version and ucp.default_image(state.ucp.version) or 'docker/ucp:VERSION' }}"
+    message: "The tag of ${{ inputs.image }} is not a version."
+    fix:
+      advice: "Name the image of the installed version"
+      runbook: ucp/backup
+      inputs:
+        image: ${{ state.ucp.version and ucp.default_image(state.ucp.version) or 'docker/ucp:VERSION' }}
   - check: ucp.same_release(inputs.image, state.ucp.version)
-    message: "UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version. Only the installed version can make the backup: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ ucp.default_image(state.ucp.version) }}"
+    message: >-
+      UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version.
+    fix:
+      advice: "Only the installed version can make the backup"
+      runbook: ucp/backup
+      inputs:
+        image: ${{ ucp.default_image(state.ucp.version) }}
   - check: docker.has_image(state.docker, inputs.node, inputs.image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images."
+    fix:
+      advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
+      runbook: ucp/backup
+      inputs:
+        image: IMAGE
   - check: inputs.allow_outage or not ucp.backup_causes_outage(state.ucp, inputs.image, inputs.node)
-    message: "Up to UCP 3.1, a backup stops UCP on ${{ inputs.node }}. No other manager is healthy, so UCP would be unavailable during the backup. To accept this outage: quorate run ucp/backup --input file=${{ products.shell_word(inputs.file) }} --input allow_outage=true"
+    message: "Up to UCP 3.1, a backup stops UCP on ${{ inputs.node }}. No other manager is healthy, so UCP would be unavailable during the backup."
+    fix:
+      advice: "To accept this outage"
+      runbook: ucp/backup
+      inputs:
+        allow_outage: true
 
 steps:
   - id: backup
@@ -73,6 +109,11 @@ steps:
 
 postconditions:
   - check: not ucp.has_lost_quorum(state.ucp)
-    message: "The backup is complete, but UCP has lost its quorum: ${{ ucp.problem_summary(state.ucp) }}. If managers are missing, start them. If UCP still has no quorum: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }}"
+    message: "The backup is complete, but UCP has lost its quorum: ${{ ucp.problem_summary(state.ucp) }}. If managers are missing, start them."
+    fix:
+      advice: "If UCP still has no quorum"
+      runbook: ucp/restore-from-backup
+      inputs:
+        file: ${{ inputs.file }}
   - check: ucp.problem_summary(state.ucp) == ""
     message: "The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"

@@ -55,13 +55,28 @@ state:
 
 preconditions:
   - check: state.backup.found
-    message: "quorate found no backup at ${{ inputs.file }} (${{ state.backup.why }}). If you have another backup, restore it (quorate run ucp/restore-from-backup --input file=BACKUP). If you have no other backup, but a manager still has UCP's data: quorate run ucp/recover-without-backup --input file=FILE"
+    message: "quorate found no backup at ${{ inputs.file }} (${{ state.backup.why }}). If you have another backup, restore it (quorate run ucp/restore-from-backup --input file=BACKUP)."
+    fix:
+      advice: "If you have no other backup, but a manager still has UCP's data"
+      runbook: ucp/recover-without-backup
+      inputs:
+        file: FILE
   - check: not state.backup.encrypted
     message: "${{ inputs.file }} is encrypted. quorate gives UCP's tool no passphrase, because every user of the machine that runs the tool could read it. Decrypt the file on this machine first: gpg --decrypt ${{ inputs.file }} > FILE"
   - check: state.backup.readable
-    message: "${{ inputs.file }} cannot be read to its end (${{ state.backup.why }}), so quorate cannot restore it. Name another file: quorate run ucp/restore-from-backup --input file=BACKUP"
+    message: "${{ inputs.file }} cannot be read to its end (${{ state.backup.why }}), so quorate cannot restore it."
+    fix:
+      advice: "Name another file"
+      runbook: ucp/restore-from-backup
+      inputs:
+        file: BACKUP
   - check: state.backup.kind == "ucp" or (state.backup.kind == "unknown" and inputs.unrecognised)
-    message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file. If quorate could not identify the file, but you know that it is a backup of UCP: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input unrecognised=true"
+    message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file."
+    fix:
+      advice: "If quorate could not identify the file, but you know that it is a backup of UCP"
+      runbook: ucp/restore-from-backup
+      inputs:
+        unrecognised: true
   - check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
   - check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
@@ -69,24 +84,70 @@ preconditions:
   - check: state.ucp.doubt ~= "product"
     message: "quorate cannot restore a backup, because ${{ ucp.problem_summary(state.ucp) }}. Use the tools of that product."
   - check: state.ucp.doubt ~= "silence" or all(ucp.silent_nodes(state.ucp, site.nodes), function(node) return contains(run.attested, node) end)
-    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again. Only if these machines can never start again with their old state: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --attest ${{ table.concat(ucp.silent_nodes(state.ucp, site.nodes), ',') }}"
+    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again."
+    fix:
+      advice: "Only if these machines can never start again with their old state"
+      runbook: ucp/restore-from-backup
+      attest: ${{ ucp.silent_nodes(state.ucp, site.nodes) }}
   - check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
-    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works. To remove all parts of UCP that were found, and restore the backup: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input though_healthy=true"
+    message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works."
+    fix:
+      advice: "To remove all parts of UCP that were found, and restore the backup"
+      runbook: ucp/restore-from-backup
+      inputs:
+        though_healthy: true
   # ucp.trouble is an alias of ucp.problem_summary. The check has the same text as in version 0.1.0, because scripts may search plans for this text.
   - check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
-    message: "UCP is healthy on every manager, so there is nothing to recover. To restore a backup anyway: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input though_healthy=true"
+    message: "UCP is healthy on every manager, so there is nothing to recover."
+    fix:
+      advice: "To restore a backup anyway"
+      runbook: ucp/restore-from-backup
+      inputs:
+        though_healthy: true
   - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
-    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If you cannot repair the manager, replace it (quorate run ucp/replace-manager). To restore a backup anyway: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input though_healthy=true"
+    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If you cannot repair the manager, replace it (quorate run ucp/replace-manager)."
+    fix:
+      advice: "To restore a backup anyway"
+      runbook: ucp/restore-from-backup
+      inputs:
+        though_healthy: true
   - check: ucp.can_restore(state.swarm, inputs.node)
-    message: "UCP cannot be restored on ${{ inputs.node }}. Choose a manager of the swarm that answers. If there is no swarm, choose a machine that has no state of an old swarm: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input node=NODE"
+    message: "UCP cannot be restored on ${{ inputs.node }}. Choose a manager of the swarm that answers."
+    fix:
+      advice: "If there is no swarm, choose a machine that has no state of an old swarm"
+      runbook: ucp/restore-from-backup
+      inputs:
+        node: NODE
   - check: ucp.version_of(inputs.image) ~= ""
-    message: "The tag of ${{ inputs.image }} is not a version. Name the image with the major and minor version of the backup: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input image=docker/ucp:VERSION"
+    message: "The tag of ${{ inputs.image }} is not a version."
+    fix:
+      advice: "Name the image with the major and minor version of the backup"
+      runbook: ucp/restore-from-backup
+      inputs:
+        image: docker/ucp:VERSION
   - check: ucp.can_restore_version(inputs.image, inputs.version)
-    message: "${{ inputs.image }} cannot restore a backup of UCP ${{ inputs.version }}. The image must have the same major and minor version, and the same or a later patch version: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input image=${{ ucp.default_image(inputs.version) }}"
+    message: "${{ inputs.image }} cannot restore a backup of UCP ${{ inputs.version }}."
+    fix:
+      advice: >-
+        The image must have the same major and minor version, and the same or a later patch
+        version
+      runbook: ucp/restore-from-backup
+      inputs:
+        image: ${{ ucp.default_image(inputs.version) }}
   - check: docker.has_image(state.docker, inputs.node, inputs.image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images."
+    fix:
+      advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
+      runbook: ucp/restore-from-backup
+      inputs:
+        image: IMAGE
   - check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
-    message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which uninstalls the existing UCP. quorate does not pull images. Load the image on ${{ inputs.node }} (docker load), or name an image that is there: quorate run ucp/restore-from-backup --input file=${{ products.shell_word(inputs.file) }} --input uninstall_image=IMAGE"
+    message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which uninstalls the existing UCP. quorate does not pull images."
+    fix:
+      advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
+      runbook: ucp/restore-from-backup
+      inputs:
+        uninstall_image: IMAGE
   - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
     message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead. To do so, run docker swarm join-token worker on a manager, and then the printed command on each machine."
   - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""

@@ -14,9 +14,4 @@ functions.options_problem = func {
   end,
 }
 
-functions.shell_word = func {
-  summary = "shell_word(text) → the text as one word of a suggested command, in quotes if necessary",
-  call = function(text) return library "common/text".shell_word(text) end,
-}
-
 return functions
