@@ -145,8 +145,8 @@ functions.obstacle = func {
       if other.answers and other.local_state ~= "inactive" and not lib.home(s, name) and not stays_broken(s, name, home) then
         local why = other.local_state ~= "active" and "its swarm state is " .. other.local_state or other.control and "it is a manager without a leader" or
           "both swarms report it as ready, or neither does"
-        return "quorate does not know which swarm " .. name .. " is in (" .. why .. "). Try again in a minute. If this does not change, and the state of " .. name ..
-          " is not needed, run `docker swarm leave --force` on it"
+        return "quorate does not know which swarm " .. name .. " is in (" .. why .. "). Try again in a minute. If this does not change, " ..
+          "merge the swarms with a site file without " .. name .. ". Then run quorate diagnose with the complete site file"
       end
     end
     local other, one = given_up(s, keep)
@@ -154,20 +154,29 @@ functions.obstacle = func {
       local m = one.managers[id]
       local here = m and swarm_lib.is_available(m) or not m and n.state == "ready"
       if here and lib.home(s, n.name or "") ~= other then
-        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or run `docker swarm leave --force` on that machine"
+        return swarm_lib.label(n, id) .. " is in the swarm to discard, but quorate cannot reach its engine. Add its engine to the site file, or switch that machine off"
       end
     end
     return ""
   end,
 }
 
+-- A minority that was forced by hand took over the majority about 30 s after the network had healed (seen on Docker Engine 28.5.2).
+functions.self_merge_warning = func {
+  summary = "self_merge_warning() → the warning for two swarms with one ID",
+  call = function()
+    return "If the two swarms reach each other, Docker can merge them by itself within a minute. The changes of one swarm are then lost"
+  end,
+}
+
 functions.suggestion = func {
-  summary = "suggestion(swarm) → the advice and the fix for a finding. The command in the advice keeps the swarm with fewer managers. The fix keeps the other swarm. The result is nil if swarm/merge cannot be used",
+  summary = "suggestion(swarm) → the advice and the fix for a finding. The command in the advice keeps the swarm with fewer managers. The fix keeps the other swarm. If swarm/merge cannot be used, the advice says why, and the fix is nil",
   call = function(s)
     local ids = lib.leaders(s)
-    local keep = #ids == 2 and chosen_by(s, s.leader)
-    if not keep or merge.obstacle(s, keep) ~= "" then return nil end
-    local other = chosen_by(s, opposite(s, s.leader))
+    if #ids > 2 then return "quorate merges two swarms at a time. Make a site file with the machines of two swarms, and run: quorate plan swarm/merge" end
+    if #ids < 2 then return "quorate could not read the other swarm. Add its managers to the site file, start them, and run quorate diagnose again" end
+    local keep, other = chosen_by(s, s.leader), chosen_by(s, opposite(s, s.leader))
+    if merge.obstacle(s, keep) ~= "" then return merge.obstacle(s, keep) end
     -- diagnose prints the advice after "FIRST", and the command of the fix after "ELSE".
     return "Choose the swarm to keep. If this is the swarm of " .. other .. ": quorate plan swarm/merge --input keep=" .. other,
       { runbook = "swarm/merge", inputs = { keep = keep } }

@@ -20,7 +20,7 @@ local function down(s, id, n)
   if e.answers and (e.node_id ~= id or e.control and m and m.reachability == "unreachable") then return nil end
   local text = lib.label(n, id) .. " is " .. n.state .. (n.message and " (" .. n.message .. ")" or "")
   if e.refuses then return text .. " according to the leader, but its engine runs (" .. tostring(e.why) .. "). Repair the network between them" end
-  if not e.answers then return text .. ". Start its engine, or " .. (n.in_raft and "demote it and " or "") .. "remove its record" end
+  if not e.answers then return text .. ". Start its engine, or use " .. (n.in_raft and "swarm/replace-manager" or "swarm/clean-nodes") end
   if id == s.leader then return text .. " according to its own record, although it is the leader. See the log of its engine" end
   return text .. " according to the leader, but its engine answers quorate. Repair the network between them"
 end
@@ -50,6 +50,7 @@ capabilities.healthy = capability {
     for id, n in pairs(s.nodes) do
       if (n.state == "down" or n.state == "disconnected") and not n.ghost then r[#r + 1] = down(s, id, n) end
     end
+    r[#r + 1] = swarm.instability(s)
     -- If quorate could not read the services, it reports only the problems of the nodes. If the nodes have no problems in this case, the result is not known.
     local short = (#r == 0 or seen(s, "services")) and swarm.underreplicated_services(s) or list{}
     if #short > 0 then r[#r + 1] = "services lack tasks: " .. table.concat(short, ", ") end

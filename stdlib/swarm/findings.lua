@@ -1,15 +1,23 @@
 -- The findings of `quorate diagnose` about the quorum and the nodes of a swarm. Each cause is reported once. Without a leader, swarm.no_quorum describes all
 -- managers, so most other findings only apply if the swarm has its quorum.
 
-local address = library "common/address"
+local address, leaderless = library "common/address", library "swarm/leaderless"
 local findings = {}
 
 local names_text, plural = library "common/text".few_names, library "common/text".plural
 
 local function has_quorum(s) return seen(s.quorum, "held") == true and not s.split end
 
--- Whether swarm.engine_error or swarm.locked describes this engine.
-local function is_broken(e) return e.answers and (e.local_state == "error" or e.local_state == "pending" or e.local_state == "locked") end
+local is_broken = lib.is_broken
+
+local function reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
+
+-- Gives a finding the way forward for a swarm without an intact manager.
+local function with_restore(found, state, now)
+  local advice, fix, backup = leaderless.restore_advice(state, now)
+  found.advice, found.fix, found.evidence[#found.evidence + 1] = advice, fix, backup
+  return list{ found }
+end
 
 -- ---- quorum ----------------------------------------------------------------------------------------------------------
 
@@ -24,9 +32,9 @@ findings.two_swarms = finding {
     for id, l in pairs(s.leaders) do
       sides[#sides + 1] = (l.name or id) .. " leads one swarm, according to " .. names_text(sorted(l.named_by))
     end
+    sides[#sides + 1] = merge.self_merge_warning()
     local advice, fix = merge.suggestion(s)
-    return list{ { what = "There are two swarms with the same ID", evidence = sides, fix = fix,
-                   advice = advice or "Choose the swarm to discard. Run docker swarm leave --force on each of its managers, and make them join the other swarm" } }
+    return list{ { what = "There are two swarms with the same ID", evidence = sides, advice = advice, fix = fix } }
   end,
 }
 
@@ -44,29 +52,47 @@ findings.clones = finding {
   end,
 }
 
+local function silent_managers(s)
+  local r = list{}
+  for id, m in pairs(s.managers) do
+    local e = m.name and s.engines[m.name]
+    if not (e and e.answers) then r[#r + 1] = lib.label(m, id) end -- an engine that answers has left, is broken or locked, or is cut off
+  end
+  return r
+end
+
+-- An autolocked swarm needs a majority of its old managers, because forcing a new cluster makes the engine inactive (https://github.com/moby/moby/issues/36852).
+local function autolock_advice(off)
+  return "The swarm is autolocked, so quorate cannot force a new cluster. " .. (#off > 0 and "Start " .. names_text(off) or "Repair the other managers") ..
+    ", and run quorate diagnose again. If they are lost, put their swarm folders from backups on machines with their old addresses, and start these " ..
+    "engines. Without backups, create a new swarm on an empty machine (docker swarm init), and run quorate diagnose again"
+end
+
 findings.no_quorum = finding {
   summary = "The swarm has lost its quorum",
   severity = "fault",
   needs = { "swarm" },
-  when = function(state)
+  when = function(state, now)
     local s = state.swarm
     if s.split or seen(s.quorum, "held") ~= false then return nil end
-    local q, off, obstacle = s.quorum, list{}, swarm.obstacle_to_forcing(s)
-    for id, m in pairs(s.managers) do
-      local e = m.name and s.engines[m.name]
-      if not (e and e.answers) then off[#off + 1] = lib.label(m, id) end -- an engine that answers has left, is broken or locked, or is cut off
-    end
+    local q, off, obstacle = s.quorum, silent_managers(s), swarm.obstacle_to_forcing(s)
     local available = q.answering .. " of " .. q.voters .. plural(q.voters, " manager", " managers") .. plural(q.answering, " is", " are") .. " available"
     local found = { what = q.answering >= q.needed and "The managers run, but do not reach each other, so the swarm has no quorum" or
                            "The swarm has no quorum: " .. available .. ", " .. q.needed .. plural(q.needed, " is", " are") .. " needed",
                     evidence = list{ string.match(swarm.picture(s), "^(.-)%. %d+ of ") or swarm.picture(s), tostring(q.why),
                                      "Running services continue, but nothing can be started, moved or changed" } }
     if next(s.clones or {}) ~= nil then return list{ found } end -- the finding swarm.clones gives the advice
-    if obstacle ~= "" then
+    if leaderless.has_no_manager(s) then return with_restore(found, state, now) end
+    local locked, majority = #swarm.locked_engines(s) > 0, leaderless.majority(s)
+    if locked and swarm.obstacle_to_unlocking(s) == "" then
+      found.advice, found.fix = obstacle, { runbook = "swarm/unlock" }
+    elseif majority and not locked then
+      local advice, fix = leaderless.last_resort(s, majority)
+      found.advice, found.fix = lib.sentences{ leaderless.majority_advice(s, majority), advice }, fix
+    elseif obstacle ~= "" and not locked then
       found.advice = obstacle
-      found.fix = #swarm.locked_engines(s) > 0 and { runbook = "swarm/unlock" } or nil
-    elseif #swarm.survivors(s) == 0 then
-      found.advice = "Start the engine of a manager. If no manager can start, restore a backup: quorate plan swarm/restore --input file=FILE"
+    elseif locked or s.cluster.autolock == "on" then
+      found.advice = autolock_advice(off)
     else
       local enough = #off > 0 and q.answering + #off >= q.needed
       found.advice = enough and "If you can, start " .. names_text(off) .. ". Then the quorum returns without a repair" or nil
@@ -83,12 +109,25 @@ findings.quorum_unknown = finding {
   summary = "quorate cannot find out whether the swarm has its quorum",
   severity = "fault",
   needs = { "swarm" },
-  when = function(state)
+  when = function(state, now)
     local s = state.swarm
     local held, why = seen(s.quorum, "held")
-    if held ~= nil or s.split or any(s.engines, is_broken) then return nil end -- swarm.engine_error and swarm.locked report broken engines
-    return list{ { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) },
-                   advice = string.find(tostring(why), "larger than max", 1, true) and too_large or nil } }
+    if held ~= nil or s.split then return nil end
+    local found, refusing = { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) } }, leaderless.refusing(s)
+    if #refusing > 0 then
+      found.advice = leaderless.access_advice(refusing)
+    elseif any(s.engines, is_broken) then
+      return nil -- swarm.engine_error and swarm.locked report broken engines
+    elseif not any(s.engines, "answers") then
+      found.advice = "Check the URLs in the site file. Start the engine of a manager, and run quorate diagnose again. If all machines are lost, " ..
+        "set up an empty machine for swarm/restore"
+    elseif leaderless.has_no_manager(s) then
+      return with_restore(found, state, now)
+    else
+      found.advice = string.find(tostring(why), "larger than max", 1, true) and too_large or
+        "Make sure that docker node ls works through the URLs in the site file. Then run quorate diagnose again"
+    end
+    return list{ found }
   end,
 }
 
@@ -104,12 +143,15 @@ findings.even_managers = finding {
     if n > 1 and n % 2 == 1 then return nil end
     local wanted = swarm.next_manager_count(s)
     local found = { what = "The swarm has " .. n .. " managers. It tolerates no more failures than a swarm with " .. n - 1 .. plural(n - 1, " manager", " managers"),
-                    advice = "Add a manager, or demote one" }
+                    advice = "Add a machine to the site file, and run: quorate plan swarm/add-managers" }
     if n == 1 then
       found = { what = "The swarm has only one manager. If this manager is lost, the swarm has no quorum",
                 advice = "Add two more machines as managers, or promote two workers" }
     end
-    if n + #swarm.new_managers(s, wanted, {}, "zone") == wanted then found.advice, found.fix = nil, { runbook = "swarm/add-managers" } end
+    local machines = map(swarm.new_managers(s, wanted, {}, "zone"), "name")
+    if n + #machines == wanted then
+      found.advice, found.fix, found.evidence = nil, { runbook = "swarm/add-managers" }, list{ "swarm/add-managers can add " .. names_text(machines) }
+    end
     return list{ found }
   end,
 }
@@ -117,14 +159,10 @@ findings.even_managers = finding {
 -- ---- managers and workers --------------------------------------------------------------------------------------------
 
 -- The advice for a node whose engine reports a swarm error.
-local function advice_for_error(name, text, can_replace)
+local function advice_for_error(name, text)
   local missing = swarm.missing_address(text)
   if missing then return "Give " .. name .. " the address " .. missing .. " again, and restart its engine" end
-  if can_replace then return "If you can, repair the cause that the engine of " .. name .. " reports" end
-  if string.find(text, "certificate", 1, true) and (string.find(text, "expired", 1, true) or string.find(text, "not valid after", 1, true)) then
-    return "The certificate of " .. name .. " is not valid any more. If the swarm has other managers that work, make " .. name .. " leave and join again"
-  end
-  return "Repair the cause that the engine of " .. name .. " reports. If this is not possible, remove " .. name .. " from the swarm, and make it join again"
+  return "If you can, repair the cause that the engine of " .. name .. " reports"
 end
 
 -- If UCP is installed, prefer UCP's runbook, because that runbook also protects the quorum of UCP's databases.
@@ -136,20 +174,22 @@ findings.engine_error = finding {
   summary = "An engine cannot take part in the swarm",
   severity = "fault",
   needs = { "swarm" },
-  when = function(state)
+  when = function(state, now)
     local s, r = state.swarm, list{}
     local held, expired, managers = seen(s.quorum, "held"), swarm.expired_nodes(s), has_quorum(s) and swarm.broken_managers(s) or list{}
-    local waits_for_quorum = held == false or held == nil and #swarm.locked_engines(s) > 0
+    local waits_for_quorum, outside = held == false or held == nil and #swarm.locked_engines(s) > 0, swarm.outside_engines(s)
     for name, e in pairs(s.engines) do
-      local evidence = list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil }
+      local found = { evidence = list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil },
+                      fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
-        local replace = contains(managers, name)
-        r[#r + 1] = { what = name .. " cannot take part in the swarm", evidence = evidence, fix = replace and replace_manager or nil,
-                      advice = held ~= false and advice_for_error(name, evidence[1], replace) or nil }
-      elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader then
-        r[#r + 1] = { what = name .. " is not connected to the swarm yet", evidence = evidence,
-                      advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers" }
+        found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, found.evidence[1])
+        if contains(managers, name) then found.fix = replace_manager end
+      elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then
+        found.what = name .. " is not connected to the swarm yet"
+        found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"
       end
+      if found.what and held == nil and leaderless.has_no_manager(s) and not swarm.missing_address(e.error) then with_restore(found, state, now) end
+      r[#r + 1] = found.what and found or nil
     end
     return r
   end,
@@ -165,9 +205,13 @@ findings.locked = finding {
     local s = state.swarm
     local held, names = seen(s.quorum, "held"), keys(filter(state.swarm.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #names == 0 or held == false then return nil end -- swarm.no_quorum gives the same advice
-    return list{ { what = names_text(names) .. plural(#names, " is", " are") .. " locked", evidence = held == nil and list{ in_doubt } or nil,
-                   advice = not has_quorum(s) and lib.unlock_advice(names) or nil,
-                   fix = { runbook = "swarm/unlock" } } }
+    local found = { what = names_text(names) .. plural(#names, " is", " are") .. " locked", evidence = held == nil and list{ in_doubt } or nil }
+    if swarm.obstacle_to_unlocking(s) == "" then
+      found.advice, found.fix = not has_quorum(s) and lib.unlock_advice(names) or nil, { runbook = "swarm/unlock" }
+    else
+      found.advice = autolock_advice(silent_managers(s))
+    end
+    return list{ found }
   end,
 }
 
@@ -188,7 +232,11 @@ findings.manager_unavailable = finding {
         local leader = s.leader and s.managers[s.leader]
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its engine answers quorate", evidence = counts,
                       advice = "Repair the network between " .. (leader and lib.label(leader, s.leader) or "the leader") .. " and " .. name ..
-                        " (" .. tostring(m.addr) .. ")" }
+                        " (" .. tostring(m.addr) .. "). If the network works, look at the logs of both engines. A new manager also stays " ..
+                        "unreachable if the leader's snapshot is too large to send", fix = reset(list{ name }) }
+      elseif id ~= s.leader and not lib.is_available(m) and e and e.refuses then
+        r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its machine runs",
+                      evidence = list{ name .. " " .. lib.no_report(e), counts[1] }, advice = leaderless.access_advice(list{ name }) }
       elseif id ~= s.leader and not lib.is_available(m) and not (e and e.answers) then
         silent[#silent + 1] = { name = name, text = name .. " is " .. lib.last_seen(s, m) }
       end
@@ -209,16 +257,17 @@ findings.worker_unavailable = finding {
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
-    local s, silent, cut, places, r = state.swarm, list{}, list{}, list{}, list{}
+    local s, silent, cut, places, r, outside = state.swarm, list{}, list{}, list{}, list{}, swarm.outside_engines(state.swarm)
     for id, n in pairs(has_quorum(s) and s.nodes or {}) do
       local e = n.name and s.engines[n.name]
       if n.role ~= "manager" and not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
         local names = e and (e.answers and e.node_id == id or e.refuses) and cut or silent
         if names == cut and e.address and e.site_address and not address.same_host(e.address, e.site_address) then
-          places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address .. ". If its address has changed, make it " ..
-            "leave and join again"
+          places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address
         end
-        if not (e and e.answers and e.control) then names[#names + 1] = lib.label(n, id) end -- swarm.other_swarm reports engines that are managers
+        if e and e.refuses then places[#places + 1] = n.name .. " " .. lib.no_report(e) end
+        -- swarm.other_swarm reports engines that are managers
+        if not (e and e.answers and e.control) and not contains(outside, n.name) then names[#names + 1] = lib.label(n, id) end
       end
     end
     if #silent > 0 then
@@ -226,73 +275,14 @@ findings.worker_unavailable = finding {
                     advice = "If you can, start " .. names_text(silent), fix = { runbook = "swarm/clean-nodes", inputs = { nodes = silent } } }
     end
     if #cut > 0 then
+      local answering = filter(cut, function(name) return s.engines[name].answers end)
       r[#r + 1] = { what = "The leader cannot reach " .. names_text(cut) .. ", although " .. plural(#cut, "its engine answers", "their engines answer") ..
-                      " quorate", evidence = #places > 0 and take(places, 5) or nil, advice = "Repair the network between the managers and " .. names_text(cut) }
+                      " quorate", evidence = #places > 0 and take(places, 5) or nil, advice = "Repair the network between the managers and " .. names_text(cut),
+                    fix = #answering > 0 and reset(answering) or nil }
     end
     return r
   end,
 }
-
-findings.other_swarm = finding {
-  summary = "An engine belongs to another swarm",
-  severity = "fault",
-  needs = { "swarm" },
-  when = function(state)
-    local s, r = state.swarm, list{}
-    local merging, fix = merge.suggestion(s)
-    for name, e in pairs(has_quorum(s) and s.engines or {}) do
-      local m = e.node_id and s.managers[e.node_id]
-      if e.answers and e.cluster_id and s.cluster.id and e.cluster_id ~= s.cluster.id then
-        r[#r + 1] = { what = name .. " is in another swarm", evidence = list{ "Its swarm has the ID " .. e.cluster_id .. ", and this swarm has the ID " .. s.cluster.id },
-                      advice = merging or "If " .. name .. " should be in this swarm, run docker swarm leave on it, and make it join this swarm", fix = fix }
-      elseif e.answers and e.control and not is_broken(e) and not (m and m.reachability == "unreachable") and e.leader ~= s.leader then
-        r[#r + 1] = { what = name .. " has the state of a manager, but does not know the leader",
-                      evidence = list{ lib.own_words(tostring(e.error or "its engine reports no error")) },
-                      advice = "If " .. name .. " was removed from the swarm while it was off, run docker swarm leave --force on it, and make it join again" }
-      elseif e.answers and not e.control and e.local_state == "active" and e.node_id and not s.nodes[e.node_id] then
-        local managers = sorted(map(keys(e.members), function(member) return e.members[member] end))
-        r[#r + 1] = { what = name .. " is a worker, but this swarm has no record of it",
-                      evidence = list{ #managers > 0 and name .. " looks for managers at " .. names_text(managers) or name .. " knows no manager" },
-                      advice = "Run docker swarm leave on " .. name .. ", and make it join again" }
-      end
-    end
-    return r
-  end,
-}
-
-findings.stale_record = finding {
-  summary = "The swarm has a record of a node that does not exist any more",
-  severity = "fault",
-  needs = { "swarm" },
-  when = function(state)
-    local s, r = state.swarm, list{}
-    local old = {}
-    for _, x in ipairs(has_quorum(s) and swarm.old_records(s) or {}) do old[x.node_id] = x end
-    for id, n in pairs(has_quorum(s) and s.nodes or {}) do
-      local x = old[id]
-      local e, name = n.name and s.engines[n.name], lib.label(n, id)
-      local clean = x and { runbook = "swarm/clean-nodes", inputs = not x.certain and { nodes = list{ x.name } } or nil }
-      local by_hand = "If the old node can never return, remove its record: docker node rm --force " .. id
-      if n.ghost and n.in_raft then
-        r[#r + 1] = { what = "The manager " .. name .. " has left the swarm, but still counts for the quorum", evidence = list{ tostring(n.why), "node ID " .. id },
-                      fix = replace_manager }
-      elseif n.ghost then
-        r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
-                      advice = not clean and by_hand or nil }
-      elseif n.role == "manager" and not n.in_raft and not (e and is_broken(e)) then
-        r[#r + 1] = { what = name .. " has the role of a manager, but is not a member of Raft", evidence = list{ "node ID " .. id }, fix = clean,
-                      advice = not clean and by_hand .. ". Otherwise, demote the node and promote it again" or nil }
-      end
-    end
-    return r
-  end,
-}
-
--- Whether enough managers run, but have no leader because they cannot reach each other.
-local function is_cut(s)
-  local names, members = lib.alive(s.engines)
-  return seen(s.quorum, "held") == false and #names > 1 and #names >= quorum(count(members))
-end
 
 -- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
 local function is_reached(s, id, m)
@@ -335,7 +325,7 @@ findings.wrong_address = finding {
   needs = { "swarm" },
   when = function(state)
     local s, names, places = state.swarm, list{}, list{}
-    if not has_quorum(s) and (s.split or not is_cut(s)) then return nil end
+    if not has_quorum(s) and (s.split or seen(s.quorum, "held") ~= false or not leaderless.majority(s)) then return nil end
     local site_counts = not site_has_other_network(s)
     for id, m in pairs(s.managers) do
       local new = real_address(s, id, m, site_counts)

@@ -1,6 +1,7 @@
 -- The faults and risks of the machines of a swarm: certificates, clocks and disks.
 
 local names_text, plural = library "common/text".few_names, library "common/text".plural
+local leaderless = library "swarm/leaderless"
 local findings = {}
 
 -- By default, each node renews its certificate every three months (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/). quorate assumes that the
@@ -24,8 +25,10 @@ findings.certificate = finding {
       local text = e.answers and seen(e, "cert_expires")
       local ends = text and swarm.parse_time(text)
       if contains(refused, name) then
-        r[#r + 1] = { what = "The certificate of " .. name .. " has expired", evidence = list{ lib.own_words(tostring(e.error)) },
-                      fix = { runbook = "swarm/renew-certificates" } }
+        local found = { what = "The certificate of " .. name .. " has expired", evidence = list{ lib.own_words(tostring(e.error)) },
+                        fix = { runbook = "swarm/renew-certificates" } }
+        if leaderless.has_no_manager(s) then found.advice, found.fix = leaderless.restore_advice(state, now) end
+        r[#r + 1] = found
       elseif ends and today and ends - today < soon then
         local over = ends <= today
         r[#r + 1] = { severity = over and "fault" or "warning",

@@ -1,6 +1,6 @@
 -- Functions that only the library itself uses.
 
-local address = library "common/address"
+local address, leaderless = library "common/address", library "swarm/leaderless"
 local internal = {}
 
 -- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version
@@ -21,7 +21,7 @@ internal.ask_engine = func {
     local node, d = ctx.nodes[name], ctx.docker(name)
     local e = { answers = false, control = false, members = {}, address = node.address, site_address = node.address }
     local answer = d:get("/version", { timeout = 6 })
-    local there = answer.failure == "tls" or (answer.status ~= nil and not of_proxy[answer.status])
+    local there = answer.refused or answer.failure == "tls" or (answer.status ~= nil and not of_proxy[answer.status])
     if answer.ok and is_podman(answer.body) then
       e.why, e.refuses = "this is Podman, which has no Swarm. Use the URL of a Docker engine", true
       return e
@@ -142,10 +142,8 @@ internal.confirm_quorum_loss = func {
         return ctx.fail(table.concat(names, ", ") .. " answer and would have the quorum if they reached each other. So quorate does not force a new cluster. Repair the network between them")
       end
       local open = find(views, function(v) return not v.lost end)
-      local silent, its_name = find(engines, function(e)
-        return e.refuses and any(members, function(addr) return address.same_host(addr, e.site_address) end)
-      end)
-      doubt = open and open.why or silent and its_name .. " runs, but does not report its state to quorate (" .. tostring(silent.why) .. ")" or
+      local refusing = leaderless.refusing_managers(engines, members)[1]
+      doubt = open and open.why or refusing and refusing .. " " .. lib.no_report(engines[refusing]) or
         not views[node] and node .. " does not answer as a manager" or nil
       lost_since = not doubt and (lost_since or ctx.now()) or nil
       if doubt and ctx.now() - start >= patience * 1000 then
@@ -284,7 +282,7 @@ end
 -- - The list does not show a majority, but managers name a leader for `proof` seconds.
 --
 -- The quorum is lost if all managers that answer report the loss for `apart` seconds. If these managers are a majority, they may be about to elect a leader, so
--- they have to report the loss for `election` seconds.
+-- they have to report the loss for `election` seconds. A manager that runs, but refuses quorate, may be part of a majority. Then the quorum is not known.
 internal.observe_leadership = func {
   summary = "observe_leadership(ctx, engines) → {views, leaders, held, why}. `held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
@@ -322,7 +320,8 @@ internal.observe_leadership = func {
         named_since, reached_since, lost_since, losses = nil, nil, lost_since or ctx.now(), losses + 1
         local alive, members = lib.alive(engines)
         if losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
-          r.held = false
+          local refusing = map(leaderless.refusing_managers(engines, members), function(name) return name .. " " .. lib.no_report(engines[name]) end)
+          if #refusing > 0 then r.why = lib.sentences{ r.why, lib.sentences(refusing) } else r.held = false end
           return r
         end
       end

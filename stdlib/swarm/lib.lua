@@ -62,6 +62,9 @@ function lib.state_text(name, e)
   return name .. (e.local_state == "error" and " has an error" or " is " .. tostring(e.local_state))
 end
 
+-- Whether an engine answers, but cannot take part in its swarm now.
+function lib.is_broken(e) return e.answers and (e.local_state == "error" or e.local_state == "pending" or e.local_state == "locked") end
+
 -- Only these words get a capital letter, because a text can also begin with the name of a node or a file.
 local first_words = { the = "The", no = "No", two = "Two", service = "Service", services = "Services" }
 
@@ -394,7 +397,7 @@ function lib.spokesman(ctx, besides, soft, since)
         local other = v.cluster ~= "" and cluster ~= "" and v.cluster ~= cluster
         return ctx.fail((other and "the site has engines of two swarms. " or "there are two swarms with one ID. ") .. leader_name .. " names " .. leader .. " as the leader, but " ..
           name .. " names " .. v.leader .. (other and ". quorate changes neither swarm. Remove the engines of one swarm from the site." or
-          ". quorate changes neither swarm. Choose the swarm to discard, and run `docker swarm leave --force` on each of its managers."))
+          ". quorate changes neither swarm. To choose the swarm to keep: quorate plan swarm/merge"))
       end
       leader, leader_name, cluster = v.leader, leader_name or name, v.cluster
       if not best or v.id == v.leader then best = name end

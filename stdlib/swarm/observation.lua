@@ -1,7 +1,7 @@
 -- Functions that describe a swarm and its problems as texts for people.
 
 local address = library "common/address"
-local text = library "common/text"
+local leaderless, text = library "swarm/leaderless", library "common/text"
 local observation = {}
 
 local function known(v, text)
@@ -32,30 +32,6 @@ observation.describe_engine = func {
   end,
 }
 
--- Returns a text for each manager whose address in the site differs from its address in the swarm.
-local function moved(s, names)
-  local r = list{}
-  for _, name in ipairs(names) do
-    local e = s.engines[name]
-    local m = s.managers[e.node_id]
-    local old = m and address.host(m.addr)
-    if old and e.site_address and not address.same_host(old, e.site_address) then
-      r[#r + 1] = name .. " is at " .. e.site_address .. ", and the others look for it at " .. old
-    end
-  end
-  return r
-end
-
-local function cut(s, names)
-  local found = moved(s, names)
-  local enough = "These managers are enough for a quorum, so do not force a new cluster. "
-  if #found > 0 then
-    return text.names(names) .. " answer, but do not find each other. " .. table.concat(found, ". ") .. ". " .. enough .. "Give the machines their old addresses"
-  end
-  local places = map(names, function(name) return name .. " (" .. s.managers[s.engines[name].node_id].addr .. ")" end)
-  return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough .. "Repair the network between " .. text.names(places)
-end
-
 -- A manager that answers is not lost, even if the swarm has no leader. For example, managers whose addresses have changed do not find each other
 -- (https://github.com/moby/moby/issues/33769).
 observation.obstacle_to_forcing = func {
@@ -67,14 +43,17 @@ observation.obstacle_to_forcing = func {
     local locked = keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #locked > 0 then return lib.unlock_advice(locked) end
     if swarm.has_quorum(s) then return "" end
-    local names, members = lib.alive(s.engines)
-    if #names > 1 and #names >= quorum(count(members)) then return cut(s, names) end
-    for id, m in pairs(s.managers) do
-      local e = m.name and s.engines[m.name]
-      if e and e.refuses then return m.name .. " runs, but does not report its state to quorate (" .. tostring(e.why) .. "). Give quorate access to its engine, or switch it off" end
-    end
+    local majority, refusing = leaderless.majority(s), leaderless.refusing(s)
+    if majority then return leaderless.majority_advice(s, majority) .. ". If nothing helps, quorate diagnose shows the last resort" end
+    if #refusing > 0 then return refusing[1] .. " " .. lib.no_report(s.engines[refusing[1]]) .. ". " .. leaderless.access_advice(refusing) end
     return ""
   end,
+}
+
+observation.refusing_managers = func {
+  public = true,
+  summary = "refusing_managers(swarm) → sorted names of the machines that run and may be managers, but whose engines quorate could not ask",
+  call = leaderless.refusing,
 }
 
 -- The line of `picture` lists the available managers, the unavailable managers, the managers that are not members, and the quorum. This function returns the
@@ -205,7 +184,10 @@ observation.quorum_problem = func {
   call = function(s)
     local held, why = seen(s.quorum, "held")
     if held then return "" end
-    if held == nil then return lib.sentences{ "quorate cannot determine the state of the quorum", tostring(why) } end
+    if held == nil then
+      local refusing = leaderless.refusing(s)
+      return lib.sentences{ "quorate cannot determine the state of the quorum", tostring(why), #refusing > 0 and leaderless.access_advice(refusing) or nil }
+    end
     if s.quorum.voters == 0 then
       return "quorate found no manager of a swarm (" .. tostring(s.quorum.why) .. "). Start the engine of a manager, use swarm/restore with a backup, or create a swarm (docker swarm init)"
     end

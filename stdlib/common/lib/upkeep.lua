@@ -9,6 +9,7 @@ local function days_text(n) return n .. text.plural(n, " day", " days") end
 
 -- Reports a finding if state.backup_folder lacks a recent backup. `kind`: swarm, ucp or dtr. `ending`: the file extension for a new backup.
 function lib.find_missing_backup(state, now, kind, title, ending)
+  if not swarm.has_quorum(state.swarm) then return nil end -- no backup can be made now
   local b, ours, today, evidence = state.backup_folder, state.swarm.cluster.id, swarm.parse_time(now), list{}
   for _, f in ipairs(b.files) do
     if f.problem then

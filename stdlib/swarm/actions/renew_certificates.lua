@@ -18,12 +18,6 @@ local function log_expiry(ctx)
   return {}
 end
 
--- Whether the swarm has generated its own CA. quorate assumes that the API does not return a custom CA in the Spec. So the function checks the CA's subject,
--- which is CN=swarm-ca for a generated CA (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
-local function is_generated(tls)
-  return string.find(base64.decode(tls and tls.CertIssuerSubject or ""), "swarm-ca", 1, true) ~= nil
-end
-
 -- The nodes whose certificate does not come from the CA with this public key; nil if GET /nodes fails.
 local function waiting(engine, key)
   local nodes = engine:get("/nodes", { timeout = 20 })
@@ -62,8 +56,8 @@ return action {
     if not got.body.RootRotationInProgress then
       local spec = got.body.Spec
       local ca = spec.CAConfig or {}
-      if #(ca.ExternalCAs or {}) > 0 or not is_generated(got.body.TLSInfo) then
-        return ctx.fail(via .. ": the swarm uses a custom CA, and quorate does not replace this CA. Rotate it with docker swarm ca --rotate --ca-cert FILE")
+      if swarm.has_custom_ca(got.body) then
+        return ctx.fail(via .. ": the swarm uses a custom CA, and quorate does not replace this CA. Ask the administrator of the CA to renew the certificates")
       end
       ca.ForceRotate = (ca.ForceRotate or 0) + 1
       spec.CAConfig = ca
@@ -80,6 +74,6 @@ return action {
     if ended then return log_expiry(ctx) end
     return ctx.fail(via .. ": the rotation of the CA has begun, but has not ended after " .. patience .. " s" ..
       (late and #late > 0 and ". These nodes have no new certificate: " .. table.concat(late, ", ") or "") ..
-      ". The rotation ends when every node is ready. Start the missing nodes, or remove their records (docker node rm)", { unknown = true })
+      ". The rotation ends when every node is ready. Start the missing nodes, or run quorate diagnose to remove them", { unknown = true })
   end,
 }

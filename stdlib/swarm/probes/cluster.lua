@@ -282,7 +282,7 @@ local function read_swarm(ctx, names, engines, id, l)
   if got.ok then
     local encryption = got.body.Spec and got.body.Spec.EncryptionConfig or {}
     r.cluster.autolock = encryption.AutoLockManagers and "on" or "off"
-    r.cluster.id = got.body.ID
+    r.cluster.id, r.cluster.custom_ca = got.body.ID, swarm.has_custom_ca(got.body) or nil
   end
   return r
 end
@@ -328,6 +328,7 @@ local function run(ctx)
   end
   lib.recount(s, found.why or main and votes(main))
   s.leader, s.quorum.held = leader, found.held
+  if main then s.quorum.elections = library "swarm/elections".count(ctx, engines, main) end
   if found.held == nil then
     s.quorum.held = unobserved(found.why)
     if s.quorum.voters == 0 then s.quorum.voters, s.quorum.needed = s.quorum.held, s.quorum.held end
@@ -348,11 +349,13 @@ local function map_of(keys, description) return { type = "map", of = { type = "m
 local one_swarm = {
   cluster = { type = "map", keys = {
     id = text("ID of the cluster; two swarms can have the same ID"),
+    custom_ca = evidence(flag("an external or custom CA signs the certificates of the nodes")),
     autolock = { type = "string", enum = { "on", "off", "unknown" }, description = "whether the managers' keys are encrypted on disk" } } },
   quorum = { type = "map", keys = {
     held = flag("whether there is a leader with a majority; not observed if this cannot be determined"), voters = number("number of members of Raft"),
     needed = number("smallest number of members that is a majority"),
     answering = number("number of members that the leader reaches; without a leader, number of members that answer"),
+    elections = evidence(number("number of elections in the last two minutes; absent if the records of the nodes show none")),
     why = evidence(text("the reason for the value of `held`, in one line")) } },
   managers = map_of({
     name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),

@@ -1,0 +1,152 @@
+-- The findings about engines that have the state of a swarm, but are not members of the swarm that has the quorum.
+
+local text = library "common/text"
+local names_text, plural = text.few_names, text.plural
+local findings = {}
+
+local function reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
+
+local function manager_addresses(e) return names_text(sorted(values(e.members))) end
+
+-- Sorts the engines that are outside the swarm into these lists of names:
+-- - led: managers of another swarm that has a leader
+-- - dropped: former managers of this swarm that have started with their old state
+-- - foreign: managers without a leader that know no node of this swarm
+-- - followers: the workers of the foreign managers
+-- - unknown: other workers that this swarm has no record of
+-- - confused: members of this swarm that do not know its leader, although the leader reaches them
+local function sort_engines(s)
+  local r = { led = list{}, dropped = list{}, foreign = list{}, followers = list{}, unknown = list{}, confused = list{} }
+  local workers, foreign_ids = list{}, {}
+  for name, e in pairs(s.engines) do
+    local m, group = e.node_id and s.managers[e.node_id], nil
+    local is_up = e.answers and e.node_id and (e.local_state == "active" or e.local_state == "pending")
+    if e.answers and e.cluster_id and s.cluster.id and e.cluster_id ~= s.cluster.id and (e.leader or not e.control) then
+      group = "led"
+    elseif is_up and e.control and not m and e.leader ~= s.leader then
+      group = (s.nodes[e.node_id] or any(e.members, function(_, id) return s.nodes[id] ~= nil end)) and "dropped" or "foreign"
+    elseif is_up and e.control and m and e.local_state == "active" and m.reachability ~= "unreachable" and e.leader ~= s.leader then
+      group = "confused"
+    elseif is_up and not e.control and not s.nodes[e.node_id] and not merge.home(s, name) then
+      workers[#workers + 1] = name
+    end
+    if group then r[group][#r[group] + 1] = name end
+    if group == "foreign" then foreign_ids[e.node_id] = true end
+  end
+  for _, name in ipairs(workers) do
+    local group = any(s.engines[name].members, function(_, id) return foreign_ids[id] end) and r.followers or r.unknown
+    group[#group + 1] = name
+  end
+  return r
+end
+
+findings.outside_engines = func {
+  summary = "outside_engines(swarm) → sorted names of the engines that the finding swarm.other_swarm describes",
+  call = function(s)
+    local r = list{}
+    for _, names in pairs(swarm.has_quorum(s) and not s.split and sort_engines(s) or {}) do
+      for _, name in ipairs(names) do r[#r + 1] = name end
+    end
+    return sorted(r)
+  end,
+}
+
+local function errors_of(s, names)
+  return map(take(names, 5), function(name)
+    return name .. ": " .. lib.own_words(tostring(s.engines[name].error or "its engine reports no error"))
+  end)
+end
+
+local function describe_led(s, name)
+  local advice, fix = merge.suggestion(s)
+  return { what = name .. " is in another swarm", advice = advice, fix = fix,
+           evidence = list{ "Its swarm has the ID " .. s.engines[name].cluster_id .. ", and this swarm has the ID " .. s.cluster.id } }
+end
+
+-- A former manager whose record still exists becomes a worker by itself after 25 to 40 s. Without a record, it stays pending (seen on Docker Engine 20.10.24
+-- and 28.5.2).
+local function describe_dropped(s, names)
+  local has_record = any(names, function(name) return s.nodes[s.engines[name].node_id] ~= nil end)
+  local evidence = errors_of(s, names)
+  evidence[#evidence + 1] = "The swarm removed " .. plural(#names, "this manager while it was", "these managers while they were") ..
+    " off. If a majority of the old managers runs, they form a second swarm"
+  return { what = names_text(names) .. plural(#names, " has", " have") .. " the state of a manager, but " .. plural(#names, "does", "do") ..
+             " not know the leader", evidence = evidence, fix = reset(names),
+           advice = has_record and "If the engine has just started, wait a minute, and run quorate diagnose again" or nil }
+end
+
+local function describe_foreign(s, managers, workers)
+  local all_names, evidence = copy(managers), errors_of(s, managers)
+  for _, name in ipairs(workers) do all_names[#all_names + 1] = name end
+  if #workers > 0 then evidence[#evidence + 1] = "Its workers: " .. names_text(workers) end
+  evidence[#evidence + 1] = names_text(managers) .. " may have the only copy of that swarm's services, secrets and configs"
+  return { what = names_text(managers) .. plural(#managers, " is a manager", " are managers") .. " of another swarm, which has no quorum",
+           evidence = evidence, fix = reset(sorted(all_names)),
+           advice = "If you need that swarm, copy the site file, and remove the nodes of the swarm of " .. swarm.leader_name(s) .. " from the copy. " ..
+             "Recover that swarm: quorate diagnose --site COPY. Then merge both swarms: quorate plan swarm/merge" }
+end
+
+local function describe_unknown(s, names)
+  return { what = names_text(names) .. plural(#names, " is a worker", " are workers") .. ", but this swarm has no record of " .. plural(#names, "it", "them"),
+           evidence = map(take(names, 5), function(name)
+             local e = s.engines[name]
+             return next(e.members) ~= nil and name .. " looks for managers at " .. manager_addresses(e) or name .. " knows no manager"
+           end),
+           advice = "If " .. names_text(names) .. plural(#names, " belongs", " belong") .. " to another swarm that you need, remove " ..
+             plural(#names, "it", "them") .. " from the site file", fix = reset(names) }
+end
+
+findings.other_swarm = finding {
+  summary = "An engine belongs to another swarm",
+  severity = "fault",
+  needs = { "swarm" },
+  when = function(state)
+    local s = state.swarm
+    if not swarm.has_quorum(s) or s.split then return nil end
+    local groups = sort_engines(s)
+    local r = map(groups.led, function(name) return describe_led(s, name) end)
+    if #groups.foreign > 0 then r[#r + 1] = describe_foreign(s, groups.foreign, groups.followers) end
+    if #groups.dropped > 0 then r[#r + 1] = describe_dropped(s, groups.dropped) end
+    for _, name in ipairs(groups.confused) do
+      r[#r + 1] = { what = name .. " has the state of a manager, but does not know the leader", evidence = errors_of(s, list{ name }),
+                    advice = "Run quorate diagnose again in a minute. If nothing has changed, restart the engine of " .. name, fix = reset(list{ name }) }
+    end
+    if #groups.unknown > 0 then r[#r + 1] = describe_unknown(s, groups.unknown) end
+    return r
+  end,
+}
+
+findings.stale_record = finding {
+  summary = "The swarm has a record of a node that does not exist any more",
+  severity = "fault",
+  needs = { "swarm" },
+  when = function(state)
+    local s, r, old = state.swarm, list{}, {}
+    if not swarm.has_quorum(s) or s.split then return nil end
+    for _, x in ipairs(swarm.old_records(s)) do old[x.node_id] = x end
+    local outside = swarm.outside_engines(s)
+    for id, n in pairs(s.nodes) do
+      local x, e, name = old[id], n.name and s.engines[n.name], lib.label(n, id)
+      local clean = x and { runbook = "swarm/clean-nodes", inputs = not x.certain and { nodes = list{ x.name } } or nil }
+      local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in a minute"
+      if n.ghost and n.in_raft then
+        r[#r + 1] = { what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
+                      evidence = list{ tostring(n.why), "node ID " .. id },
+                      fix = list{ { runbook = "ucp/replace-manager" }, { runbook = "swarm/replace-manager" } } }
+      elseif n.ghost then
+        r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
+                      advice = not clean and not_yet or nil }
+      elseif n.role == "manager" and not n.in_raft and not (e and lib.is_broken(e)) and not contains(outside, name) then
+        local runs = lib.engine_of(s, id) ~= nil
+        local advice = runs and "A promotion can take a minute. Wait, and run quorate diagnose again" or
+          e and e.refuses and library "swarm/leaderless".access_advice(list{ name }) or
+          n.state == "ready" and "The node runs, but quorate cannot reach its engine. Add or correct its URL in the site file" or not_yet
+        r[#r + 1] = { what = name .. " has the role of a manager, but is not a member of Raft", evidence = list{ "node ID " .. id },
+                      fix = clean or runs and reset(list{ name }) or nil, advice = not clean and advice or nil }
+      end
+    end
+    return r
+  end,
+}
+
+return findings

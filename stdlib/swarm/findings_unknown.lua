@@ -1,0 +1,70 @@
+-- The findings about facts that neither the swarm nor quorate knows. A missing fact is no proof of health.
+
+local text = library "common/text"
+local names_text, plural = text.few_names, text.plural
+local findings = {}
+
+local flapping_advice = "Look for the cause in the logs of the managers' engines. Common causes are a slow or full disk, an overloaded machine, " ..
+  "lost packets between the managers, and different engine versions. Do not force a new cluster, because this repairs none of them"
+
+-- One election is normal, for example after the restart of the leader. A planned restart of each manager can cause two within a short time.
+local most_elections = 2
+
+-- A new leader sets each node to `unknown` until the node has registered again (markNodesUnknown in
+-- https://github.com/moby/swarmkit/blob/master/manager/dispatcher/dispatcher.go). After about 30 s, the other nodes are `down`.
+local function instability(s)
+  if not swarm.has_quorum(s) or s.split then return nil end
+  if (s.quorum.elections or 0) > most_elections then
+    return { what = "The leader keeps changing", advice = flapping_advice,
+             evidence = list{ "The managers have elected a new leader " .. s.quorum.elections .. " times in the last two minutes" } }
+  end
+  local unknown = filter(s.nodes, function(n) return n.state == "unknown" and not n.ghost end)
+  if next(unknown) == nil then return nil end
+  return { what = "The leader does not know the state of " .. names_text(sorted(map(unknown, lib.label))),
+           evidence = list{ (find(unknown, "message") or {}).message or "After each election, nodes are unknown until they report to the new leader" },
+           advice = "Run quorate diagnose again in a minute. If nodes are unknown again, the leader keeps changing. " .. flapping_advice }
+end
+
+findings.instability = func {
+  summary = "instability(swarm) → the first line of the finding swarm.unstable, or nil",
+  call = function(s) return (instability(s) or {}).what end,
+}
+
+findings.unstable = finding {
+  summary = "The leader keeps changing, or does not know the state of nodes",
+  see = { "https://github.com/moby/moby/issues/35109" },
+  severity = "fault",
+  needs = { "swarm" },
+  when = function(state) return list{ instability(state.swarm) } end,
+}
+
+-- The names of the silent machines that other findings report as down or as missing managers.
+local function reported_names(s)
+  local r = {}
+  for _, n in pairs(swarm.has_quorum(s) and not s.split and s.nodes or {}) do
+    if n.name and not n.ghost and (n.state == "down" or n.state == "disconnected") then r[n.name] = true end
+  end
+  for _, m in pairs(not s.split and s.managers or {}) do
+    if m.name and not lib.is_available(m) then r[m.name] = true end
+  end
+  return r
+end
+
+findings.not_asked = finding {
+  summary = "quorate could not ask the engine of a machine",
+  description = "quorate does not know which swarm this machine is in, and runbooks cannot change it.",
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state)
+    local s = state.swarm
+    local reported = reported_names(s)
+    local names = keys(filter(s.engines, function(e, name) return not e.answers and not reported[name] end))
+    if #names == 0 or not any(s.engines, "answers") then return nil end -- without any answer, swarm.quorum_unknown lists all machines
+    return list{ { what = "quorate could not ask " .. plural(#names, "the engine of ", "the engines of ") .. text.names(names),
+                   evidence = map(take(names, 5), function(name) return name .. " " .. lib.no_report(s.engines[name]) end),
+                   advice = "Check that " .. plural(#names, "this engine runs, and that its URL is", "these engines run, and that their URLs are") ..
+                     " right in the site file" } }
+  end,
+}
+
+return findings

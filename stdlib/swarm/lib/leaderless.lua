@@ -1,0 +1,151 @@
+-- Explains why a swarm has no leader, and finds the way forward. `s` is state.swarm.
+
+local address, text, swarm_lib = library "common/address", library "common/text", library "swarm"
+local lib = {}
+
+-- The sorted names of the machines that run and may be managers, but whose engines quorate could not ask. `members`: { [node ID] = address }. If no machine
+-- of the site has the address of a silent member, or if no member is known, each refusing machine may be a manager.
+function lib.refusing_managers(engines, members)
+  local refusing, answering, at = filter(engines, "refuses"), {}, {}
+  if next(refusing) == nil then return list{} end
+  for _, e in pairs(engines) do
+    local host = address.host_key(e.site_address)
+    if e.answers and e.node_id then answering[e.node_id] = true end
+    if host then at[host] = true end
+  end
+  local silent = filter(members, function(_, id) return not answering[id] end)
+  local is_open = next(members) == nil or any(silent, function(addr) return not at[address.host_key(addr) or ""] end)
+  return keys(filter(refusing, function(e)
+    return is_open or any(silent, function(addr) return address.same_host(addr, e.site_address) end)
+  end))
+end
+
+-- The same for a state.
+function lib.refusing(s)
+  local unnamed = map(filter(s.managers, function(m) return not m.name end), function(m) return m.addr or "" end)
+  local r = (next(s.managers) == nil or next(unnamed) ~= nil) and lib.refusing_managers(s.engines, unnamed) or list{}
+  for _, m in pairs(s.managers) do
+    if m.name and (s.engines[m.name] or {}).refuses and not contains(r, m.name) then r[#r + 1] = m.name end
+  end
+  return sorted(r)
+end
+
+function lib.access_advice(names)
+  return "Give quorate access to " .. text.plural(#names, "the engine of ", "the engines of ") .. text.few_names(names) .. ", or switch " ..
+    text.plural(#names, "it", "them") .. " off"
+end
+
+-- ---- a majority that elects no leader --------------------------------------------------------------------------------
+
+-- Returns a text for each manager whose address in the site differs from its address in the swarm.
+local function moved(s, names)
+  local r = list{}
+  for _, name in ipairs(names) do
+    local e = s.engines[name]
+    local m = s.managers[e.node_id]
+    local old = m and address.host(m.addr)
+    if old and e.site_address and not address.same_host(old, e.site_address) then
+      r[#r + 1] = name .. " is at " .. e.site_address .. ", and the others look for it at " .. old
+    end
+  end
+  return r
+end
+
+-- The facts that can prevent an election although the network works, as a list of texts.
+local function other_causes(s, names)
+  local r, lists, ids = list{}, {}, swarm_lib.engine_names(s)
+  for _, name in ipairs(names) do
+    local e = s.engines[name]
+    local labels = map(keys(e.members), function(id) return ids[id] or (s.managers[id] or {}).name or e.members[id] end)
+    local key, disk, clock = table.concat(keys(e.members), " "), seen(e, "disk_free_percent"), seen(e, "clock_offset_ms")
+    lists[key] = lists[key] or name .. " counts " .. text.names(sorted(labels))
+    if disk and disk < 2 then r[#r + 1] = "The disk of " .. name .. " is full" end
+    if clock and math.abs(clock) > 3600000 then r[#r + 1] = "The clock of " .. name .. " is wrong by " .. math.abs(clock) // 60000 .. " minutes" end
+  end
+  if count(lists) > 1 then r[#r + 1] = "Their lists of members differ (" .. table.concat(values(lists), "; ") .. ")" end
+  return r
+end
+
+-- The managers that answer, if they are enough for a quorum; otherwise nil.
+function lib.majority(s)
+  local names, members = swarm_lib.alive(s.engines)
+  return #names > 1 and #names >= quorum(count(members)) and names or nil
+end
+
+-- What to repair if the managers `names` are a majority, but have no leader.
+function lib.majority_advice(s, names)
+  local found, enough = moved(s, names), "These managers are enough for a quorum, so do not force a new cluster. "
+  if #found > 0 then
+    return text.names(names) .. " answer, but do not find each other. " .. table.concat(found, ". ") .. ". " .. enough ..
+      "Give the machines their old addresses"
+  end
+  local places = map(names, function(name) return name .. " (" .. tostring((s.managers[s.engines[name].node_id] or {}).addr) .. ")" end)
+  local causes = other_causes(s, names)
+  return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough ..
+    "Repair the network between " .. text.names(places) .. ". If the network works, look for another cause in the logs of their engines: " ..
+    "different lists of members, a full or slow disk, or certificates that the managers refuse. " ..
+    (#causes > 0 and table.concat(causes, ". ") .. ". " or "") .. "Then restart the engines, one at a time"
+end
+
+-- The last resort for these managers: the best one keeps its state, and the others lose theirs. → the advice, and the fix for a finding. Managers with new
+-- addresses need no last resort, because swarm/change-address repairs them.
+function lib.last_resort(s, names)
+  local survivor = swarm.best_survivor(s)
+  if #moved(s, names) > 0 then return nil end
+  if swarm.autolock_state(s, survivor, "unknown") == "on" then return "quorate cannot force a new cluster, because the swarm is autolocked" end
+  local others = filter(names, function(name) return name ~= survivor end)
+  return "If they still elect no leader, reset " .. text.names(others) .. ", and then recover the swarm from " .. survivor,
+    { runbook = "swarm/reset-node", inputs = { nodes = others } }
+end
+
+-- ---- no manager is left ------------------------------------------------------------------------------------------------
+
+-- Whether quorate has found no intact manager, and no machine that it could not ask may be one.
+function lib.has_no_manager(s)
+  return not s.split and seen(s.quorum, "held") ~= true and #swarm.survivors(s) == 0 and #lib.refusing(s) == 0
+end
+
+-- The newest backup of a swarm that has no known defect, or nil. state.backup_folder lists the newest file first.
+local function newest_backup(state)
+  local folder = seen(state, "backup_folder")
+  return folder and find(folder.files, function(f) return f.kind == "swarm" and not f.problem end)
+end
+
+-- A manager that starts with a valid certificate renews it at once if most of its lifetime has passed (calculateRandomExpiry in
+-- https://github.com/moby/swarmkit/blob/master/ca/config.go). A backup does not help, because its certificate is at least as old.
+local function expired_advice(names)
+  return "Set the clocks of " .. text.few_names(names) .. " to a day before the first certificate expired, and restart their engines. " ..
+    "The managers then renew their certificates. Then set the clocks right, and run quorate diagnose again"
+end
+
+-- The advice and the fix for a swarm without an intact manager. Also returns a text that describes the backup, or nil.
+function lib.restore_advice(state, now)
+  local s, backup, first = state.swarm, newest_backup(state), list{}
+  local known = s.managers
+  local function may_be_manager(name) return next(known) == nil or any(known, function(m) return m.name == name or not m.name end) end
+  local function managers(test) return filter(keys(filter(s.engines, test)), may_be_manager) end
+  local expired = filter(swarm.expired_nodes(s), may_be_manager)
+  if #expired > 0 then return expired_advice(expired) end
+  local off = managers(function(e) return not e.answers and not e.refuses end)
+  local broken = managers(function(e) return e.answers and (e.local_state == "error" or e.local_state == "pending") end)
+  if #off > 0 then first[1] = "If you can, start " .. text.few_names(off) end
+  if #broken > 0 then first[#first + 1] = "If you can, repair the cause that the engine of " .. text.few_names(broken) .. " reports, and restart it" end
+  if any(known, function(m) return not m.name end) then
+    first[#first + 1] = "Add the managers to the site file, if they still exist"
+  end
+  if not backup then
+    first[#first + 1] = (#first == 0 and "Start the engine of a manager. " or "") ..
+      "If no manager can start, restore a backup: quorate plan swarm/restore --input file=FILE. Without a backup, create a new swarm (docker swarm init)"
+    return table.concat(first, ". ")
+  end
+  if #off > 0 then
+    first[#first + 1] = "If no manager can start, set up an empty machine at the address of the backup. Then run quorate diagnose again, " ..
+      "which suggests swarm/restore"
+  end
+  local hours = (swarm.parse_time(now) - backup.made) // 3600000
+  local age = hours < 48 and math.max(0, hours) .. " h" or hours // 24 .. " days"
+  return #first > 0 and table.concat(first, ". ") or nil, { runbook = "swarm/restore", inputs = { file = backup.file } },
+    "The newest backup is " .. backup.file .. " (" .. age .. " old)"
+end
+
+return lib
