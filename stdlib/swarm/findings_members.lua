@@ -27,7 +27,7 @@ local function sort_engines(s)
       group = (s.nodes[e.node_id] or any(e.members, function(_, id) return s.nodes[id] ~= nil end)) and "dropped" or "foreign"
     elseif is_up and e.control and m and e.local_state == "active" and m.reachability ~= "unreachable" and e.leader ~= s.leader then
       group = "confused"
-    elseif is_up and not e.control and not s.nodes[e.node_id] and not merge.home(s, name) then
+    elseif is_up and not e.control and not s.nodes[e.node_id] and not library "merge".home(s, name) then
       workers[#workers + 1] = name
     end
     if group then r[group][#r[group] + 1] = name end

@@ -31,7 +31,7 @@ test("a swarm whose services could not be read is not merged", function()
   a.node1["/services"] = engines.no(500, "context deadline exceeded")
   local s = engines.probe(a, three)
   same(nil, merge.default_keep(s))
-  same(nil, merge.suggestion(s))
+  same(nil, select(2, merge.suggestion(s)))
   assert(merge.obstacle(s, "node2"):find("could not read the services of the swarm of node1", 1, true))
 end)
 

@@ -32,7 +32,7 @@ test("the size of ucp-kv is compared with its quota", function()
 end)
 
 test("each layer needs its own backup", function()
-  local state = { swarm = { cluster = {} }, ucp = { installed = true }, backup_folder = { folder = "/b/", days = 7, doubts = list{},
+  local state = { swarm = { cluster = {}, quorum = { held = true } }, ucp = { installed = true }, backup_folder = { folder = "/b/", days = 7, doubts = list{},
     files = list{ { file = "/b/x", kind = "swarm", readable = true, made = H.family("swarm").parse_time(now) } } } }
   same("/b/ucp-20260301T120000Z.tar", ucp.backup_missing.when(state, now)[1].fix.inputs.file)
   state.backup_folder.files[1].kind = "ucp"

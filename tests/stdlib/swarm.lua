@@ -149,7 +149,7 @@ test("a swarm is healthy if all nodes work at their addresses and all services r
 end)
 
 test("the message about a node that is down says what to do", function()
-  assert(ailment(whole(m3, { 1, 2 })):find("node3 is down.*Start its engine, or demote it"))
+  assert(ailment(whole(m3, { 1, 2 })):find("node3 is down.*Start its engine, or use swarm/replace%-manager"))
   local s = whole(m3)
   s.nodes.id2.state, s.nodes.id1.state = "down", "down"
   assert(ailment(s):find("node2 is down according to the leader", 1, true))

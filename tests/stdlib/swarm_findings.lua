@@ -30,7 +30,7 @@ local function found(code, change)
 end
 
 local all = { "two_swarms", "clones", "no_quorum", "quorum_unknown", "even_managers", "engine_error", "locked", "manager_unavailable", "worker_unavailable",
-              "other_swarm", "stale_record", "wrong_address", "certificate", "clock", "disk", "tasks_missing", "uneven_tasks" }
+              "other_swarm", "stale_record", "wrong_address", "certificate", "clock", "disk", "tasks_missing", "uneven_tasks", "unstable", "not_asked" }
 
 -- Returns all findings of a swarm, as "code severity: what", one per line.
 local function only(change)

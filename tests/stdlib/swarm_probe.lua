@@ -213,7 +213,7 @@ end)
 
 test("an engine that refuses requests about its state is running", function()
   local s = probe({ node1 = leaderless(1, m3), node2 = { ["/info"] = no(403, "Forbidden") } }, three)
-  same(false, s.quorum.held)
+  has(why_unknown(s), "node2 runs, but does not report its state")
   has(swarm.obstacle_to_forcing(s), "node2 runs, but does not report its state")
 end)
 
