@@ -143,7 +143,7 @@ findings.even_managers = finding {
     if n > 1 and n % 2 == 1 then return nil end
     local wanted = swarm.next_manager_count(s)
     local found = { what = "The swarm has " .. n .. " managers. It tolerates no more failures than a swarm with " .. n - 1 .. plural(n - 1, " manager", " managers"),
-                    advice = "Add a machine to the site file, and run: quorate plan swarm/add-managers" }
+                    advice = "Add a machine to the site file, so that swarm/add-managers can make it a manager" }
     if n == 1 then
       found = { what = "The swarm has only one manager. If this manager is lost, the swarm has no quorum",
                 advice = "Add two more machines as managers, or promote two workers" }
