@@ -105,7 +105,7 @@ cases:
 
   - name: while a node is down, the certificates are not renewed
     world: worlds/lost-one.yaml
-    expect: { verdict: refused, message: "Start these nodes, or remove their records (docker node rm): node3" }
+    expect: { verdict: refused, message: "Start these nodes, or run quorate diagnose to remove them: node3" }
 
   - name: a node that is connected does not have to leave
     inputs: { expired: [node2] }
