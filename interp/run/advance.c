@@ -1,11 +1,14 @@
 #include "run/engine_internal.h"
 
+#include <string.h>
+
 /* ---- a step and its items ---- */
 
-void leave_out(struct exec *x, const struct fan *f, bool blocked, const char *why) {
+void leave_out(struct exec *x, const struct fan *f, const char *cause, const char *why) {
     struct val *d = event_data(x);
     field_str(x, d, "why", why);
-    if (blocked)
+    field_str(x, d, "cause", cause);
+    if (!strcmp(cause, "needs") || !strcmp(cause, "error"))
         val_map_set(x->scratch, d, "blocked", val_bool(x->scratch, true));
     record_event(x, EV_SKIPPED, f->path, 0, d);
 }
@@ -16,14 +19,15 @@ static void open_or_skip(struct exec *x, struct fan *f) {
     struct arena *a = x->scratch;
     if (f->failed_need) {
         const bool unknown = f->failed_need->outcome == OUT_UNKNOWN;
-        leave_out(x, f, true, arena_printf(a, unknown ? "it needs '%s', whose outcome is unknown" : "it needs '%s', which did not succeed", f->failed_need->step->id));
+        leave_out(x, f, "needs", arena_printf(a, unknown ? "it needs '%s', whose outcome is unknown" : "it needs '%s', which did not succeed", f->failed_need->step->id));
         return;
     }
     struct evaluated r = eval_if(&x->ev, origin_of_fan(f));
+    const char *cause = r.ok ? "empty" : "if";
     if (r.ok)
         r = eval_items(&x->ev, origin_of_fan(f));
     if (!r.ok) {
-        leave_out(x, f, r.status != CALL_OK, r.why);
+        leave_out(x, f, r.status != CALL_OK ? "error" : cause, r.why);
         return;
     }
     struct val *d = event_data(x);

@@ -166,7 +166,7 @@ void coverage_event(struct coverage *c, const struct run *r, const struct event 
     case EV_SKIPPED: {
         if (val_get_bool(e->data, "blocked", false) || f->claimed)
             break;
-        const bool no = st->cond && strstr(val_get_str(e->data, "why", ""), st->cond->text);
+        const bool no = !strcmp(val_get_str(e->data, "cause", ""), "if");
         visit(c, path, no ? "if false" : "if true");
         if (!no)
             visit(c, path, "list empty");

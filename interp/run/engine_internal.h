@@ -47,6 +47,7 @@ struct live {
     int lines;               /* number of lines that the attempt has printed. act.c stops counting after max_lines */
     uint64_t timer;
     int64_t deadline;        /* end of a wait, of settling, or of the wait for postconditions; monotonic ms */
+    bool timed_out;          /* for a wait: its timeout has expired, and end_item has not recorded this yet */
     bool announced;          /* for a wait: quorate has added the note that announces the wait */
     bool asked;              /* the operator was asked whether the action has happened */
     const struct val *shown; /* the values of the action in the last request for approval. The approval is valid only for these values */
@@ -108,6 +109,8 @@ struct exec {
 void record_event(struct exec *x, enum event_type type, const char *path, int attempt, const struct val *data);
 struct val *event_data(struct exec *x); /* a new map in the scratch arena */
 void field_str(struct exec *x, struct val *m, const char *key, const char *s); /* does nothing if s is NULL */
+/* Returns the data of a note about the whole run. */
+struct val *note_data(struct exec *x, const char *kind, const char *text);
 void live_note(struct live *l, const char *text); /* adds an EV_NOTE for the item */
 /* Calls `go` after the journal has stored the events of this turn. */
 void after_commit(struct live *l, void (*go)(struct live *l, void *arg), void *arg);
@@ -157,8 +160,8 @@ void observe_wants(struct live *l, const struct bind_want *wants, size_t n, live
 
 /* Begins and ends all steps that can begin or end now, until the agenda is empty. */
 void advance(struct exec *x);
-/* Skips a step. blocked: the steps that need this step are skipped, too. */
-void leave_out(struct exec *x, const struct fan *f, bool blocked, const char *why);
+/* Skips a step. cause: see step.skipped in event.c. */
+void leave_out(struct exec *x, const struct fan *f, const char *cause, const char *why);
 
 /* ---- slot.c ---- */
 
@@ -172,8 +175,6 @@ void slot_free(struct live *l);
 void queue_retry(struct exec *x);
 
 /* ---- resume.c ---- */
-
-extern const char skipped_by_hand[]; /* if --skip leaves out a step, the recorded reason begins with this text */
 
 /* Applies the recorded events and continues the steps that were running. Returns false after an error. */
 bool resume_start(struct exec *x);

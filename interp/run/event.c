@@ -141,7 +141,7 @@ struct event *event_new(struct arena *a, enum event_type type, int64_t at, const
 /* quorate never masks the fields in `ours`, because it needs these fields to read the run from the journal. So if one of these fields has the same text as a
  * secret, this text stays visible. */
 static bool is_ours(const char *key) {
-    static const char *const ours[] = {"run", "runbook", "digest", "library", "part", "outcome", "cause", "attest"};
+    static const char *const ours[] = {"run", "runbook", "digest", "library", "part", "outcome", "cause", "attest", "kind"};
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)
         if (!strcmp(ours[i], key))
             return true;

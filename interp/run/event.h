@@ -35,8 +35,9 @@ struct event {
 };
 
 /* The format of a record. A minor version only adds fields. quorate rejects records of another major version. Version 1.1 added `masked`. Version 1.2 added
- * `texts`, which keeps the spelling of numbers such as 3.10 (val_texts). */
-#define EVENT_FORMAT "1.2"
+ * `texts`, which keeps the spelling of numbers such as 3.10 (val_texts). Version 1.3 added fields for the facts that only texts had before
+ * (old_formats.h). */
+#define EVENT_FORMAT "1.3"
 
 struct event_field {
     const char *name, *text;

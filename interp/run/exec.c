@@ -66,6 +66,13 @@ void record_event(struct exec *x, enum event_type type, const char *path, int at
     *mem_push(x->batch, x->nbatch, x->capbatch) = e;
 }
 
+struct val *note_data(struct exec *x, const char *kind, const char *text) {
+    struct val *d = event_data(x);
+    field_str(x, d, "text", text);
+    field_str(x, d, "kind", kind);
+    return d;
+}
+
 void live_note(struct live *l, const char *text) {
     struct val *d = event_data(l->x);
     field_str(l->x, d, "text", text);
@@ -136,7 +143,10 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
     field_str(x, d, "cause", cause);
     if (l->checks)
         val_map_set(x->scratch, d, "checks", l->checks);
+    if (l->timed_out)
+        val_map_set(x->scratch, d, "timed_out", val_bool(x->scratch, true));
     l->checks = NULL;
+    l->timed_out = false;
     if (retry) {
         val_map_set(x->scratch, d, "retry", val_bool(x->scratch, true));
         val_map_set(x->scratch, d, "delay", val_int(x->scratch, retry_delay(st, it->retries)));
@@ -357,9 +367,9 @@ static bool start(struct exec *x) {
     record_event(x, EV_RUN_STARTED, NULL, 0, d);
     note_attested(x);
     for (size_t i = 0; i < val_len(accepted); i++) {
-        struct val *note = event_data(x);
         const struct val_pair *p = &accepted->map.pairs[i];
-        field_str(x, note, "text", arena_printf(x->scratch, "accepted risk, %s: %s", p->key, val_cstr(p->val)));
+        struct val *note = note_data(x, "risk", arena_printf(x->scratch, "accepted risk, %s: %s", p->key, val_cstr(p->val)));
+        field_str(x, note, "rule", p->key);
         record_event(x, EV_NOTE, NULL, 0, note);
     }
     for (size_t i = 0; i < rb->nparts; i++) {

@@ -120,7 +120,7 @@ static const char *complete(struct exec *x, const char *more) {
     }
     for (struct map_iter i = map_iter(x->run->fans); map_next(&i);) {
         const struct fan *f = i.value;
-        skipped += f->outcome == OUT_SKIPPED && f->why && !strncmp(f->why, skipped_by_hand, strlen(skipped_by_hand));
+        skipped += f->outcome == OUT_SKIPPED && f->cause && !strcmp(f->cause, "skip");
     }
     const char *without = skipped ? arena_printf(x->scratch, ". You skipped %zu step%s", skipped, skipped == 1 ? "" : "s") : "";
     return arena_printf(x->scratch, "the run is complete%s%s", more, without);
@@ -146,9 +146,10 @@ static void judge(struct live *l) {
     struct verdict v = {.outcome = OUT_OK, .status = EXIT_DONE, .message = complete(x, ", and all postconditions hold")};
     for (size_t i = n; i-- > 0;)
         if (!post[i].held) {
-            struct val *d = event_data(x);
-            field_str(x, d, "text", post[i].untold ? post[i].message
-                                                   : arena_printf(x->scratch, "a postcondition does not hold: %s (%s)", post[i].message, post[i].text));
+            const char *text = arena_printf(x->scratch, "a postcondition does not hold: %s (%s)", post[i].message, post[i].text);
+            struct val *d = note_data(x, "postcondition", post[i].untold ? post[i].message : text);
+            field_str(x, d, "id", post[i].id);
+            field_str(x, d, "message", post[i].message);
             field_str(x, d, "check", post[i].untold ? NULL : post[i].text);
             record_event(x, EV_NOTE, NULL, 0, d);
             v = (struct verdict){.outcome = OUT_FAILED, .status = EXIT_POSTCONDITION, .message = post[i].message};

@@ -49,7 +49,8 @@ static const struct val *asked_alike(struct arena *a, const struct val *with, co
     return alike;
 }
 
-static void ask(struct live *l, const char *text, const struct val *with, const struct val *missing, const char *word, bool fact) {
+/* d: the data of the event, to which this function adds the question. */
+static void ask(struct live *l, struct val *d, const char *text, const struct val *with, const struct val *missing, const char *word, bool fact) {
     struct exec *x = l->x;
     const struct site *site = x->spec->ld->site;
     const char *attest = val_len(missing) ? missing->map.pairs[0].key : NULL;
@@ -62,20 +63,21 @@ static void ask(struct live *l, const char *text, const struct val *with, const 
                                           .again = attest ? attest_second_question(x->arena, site, attest) : NULL, .word = word, .fact = fact,
                                           .action = fact, .repeats = fact && !left_behind(x, l->item->fan),
                                           .changed = l->item->approval && !is_recorded_as(with, l->item->approval)}};
-    struct val *d = event_data(x);
     if (!attest && !fact)
         val_map_set(x->scratch, d, "with", with ? with : val_null());
     field_str(x, d, "question", text);
     field_str(x, d, "attest", attest);
     if (attest)
         val_map_set(x->scratch, d, "members", attest_texts(x->scratch, site, alike));
+    if (q->q.disk)
+        val_map_set(x->scratch, d, "disk", val_bool(x->scratch, true));
     field_str(x, d, "word", word);
     record_event(x, EV_ASKED, l->item->path, 0, d);
     after_commit(l, ask_go, q);
 }
 
 void ask_fact(struct live *l, const char *text) {
-    ask(l, text, NULL, NULL, NULL, true);
+    ask(l, event_data(l->x), text, NULL, NULL, NULL, true);
 }
 
 /* Whether the operator has approved these values. The values may have changed since the question was asked. This function does not compare the text of the
@@ -102,7 +104,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
                 attest_is_used(with, member) ? "%s. This step needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
                                              : "%s. This step needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
                 title, what, member);
-            ask(l, text, with, missing, NULL, false);
+            ask(l, event_data(x), text, with, missing, NULL, false);
             return true;
         }
     }
@@ -115,21 +117,29 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     const char *text = st->approve ? val_cstr(question.value) : title;
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
     const bool no_return = destroys && val_get_bool(st->def->decl, "no_return", false);
+    struct val *d = event_data(x);
+    field_str(x, d, "subject", text);
+    field_str(x, d, "destroys", destroys);
+    if (no_return)
+        val_map_set(x->scratch, d, "permanent", val_bool(x->scratch, true));
     text = destroys ? arena_printf(x->scratch, "%s (site %s; %sdestroys %s)", text, site, no_return ? "permanently " : "", destroys)
                     : arena_printf(x->scratch, "%s (site %s)", text, site);
     l->shown = with ? val_copy(x->arena, with) : val_null();
-    ask(l, text, with, NULL, no_return ? site : NULL, false);
+    ask(l, d, text, with, NULL, no_return ? site : NULL, false);
     return true;
 }
 
 void note_attested(struct exec *x) {
     const struct val *members = x->spec->plan->attested;
     for (size_t i = 0; i < val_len(members); i++) {
-        struct val *note = event_data(x);
         const char *what = attest_text(x->scratch, x->spec->ld->site, members->map.pairs[i].key, members->map.pairs[i].val);
         const bool disk = val_get(x->spec->plan->disks, members->map.pairs[i].key);
-        field_str(x, note, "text", arena_printf(x->scratch, disk ? "attested that nothing needs the old data of this machine: %s"
-                                                                 : "attested that this member cannot come back with its old state: %s", what));
+        const char *text = arena_printf(x->scratch, disk ? "attested that nothing needs the old data of this machine: %s"
+                                                         : "attested that this member cannot come back with its old state: %s", what);
+        struct val *note = note_data(x, "attested", text);
+        field_str(x, note, "member", members->map.pairs[i].key);
+        if (disk)
+            val_map_set(x->scratch, note, "disk", val_bool(x->scratch, true));
         record_event(x, EV_NOTE, NULL, 0, note);
     }
 }

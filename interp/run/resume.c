@@ -212,13 +212,11 @@ static bool can_retry(struct exec *x) {
     return false;
 }
 
-const char skipped_by_hand[] = "skipped: ";
-
 static void skip(struct exec *x, const char *path) {
-    const char *why = arena_printf(x->scratch, "%s%s", skipped_by_hand, x->spec->resume->because);
+    const char *why = arena_printf(x->scratch, "skipped: %s", x->spec->resume->because);
     if (!run_item(x->run, path)) {
         if (run_fan(x->run, path)->status == FAN_WAITING)
-            leave_out(x, run_fan(x->run, path), false, why);
+            leave_out(x, run_fan(x->run, path), "skip", why);
         return;
     }
     struct live *l = live_of(x, run_item(x->run, path));

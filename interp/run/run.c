@@ -89,6 +89,7 @@ static bool on_skipped(struct run *r, const struct event *e, struct err *err) {
     EXPECT(f && f->status == FAN_WAITING, "the step is not waiting to start");
     f->blocked = val_get_bool(e->data, "blocked", false);
     f->why = val_get_str(e->data, "why", NULL);
+    f->cause = val_get_str(e->data, "cause", NULL);
     fan_end(&r->agenda, f, OUT_SKIPPED);
     return true;
 }
@@ -187,6 +188,8 @@ static bool on_ended(struct run *r, const struct event *e, struct err *err) {
     EXPECT(it && it->fan && it->status != ITEM_OVER && it->status != ITEM_ACTING, "the step cannot end now");
     EXPECT(outcome != OUT_NONE && outcome != OUT_UNDONE, "the outcome is missing or invalid");
     it->message = val_get_str(e->data, "message", it->message);
+    if (val_get_bool(e->data, "rescue", false))
+        it->failure = it->message;
     if (val_get(e->data, "outputs"))
         it->outputs = val_get(e->data, "outputs");
     it->masked |= e->masked;

@@ -181,13 +181,10 @@ void after_act(struct live *l) {
 /* Ends an item whose rescue steps have ended. After a successful rescue, the outcome is OUT_OK, and the message explains why the rescue was necessary. */
 static void rescue_over(struct live *l) {
     const struct item *it = l->item;
-    const char *why = it->message ? it->message : "it failed";
+    const char *why = it->failure ? it->failure : "it failed";
     const enum outcome outcome = inside_outcome(it);
-    static const char ending[] = "; its rescue ";
-    const char *said = strstr(why, ending); /* after a resume, the message can already contain `ending`. Release 0.1.0 added "did not end well" */
-    why = said ? arena_strndup(l->x->scratch, why, (size_t)(said - why)) : why;
     why = outcome == OUT_OK ? arena_printf(l->x->scratch, "rescued: %s", why)
-                            : arena_printf(l->x->scratch, "%s%s%s", why, ending, outcome == OUT_UNKNOWN ? "has an unknown outcome" : "did not succeed");
+                            : arena_printf(l->x->scratch, "%s; its rescue %s", why, outcome == OUT_UNKNOWN ? "has an unknown outcome" : "did not succeed");
     end_item(l, outcome, it->outputs, why, NULL);
 }
 

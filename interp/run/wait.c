@@ -72,6 +72,7 @@ static void wait_look(struct live *l) {
             buf_printf(&b, " (%s)", r.why);
         const char *message = arena_strdup(x->scratch, b.data);
         buf_done(&b);
+        l->timed_out = true;
         wait_end(l, OUT_FAILED, message, NULL);
         return;
     }

@@ -34,6 +34,7 @@ struct fan {
     uint32_t ended[step_outcomes]; /* number of items that have ended with each outcome */
     bool blocked;            /* the step was skipped because a needed step blocks it, or because `if` or the list could not be evaluated. The steps
                                 that need this step are skipped, too */
+    const char *cause;       /* the `cause` of EV_SKIPPED (see event.c), or NULL */
     bool already;            /* the first item was skipped because its `unless` was true */
     bool claimed;            /* the operator skips the step with `resume --skip`, because its `if` or its list could not be evaluated */
     bool masked;             /* secrets are masked in list_recorded */
@@ -62,6 +63,7 @@ struct item {
     const struct val *with, *before, *outputs;
     bool masked;             /* secrets are masked in the values that were read from the journal */
     const char *message;
+    const char *failure;     /* the message of the failure that began the rescue steps, or NULL */
     const char *acted;       /* the message of the last EV_ACTED, or NULL */
     const char *cause;       /* the `cause` of the last EV_ENDED (see event.c), or NULL */
     int64_t started_at, ended_at;

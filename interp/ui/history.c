@@ -45,6 +45,10 @@ enum outcome history_outcome(const struct history_entry *e) {
     return e->ended ? outcome_of(val_get_str(e->ended->data, "outcome", NULL)) : OUT_UNKNOWN;
 }
 
+bool history_is_stopped(const struct history_entry *e) {
+    return e->ended && val_get_bool(e->ended->data, "again", false) && val_get(e->ended->data, "cause");
+}
+
 static struct history_entry *add_entry(struct reader *r, const struct event *e) {
     struct history_entry *entry = arena_new_of(r->arena, struct history_entry);
     entry->event = e;
@@ -156,6 +160,7 @@ static void add_attempt(struct reader *r, struct history_step *step, const struc
     step->last = entry;
     step->skipped = NULL;
     if (e->type == EV_STARTED) {
+        step->earlier_number = step->acted_number;
         step->acted_number = entry->number;
         step->is_rescued = step->is_group = false;
     }
@@ -175,6 +180,8 @@ static void read_end(struct reader *r, struct history_step *step, const struct e
     if (!step->last || step->last->ended)
         add_attempt(r, step, e);
     step->last->ended = e;
+    if (history_is_stopped(step->last))
+        step->acted_number = step->earlier_number;
     step->has_succeeded |= outcome == OUT_OK && !step->is_rescued && step->last->event->type != EV_UNDO;
     step->is_rescued |= val_get_bool(e->data, "rescue", false);
 }

@@ -12,7 +12,8 @@ struct history_step {
     const char *destroys;       /* or NULL */
     const char *skipped;        /* why the step did not run, or NULL */
     struct history_entry *last; /* or NULL */
-    size_t acted_number;        /* the number of the last attempt that began. 0: no attempt began */
+    size_t acted_number;        /* the number of the last attempt that may have changed something. 0: there is none */
+    size_t earlier_number;      /* acted_number before the last attempt */
     bool is_permanent, is_blocked, is_group, is_rescued;
     bool has_succeeded; /* the action itself has succeeded, not its rescue steps or undo steps */
 };
@@ -56,6 +57,8 @@ struct history {
 const struct history *history_read(struct canvas *c, struct event *const *events, size_t n);
 /* The outcome of an attempt. OUT_UNKNOWN if the journal has not recorded the end of the attempt. */
 enum outcome history_outcome(const struct history_entry *e);
+/* Whether an interrupt has stopped the attempt before its first change. */
+bool history_is_stopped(const struct history_entry *e);
 /* The time between two events in ms. 0 if the clock was set back. */
 int64_t history_elapsed(const struct event *from, const struct event *to);
 /* "06:01:27" and "2026-12-17", in UTC. */

@@ -266,6 +266,11 @@ static void add_tag(struct arena *a, struct val *row, const char *look, const ch
 
 static void add_outcome(const struct report *r, const struct history_entry *e, struct val *row) {
     const enum outcome outcome = history_outcome(e);
+    if (history_is_stopped(e)) {
+        html_set(r->arena, row, "look", "warn");
+        add_tag(r->arena, row, "warn", "stopped without a change");
+        return;
+    }
     const bool is_timeout = outcome == OUT_FAILED && val_get_bool(e->ended->data, "timed_out", false);
     const bool is_bad = outcome == OUT_REFUSED || (outcome == OUT_FAILED && (!is_timeout || e == r->blamed));
     const char *look = outcome == OUT_OK ? "good" : is_bad ? "bad" : "warn";

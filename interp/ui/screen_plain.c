@@ -60,12 +60,6 @@ bool wait_ran_out(const struct item *it, const char *message) {
     return st && st->kind == STEP_WAIT && !strncmp(message, "waited ", strlen("waited ")) && strstr(message, st->wait->text);
 }
 
-/* Whether the step was skipped because its `if` is false. For these steps, the recorded reason contains the expression of the `if`. */
-static bool is_not_wanted(const struct event *e, const struct run *r) {
-    const struct fan *f = r ? run_fan(r, e->path) : NULL;
-    return f && f->step->cond && !val_get_bool(e->data, "blocked", false) && strstr(val_get_str(e->data, "why", ""), f->step->cond->text);
-}
-
 static struct event_words line_ended(struct arena *a, const struct event *e, const struct run *r, bool verbose) {
     static const struct {
         const char *word;
@@ -87,7 +81,7 @@ static struct event_words line_ended(struct arena *a, const struct event *e, con
                                   : arena_printf(a, "%s. Next attempt in %s", l.text, b.data);
         l.look = LOOK_WARN;
         buf_done(&b);
-    } else if (goes_on && !verbose && wait_ran_out(it, l.text)) {
+    } else if (goes_on && !verbose && val_get_bool(e->data, "timed_out", false)) {
         l.word = "waited";
         l.text = "timed out. The run continues";
     } else if (goes_on) {
@@ -112,7 +106,7 @@ struct event_words event_words(struct arena *a, const struct event *e, const str
         return (struct event_words){"each", LOOK_DIM, arena_printf(a, "%zu item%s", val_len(val_get(d, "items")), val_len(val_get(d, "items")) == 1 ? "" : "s"), NULL};
     case EV_SKIPPED:
         return (struct event_words){"skip", val_get_bool(d, "blocked", false) ? LOOK_WARN : LOOK_DIM,
-                                    !verbose && is_not_wanted(e, r) ? "not needed" : val_get_str(d, "why", ""), NULL};
+                                    !verbose && r && !strcmp(val_get_str(d, "cause", ""), "if") ? "not needed" : val_get_str(d, "why", ""), NULL};
     case EV_ASKED:
         return (struct event_words){"ask", LOOK_WARN, val_get_str(d, "question", ""), NULL};
     case EV_ANSWERED:

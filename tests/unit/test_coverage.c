@@ -113,7 +113,7 @@ static void a_run_visits_the_branches_of_its_events(void **state) {
     act(&x, "a", 2, "ok", false);
     VISITED(&x, "a: ok");
     MISSED(&x, "a: half");
-    HAPPEN(&x, EV_SKIPPED, "b", 0, "why", "its list is empty");
+    HAPPEN(&x, EV_SKIPPED, "b", 0, "cause", "empty");
     VISITED(&x, "b: if true");
     VISITED(&x, "b: list empty");
     MISSED(&x, "b: if false");
