@@ -20,14 +20,14 @@ events.manager_lost = event {
 -- together.
 local few = 4
 
--- Calls fn(id, label, record) for each manager that could return.
+-- Calls fn(id, label, record) for each manager that could return. A stopped engine with an empty swarm folder has no state to return with.
 local function absent(state, fn)
   local s, attested = state.swarm, state.attested
   for id, m in pairs(s.managers) do
     if not m.answers and m.in_raft and m.reachability ~= "reachable" then
       local e = m.name and s.engines[m.name]
       local label = lib.label(m, id)
-      if not (e and e.answers) and not (attested and attested[label]) then fn(id, label, m) end
+      if not (e and (e.answers or e.swarm_dir == "empty")) and not (attested and attested[label]) then fn(id, label, m) end
     end
   end
   if s.gone then

@@ -43,21 +43,6 @@ tool_got() {
 	[[ $got = *" $words" ]] || { echo "$1: wanted '$words' at the end of the command $2, got '$got'"; return 1; }
 }
 
-# The machines of the lab have no systemd.
-install_systemctl() {
-	mkdir -p "$QUORATE_LAB/bin"
-	cat >"$QUORATE_LAB/bin/systemctl" <<-'SH'
-		#!/bin/sh
-		case $* in
-		'stop docker.socket docker') kill "$(pidof dockerd)" && while pidof dockerd >/dev/null; do sleep 0.2; done ;;
-		'start docker') kill -USR1 1 ;;
-		*) exit 1 ;;
-		esac
-	SH
-	chmod +x "$QUORATE_LAB/bin/systemctl"
-	"$lab" ssh "$1" mount --bind "$QUORATE_LAB/bin" /usr/local/bin
-}
-
 # ---- docker
 
 # Prints the exit status of each container of the image lab/hello that has ended on node1 since $since.

@@ -267,3 +267,18 @@ damage_ucp() {
 version_of() { "$lab" tool "$1" | sed 's/.*://'; }
 
 replace() { "$lab" wipe "$@" && "$lab" start "$@"; }
+
+# install_systemctl NODE: lasts until the next power cut. The machines of the lab have no systemd.
+install_systemctl() {
+	mkdir -p "$QUORATE_LAB/bin"
+	cat >"$QUORATE_LAB/bin/systemctl" <<-'SH'
+		#!/bin/sh
+		case $* in
+		'stop docker.socket docker') kill "$(pidof dockerd)" && while pidof dockerd >/dev/null; do sleep 0.2; done ;;
+		'start docker') kill -USR1 1 ;;
+		*) exit 1 ;;
+		esac
+	SH
+	chmod +x "$QUORATE_LAB/bin/systemctl"
+	"$lab" ssh "$1" mount --bind "$QUORATE_LAB/bin" /usr/local/bin
+}

@@ -34,6 +34,7 @@ return action {
                args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the replica" } },
   changes  = { "dtr" },
+  targets  = { "replica" },
   destroys = "the containers and volumes of the replica, also dtr-registry-ID with its images unless the step keeps them",
   no_return = true,
   on_unknown = "check",

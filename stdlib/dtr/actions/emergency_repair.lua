@@ -40,6 +40,7 @@ return action {
                args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the replica" } },
   changes  = { "dtr" },
+  targets  = { "replica" },
   destroys = "the membership of every other replica, and the data that only those replicas have",
   no_return = true,
   on_unknown = "check",

@@ -57,6 +57,7 @@ return action {
                on = { type = "node", description = "node on which the tool runs; default: the node of the existing replica" } },
   outputs  = { replica = { type = "string", description = "ID of the new replica" } },
   changes  = { "dtr" },
+  targets  = { "node", "replica" },
   on_unknown = "check",
   membership = "dtr",
   settle   = "5m",

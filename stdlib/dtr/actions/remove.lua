@@ -38,6 +38,7 @@ return action {
                args = { type = "list", items = "string", description = "more arguments of the tool, such as [--debug]" },
                on = { type = "node", description = "node on which the tool runs; default: the node of the existing replica" } },
   changes  = { "dtr" },
+  targets  = { "replicas" },
   destroys = "the containers and volumes of the replicas that are removed, and the images in their volumes dtr-registry-ID if DTR stores them there",
   no_return = true,
   on_unknown = "check",

@@ -73,6 +73,7 @@ return action {
                on = { type = "node", description = "node on which the tool runs; default: the node of the new replica" } },
   outputs  = { replica = { type = "string", description = "ID of the new replica" } },
   changes  = { "dtr" },
+  targets  = { "node", "replica" },
   destroys = "all data that was stored since the backup",
   no_return = true,
   on_unknown = "check",

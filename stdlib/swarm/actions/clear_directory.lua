@@ -7,6 +7,7 @@ return action {
   describe = "delete the contents of the swarm folder of ${node}",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder" } },
   changes  = { "swarm" },
+  targets  = { "node" },
   destroys = "the old swarm state on the node's disk",
   on_unknown = "check",
   membership = "swarm",

@@ -20,6 +20,7 @@ return action {
   describe = "demote ${node_id}",
   inputs   = { node_id = { type = "string", required = true, description = "ID of the node" } },
   changes  = { "swarm" },
+  targets  = { "node_id" },
   destroys = "one vote of the swarm's quorum",
   on_unknown = "check",
   membership = "swarm",

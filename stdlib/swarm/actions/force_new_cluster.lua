@@ -77,6 +77,7 @@ return action {
                autolock = { type = "string", enum = { "on", "off", "unknown" }, default = "unknown", description = "whether the swarm is autolocked; needed if quorate cannot determine this" } },
   outputs  = { node_id = { type = "string", description = "the survivor's node ID" } },
   changes  = { "swarm" },
+  targets  = { "node", "node_id" },
   destroys = "the membership of every other manager",
   no_return = true,
   on_unknown = "check",

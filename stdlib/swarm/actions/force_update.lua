@@ -19,6 +19,7 @@ return action {
                wait = { type = "boolean", default = true, description = "wait for the end of the rolling update" },
                patience = { type = "duration", default = "10m", description = "how long the rolling update may take" } },
   changes  = { "swarm" },
+  targets  = { "service" },
   destroys = "the running tasks of the service, which are replaced by new tasks: its clients may be disrupted",
   on_unknown = "check",
 

@@ -71,6 +71,7 @@ return action {
   outputs  = { node_id = { type = "string", description = "former node ID; if the engine was in no swarm, the input `node_id` or an empty text" },
                addresses = { type = "map", description = "former {listen_addr, data_path_addr} of the node, as far as quorate could read them" } },
   changes  = { "swarm" },
+  targets  = { "node", "node_id" },
   destroys = "the node's swarm state, labels and identity",
   on_unknown = "check",
   membership = "swarm",

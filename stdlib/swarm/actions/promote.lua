@@ -20,6 +20,7 @@ return action {
   describe = "promote ${node_id}",
   inputs   = { node_id = { type = "string", required = true, description = "ID of the node" } },
   changes  = { "swarm" },
+  targets  = { "node_id" },
   on_unknown = "check",
   membership = "swarm",
 

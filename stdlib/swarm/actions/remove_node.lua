@@ -35,6 +35,7 @@ return action {
                may_return = { type = "boolean", description = "the node needs an attestation, even if the engine of its machine is in no swarm or has another node ID" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   changes  = { "swarm" },
+  targets  = { "name", "node_id" },
   destroys = "the node's record with its labels",
   on_unknown = "check",
   membership = "swarm",

@@ -29,6 +29,7 @@ return action {
   inputs   = { service = { type = "string", required = true, description = "name of the service" },
                replicas = { type = "integer", required = true, min = 0, description = "new number of replicas" } },
   changes  = { "swarm" },
+  targets  = { "service" },
   on_unknown = "check",
 
   effect = function(state, with)

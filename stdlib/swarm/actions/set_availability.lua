@@ -8,6 +8,7 @@ return action {
   inputs   = { node_id = { type = "string", required = true, description = "ID of the node" },
                availability = { type = "string", required = true, enum = { "active", "pause", "drain" }, description = "new availability" } },
   changes  = { "swarm" },
+  targets  = { "node_id" },
   on_unknown = "check",
 
   effect = function(state, with)

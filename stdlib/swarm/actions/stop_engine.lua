@@ -75,6 +75,7 @@ return action {
                address = { type = "string", description = "address of the node in the swarm" }, cluster_id = { type = "string", description = "ID of the swarm" },
                autolock = { type = "boolean", description = "whether the swarm is autolocked" } },
   changes  = { "swarm" },
+  targets  = { "node" },
   destroys = "no data; its containers stop, and tasks of services may be started elsewhere",
   on_unknown = "check",
   membership = "swarm",
@@ -89,7 +90,9 @@ return action {
     if not e then return false end
     if e.answers then
       if not bears(s, with) then return false end
+      local is_empty = e.swarm_dir == "empty"
       lib.vanish(state, with.node)
+      s.engines[with.node].swarm_dir = is_empty and "empty" or nil
       s.engines[with.node].why = "predicted: connection refused"
     end
     return known

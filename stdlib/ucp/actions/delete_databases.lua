@@ -21,6 +21,7 @@ return action {
   inputs   = { node = { type = "node", required = true, description = "a former manager that is in no swarm" } },
   needs    = { "swarm" },
   changes  = { "ucp" },
+  targets  = { "node" },
   destroys = "the node's volumes ucp-kv and ucp-auth-store-data",
   on_unknown = "again",
   membership = "ucp",
