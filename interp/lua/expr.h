@@ -38,6 +38,8 @@ bool tmpl_is_const(const struct tmpl *t);         /* whether the template has no
 const struct val *tmpl_source(const struct tmpl *t); /* the original value, with its ${{ … }} */
 /* Returns the template of the value under a key. Returns NULL if t is not a map or does not have the key. */
 const struct tmpl *tmpl_at(const struct tmpl *t, const char *key);
+/* Returns the template of an item of a list. Returns NULL if t is not a list or does not have the item. */
+const struct tmpl *tmpl_item(const struct tmpl *t, size_t index);
 /* If the template consists of exactly one ${{ … }}, returns its expression. Otherwise returns NULL. */
 const struct expr *tmpl_expr(const struct tmpl *t);
 /* Calls fn for each expression in the template. */
@@ -73,5 +75,13 @@ enum call_result tmpl_eval(struct sandbox *sandbox, const struct tmpl *t, const 
 /* Returns the text of a template for messages. Each ${{ … }} becomes its value. If the value is unknown, unobserved or nil, or if the evaluation fails,
  * the text contains the expression and the reason instead of the value. */
 const char *tmpl_text(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a);
+
+/* A part of a string template. */
+struct tmpl_value {
+    const struct expr *expr; /* NULL: the part is literal text */
+    const struct val *value; /* can be unknown or unobserved. NULL: the evaluation has failed */
+};
+/* Evaluates each part of a string with ${{ … }}, and reports no errors. Returns the number of parts, which is 0 for other templates. */
+size_t tmpl_split(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a, struct tmpl_value **ret);
 
 #endif

@@ -141,6 +141,10 @@ const struct tmpl *tmpl_at(const struct tmpl *t, const char *key) {
     return NULL;
 }
 
+const struct tmpl *tmpl_item(const struct tmpl *t, size_t index) {
+    return t && val_is(t->src, VAL_LIST) && index < t->nitems ? t->items[index] : NULL;
+}
+
 const struct expr *tmpl_expr(const struct tmpl *t) {
     return t->nparts == 1 ? t->parts[0].expr : NULL;
 }
@@ -329,4 +333,19 @@ const char *tmpl_text(struct sandbox *sandbox, const struct tmpl *t, const struc
     const char *text = arena_strdup(a, b.data ? b.data : "");
     buf_done(&b);
     return text;
+}
+
+size_t tmpl_split(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a, struct tmpl_value **ret) {
+    struct tmpl_value *values = *ret = arena_array(a, struct tmpl_value, t->nparts);
+    struct err *quiet = err_new(a);
+    for (size_t i = 0; i < t->nparts; i++) {
+        struct call_signal sig = {0};
+        const struct val *v = NULL;
+        const struct fill f = {.sandbox = sandbox, .scope = s, .keep_unknown = true, .a = a, .sig = &sig, .err = quiet};
+        const enum call_result r = eval_part(&f, &t->parts[i], &v);
+        if (r == CALL_UNOBSERVED)
+            v = val_unobserved(a, sig.text ? sig.text : "?");
+        values[i] = (struct tmpl_value){.expr = t->parts[i].expr, .value = r == CALL_ERROR ? NULL : v};
+    }
+    return t->nparts;
 }
