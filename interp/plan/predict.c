@@ -1,5 +1,7 @@
 #include "plan/predict.h"
 
+#include "plan/wording.h"
+
 #include <string.h>
 
 bool predict_has_errors(const struct prediction *w) {
@@ -23,8 +25,9 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     const bool untitled = st->for_each ? will == WILL_EACH || will == WILL_SKIP || will == WILL_NOT : will == WILL_SKIP && st->title && !tmpl_is_const(st->title);
     struct plan_line *l = arena_push(w->arena, w->lines, w->nlines, w->cap);
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
-                            .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late,
+                            .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late, .unsure = f->unsure,
                             .title = untitled ? st->id : step_title(w->arena, w->ev.ld, st, &sc, with)};
+    l->wording = will == WILL_EACH ? NULL : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);
     return l;
 }
 
@@ -112,7 +115,7 @@ static struct result predict_maybe(struct prediction *w, struct frame f, struct 
     w->ev.state = model_clone(kept);
     w->parts = touched;
     f.at = origin_of_item(&it);
-    f.maybe = true;
+    f.maybe = f.unsure = true;
     (void)predict_item(w, &f, &it);
     if (at < w->nlines && !w->lines[at].why)
         w->lines[at].why = why;

@@ -32,6 +32,7 @@ struct frame {
     enum known item_known;   /* the mark of `item` and `index` */
     unsigned depth;
     bool maybe;              /* the plan cannot predict whether these steps run */
+    bool unsure;             /* see plan_line.unsure */
     bool late;               /* see plan_line.late */
 };
 

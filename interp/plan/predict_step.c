@@ -35,6 +35,7 @@ static void predict_effects(struct prediction *w, struct plan_line *l, struct ev
         const char *part = arena_strndup(w->arena, e->path, strcspn(e->path, "."));
         if (!val_get(effects.value, e->path))
             l->why = arena_printf(w->arena, "the effect on state.%s cannot be predicted: %s", part, effects.detail);
+        l->unpredicted |= !val_get(effects.value, e->path);
         part_taint(w, part, val_get(effects.value, e->path) ? KNOWN_ASSUMED : KNOWN_UNKNOWN);
     }
     (void)effects_apply(w->ev.state, l->step, effects.value, w->ev.err);

@@ -1,10 +1,9 @@
 #include "ui/html_pages.h"
 
-#include "base/exits.h"
 #include "plan/attest.h"
 #include "plan/explore.h"
 #include "ui/html.h"
-#include "ui/plan_steps.h"
+#include "ui/plan_notes.h"
 
 #include <string.h>
 
@@ -13,8 +12,7 @@ struct plan_page {
     struct canvas *canvas;
     const struct plan *plan;
     struct val *page;
-    struct plan_step *steps;
-    size_t nsteps;
+    const struct plan_tree *tree;
     struct val *attested; /* keys: machines that cannot come back with their old state */
 };
 
@@ -31,13 +29,13 @@ static void add_part(const struct plan_page *p, const char *part) {
     const struct val *now = describe(p, part, val_get(p->plan->before, part));
     if (!now)
         return;
-    const struct val *after = p->plan->refused ? NULL : describe(p, part, val_get(p->plan->after, part));
-    for (size_t i = 0; i < p->nsteps; i++)
-        after = plan_step_may_change(&p->steps[i], part) ? NULL : after;
+    const struct val *after = p->plan->refused || plan_tree_may_change(p->tree, part) ? NULL : describe(p, part, val_get(p->plan->after, part));
+    const char *unknown = plan_unpredicted_steps(a, p->tree);
+    const char *remark = unknown ? arena_printf(a, "predicted, apart from the effect of %s", unknown) : "predicted, if all steps go as planned";
     struct val *pair = html_add(a, p->page, "parts", val_get_str(now, "title", part), NULL);
     add_figure(p, pair, (struct figure_spec){.caption = "Now", .drawing = now, .attested = p->attested});
     if (after)
-        add_figure(p, pair, (struct figure_spec){.caption = "Afterwards", .remark = "predicted, if all steps go as planned", .drawing = after, .earlier = now,
+        add_figure(p, pair, (struct figure_spec){.caption = "Afterwards", .remark = remark, .drawing = after, .earlier = now,
                                                  .attested = p->attested, .is_uncertain = true});
     else
         html_append(a, pair, "figures", figure_missing(a, "Afterwards", p->plan->refused ? "The plan is refused, so it has no prediction." : "This state is decided during the run."));
@@ -72,37 +70,65 @@ static void add_breach(const struct plan_page *p, const struct explore_breach *b
     }
 }
 
-static void add_row(const struct plan_page *p, const struct plan_step *s) {
-    struct arena *a = p->arena;
-    const struct plan_line *l = s->line;
+static void add_tags(struct arena *a, struct val *to, const struct plan_row *row) {
     const struct {
         bool applies;
         const char *look, *text;
-    } tags[] = {{s->destroys != NULL, "bad", "destructive"},       {s->spare, "warn", "only if another step fails"},
-                {s->unsure, "warn", "decided during the run"},     {s->late, "warn", "not checked yet"},
-                {s->attests, "warn", "can need an attestation"},   {l->fails, "warn", "expected to fail"},
-                {l->refused != NULL, "bad", "would be refused now"}};
-    const char *details[][2] = {{"Step", l->path}, {"Basis", known_name(l->known)}, {"Note", l->why}, {"Refusal", l->refused}, {"Destroys", s->destroys},
-                                {"Timeout", s->option ? arena_printf(a, "--input %s", s->option) : NULL}};
-    struct val *row = html_add(a, p->page, "rows", NULL, s->text);
-    html_set(a, row, "look", "info");
-    if (s->number)
-        html_set_number(a, row, "number", (int64_t)s->number);
-    if (s->no_return)
-        html_set(a, row, "no_return", *s->no_return && p->plan->rb->nparts > 1 ? arena_printf(a, "No way back for %s from here", s->no_return) : "No way back from here");
-    if (l->timeout_ms)
-        html_set(a, row, "took", arena_printf(a, "up to %s", duration_text(a, l->timeout_ms)));
+    } tags[] = {{row->destroys, "bad", "destructive"},
+                {row->late, "warn", "not checked yet"},
+                {row->unpredicted && !row->late, "warn", "effect not known"}};
     for (size_t i = 0; i < sizeof tags / sizeof *tags; i++)
         if (tags[i].applies)
-            html_set(a, html_add(a, row, "tags", NULL, tags[i].text), "look", tags[i].look);
-    for (size_t i = 0; i < sizeof details / sizeof *details; i++)
-        if (details[i][1])
-            html_add(a, row, "details", details[i][0], details[i][1]);
-    if (!s->destroys)
-        return;
-    struct val *loss = html_add(a, p->page, "losses", s->unsure || s->spare ? "Can destroy" : "Destroys", html_sentence(a, s->destroys));
-    if (s->number)
-        html_add_link(a, loss, s->number);
+            html_set(a, html_add(a, to, "tags", NULL, tags[i].text), "look", tags[i].look);
+}
+
+static void add_loss(const struct plan_page *p, const struct plan_row *row, const char *text) {
+    struct arena *a = p->arena;
+    struct val *loss = html_add(a, p->page, "losses", NULL, html_sentence(a, text));
+    html_set(a, loss, "links_label", "Step");
+    html_set(a, html_add(a, loss, "links", NULL, NULL), "number", row->number);
+}
+
+/* The first line of a row has its sentence and its remarks. Each other text gets its own line, which is always visible. */
+static void add_texts(const struct plan_page *p, struct val *to, const struct plan_row *row) {
+    struct arena *a = p->arena;
+    const char *sentence = "";
+    for (const struct row_text *t = row->texts; t < row->texts + row->ntexts; t++) {
+        const char *text = row_text_join(a, t);
+        if (t->role == TEXT_SENTENCE || t->role == TEXT_REMARK || t->role == TEXT_DOUBT) {
+            sentence = arena_printf(a, "%s%s%s", sentence, *sentence ? " " : "", text);
+            continue;
+        }
+        const char *place = t->role == TEXT_PLACE && t + 1 < row->texts + row->ntexts && t[1].role == TEXT_COMMAND ? text : NULL;
+        t += place != NULL;
+        struct val *line = html_add(a, to, "lines", place, place ? row_text_join(a, t) : text);
+        html_set_flag(a, line, "is_code", t->role == TEXT_COMMAND || t->role == TEXT_DETAIL || t->role == TEXT_VERBATIM);
+        if (t->role == TEXT_LOSS && row->destroys)
+            add_loss(p, row, row_text_for_items(a, row, t));
+    }
+    html_set(a, to, "text", row->inside ? arena_printf(a, "%s:", sentence) : sentence);
+}
+
+static void add_rows(const struct plan_page *p, const struct plan_row *first, unsigned depth) {
+    struct arena *a = p->arena;
+    for (const struct plan_row *row = first; row; row = row->next) {
+        const struct plan_line *l = row->line;
+        struct val *to = html_add(a, p->page, "rows", NULL, NULL);
+        html_set(a, to, "look", "info");
+        html_set(a, to, "number", row->number);
+        html_set(a, to, "indent", !depth ? NULL : depth == 1 ? "in1" : "in2");
+        html_set_flag(a, to, "is_heading", !l);
+        if (row->no_return)
+            html_set(a, to, "no_return", *row->no_return && p->plan->rb->nparts > 1 ? arena_printf(a, "No way back for %s from here", row->no_return)
+                                                                                     : "No way back from here");
+        add_texts(p, to, row);
+        add_tags(a, to, row);
+        if (l) {
+            html_add(a, to, "details", "Step", l->step->id);
+            html_add(a, to, "details", "Basis", known_name(row->known));
+        }
+        add_rows(p, row->inside, depth + 1);
+    }
 }
 
 static void add_check(const struct plan_page *p, const char *text) {
@@ -110,33 +136,13 @@ static void add_check(const struct plan_page *p, const char *text) {
 }
 
 static void add_checks(const struct plan_page *p, const char *harms) {
-    struct arena *a = p->arena;
-    const struct plan *plan = p->plan;
-    const struct explored *e = plan->explored;
-    bool is_unsure = false, is_late = false;
-    for (size_t i = 0; i < p->nsteps; i++) {
-        is_unsure |= p->steps[i].unsure;
-        is_late |= p->steps[i].late;
-    }
-    if (e && e->limit)
-        add_check(p, arena_printf(a, "quorate did not explore everything that can go wrong. It reached the limit of %s", e->limit));
-    else if (e && !e->nbreaches)
-        add_check(p, arena_printf(a, "quorate explored %zu state%s: %s%s", e->states, e->states == 1 ? "" : "s",
-                                  harms ? "none leads to " : "no rule is broken", harms ? harms : ""));
-    if (plan->modelled < plan->acts)
-        add_check(p, "quorate cannot predict the changes of some steps");
-    if (is_late)
-        add_check(p, "Some steps depend on earlier steps, so quorate checks them only during the run");
-    for (size_t i = 0; i < plan->npost && !is_unsure; i++)
-        if (!plan->post[i].held && !plan->post[i].untold)
-            add_check(p, arena_printf(a, "Expected at the end (exit %d): %s", EXIT_POSTCONDITION, plan->post[i].message));
-    for (size_t i = 0; i < plan->nimages; i++) {
-        const struct plan_image *im = &plan->images[i];
-        if (im->there == IMAGE_MISSING)
-            add_check(p, arena_printf(a, "%s does not have the image %s. Load it first. quorate does not pull images", im->node, im->image));
-        else if (im->there == IMAGE_UNTOLD && !im->maybe)
-            add_check(p, arena_printf(a, "quorate does not know whether %s has the image %s", im->node, im->image));
-    }
+    const struct plan_note assurance = plan_assurance(p->arena, p->plan, p->tree, harms);
+    struct plan_note *warnings;
+    const size_t n = plan_warnings(p->arena, p->plan, p->tree, &warnings);
+    if (assurance.text)
+        add_check(p, assurance.text);
+    for (size_t i = 0; i < n; i++)
+        add_check(p, warnings[i].text);
 }
 
 static void add_attestations(const struct plan_page *p, const struct site *site) {
@@ -160,7 +166,7 @@ const struct val *html_plan(struct canvas *c, const struct plan *plan, const str
     struct arena *a = c->arena;
     struct plan_page p = {.arena = a, .canvas = c, .plan = plan, .page = val_map_new(a), .attested = val_map_new(a)};
     const struct explored *e = plan->explored;
-    p.nsteps = plan_steps(a, plan, &p.steps);
+    p.tree = plan_tree_make(a, plan, TREE_SHORT);
     html_set_flag(a, p.page, "is_plan", true);
     html_set_flag(a, p.page, "is_refused", w->refusal != NULL);
     html_set(a, p.page, "word", w->refusal ? "REFUSED" : "PLAN");
@@ -187,8 +193,7 @@ const struct val *html_plan(struct canvas *c, const struct plan *plan, const str
         add_breach(&p, &e->breaches[i]);
     for (size_t i = 0; i < plan->rb->nparts; i++)
         add_part(&p, plan->rb->parts[i].name);
-    for (size_t i = 0; i < p.nsteps; i++)
-        add_row(&p, &p.steps[i]);
+    add_rows(&p, p.tree->first, 0);
     figure_add_legend(c, p.page);
     return p.page;
 }

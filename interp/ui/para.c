@@ -26,7 +26,7 @@ static void put_word(struct para *p) {
     if (!p->word_width)
         return;
     const bool gap = p->gap && !p->at_start;
-    if (gap && p->column + 1 + p->word_width > style_width(p->style)) {
+    if (gap && !p->is_unwrapped && p->column + 1 + p->word_width > style_width(p->style)) {
         buf_addc(p->out, '\n');
         p->column = para_fit_indent(p->style, p->hang, p->word_width);
         buf_addrep(p->out, ' ', p->column);

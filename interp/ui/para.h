@@ -11,6 +11,7 @@ struct para {
     size_t column;      /* current width of the line, in columns */
     struct buf word;    /* the last word, which can still grow and is not on the line yet */
     size_t word_width;
+    bool is_unwrapped;  /* the caller breaks the lines itself */
     bool gap, at_start; /* gap: a space comes before the word. at_start: no space is needed, because only an indent comes before the word */
 };
 

@@ -1,17 +1,16 @@
 #include "ui/plan_screen.h"
 
-#include "base/exits.h"
 #include "base/redact.h"
 #include "plan/attest.h"
 #include "plan/explore.h"
 #include "ui/para.h"
-#include "ui/plan_steps.h"
+#include "ui/plan_notes.h"
+#include "ui/plan_screen_rows.h"
 
-#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
-enum { label_column = 9, verb_width = 8, narrow = 60 /* on a terminal narrower than `narrow`, verbs have no separate column */ };
+enum { label_column = 9 };
 
 const char *names_text(struct arena *a, const struct val *map) {
     const size_t n = val_len(map);
@@ -34,15 +33,8 @@ const char *duration_text(struct arena *a, int64_t ms) {
 
 /* ---- now and after ---- */
 
-static bool may_change(const struct plan_step *steps, size_t n, const char *part) {
-    for (size_t i = 0; i < n; i++)
-        if (plan_step_may_change(&steps[i], part))
-            return true;
-    return false;
-}
-
 const char *label_picture(struct arena *a, const char *part, const char *text) {
-    const size_t first_word = strcspn(text, " :"); /* compare a whole word, because a node can have a name such as "dtr1" */
+    const size_t first_word = strcspn(text, " :"); /* compare a whole word, because the name of a node can begin with the name of the part */
     if (!part || (first_word == strlen(part) && !strncasecmp(part, text, first_word)))
         return text;
     return arena_printf(a, "%s: %s", part, text);
@@ -68,15 +60,16 @@ static void print_before(const struct plan_words *w, struct style s, struct buf 
         }
 }
 
-static void print_after(const struct plan_words *w, const struct plan_step *steps, size_t n, struct style s, struct buf *out) {
-    const char *label = "after";
+static void print_after(struct arena *a, const struct plan_words *w, const struct plan_tree *tree, struct style s, struct buf *out) {
+    const char *label = "after", *unknown = plan_unpredicted_steps(a, tree);
     struct buf later = BUF_INIT;
     for (size_t i = 0; i < w->npictures; i++) {
         const struct picture *pic = &w->pictures[i];
-        if (may_change(steps, n, pic->part)) {
+        if (plan_tree_may_change(tree, pic->part)) {
             buf_printf(&later, "%s%s", later.len ? ", " : "", pic->part);
         } else if (pic->after) {
-            print_picture(label, w->npictures > 1 ? pic->part : NULL, pic->before && !strcmp(pic->before, pic->after) ? "the same" : pic->after, s, out);
+            const char *text = pic->before && !strcmp(pic->before, pic->after) ? "the same" : pic->after;
+            print_picture(label, w->npictures > 1 ? pic->part : NULL, unknown ? arena_printf(a, "%s, apart from the effect of %s", text, unknown) : text, s, out);
             label = "";
         }
     }
@@ -85,112 +78,10 @@ static void print_after(const struct plan_words *w, const struct plan_step *step
     buf_done(&later);
 }
 
-/* ---- steps ---- */
-
-/* Returns the first word of the text, in upper case if `loud` is set, or else in lower case. Does not change words such as UCP. */
-static const char *verb_of(struct arena *a, const char *text, bool loud, const char **ret_rest) {
-    const size_t n = strcspn(text, " ");
-    char *verb = arena_strndup(a, text, n);
-    bool plain = true;
-    for (size_t i = 0; i < n; i++)
-        plain &= isalpha((unsigned char)verb[i]) && (!i || islower((unsigned char)verb[i]));
-    for (size_t i = 0; plain && i < n; i++)
-        verb[i] = (char)(loud ? toupper((unsigned char)verb[i]) : tolower((unsigned char)verb[i]));
-    *ret_rest = text + n;
-    return verb;
-}
-
-/* part: the part of the state that cannot be restored after this line, or "" to print no part. safe: no earlier step destroys anything. */
-static void print_no_return(struct arena *a, const char *part, bool safe, struct style s, struct buf *out) {
-    static const char hint[] = " (stopping above this line loses nothing)";
-    enum { indent = 2, before = 10 };
-    const size_t width = (style_width(s) < 80 ? style_width(s) : 80) - indent;
-    char *name = arena_strdup(a, part);
-    for (char *c = name; *c; c++)
-        *c = (char)toupper((unsigned char)*c);
-    const char *text = arena_printf(a, "NO WAY BACK %s%sFROM HERE", *name ? "FOR " : "", *name ? arena_printf(a, "%s ", name) : "");
-    if (safe && before + 2 + strlen(text) + strlen(hint) < width)
-        text = arena_printf(a, "%s%s", text, hint);
-    const size_t n = strlen(text) + 2, left = width > n ? width - n : 0, first = left < 2 * before ? left / 2 : before;
-    struct buf b = BUF_INIT;
-    buf_addrep(&b, '-', first);
-    buf_printf(&b, "%s%s%s", first ? " " : "", text, left > first ? " " : "");
-    buf_addrep(&b, '-', left - first);
-    buf_addrep(out, ' ', indent);
-    style_add(out, s, LOOK_BAD, b.data, 0);
-    buf_addc(out, '\n');
-    buf_done(&b);
-}
-
-/* digits: the width of the step numbers. */
-static void print_step(struct arena *a, const struct plan_step *st, int digits, struct style s, struct buf *out) {
-    const struct plan_line *l = st->line;
-    const bool wide = style_width(s) >= narrow, wait = l->step->kind == STEP_WAIT;
-    const char *rest, *verb = verb_of(a, st->text, st->destroys != NULL, &rest);
-    const size_t text = 3 + (size_t)digits, column = text + (wide ? verb_width + 1 : 0);
-    struct para p;
-    para_begin(&p, out, s, 2, column);
-    para_keep(&p, LOOK_PLAIN, st->spare ? arena_printf(a, "%*s", digits, "-") : arena_printf(a, "%*zu", digits, st->number));
-    para_column(&p, text);
-    para_add(&p, st->destroys ? LOOK_BAD : LOOK_BOLD, verb);
-    if (wide)
-        para_column(&p, column);
-    para_add(&p, LOOK_PLAIN, rest);
-    if (wait && l->timeout_ms) {
-        para_add(&p, LOOK_PLAIN, " ");
-        para_keep(&p, LOOK_PLAIN, arena_printf(a, "(up to %s%s", duration_text(a, l->timeout_ms), st->option ? ":" : ")"));
-        para_add(&p, LOOK_PLAIN, st->option ? " " : "");
-        para_keep(&p, LOOK_PLAIN, st->option ? arena_printf(a, "--input %s)", st->option) : "");
-    }
-    if (st->spare)
-        para_add(&p, LOOK_WARN, " (only if another step fails)");
-    else if (st->unsure && !l->refused)
-        para_add(&p, LOOK_WARN, " (decided during the run)");
-    if (st->destroys)
-        para_add(&p, LOOK_BAD, arena_printf(a, ". %s %s", st->unsure || st->spare ? "Can destroy" : "Destroys", st->destroys));
-    if (st->attests)
-        para_add(&p, LOOK_WARN, ". Can need an attestation");
-    if (st->late && val_len(l->attests))
-        para_add(&p, LOOK_WARN, arena_printf(a, ". Needs an attestation for %s", names_text(a, l->attests)));
-    if (l->refused)
-        para_add(&p, LOOK_BAD, arena_printf(a, ". quorate would refuse this step now: %s", l->refused));
-    if (l->fails)
-        para_add(&p, LOOK_WARN, arena_printf(a, ". %c%s", toupper((unsigned char)*l->why), l->why + 1));
-    para_end(&p);
-}
-
-static void print_steps(struct arena *a, const struct plan_step *steps, size_t n, struct style s, struct buf *out) {
-    int digits = 1;
-    for (size_t i = n; i >= 10; i /= 10)
-        digits++;
-    if (!n)
-        para_line(out, s, 2, 2, LOOK_PLAIN, "The plan changes nothing.");
-    size_t marks = 0;
-    bool safe = true;
-    for (size_t i = 0; i < n; i++)
-        marks += steps[i].no_return != NULL;
-    for (size_t i = 0; i < n; i++) {
-        if (steps[i].no_return)
-            print_no_return(a, marks > 1 ? steps[i].no_return : "", safe, s, out);
-        print_step(a, &steps[i], digits, s, out);
-        safe &= !steps[i].destroys;
-    }
-}
-
 /* ---- notes below the steps ---- */
 
 static void note(struct buf *out, struct style s, enum look look, const char *text) {
     para_line(out, s, 2, 2, look, text);
-}
-
-static void print_images(struct arena *a, const struct plan *p, struct style s, struct buf *out) {
-    for (size_t i = 0; i < p->nimages; i++) {
-        const struct plan_image *im = &p->images[i];
-        if (im->there == IMAGE_MISSING)
-            note(out, s, LOOK_WARN, arena_printf(a, "%s does not have the image %s. Load it first. quorate does not pull images.", im->node, im->image));
-        else if (im->there == IMAGE_UNTOLD && !im->maybe)
-            note(out, s, LOOK_WARN, arena_printf(a, "quorate does not know whether %s has the image %s.", im->node, im->image));
-    }
 }
 
 static void print_breach(struct arena *a, const struct explore_breach *b, struct style s, struct buf *out) {
@@ -201,47 +92,6 @@ static void print_breach(struct arena *a, const struct explore_breach *b, struct
          arena_printf(a, "%s %s: %s%s%s.", b->accepted ? "You accepted the risk of breaking" : "The plan can break the rule", b->rule->name,
                       b->message, way.len ? "." : "", way.data));
     buf_done(&way);
-}
-
-static void print_explored(struct arena *a, const struct plan *p, const char *harms, struct style s, struct buf *out) {
-    const struct explored *e = p->explored;
-    bool broken = false;
-    for (size_t i = 0; i < e->nbreaches; i++) {
-        print_breach(a, &e->breaches[i], s, out);
-        broken |= !e->breaches[i].accepted;
-    }
-    if (e->limit)
-        note(out, s, LOOK_WARN, arena_printf(a, "quorate did not explore everything that can go wrong. It reached the limit of %s.", e->limit));
-    else if (!broken)
-        note(out, s, LOOK_PLAIN, arena_printf(a, "Nothing was changed. quorate explored %zu state%s: %s%s.%s", e->states, e->states == 1 ? "" : "s",
-                                              e->nbreaches ? "no other rule is broken" : harms ? "none leads to " : "no rule is broken", e->nbreaches || !harms ? "" : harms,
-                                              p->modelled < p->acts ? " It cannot predict the changes of some steps." : ""));
-}
-
-/* Prints the postconditions that are predicted to fail. `unsure` means that quorate decides only during the run whether some steps run. The prediction is then
- * not reliable, so the function prints nothing. */
-static void print_end(struct arena *a, const struct plan *p, bool unsure, struct style s, struct buf *out) {
-    for (size_t i = 0; i < p->npost && !unsure; i++)
-        if (!p->post[i].held && !p->post[i].untold) {
-            struct para t;
-            para_begin(&t, out, s, 2, strchr(p->post[i].message, '\n') ? 4 : 2);
-            para_add_lines(&t, LOOK_WARN, arena_printf(a, "Expected at the end (exit %d): %s", EXIT_POSTCONDITION, p->post[i].message));
-            para_end(&t);
-        }
-}
-
-/* Returns the numbers of the steps that quorate plans only during the run, such as "9-12 and 14", or NULL. */
-static const char *late_steps(struct arena *a, const struct plan_step *steps, size_t n) {
-    struct val *ranges = val_map_new(a);
-    for (size_t i = 0; i < n; i++) {
-        size_t first = steps[i].number, last = first;
-        if (!steps[i].late || !first)
-            continue;
-        for (; i + 1 < n && steps[i + 1].late; i++)
-            last = steps[i + 1].number ? steps[i + 1].number : last;
-        val_map_set(a, ranges, first == last ? arena_printf(a, "%zu", first) : arena_printf(a, "%zu-%zu", first, last), val_null());
-    }
-    return val_len(ranges) ? names_text(a, ranges) : NULL;
 }
 
 /* Members that need or have an attestation. off: machines that must stay off. disks: machines that the plan uses, and that can have old data. */
@@ -256,33 +106,31 @@ static struct decision decide(struct arena *a, const struct plan *p, const struc
     return (struct decision){.all = all, .off = off, .disks = disks};
 }
 
-static void print_notes(struct arena *a, const struct plan *p, const struct plan_step *steps, size_t n, const char *harms, struct style s, struct buf *out) {
-    const char *late = late_steps(a, steps, n);
-    bool unsure = false;
-    for (size_t i = 0; i < n; i++)
-        unsure |= steps[i].unsure;
-    print_end(a, p, unsure, s, out);
-    print_images(a, p, s, out);
+static void print_notes(struct arena *a, const struct plan *p, const struct plan_tree *tree, const struct plan_words *w, struct style s, struct buf *out) {
+    struct plan_note *warnings;
+    struct para t;
+    const size_t n = plan_warnings(a, p, tree, &warnings);
+    for (size_t i = 0; i < n; i++) {
+        para_begin(&t, out, s, 2, strchr(warnings[i].text, '\n') ? 4 : 2);
+        para_add_lines(&t, warnings[i].look, warnings[i].text);
+        para_end(&t);
+    }
     const struct decision attested = decide(a, p, p->attested);
     if (val_len(attested.off))
         note(out, s, LOOK_PLAIN, arena_printf(a, "You attested that %s can never start again with %s old disk.", names_text(a, attested.off),
                                               val_len(attested.off) == 1 ? "its" : "their"));
     if (val_len(attested.disks))
         note(out, s, LOOK_PLAIN, arena_printf(a, "You attested that nothing needs the old data of %s.", names_text(a, attested.disks)));
-    if (p->explored)
-        print_explored(a, p, harms, s, out);
-    if (late)
-        note(out, s, LOOK_PLAIN,
-             arena_printf(a, strpbrk(late, "- ") ? "The steps %s are not checked yet, because they depend on earlier steps. quorate checks them during the run."
-                                                 : "Step %s is not checked yet, because it depends on earlier steps. quorate checks it during the run.", late));
-    if (!p->changes)
+    for (size_t i = 0; p->explored && i < p->explored->nbreaches; i++)
+        print_breach(a, &p->explored->breaches[i], s, out);
+    const struct plan_note assurance = plan_assurance(a, p, tree, w->harms);
+    if (w->refusal && !assurance.text)
         return;
-    struct para t;
     para_begin(&t, out, s, 2, 2);
-    para_add(&t, LOOK_PLAIN, "To repeat a failed step: ");
-    para_keep(&t, LOOK_PLAIN, "quorate resume last --retry");
+    para_add(&t, LOOK_PLAIN, w->refusal ? "" : "Nothing was changed. ");
+    para_add(&t, assurance.look, assurance.text ? assurance.text : "");
     para_add(&t, LOOK_PLAIN, " ");
-    para_keep(&t, LOOK_PLAIN, "(more details: plan -v)");
+    para_keep(&t, LOOK_PLAIN, p->changes && !w->refusal ? "(More details: plan -v)" : "");
     para_end(&t);
 }
 
@@ -475,16 +323,15 @@ static void print_verdict(struct arena *a, const struct plan *p, const struct si
 
 void plan_screen(const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out) {
     struct arena *a = arena_new();
-    struct plan_step *steps;
-    const size_t n = plan_steps(a, p, &steps);
     print_verdict(a, p, site, w, s, out);
     print_before(w, s, out);
     if (!p->refused) {
-        print_after(w, steps, n, s, out);
+        const struct plan_tree *tree = plan_tree_make(a, p, TREE_SHORT);
+        print_after(a, w, tree, s, out);
         buf_addc(out, '\n');
-        print_steps(a, steps, n, s, out);
+        plan_rows_print(a, tree, s, out);
         buf_addc(out, '\n');
-        print_notes(a, p, steps, n, w->harms, s, out);
+        print_notes(a, p, tree, w, s, out);
     }
     if (val_len(p->attests) || val_len(p->attests_later))
         print_decision(a, p, site, w, s, out);

@@ -29,7 +29,7 @@ struct plan_words {
 void plan_screen(const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out);
 /* Prints the refusal of a run that needs attestations, but has no terminal for the questions. command: the command for this run with --attest. */
 void attest_refusal(const struct plan *p, const struct site *site, const char *command, struct style s, struct buf *out);
-/* Returns "PART: TEXT". Returns only the text if `part` is NULL, or if the text's first word is this name, as in "UCP 3.2.5: …". */
+/* Returns "PART: TEXT". Returns only the text if `part` is NULL, or if the text's first word is this name, as in "etcd 3.5: …". */
 const char *label_picture(struct arena *a, const char *part, const char *text);
 /* Returns the keys of a map as text: "node1, node2 and node3". */
 const char *names_text(struct arena *a, const struct val *map);

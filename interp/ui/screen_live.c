@@ -5,7 +5,7 @@
 #include "ui/out.h"
 #include "ui/para.h"
 #include "ui/plan_screen.h"
-#include "ui/plan_steps.h"
+#include "ui/plan_tree.h"
 #include "ui/screen_summary.h"
 
 #include <stdlib.h>
@@ -20,8 +20,7 @@ struct live_screen {
     struct screen screen;
     struct live_spec spec; /* spec.style.width follows the size of the window */
     struct arena *arena;
-    const struct plan_step *steps;
-    size_t nsteps;
+    const struct plan_tree *tree; /* NULL: the steps have no numbers */
     const struct run *run;
     struct map *titles, *messages; /* titles: path → title of the step. messages: path → the last note about the step */
     struct summary summary;
@@ -59,8 +58,8 @@ static const struct plan_line *planned(const struct live_screen *v, const char *
 }
 
 static const char *number_of(struct arena *a, const struct live_screen *v, const char *path) {
-    const struct plan_step *s = plan_step_of(v->steps, v->nsteps, path);
-    return s && s->number ? arena_printf(a, "%2zu ", s->number) : "";
+    const struct plan_row *row = v->tree ? plan_tree_find(v->tree, path) : NULL;
+    return row ? arena_printf(a, "%2s ", row->number) : "";
 }
 
 /* Returns the title of a step. Uses the title from the plan if the event with the title of the step has not arrived yet. */
@@ -309,12 +308,9 @@ static void live_done(struct screen *s, const struct run *r) {
 
 struct screen *screen_live(struct arena *a, const struct live_spec *spec) {
     struct live_screen *v = arena_new_of(a, struct live_screen);
-    struct plan_step *steps = NULL;
     *v = (struct live_screen){.screen = {.event = live_event, .done = live_done}, .spec = *spec, .arena = a, .titles = map_new(a),
                               .messages = map_new(a)};
-    if (spec->plan)
-        v->nsteps = plan_steps(a, spec->plan, &steps);
-    v->steps = steps;
+    v->tree = spec->plan ? plan_tree_make(a, spec->plan, TREE_SHORT) : NULL;
     summary_init(&v->summary, a, &v->spec);
     return &v->screen;
 }

@@ -1,0 +1,233 @@
+#include "plan/wording.h"
+
+#include <string.h>
+
+/* ---- phrases ---- */
+
+void phrase_add(struct arena *a, struct phrase *p, struct piece piece) {
+    if (!p->pieces) { /* most phrases are very short, and a plan can have many thousand lines */
+        p->cap = 2;
+        p->pieces = arena_array(a, struct piece, p->cap);
+    }
+    *arena_push(a, p->pieces, p->n, p->cap) = piece;
+}
+
+void phrase_add_text(struct arena *a, struct phrase *p, const char *text) {
+    phrase_add(a, p, (struct piece){.kind = PIECE_TEXT, .text = text});
+}
+
+void phrase_add_value(struct arena *a, struct phrase *p, const char *name, const struct val *value) {
+    const char *provider = val_unknown_provider(value);
+    if (provider || !value || val_unobserved_why(value))
+        phrase_add(a, p, (struct piece){.kind = PIECE_UNKNOWN, .is_computed = true, .text = provider ? provider : "", .name = name});
+    else
+        phrase_add(a, p, (struct piece){.kind = PIECE_VALUE, .value = value, .name = name});
+}
+
+void phrase_append(struct arena *a, struct phrase *p, const struct phrase *more, bool is_shell) {
+    for (size_t i = 0; more && i < more->n; i++) {
+        phrase_add(a, p, more->pieces[i]);
+        p->pieces[p->n - 1].is_shell |= is_shell;
+    }
+}
+
+const struct phrase *wording_input(const struct wording *w, const char *name) {
+    for (size_t i = 0; i < w->ninputs; i++)
+        if (!strcmp(w->inputs[i].name, name))
+            return &w->inputs[i].phrase;
+    return NULL;
+}
+
+void phrase_add_filled(struct arena *a, struct phrase *p, const char *text, const struct wording *w) {
+    for (const char *open, *close; (open = strstr(text, "${")) && (close = strchr(open, '}')); text = close + 1) {
+        phrase_add_text(a, p, arena_strndup(a, text, (size_t)(open - text)));
+        phrase_append(a, p, wording_input(w, arena_strndup(a, open + 2, (size_t)(close - open - 2))), false);
+    }
+    phrase_add_text(a, p, text);
+}
+
+/* ---- from templates to phrases ---- */
+
+struct writer {
+    struct arena *arena;
+    struct sandbox *sandbox;
+    struct scope scope;
+    bool is_unexpected; /* the step runs only if the prediction is wrong, so the predicted state and results do not apply */
+};
+
+static bool reads_root(const struct expr *e, const char *root) {
+    for (size_t i = 0; i < e->nrefs; i++)
+        if (!strcmp(e->refs[i].names[0], root))
+            return true;
+    return false;
+}
+
+/* Whether the value can be different after a failure. A reference to the library counts, because a capability reads the state. */
+static bool depends_on_run(const struct expr *e) {
+    for (size_t i = 0; i < e->nrefs; i++) {
+        const char *root = e->refs[i].names[0];
+        const bool is_fixed = !strcmp(root, "inputs") || !strcmp(root, "item") || !strcmp(root, "index") || !strcmp(root, "site");
+        if (!is_fixed && (!e->refs[i].call || !strcmp(root, "state") || !strcmp(root, "steps")))
+            return true;
+    }
+    return false;
+}
+
+static void note_dependence(void *ud, const struct expr *e) {
+    *(bool *)ud |= depends_on_run(e);
+}
+
+static bool is_reference(const struct expr *e) {
+    size_t len = 0;
+    for (size_t i = 0; e->nrefs == 1 && i < e->refs[0].n; i++)
+        len += strlen(e->refs[0].names[i]) + (i > 0);
+    return len == strlen(e->text);
+}
+
+/* Returns the last name of the outermost call, or else of a field of the item, or else of the first reference. */
+static const char *name_value(const struct expr *e) {
+    const struct expr_ref *named = e && e->nrefs ? &e->refs[0] : NULL;
+    for (size_t i = 0; named && !named->call && i < e->nrefs; i++)
+        if (e->refs[i].n > 1 && !strcmp(e->refs[i].names[0], "item"))
+            named = &e->refs[i];
+    return named && !named->dynamic ? named->names[named->n - 1] : NULL;
+}
+
+static void add_part(const struct writer *w, struct phrase *p, struct tmpl_value part) {
+    if (!part.expr) {
+        phrase_add_text(w->arena, p, val_cstr(part.value));
+        return;
+    }
+    const bool is_doubtful = w->is_unexpected && depends_on_run(part.expr) && !val_unknown_provider(part.value);
+    phrase_add_value(w->arena, p, name_value(part.expr), is_doubtful ? NULL : part.value);
+    struct piece *added = &p->pieces[p->n - 1];
+    if (added->kind != PIECE_UNKNOWN)
+        return;
+    added->is_computed = !is_reference(part.expr);
+    if (!added->is_computed && val_unknown_provider(w->scope.item) && reads_root(part.expr, "item"))
+        added->kind = PIECE_ITEM;
+}
+
+static bool joins_to(const struct phrase *p, const struct val *actual) {
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; i < p->n; i++)
+        if (p->pieces[i].kind == PIECE_VALUE)
+            val_show(p->pieces[i].value, &b, 0);
+        else
+            buf_adds(&b, p->pieces[i].kind == PIECE_TEXT ? p->pieces[i].text : "");
+    const bool is_same = val_cstr(actual) && !actual->secret && !strcmp(b.data, val_cstr(actual));
+    buf_done(&b);
+    return is_same;
+}
+
+/* Returns the value of a template that is not a string with ${{ … }}, or NULL if the value is only known during the run. */
+static const struct val *evaluate_whole(const struct writer *w, const struct tmpl *t) {
+    const struct val *value = NULL;
+    bool is_doubtful = false;
+    if (w->is_unexpected)
+        tmpl_each(t, note_dependence, &is_doubtful);
+    return !is_doubtful && tmpl_eval(w->sandbox, t, &w->scope, true, w->arena, &value, NULL, err_new(w->arena)) == CALL_OK ? value : NULL;
+}
+
+/* actual: the value that the step gets, or NULL. It has priority over the template, because quorate converts the inputs of a step. t can be NULL. */
+static struct phrase split(const struct writer *w, const struct tmpl *t, const struct val *actual, const char *name) {
+    struct phrase p = {0};
+    struct tmpl_value *parts = NULL;
+    const bool is_known = actual && !val_unknown_provider(actual);
+    const size_t n = t && !tmpl_is_const(t) && !(is_known && tmpl_expr(t)) ? tmpl_split(w->sandbox, t, &w->scope, w->arena, &parts) : 0;
+    for (size_t i = 0; i < n; i++)
+        add_part(w, &p, parts[i]);
+    if (n && (!is_known || joins_to(&p, actual)))
+        return p;
+    p.n = 0;
+    phrase_add_value(w->arena, &p, name || !t ? name : name_value(tmpl_expr(t)), actual || !t ? actual : evaluate_whole(w, t));
+    return p;
+}
+
+static struct phrase split_text(const struct writer *w, const struct tmpl *t) {
+    struct phrase p = {0};
+    if (t && tmpl_is_const(t) && val_cstr(tmpl_source(t)))
+        phrase_add_text(w->arena, &p, val_cstr(tmpl_source(t)));
+    else if (t)
+        p = split(w, t, NULL, NULL);
+    return p;
+}
+
+static struct phrase split_command(const struct writer *w, const struct tmpl *t, const struct val *words) {
+    struct phrase p = {0};
+    if (!words && t && !val_is(tmpl_source(t), VAL_LIST))
+        words = evaluate_whole(w, t);
+    const struct val *list = val_is(words, VAL_LIST) ? words : t ? tmpl_source(t) : NULL;
+    if (!val_is(list, VAL_LIST))
+        return split(w, t, words, NULL);
+    for (size_t i = 0; i < val_len(list); i++) {
+        const struct phrase word = split(w, tmpl_item(t, i), val_at(words, i), NULL);
+        if (i)
+            phrase_add_text(w->arena, &p, " ");
+        phrase_append(w->arena, &p, &word, true);
+    }
+    return p;
+}
+
+static void add_input(const struct writer *w, struct wording *out, const char *name, const struct tmpl *t, const struct val *actual) {
+    if (actual ? val_is_null(actual) : !t)
+        return;
+    *arena_push(w->arena, out->inputs, out->ninputs, out->cap) = (struct named_phrase){name, split(w, t, actual, name)};
+}
+
+/* with: the evaluated inputs, or NULL. */
+static void add_inputs(const struct writer *w, struct wording *out, const struct step *st, const struct val *with) {
+    const struct tmpl *t = st->kind == STEP_COMMAND ? st->argv : st->with;
+    const struct val *keys = with ? with : t ? tmpl_source(t) : NULL, *declared = st->def && !with ? val_get(st->def->decl, "inputs") : NULL;
+    if (st->kind == STEP_COMMAND)
+        out->command = split_command(w, tmpl_at(t, "command") ? tmpl_at(t, "command") : t, command_words(with));
+    for (size_t i = 0; val_is(keys, VAL_MAP) && !val_unknown_provider(keys) && i < val_len(keys); i++) {
+        const char *name = keys->map.pairs[i].key;
+        if (st->kind != STEP_COMMAND || strcmp(name, "command") != 0)
+            add_input(w, out, name, tmpl_at(t, name), val_get(with, name));
+    }
+    for (size_t i = 0; i < val_len(declared); i++)
+        if (!val_get(keys, declared->map.pairs[i].key))
+            add_input(w, out, declared->map.pairs[i].key, NULL, val_get(declared->map.pairs[i].val, "default"));
+}
+
+/* ---- lines ---- */
+
+static struct wording *write_line(struct writer *w, const struct plan_line *l, bool is_item) {
+    const struct step *st = l->step;
+    struct wording *out = arena_new_of(w->arena, struct wording);
+    if (st->for_each && !(is_item && !val_unknown_provider(w->scope.item))) {
+        out->list = split(w, st->for_each, NULL, NULL);
+        w->scope.item = val_unknown(w->arena, arena_printf(w->arena, "%s.item", l->path));
+    }
+    out->item = w->scope.item;
+    out->title = split_text(w, st->title);
+    out->question = split_text(w, st->approve);
+    add_inputs(w, out, st, w->is_unexpected ? NULL : l->with);
+    return out;
+}
+
+static void add_inside(struct writer w, struct wording *top, size_t *cap, struct plan_line owner) {
+    const struct step *st = owner.step;
+    for (size_t i = 0; i < st->nchildren + st->nrescue; i++) {
+        struct writer inner = w;
+        const bool is_rescue = i >= st->nchildren;
+        const struct step *child = is_rescue ? st->rescue[i - st->nchildren] : st->children[i];
+        struct plan_line l = {.path = path_step(w.arena, owner.path, child), .step = child, .depth = owner.depth + 1, .late = owner.late,
+                              .will = is_rescue || (i && st->kind == STEP_FIRST_OF) ? WILL_ELSE : owner.will, .known = owner.known};
+        l.wording = write_line(&inner, &l, false);
+        *arena_push(w.arena, top->inside, top->ninside, *cap) = l;
+        add_inside(inner, top, cap, l);
+    }
+}
+
+const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope, bool is_item) {
+    struct writer w = {.arena = a, .sandbox = sandbox, .scope = *scope, .is_unexpected = l->will == WILL_ELSE || l->will == WILL_NOT};
+    size_t cap = 0;
+    if (l->will == WILL_SKIP || l->will == WILL_ALREADY)
+        return NULL;
+    struct wording *out = write_line(&w, l, is_item);
+    if (w.is_unexpected && !(is_item && l->will == WILL_ELSE)) /* a later item of try_each has the same steps as the first item */
+        add_inside(w, out, &cap, *l);
+    return out;
+}

@@ -1,0 +1,59 @@
+/* wording.h: the texts of a plan line in pieces, so that a screen can tell the author's words from the values, and known values from unknown values. */
+#ifndef PLAN_WORDING_H
+#define PLAN_WORDING_H
+
+#include "plan/plan.h"
+
+enum piece_kind {
+    PIECE_TEXT,    /* words of the author or of quorate */
+    PIECE_VALUE,   /* a known value */
+    PIECE_UNKNOWN, /* a value that is only known during the run. text: its provider (val_unknown_provider), or "" */
+    PIECE_ITEM,    /* a value from an item of a list that is only known during the run */
+    PIECE_STEP,    /* the number of a step. text: the path of the step */
+};
+
+struct piece {
+    enum piece_kind kind;
+    bool is_shell;    /* the piece belongs to a word of a command, so it needs quotes */
+    bool is_computed; /* PIECE_UNKNOWN: the value is computed from the provider, and is not the provider's own value */
+    const char *text;
+    const struct val *value;
+    const char *name; /* a short name for the value, such as "port" for item.port; or NULL */
+};
+
+struct phrase {
+    struct piece *pieces;
+    size_t n, cap;
+};
+
+struct wording {
+    const struct val *item;  /* the item of the innermost list, or NULL */
+    struct phrase title;     /* empty if the step has no `title` */
+    struct phrase question;  /* `approve` */
+    struct phrase list;      /* `for_each` or `try_each`, if the plan has no lines for the items */
+    struct phrase command;   /* the words of a command, with spaces between them */
+    struct named_phrase {
+        const char *name;
+        struct phrase phrase;
+    } *inputs;               /* the inputs of an action or a runbook, or the options of a command, such as `on` */
+    size_t ninputs, cap;
+    /* The prediction does not enter a step that is not expected to run (WILL_ELSE, WILL_NOT). These lines stand for the steps inside it. They have
+     * the same `will`, and each value that depends on the state or on other steps is unknown. */
+    struct plan_line *inside;
+    size_t ninside;
+};
+
+/* Returns the wording of a line, or NULL if the step is skipped. is_item: the line belongs to one item of the step's list. */
+const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope, bool is_item);
+/* Returns NULL if the step does not have this input. */
+const struct phrase *wording_input(const struct wording *w, const char *name);
+
+void phrase_add(struct arena *a, struct phrase *p, struct piece piece);
+void phrase_add_text(struct arena *a, struct phrase *p, const char *text);
+void phrase_add_value(struct arena *a, struct phrase *p, const char *name, const struct val *value);
+/* Appends `more`, which can be NULL. is_shell: as one word of a command. */
+void phrase_append(struct arena *a, struct phrase *p, const struct phrase *more, bool is_shell);
+/* Appends the text of a definition, in which each "${NAME}" stands for an input. */
+void phrase_add_filled(struct arena *a, struct phrase *p, const char *text, const struct wording *w);
+
+#endif

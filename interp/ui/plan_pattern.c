@@ -1,0 +1,390 @@
+#include "ui/plan_nodes.h"
+
+#include "base/err.h"
+#include "base/redact.h"
+
+#include <string.h>
+
+/* The short form lists all items up to this number. A longer list shows only its beginning and its end, so that the plan fits on a screen. */
+enum { most_items = 30, first_items = 5, most_variants = 3 };
+
+/* ---- words ---- */
+
+struct writer {
+    struct arena *arena;
+    struct val *words;
+    struct buf word;
+    struct buf unquoted; /* the known text of a shell word since its last placeholder */
+    bool in_shell_word;
+};
+
+/* Returns the text as a part of a shell word. The form $'…' makes control characters visible (POSIX.1-2024, "Dollar-Single-Quotes"). */
+static const char *quote(struct arena *a, const char *text, bool is_first_word) {
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,=";
+    struct buf b = BUF_INIT;
+    text = redact_str(a, text);
+    if (*text && !text[strspn(text, plain)] && !(is_first_word && strchr(text, '='))) /* the shell reads NAME=VALUE as an assignment */
+        return text;
+    buf_add_visible(&b, text, strlen(text));
+    const bool is_visible = !strcmp(b.data, text);
+    buf_clear(&b);
+    for (const unsigned char *c = (const unsigned char *)text; !is_visible && *c; c++)
+        if (*c == '\n' || *c == '\t')
+            buf_adds(&b, *c == '\n' ? "\\n" : "\\t");
+        else if (*c < ' ' || *c > '~')
+            buf_printf(&b, "\\%03o", *c);
+        else
+            buf_printf(&b, "%s%c", *c == '\'' || *c == '\\' ? "\\" : "", *c);
+    const char *quoted = is_visible ? arena_shell_word(a, text) : arena_printf(a, "$'%s'", b.data);
+    buf_done(&b);
+    return quoted;
+}
+
+static void flush_quoted(struct writer *w) {
+    if (w->unquoted.len)
+        buf_adds(&w->word, quote(w->arena, w->unquoted.data, !val_len(w->words)));
+    buf_clear(&w->unquoted);
+}
+
+static void end_word(struct writer *w) {
+    flush_quoted(w);
+    if (w->word.len || w->in_shell_word)
+        val_list_add(w->arena, w->words, val_str(w->arena, w->word.len ? w->word.data : "''"));
+    buf_clear(&w->word);
+    w->in_shell_word = false;
+}
+
+/* Adds text that is not split into words. */
+static void add_exact(struct writer *w, const char *text) {
+    flush_quoted(w);
+    buf_adds(&w->word, text);
+}
+
+static void add_prose(struct writer *w, const char *text) {
+    static const char blanks[] = " \t\r\n";
+    flush_quoted(w);
+    for (const char *s = redact_str(w->arena, text); *s;) { /* mask secrets before the text is split */
+        const size_t space = strspn(s, blanks), len = strcspn(s + space, blanks);
+        if (space)
+            end_word(w);
+        buf_add(&w->word, s + space, len);
+        s += space + len;
+    }
+}
+
+/* The text of a piece for one turn. is_literal: the text is the value itself, not a description such as "<stdout of step 1>". */
+struct shown {
+    const char *text;
+    bool is_literal;
+};
+
+static void add_shown(struct writer *w, struct shown s, bool is_shell) {
+    w->in_shell_word |= is_shell;
+    if (is_shell && s.is_literal)
+        buf_adds(&w->unquoted, s.text);
+    else
+        (is_shell ? add_exact : add_prose)(w, s.text);
+}
+
+static struct writer begin_text(struct arena *a) {
+    return (struct writer){.arena = a, .words = val_list_new(a), .word = BUF_INIT, .unquoted = BUF_INIT};
+}
+
+static void end_text(struct writer *w, struct plan_row *row, enum text_role role) {
+    w->in_shell_word |= role == TEXT_SENTENCE && !val_len(w->words); /* each row has a sentence, even if its title is empty */
+    end_word(w);
+    buf_done(&w->word);
+    buf_done(&w->unquoted);
+    if (!val_len(w->words))
+        return;
+    size_t at = row->ntexts;
+    (void)arena_push(w->arena, row->texts, row->ntexts, row->cap);
+    for (; at && role < TEXT_DETAIL && row->texts[at - 1].role > role; at--)
+        row->texts[at] = row->texts[at - 1];
+    row->texts[at] = (struct row_text){role, w->words};
+}
+
+const char *row_text_join(struct arena *a, const struct row_text *text) {
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; i < val_len(text->words); i++)
+        buf_printf(&b, "%s%s", i ? " " : "", val_cstr(val_at(text->words, i)));
+    const char *joined = arena_strdup(a, b.data);
+    buf_done(&b);
+    return joined;
+}
+
+const char *row_text_for_items(struct arena *a, const struct plan_row *row, const struct row_text *text) {
+    const char *joined = row_text_join(a, text);
+    for (const struct plan_row *r = row; r; r = r->heading)
+        for (const struct row_text *t = r->texts; t < r->texts + r->ntexts; t++)
+            if (t->role == TEXT_SENTENCE && r->is_loop)
+                joined = arena_printf(a, "%s (%s)", joined, row_text_join(a, t));
+            else if (t->role == TEXT_DOUBT)
+                joined = arena_printf(a, "%s %s", joined, row_text_join(a, t));
+    return joined;
+}
+
+/* ---- the text of one piece ---- */
+
+const char *node_reference(struct arena *a, const struct node *n) {
+    if (!n->first_row)
+        return arena_printf(a, "'%s'", n->step->id);
+    return n->first_row == n->last_row ? arena_printf(a, "step %s", n->first_row->number)
+                                       : arena_printf(a, "one of the steps %s-%s", n->first_row->number, n->last_row->number);
+}
+
+/* A provider is the path of a step and the path of a value in its result, such as "ask.outputs.stdout". */
+static const char *describe_unknown(const struct tree_builder *b, const struct piece *p) {
+    static const char outputs[] = "outputs.";
+    char *path = arena_strdup(b->arena, p->text);
+    const struct node *source = NULL;
+    for (char *dot; !(source = map_get(b->tree->nodes, path)) && (dot = strrchr(path, '.'));)
+        *dot = 0;
+    if (!source)
+        return "<known only during the run>";
+    const char *field = p->text + strlen(path), *step = node_reference(b->arena, source);
+    field += *field == '.';
+    if (strncmp(field, outputs, strlen(outputs)) != 0)
+        return source->kind == NODE_LOOP && source->is_open ? "<known only during the run>" : arena_printf(b->arena, "<depends on %s>", step);
+    return arena_printf(b->arena, "<%s%s of %s>", p->is_computed ? "depends on " : "", field + strlen(outputs), step);
+}
+
+static const struct node *find_loop(const struct node *n, bool is_open) {
+    while (n && !(n->kind == NODE_LOOP && n->placeholder && n->is_open == is_open))
+        n = n->parent;
+    return n;
+}
+
+static struct shown show_piece(const struct tree_builder *b, const struct node *n, const struct piece *p) {
+    struct arena *a = b->arena;
+    const struct node *other;
+    struct buf text = BUF_INIT;
+    switch (p->kind) {
+    case PIECE_TEXT:
+        return (struct shown){p->text, true};
+    case PIECE_STEP:
+        other = map_get(b->tree->nodes, p->text);
+        return (struct shown){other && other->first_row ? other->first_row->number : p->text, true};
+    case PIECE_ITEM:
+        other = find_loop(n, true);
+        if (!other)
+            break;
+        return (struct shown){strcmp(p->name, "item") ? arena_printf(a, "<%s of %s>", p->name, other->placeholder) : arena_printf(a, "<%s>", other->placeholder), false};
+    case PIECE_VALUE:
+        if (val_is_null(p->value) || plan_has_unknown(p->value))
+            return (struct shown){val_is_null(p->value) ? "<no value>" : "<known only during the run>", false};
+        if (val_cstr(p->value) && !p->value->secret)
+            return (struct shown){val_cstr(p->value), true};
+        val_show(p->value, &text, 0);
+        const struct shown s = {arena_strdup(a, text.data), true};
+        buf_done(&text);
+        return s;
+    case PIECE_UNKNOWN:
+        break;
+    }
+    return (struct shown){describe_unknown(b, p), false};
+}
+
+/* ---- turns ---- */
+
+static const char *quote_label(struct arena *a, const char *label) {
+    return *label == '#' ? label : quote(a, label, false); /* only a position begins with # */
+}
+
+/* are_quoted: the labels need no more quotes. */
+static const char *join_labels(const struct tree_builder *b, const char *const *labels, size_t n, bool are_quoted) {
+    const bool is_cut = b->form == TREE_SHORT && n > most_items;
+    struct buf text = BUF_INIT;
+    for (size_t i = 0; i < n; i = is_cut && i + 1 == first_items ? n - 1 : i + 1)
+        buf_printf(&text, "%s%s", !i ? "" : is_cut && i + 1 == n ? ", ... " : ", ", are_quoted ? labels[i] : quote_label(b->arena, labels[i]));
+    if (is_cut)
+        buf_printf(&text, " (%zu items; plan -v lists them)", n);
+    const char *joined = arena_strdup(b->arena, text.data);
+    buf_done(&text);
+    return joined;
+}
+
+const struct val *labels_text(const struct tree_builder *b, const char *const *labels, size_t n) {
+    return val_str(b->arena, join_labels(b, labels, n, false));
+}
+
+/* Returns the turn of the innermost loop that has a heading. */
+static struct turn *shown_turn(struct turn *t) {
+    while (t && !t->loop->placeholder)
+        t = t->outer;
+    return t;
+}
+
+/* Returns the label of a turn. In a nested loop, the labels of the outer turns come first, as in "node1/web". */
+static const char *name_turn(struct arena *a, struct turn *t) {
+    struct turn *outer = shown_turn(t->outer);
+    return outer ? arena_printf(a, "%s/%s", name_turn(a, outer), quote_label(a, t->label)) : quote_label(a, t->label);
+}
+
+/* Adds a remark if the row does not apply to all turns of its loop. */
+static void write_turns(struct tree_builder *b, struct node *n, struct plan_row *row) {
+    const struct node *loop = find_loop(n->parent, false);
+    struct {
+        const char **labels;
+        size_t n, cap;
+    } sides[2] = {{0}}; /* the turns without and with this row */
+    for (size_t i = 0; loop && i < n->ninstances; i++)
+        shown_turn(n->instances[i].turn)->mark = n;
+    for (size_t i = 0; loop && i < loop->ninstances; i++)
+        for (struct turn *t = loop->instances[i].turns; t < loop->instances[i].turns + loop->instances[i].nturns; t++)
+            if (t->is_active)
+                *arena_push(b->arena, sides[t->mark == n].labels, sides[t->mark == n].n, sides[t->mark == n].cap) = name_turn(b->arena, t);
+    if (!sides[0].n)
+        return;
+    const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
+    struct writer w = begin_text(b->arena);
+    add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not", join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
+    end_text(&w, row, TEXT_DOUBT);
+}
+
+/* ---- values that differ between the turns ---- */
+
+struct slot {
+    const char *name;
+    bool is_shell;
+    struct shown *values; /* one for each instance */
+};
+
+struct pattern {
+    struct tree_builder *b;
+    struct node *node;
+    struct slot *slots;
+    size_t nslots, cap;
+};
+
+static bool is_same(struct shown x, struct shown y) {
+    return x.is_literal == y.is_literal && !strcmp(x.text, y.text);
+}
+
+/* Whether each value is the label of its turn in this loop. */
+static bool are_labels(const struct node *n, const struct shown *values, const struct node *loop) {
+    for (size_t i = 0; i < n->ninstances; i++) {
+        const struct turn *t = n->instances[i].turn;
+        while (t && t->loop != loop)
+            t = t->outer;
+        if (!t || !is_same(values[i], (struct shown){t->label, true}))
+            return false;
+    }
+    return true;
+}
+
+static bool is_name_used(const struct pattern *p, const char *name) {
+    for (size_t i = 0; i < p->nslots; i++)
+        if (!strcmp(p->slots[i].name, name))
+            return true;
+    return false;
+}
+
+/* Returns the name that stands for these values in the text of the row. */
+static const char *name_values(struct pattern *p, const struct piece *piece, struct shown *values) {
+    const struct node *n = p->node;
+    for (const struct node *loop = find_loop(n->parent, false); loop; loop = find_loop(loop->parent, false))
+        if (are_labels(n, values, loop))
+            return loop->placeholder;
+    for (struct slot *s = p->slots; s < p->slots + p->nslots; s++) {
+        size_t i = 0;
+        while (i < n->ninstances && is_same(s->values[i], values[i]))
+            i++;
+        if (i == n->ninstances) {
+            s->is_shell |= piece->is_shell;
+            return s->name;
+        }
+    }
+    const char *base = piece->name && strncmp(piece->name, "item", strlen("item")) != 0 ? piece->name : "value", *name = base;
+    for (int i = 2; is_name_used(p, name); i++)
+        name = arena_printf(p->b->arena, "%s%d", base, i);
+    *arena_push(p->b->arena, p->slots, p->nslots, p->cap) = (struct slot){name, piece->is_shell, values};
+    return name;
+}
+
+/* Returns the text of one piece, for all instances together. */
+static struct shown merge_piece(struct pattern *p, size_t saying, size_t index) {
+    const struct node *n = p->node;
+    const struct piece *first = &n->instances[0].sayings[saying].phrase.pieces[index];
+    if (first->kind == PIECE_TEXT || n->ninstances == 1)
+        return show_piece(p->b, n, first);
+    struct shown *values = arena_array(p->b->arena, struct shown, n->ninstances);
+    bool differs = false;
+    for (size_t i = 0; i < n->ninstances; i++) {
+        values[i] = show_piece(p->b, n, &n->instances[i].sayings[saying].phrase.pieces[index]);
+        differs |= !is_same(values[i], values[0]);
+    }
+    return differs ? (struct shown){arena_printf(p->b->arena, "<%s>", name_values(p, first, values)), false} : values[0];
+}
+
+/* The turns in which all slots have the same values. */
+struct variant {
+    size_t instance;
+    const char **labels;
+    size_t n, cap;
+};
+
+static struct map *find_variants(const struct pattern *p) {
+    struct arena *a = p->b->arena;
+    struct map *variants = map_new(a);
+    struct buf key = BUF_INIT;
+    for (size_t i = 0; i < p->node->ninstances; i++) {
+        buf_clear(&key);
+        for (const struct slot *s = p->slots; s < p->slots + p->nslots; s++)
+            buf_printf(&key, "%d %zu:%s", s->values[i].is_literal, strlen(s->values[i].text), s->values[i].text);
+        struct variant *v = map_get(variants, key.data);
+        if (!v) {
+            map_put(variants, key.data, v = arena_new_of(a, struct variant));
+            v->instance = i;
+        }
+        *arena_push(a, v->labels, v->n, v->cap) = name_turn(a, shown_turn(p->node->instances[i].turn));
+    }
+    buf_done(&key);
+    return variants;
+}
+
+static void write_variant(const struct pattern *p, const struct variant *v, struct plan_row *row) {
+    struct arena *a = p->b->arena;
+    struct writer w = begin_text(a);
+    add_prose(&w, arena_printf(a, "for %s:", join_labels(p->b, v->labels, v->n, true)));
+    for (const struct slot *s = p->slots; s < p->slots + p->nslots; s++) {
+        const struct shown value = s->values[v->instance];
+        add_prose(&w, arena_printf(a, "%s <%s> = ", s == p->slots ? "" : ";", s->name));
+        if (*value.text)
+            add_shown(&w, value, s->is_shell);
+        else
+            add_exact(&w, "''");
+    }
+    end_text(&w, row, TEXT_DETAIL);
+}
+
+static void write_variants(const struct pattern *p, struct plan_row *row) {
+    const struct map *variants = find_variants(p);
+    const size_t all = map_count(variants);
+    const bool is_cut = p->b->form == TREE_SHORT && p->node->ninstances > most_items && all > most_variants + 1;
+    size_t written = 0, left = p->node->ninstances;
+    for (struct map_iter i = map_iter(variants); map_next(&i) && !(is_cut && written == most_variants); written++) {
+        write_variant(p, i.value, row);
+        left -= ((const struct variant *)i.value)->n;
+    }
+    if (!left)
+        return;
+    struct writer w = begin_text(p->b->arena);
+    add_prose(&w, arena_printf(p->b->arena, "... and other values for %zu items (plan -v lists them)", left));
+    end_text(&w, row, TEXT_DETAIL);
+}
+
+void pattern_write(struct tree_builder *b, struct node *n, struct plan_row *row) {
+    struct pattern p = {.b = b, .node = n};
+    const struct instance *first = n->instances;
+    for (size_t i = 0; i < first->nsayings; i++) {
+        const struct phrase *phrase = &first->sayings[i].phrase;
+        struct writer w = begin_text(b->arena);
+        for (size_t k = 0; k < phrase->n; k++)
+            add_shown(&w, merge_piece(&p, i, k), phrase->pieces[k].is_shell);
+        end_text(&w, row, first->sayings[i].role);
+    }
+    write_turns(b, n, row);
+    if (p.nslots)
+        write_variants(&p, row);
+}

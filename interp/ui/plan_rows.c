@@ -1,0 +1,400 @@
+#include "ui/plan_nodes.h"
+
+#include "ui/plan_screen.h"
+
+#include <string.h>
+
+/* A list of rows that grows. */
+struct level {
+    struct plan_row *heading; /* NULL: the top level */
+    struct plan_row *last;
+    size_t count;
+    unsigned loops;           /* the number of loop headings around the rows */
+};
+
+struct layout {
+    struct tree_builder *b;
+    struct node **sources;  /* for each row of the tree, the node that has its texts */
+    size_t nsources, cap;
+    struct plan_row *top;   /* the current row of the top level */
+    struct map *lost;       /* the parts of the state that cannot be restored after the rows so far */
+    const char *order;      /* a remark for the next row, which names the steps for which the row waits; or NULL */
+};
+
+/* Adds a row. n: the node with its instances. */
+static struct plan_row *add_row(struct layout *y, struct level *at, struct node *n, const char *id) {
+    struct arena *a = y->b->arena;
+    struct plan_tree *t = y->b->tree;
+    struct plan_row *row = arena_new_of(a, struct plan_row);
+    at->count++;
+    row->number = y->b->form == TREE_FULL ? id : at->heading ? arena_printf(a, "%s.%zu", at->heading->number, at->count) : arena_printf(a, "%zu", at->count);
+    *(at->last ? &at->last->next : at->heading ? &at->heading->inside : &t->first) = row;
+    at->last = row;
+    row->heading = at->heading;
+    y->top = at->heading ? y->top : row;
+    for (size_t i = 0; y->order && i < n->ninstances; i++)
+        say(a, &n->instances[i], TEXT_REMARK, y->order);
+    y->order = NULL;
+    *arena_push(a, t->rows, t->nrows, t->cap) = row;
+    *arena_push(a, y->sources, y->nsources, y->cap) = n;
+    return row;
+}
+
+static struct node *make_heading(struct arena *a, const char *text) {
+    struct node *n = arena_new_of(a, struct node);
+    *n = (struct node){.instances = arena_new_of(a, struct instance), .ninstances = 1};
+    say(a, n->instances, TEXT_SENTENCE, text);
+    return n;
+}
+
+/* Adds a heading, and returns the list of the rows below it. */
+static struct level open_heading(struct layout *y, struct level *at, struct node *heading, const char *id) {
+    return (struct level){.heading = add_row(y, at, heading, id), .loops = at->loops};
+}
+
+/* ---- steps that do something ---- */
+
+struct risks {
+    bool destroys;
+    const struct def *no_return; /* the first action that destroys data permanently */
+};
+
+static void note_risks(void *ud, const struct step *st) {
+    struct risks *r = ud;
+    const struct val *decl = st->kind == STEP_ACTION ? st->def->decl : NULL;
+    r->destroys |= val_get(decl, "destroys") != NULL;
+    if (!r->no_return && val_get_bool(decl, "no_return", false))
+        r->no_return = st->def;
+}
+
+/* Returns the first part of the state that cannot be restored after this action. Returns "" if the action names no part. Returns NULL if the action is
+ * not a new point of no return. */
+static const char *lose_parts(struct map *lost, const struct def *action) {
+    const struct val *parts = val_get(action->decl, "changes");
+    const char *first = NULL;
+    for (size_t i = 0; i < val_len(parts); i++) {
+        const char *part = val_cstr(val_at(parts, i));
+        if (part && !map_get(lost, part)) {
+            first = first ? first : part;
+            map_put(lost, part, lost);
+        }
+    }
+    if (val_len(parts) || map_count(lost))
+        return first;
+    map_put(lost, "", lost);
+    return "";
+}
+
+static void add_act(struct layout *y, struct level *at, struct node *n) {
+    const struct plan_line *l = n->instances[0].line;
+    const struct phrase *sentence = &n->instances[0].sayings[0].phrase;
+    struct risks risks = {.destroys = l->destroys != NULL};
+    each_hidden_step(l->step, note_risks, &risks);
+    struct plan_row *row = add_row(y, at, n, l->step->id);
+    row->line = l;
+    row->has_verb = sentence->n && sentence->pieces[0].kind == PIECE_TEXT && *sentence->pieces[0].text;
+    for (size_t i = 0; i < n->ninstances; i++)
+        row->known = n->instances[i].line->known > row->known ? n->instances[i].line->known : row->known;
+    row->destroys = risks.destroys;
+    row->unsure = line_is_unsure(l);
+    row->late = l->late || l->arrival;
+    row->spare = n->is_spare;
+    row->unpredicted = n->is_unpredicted;
+    /* The mark stands before the whole loop, because the first item has passed the point of no return when the second item begins. */
+    const char *part = risks.no_return && !n->is_spare ? lose_parts(y->lost, risks.no_return) : NULL;
+    if (part && !y->top->no_return)
+        y->top->no_return = part;
+}
+
+/* ---- the order of the steps in a list ---- */
+
+static void add_need(struct arena *a, struct node *n, struct node *need) {
+    if (need->mark != n)
+        *arena_push(a, n->needs, n->nneeds, n->needs_cap) = need;
+    need->mark = n;
+}
+
+/* by_step: the address of a step → its last node so far. A step waits for the needs of a hidden step, too. */
+static void find_needs(struct arena *a, struct node *n, const struct map *by_step) {
+    for (size_t i = 0; i < n->step->nneeds; i++) {
+        struct node *need = map_get(by_step, arena_printf(a, "%p", (void *)n->step->needs[i]));
+        if (need && need->is_shown)
+            add_need(a, n, need);
+        for (size_t k = 0; need && !need->is_shown && k < need->nneeds; k++)
+            add_need(a, n, need->needs[k]);
+    }
+}
+
+/* Returns the first shown step from `first` up to `end` that does not wait for the shown step before it. NULL: the steps run one after the other. */
+static const struct node *find_fork(struct arena *a, struct node *first, const struct node *end) {
+    struct map *by_step = map_new(a);
+    const struct node *previous = NULL, *fork = NULL;
+    for (struct node *n = first; n != end; n = n->next) {
+        const char *key = arena_printf(a, "%p", (const void *)n->step);
+        find_needs(a, n, by_step);
+        if (n->is_shown && previous && previous->step != n->step && previous->mark != n && !fork)
+            fork = n;
+        if (n->is_shown || !map_get(by_step, key))
+            map_put(by_step, key, n);
+        previous = n->is_shown ? n : previous;
+    }
+    return fork;
+}
+
+static const char *describe_needs(struct arena *a, const struct node *n) {
+    struct val *numbers = val_map_new(a);
+    for (size_t i = 0; i < n->nneeds; i++)
+        val_map_set(a, numbers, n->needs[i]->last_row->number, val_null());
+    return n->nneeds ? arena_printf(a, "(waits only for step%s %s)", n->nneeds > 1 ? "s" : "", names_text(a, numbers)) : "(waits for no other step)";
+}
+
+/* ---- groups ---- */
+
+static void add_node(struct layout *y, struct level *at, struct node *n);
+
+static size_t count_acts(const struct node *n) {
+    size_t count = n->kind == NODE_ROW;
+    for (const struct node *child = n->first; child && count < 2; child = child->next)
+        count += child->is_shown ? count_acts(child) : 0;
+    return count;
+}
+
+static bool has_loop_heading(const struct node *loop) {
+    for (const struct instance *in = loop->instances; in < loop->instances + loop->ninstances; in++) {
+        size_t active = 0;
+        for (size_t i = 0; i < in->nturns; i++)
+            active += in->turns[i].is_active;
+        if (active > 1)
+            return true;
+    }
+    return loop->is_open;
+}
+
+static struct node *make_group_heading(struct layout *y, const struct step *st) {
+    struct arena *a = y->b->arena;
+    return make_heading(a, arena_printf(a, "the steps of '%s'", st->id));
+}
+
+/* Adds a step as one row, so that other steps can name it. */
+static void add_as_one_row(struct layout *y, struct level *at, struct node *n) {
+    if (count_acts(n) < 2 || (n->kind == NODE_LOOP && !n->step->try_each && has_loop_heading(n))) {
+        add_node(y, at, n);
+        return;
+    }
+    struct level inner = open_heading(y, at, make_group_heading(y, n->step), n->step->id);
+    add_node(y, &inner, n);
+    n->first_row = n->last_row = inner.heading;
+}
+
+/* Adds the steps from `first` up to `end`, which are one list of a runbook. */
+static void add_list(struct layout *y, struct level *at, struct node *first, const struct node *end) {
+    const struct node *fork = find_fork(y->b->arena, first, end);
+    struct level inner;
+    if (fork && first->parent->parent && (at->count || !at->heading)) { /* the remarks about the order apply only within their list */
+        inner = open_heading(y, at, make_group_heading(y, first->parent->step), first->parent->step->id);
+        at = &inner;
+    }
+    bool is_forked = false;
+    for (struct node *n = first; n != end; n = n->next) {
+        if (!n->is_shown)
+            continue;
+        is_forked |= n == fork;
+        y->order = is_forked ? describe_needs(y->b->arena, n) : y->order;
+        (fork ? add_as_one_row : add_node)(y, at, n);
+    }
+}
+
+static bool is_rescue(const struct node *n) {
+    const struct step *owner = n->parent->step;
+    for (size_t i = 0; i < owner->nrescue; i++)
+        if (owner->rescue[i] == n->step)
+            return true;
+    return false;
+}
+
+static struct level open_fallback(struct layout *y, struct level *at, const struct node *failed, const char *also, const char *id) {
+    struct arena *a = y->b->arena;
+    return open_heading(y, at, make_heading(a, arena_printf(a, "only if %s fails%s", node_reference(a, failed), also)), id);
+}
+
+/* Adds the alternatives of a first_of. An alternative that is not spare runs because the plan predicts that the earlier ones fail or are skipped. */
+static void add_alternatives(struct layout *y, struct level *at, struct node *first, const struct node *end) {
+    const struct node *previous = NULL;
+    for (struct node *n = first; n != end; n = n->next) {
+        if (n->is_shown && n->is_spare && n != first) {
+            const bool may_skip = previous && previous->first_row && (previous->first_row->unsure || previous->is_spare);
+            const struct node *failed = previous ? previous : first;
+            const char *also = arena_printf(y->b->arena, "%s%s", failed->step->try_each ? " for all items" : "", may_skip ? " or is skipped" : "");
+            struct level inner = open_fallback(y, at, failed, also, n->step->id);
+            add_node(y, &inner, n);
+        } else if (n->is_shown) {
+            add_node(y, at, n);
+        }
+        previous = n->is_shown || !previous || !previous->is_shown ? n : previous;
+    }
+}
+
+static void set_rows(struct node *n, const struct level *at, struct plan_row *before, struct plan_row *top_first) {
+    n->last_row = at->last == before ? NULL : at->last;
+    n->first_row = !n->last_row ? NULL : before ? before->next : at->heading ? at->heading->inside : top_first;
+}
+
+/* Adds the rescue steps of `owner`, which begin at `first`. In some turns, they can be spare, and in other turns, the plan can predict them. */
+static void add_rescue(struct layout *y, struct level *at, const struct node *owner, struct node *first) {
+    for (struct node *end; first; first = end) {
+        bool is_shown = false;
+        for (end = first; end && end->is_spare == first->is_spare; end = end->next)
+            is_shown |= end->is_shown;
+        if (is_shown && first->is_spare) {
+            struct level inner = open_fallback(y, at, owner, "", "rescue");
+            add_list(y, &inner, first, end);
+        } else if (is_shown) {
+            add_list(y, at, first, end);
+        }
+    }
+}
+
+static void add_step(struct layout *y, struct level *at, struct node *n) {
+    struct plan_row *before = at->last;
+    struct node *first = n->first, *rescue;
+    for (; first && first->kind == NODE_ROW; first = first->next)
+        add_node(y, at, first);
+    for (rescue = first; rescue && !is_rescue(rescue);)
+        rescue = rescue->next;
+    (n->step->kind == STEP_FIRST_OF ? add_alternatives : add_list)(y, at, first, rescue);
+    set_rows(n, at, before, y->b->tree->first);
+    add_rescue(y, at, n, rescue);
+}
+
+/* ---- loops ---- */
+
+static const struct val *list_turns(struct layout *y, const struct turn *turns, size_t n, bool only_active) {
+    const char **labels = arena_array(y->b->arena, const char *, n);
+    size_t count = 0;
+    for (size_t i = 0; i < n; i++)
+        if (turns[i].is_active || !only_active)
+            labels[count++] = turns[i].label;
+    return count ? labels_text(y->b, labels, count) : NULL;
+}
+
+static const char *describe_pace(struct arena *a, const struct step *st) {
+    if (st->try_each)
+        return ", until one succeeds";
+    const char *pace = st->parallel > 1 ? arena_printf(a, ", up to %d at a time", st->parallel) : ", one at a time";
+    return st->max_failures ? arena_printf(a, "%s (%d may fail)", pace, st->max_failures) : pace;
+}
+
+static struct node *make_loop_heading(struct layout *y, struct node *loop, unsigned depth) {
+    struct arena *a = y->b->arena;
+    struct node *heading = arena_new_of(a, struct node);
+    heading->parent = loop->parent;
+    for (const struct instance *in = loop->instances; in < loop->instances + loop->ninstances; in++) {
+        const struct val *items = list_turns(y, in->turns, in->nturns, true);
+        if (!items && !loop->is_open)
+            continue;
+        struct instance *out = arena_push(a, heading->instances, heading->ninstances, heading->cap);
+        *out = (struct instance){.turn = in->turn};
+        const bool is_named = depth || loop->is_open;
+        struct phrase *p = say(a, out, TEXT_SENTENCE, is_named ? arena_printf(a, "for each <%s> of ", loop->placeholder) : "for ");
+        const struct phrase *list = loop->is_open ? &in->line->wording->list : NULL;
+        if (list && list->n == 1)
+            phrase_append(a, p, list, false);
+        else
+            phrase_add_value(a, p, "list", items);
+        phrase_add_text(a, p, describe_pace(a, loop->step));
+    }
+    return heading;
+}
+
+/* The later items of a try_each repeat the steps of the first item, so one row names them. */
+static void add_spare_items(struct layout *y, struct level *at, struct node *loop) {
+    struct arena *a = y->b->arena;
+    struct node *row = arena_new_of(a, struct node);
+    row->parent = loop->parent;
+    for (const struct instance *in = loop->instances; in < loop->instances + loop->ninstances; in++) {
+        if (!in->nspare)
+            continue;
+        struct instance *out = arena_push(a, row->instances, row->ninstances, row->cap);
+        *out = (struct instance){.turn = in->turn};
+        struct phrase *p = say(a, out, TEXT_SENTENCE, arena_printf(a, "only if %s fails: the same for ", node_reference(a, loop)));
+        phrase_add_value(a, p, "list", list_turns(y, in->turns + in->nturns - in->nspare, in->nspare, false));
+        phrase_add_text(a, p, ", until one succeeds");
+    }
+    if (row->ninstances)
+        add_row(y, at, row, loop->step->id)->spare = true;
+}
+
+static void add_loop(struct layout *y, struct level *at, struct node *loop) {
+    struct plan_row *before = at->last;
+    struct level inner, *body = at;
+    if (has_loop_heading(loop)) {
+        loop->placeholder = at->loops ? arena_printf(y->b->arena, "item%u", at->loops + 1) : "item";
+        inner = open_heading(y, at, make_loop_heading(y, loop, at->loops), loop->step->id);
+        inner.loops++;
+        inner.heading->is_loop = true;
+        body = &inner;
+    }
+    for (struct node *n = loop->first; n; n = n->next)
+        if (n->is_shown)
+            add_node(y, body, n);
+    set_rows(loop, at, before, y->b->tree->first);
+    add_spare_items(y, at, loop);
+}
+
+/* In the full form, a group with keys such as `verify` has a heading that shows these keys. */
+static struct node *make_settings_heading(struct layout *y, const struct node *n) {
+    if (y->b->form != TREE_FULL || n->kind != NODE_STEP || !n->parent || !n->first || n->first->kind == NODE_ROW)
+        return NULL;
+    struct node *heading = make_group_heading(y, n->step);
+    say_settings(y->b, heading->instances, n->step);
+    return heading->instances->nsayings > 1 ? heading : NULL;
+}
+
+static void add_node(struct layout *y, struct level *at, struct node *n) {
+    struct plan_row *before = at->last;
+    struct node *heading = make_settings_heading(y, n);
+    struct level inner = heading ? open_heading(y, at, heading, n->step->id) : (struct level){0};
+    (n->kind == NODE_ROW ? add_act : n->kind == NODE_LOOP ? add_loop : add_step)(y, heading ? &inner : at, n);
+    if (heading || n->kind == NODE_ROW)
+        set_rows(n, at, before, y->b->tree->first);
+}
+
+/* ---- the tree ---- */
+
+const struct plan_tree *plan_tree_make(struct arena *a, const struct plan *p, enum tree_form form) {
+    struct plan_tree *t = arena_new_of(a, struct plan_tree);
+    struct tree_builder b = {.arena = a, .plan = p, .form = form, .tree = t};
+    struct layout y = {.b = &b, .lost = map_new(a)};
+    struct level top = {0};
+    t->nodes = map_new(a);
+    add_node(&y, &top, nodes_make(&b));
+    for (size_t i = 0; i < y.nsources; i++)
+        pattern_write(&b, y.sources[i], t->rows[i]);
+    return t;
+}
+
+const struct plan_row *plan_tree_find(const struct plan_tree *t, const char *path) {
+    const struct node *n = map_get(t->nodes, path);
+    return n && n->kind == NODE_ROW ? n->first_row : NULL;
+}
+
+struct change {
+    const char *part;
+    bool is_found;
+};
+
+static void note_change(void *ud, const struct step *st) {
+    struct change *c = ud;
+    const size_t len = strlen(c->part);
+    for (size_t i = 0; i < st->neffects; i++)
+        c->is_found |= !strncmp(st->effects[i].path, c->part, len) && strchr(".", st->effects[i].path[len]);
+    c->is_found |= st->kind == STEP_ACTION && def_changes(st->def, c->part);
+}
+
+bool plan_tree_may_change(const struct plan_tree *t, const char *part) {
+    struct change c = {.part = part};
+    for (size_t i = 0; i < t->nrows; i++)
+        if (t->rows[i]->unsure)
+            each_hidden_step(t->rows[i]->line->step, note_change, &c);
+    return c.is_found;
+}

@@ -1,0 +1,175 @@
+#include "ui/plan_nodes.h"
+
+#include "ui/plan_screen.h"
+
+#include <ctype.h>
+#include <string.h>
+
+struct phrase *say(struct arena *a, struct instance *in, enum text_role role, const char *text) {
+    struct saying *s = arena_push(a, in->sayings, in->nsayings, in->cap);
+    *s = (struct saying){.role = role};
+    if (text)
+        phrase_add_text(a, &s->phrase, text);
+    return &s->phrase;
+}
+
+void each_hidden_step(const struct step *st, void (*see)(void *ud, const struct step *st), void *ud) {
+    see(ud, st);
+    for (size_t i = 0; st->sub && i < st->sub->nall; i++)
+        each_hidden_step(st->sub->all[i], see, ud);
+}
+
+/* ---- which lines are shown ---- */
+
+/* A brief wait that has an `effect` and may fail only lets the cluster settle. */
+static bool is_brief_wait(const struct plan_line *l) {
+    static const int64_t brief_ms = 2 * 60 * 1000;
+    const struct step *st = l->step;
+    return st->neffects && st->continue_on_failure && l->timeout_ms && l->timeout_ms <= brief_ms && (!st->timeout || tmpl_is_const(st->timeout));
+}
+
+bool line_is_shown(const struct tree_builder *b, const struct plan_line *l) {
+    const enum step_kind kind = l->step->kind;
+    if (!l->wording || kind == STEP_GROUP || kind == STEP_FIRST_OF)
+        return false;
+    if (b->form == TREE_FULL)
+        return true;
+    return kind == STEP_WAIT ? !l->holds && l->will != WILL_ELSE && l->will != WILL_NOT && !is_brief_wait(l) : kind != STEP_PROBE;
+}
+
+bool line_is_unsure(const struct plan_line *l) {
+    return l->will == WILL_NOT || (l->will != WILL_ELSE && (l->unsure || l->arrival));
+}
+
+/* ---- what the step does ---- */
+
+static const char *words_of_id(struct arena *a, const char *id) {
+    char *s = arena_strdup(a, id);
+    for (char *c = s; *c; c++)
+        if (*c == '_')
+            *c = ' ';
+    return s;
+}
+
+static void say_sentence(struct arena *a, struct instance *in) {
+    const struct step *st = in->line->step;
+    const struct wording *w = in->line->wording;
+    struct phrase *p = say(a, in, TEXT_SENTENCE, NULL);
+    if (st->title)
+        phrase_append(a, p, &w->title, false);
+    else if (st->def)
+        phrase_add_filled(a, p, val_get_str(st->def->decl, "describe", val_get_str(st->def->decl, "summary", st->def->name)), w);
+    else if (st->sub)
+        phrase_add_text(a, p, st->sub->title ? st->sub->title : arena_printf(a, "run the runbook %s", st->sub->name));
+    else
+        phrase_add_text(a, p, st->kind == STEP_WAIT ? arena_printf(a, "wait for '%s'", words_of_id(a, st->id)) : "run");
+}
+
+static void say_command(struct arena *a, struct instance *in) {
+    const struct wording *w = in->line->wording;
+    const struct phrase *node = wording_input(w, "on");
+    if (node) {
+        struct phrase *p = say(a, in, TEXT_PLACE, "on ");
+        phrase_append(a, p, node, true);
+        phrase_add_text(a, p, ":");
+    }
+    phrase_append(a, say(a, in, TEXT_COMMAND, NULL), &w->command, false);
+}
+
+/* ---- how it does it ---- */
+
+/* Returns NAME if the template is "${{ inputs.NAME }}", otherwise NULL. */
+static const char *input_of(const struct tmpl *t) {
+    static const char root[] = "inputs.";
+    const struct expr *e = t ? tmpl_expr(t) : NULL;
+    const struct expr_ref *ref = e && e->nrefs == 1 && e->refs[0].n == 2 ? e->refs : NULL;
+    return ref && !strcmp(ref->names[0], "inputs") && strlen(e->text) == strlen(root) + strlen(ref->names[1]) ? ref->names[1] : NULL;
+}
+
+/* Returns the input of the main runbook that sets the timeout of this wait, as "grace=2m", or NULL. If the wait is in a sub-runbook, traces the input
+ * through the `with` of each step that uses the sub-runbook. */
+static const char *wait_option(struct arena *a, const struct plan *p, const struct plan_line *l) {
+    const char *name = input_of(l->step->timeout);
+    const struct runbook *in = l->step->in;
+    for (const struct plan_line *user = l; name && in != p->rb && user > p->lines;)
+        if ((--user)->step->sub == in && user->depth < l->depth) {
+            name = input_of(tmpl_at(user->step->with, name));
+            in = user->step->in;
+        }
+    const char *value = name && in == p->rb ? val_cstr(val_get(p->inputs, name)) : NULL;
+    return value ? arena_printf(a, "%s=%s", name, value) : NULL;
+}
+
+static void say_timeout(struct tree_builder *b, struct instance *in) {
+    struct arena *a = b->arena;
+    const char *option = wait_option(a, b->plan, in->line);
+    struct phrase *p = say(a, in, TEXT_REMARK, "(up to ");
+    phrase_add_value(a, p, "timeout", val_str(a, duration_text(a, in->line->timeout_ms)));
+    phrase_add_text(a, p, option ? arena_printf(a, ": --input %s)", option) : ")");
+}
+
+static void say_remarks(struct tree_builder *b, struct instance *in) {
+    struct arena *a = b->arena;
+    const struct plan_line *l = in->line;
+    const struct step *st = l->step;
+    if (st->kind == STEP_WAIT && l->timeout_ms)
+        say_timeout(b, in);
+    if (st->retry.attempts > 1)
+        say(a, in, TEXT_REMARK, arena_printf(a, "(up to %d attempts)", st->retry.attempts));
+    if (st->continue_on_failure && st->kind != STEP_WAIT)
+        say(a, in, TEXT_REMARK, "(the run continues after a failure)");
+    if (l->will == WILL_NOT)
+        say(a, in, TEXT_DOUBT, "(not expected to run)");
+    else if (line_is_unsure(l) && !l->refused)
+        say(a, in, TEXT_DOUBT, "(decided during the run)");
+}
+
+static void note_attests(void *ud, const struct step *st) {
+    *(bool *)ud |= st->kind == STEP_ACTION && st->def->fn[FN_ATTESTS];
+}
+
+static void say_warnings(struct arena *a, struct instance *in) {
+    const struct plan_line *l = in->line;
+    bool may_attest = false;
+    if (l->step->sub || l->will == WILL_NOT || l->will == WILL_ELSE)
+        each_hidden_step(l->step, note_attests, &may_attest);
+    if (may_attest)
+        say(a, in, TEXT_WARNING, "Can need an attestation");
+    if (l->late && val_len(l->attests))
+        phrase_add_value(a, say(a, in, TEXT_WARNING, "Needs an attestation for "), "machines", val_str(a, names_text(a, l->attests)));
+    if (l->refused)
+        phrase_add_value(a, say(a, in, TEXT_LOSS, "quorate would refuse this step now: "), "reason", val_str(a, l->refused));
+    if (l->fails)
+        phrase_add_value(a, say(a, in, TEXT_WARNING, NULL), "failure", val_printf(a, "%c%s", toupper((unsigned char)*l->why), l->why + 1));
+    if (l->step->approve)
+        phrase_append(a, say(a, in, TEXT_WARNING, "Asks you first: "), &l->wording->question, false);
+}
+
+/* ---- the full form ---- */
+
+void say_settings(struct tree_builder *b, struct instance *in, const struct step *st) {
+    static const char *const keys[] = {"uses", "wait_for", "timeout", "retry", "on_failure", "verify", "undo"};
+    struct arena *a = b->arena;
+    for (size_t i = 0; b->form == TREE_FULL && i < sizeof keys / sizeof *keys; i++)
+        if (val_get(st->doc, keys[i]))
+            phrase_add_value(a, say(a, in, TEXT_DETAIL, arena_printf(a, "%s: ", keys[i])), keys[i], val_get(st->doc, keys[i]));
+}
+
+static void say_inputs(struct arena *a, struct instance *in) {
+    const struct wording *w = in->line->wording;
+    for (size_t i = 0; i < w->ninputs; i++)
+        phrase_append(a, say(a, in, TEXT_DETAIL, arena_printf(a, "with %s: ", w->inputs[i].name)), &w->inputs[i].phrase, true);
+}
+
+void say_line(struct tree_builder *b, struct instance *in) {
+    const struct step *st = in->line->step;
+    say_sentence(b->arena, in);
+    if (st->kind == STEP_COMMAND)
+        say_command(b->arena, in);
+    say_remarks(b, in);
+    say_losses(b, in);
+    say_warnings(b->arena, in);
+    say_settings(b, in, st);
+    if (b->form == TREE_FULL && st->kind != STEP_COMMAND)
+        say_inputs(b->arena, in);
+}
