@@ -251,7 +251,6 @@ static void print_untried(struct arena *a, const struct val *members, const stru
 static void print_decision(struct arena *a, const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out) {
     const struct decision d = decide(a, p, plan_attests_all(a, p));
     const size_t n = val_len(d.off);
-    const bool one = val_len(d.all) == 1;
     struct para t;
     buf_addc(out, '\n');
     para_begin(&t, out, s, 0, 2);
@@ -264,8 +263,8 @@ static void print_decision(struct arena *a, const struct plan *p, const struct s
     print_untried(a, d.off, site, s, out);
     print_disks(a, d, site, s, out);
     if (!w->refusal && !w->command)
-        note(out, s, LOOK_PLAIN, one ? "Otherwise, quorate asks you about it before the step that needs your answer."
-                                     : "Otherwise, quorate asks you about them before the step that needs your answer.");
+        note(out, s, LOOK_PLAIN, val_len(p->attests) ? "Otherwise, answer the question below."
+                                                     : "Otherwise, quorate asks you before the step that needs your answer.");
     if (w->refusal || !w->command)
         return;
     if (val_len(p->attests_later))
