@@ -147,7 +147,7 @@ static void print_row(struct printer *p, const struct plan_row *row, size_t end)
     for (; i < row->ntexts && row->texts[i].role < TEXT_DETAIL; i++)
         if (!is_titled || !row->line || row->texts[i].role <= TEXT_COMMAND)
             add_text(p, &row->texts[i], is_titled);
-    para_keep(&p->para, LOOK_BOLD, row->inside ? ":" : "");
+    para_keep(&p->para, LOOK_PLAIN, row->inside ? ":" : "");
     for (; i < row->ntexts; i++)
         add_text(p, &row->texts[i], is_titled);
     para_end(&p->para);
