@@ -3,11 +3,8 @@
 #include "docker/endpoint.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/un.h>
-#include <unistd.h>
 
 static const char default_socket[] = "/var/run/docker.sock";
 
@@ -122,96 +119,15 @@ bool endpoint_parse(struct arena *a, const char *url, struct endpoint *ret, cons
     return true;
 }
 
-size_t endpoint_ssh_words(const struct endpoint *e, struct arena *a, const char *ssh_config, size_t room, const char ***ret) {
-    static const char *const options[] = {"ssh", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=5",
-                                          "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3"};
-    const size_t n = sizeof options / sizeof *options;
-    const char **words = arena_array(a, const char *, n + room + 8);
-    size_t k = 0;
-    for (; k < n; k++)
-        words[k] = options[k];
-    if (ssh_config) {
-        words[k++] = "-F";
-        words[k++] = ssh_config;
-    }
-    if (e->port) {
-        words[k++] = "-p";
-        words[k++] = e->port;
-    }
-    if (e->user) {
-        words[k++] = "-l";
-        words[k++] = e->user;
-    }
-    *ret = words;
-    return k;
-}
-
-/* Keeps the last line of ssh's stderr, because quorate assumes that this line explains the error. Example: "user@host: Permission denied (publickey)." */
-static void ssh_says(void *ud, bool is_err, const char *line, size_t len) {
-    struct endpoint *e = ud;
-    while (len && isspace((unsigned char)line[len - 1]))
-        len--;
-    if (is_err && len)
-        snprintf(e->said, sizeof e->said, "%.*s", (int)len, line);
-}
-
-static void ssh_ended(void *ud, const struct process_result *r) {
-    struct endpoint *e = ud;
-    e->ssh = NULL;
-    e->ended = true;
-    if (r->error)
-        snprintf(e->why, sizeof e->why, "quorate needs the program ssh (package openssh-client), but could not start it: %s", r->error);
-    else if (*e->said)
-        snprintf(e->why, sizeof e->why, "%s%s", strncmp(e->said, "ssh: ", 5) ? "ssh: " : "", e->said);
-    else if (r->signal)
-        snprintf(e->why, sizeof e->why, "signal %d ended ssh", r->signal);
-    else
-        snprintf(e->why, sizeof e->why, "ssh ended with status %d", r->exit_status);
-}
-
-/* Returns the path of the control socket, or NULL if ssh cannot use this path. ssh first creates the socket under a temporary name that is 17 bytes longer. If
- * the temporary name is too long for a socket, ssh exits (muxserver_listen in OpenSSH's mux.c). In the path, ssh also expands tokens that begin with '%'
- * (ssh_config(5)). */
-static const char *control_socket(struct arena *a, const char *local) {
-    const size_t most = sizeof((struct sockaddr_un *)0)->sun_path - 18;
-    const char *path = arena_printf(a, "%s.ssh", local);
-    return strlen(path) < most && !strchr(path, '%') ? path : NULL;
-}
-
-void endpoint_forward(struct endpoint *e, struct loop *l, struct arena *a, const char *local, const char *ssh_config) {
-    if (e->ssh)
-        return;
-    const char **words;
-    size_t k = endpoint_ssh_words(e, a, ssh_config, 16, &words);
-    e->control = control_socket(a, local);
-    words[k++] = "-N";
-    words[k++] = "-o";
-    words[k++] = "ExitOnForwardFailure=yes";
-    words[k++] = "-o";
-    words[k++] = "StreamLocalBindUnlink=yes";
-    /* do not share the connection of another ssh process, because that process could keep forwarding the socket after quorate has ended */
-    words[k++] = "-o";
-    words[k++] = e->control ? "ControlMaster=yes" : "ControlMaster=no";
-    words[k++] = "-o";
-    words[k++] = arena_printf(a, "ControlPath=%s", e->control ? e->control : "none");
-    words[k++] = "-o";
-    words[k++] = "ControlPersist=no";
-    words[k++] = "-L";
-    words[k++] = arena_printf(a, "%s:%s", local, e->path);
-    words[k++] = e->host;
-    e->local = local;
-    e->ended = false;
-    e->said[0] = e->why[0] = 0;
-    const struct process_spec spec = {.argv = words, .max_output = 4096, .line = ssh_says, .done = ssh_ended, .ud = e};
-    e->ssh = process_start(l, &spec);
-}
-
-void endpoint_close(struct endpoint *e) {
-    if (e->ssh)
-        process_drop(e->ssh);
-    e->ssh = NULL;
-    if (e->local)
-        unlink(e->local);
-    if (e->control)
-        unlink(e->control);
+struct ssh_host *endpoint_ssh_host(const struct endpoint *e, struct ssh *ssh, const char *ssh_config) {
+    const char *const options[][2] = {{"-F", ssh_config}, {"-l", e->user}, {"-p", e->port}};
+    const char *words[8] = {0};
+    size_t n = 0;
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++)
+        if (options[i][1]) {
+            words[n++] = options[i][0];
+            words[n++] = options[i][1];
+        }
+    words[n] = e->host;
+    return ssh_host(ssh, words, true);
 }

@@ -2,12 +2,9 @@
 
 #include "value/json.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* quorate supports the API versions 1.24 to 1.51. 1.24 is the version of Docker Engine 1.12, the first engine with swarm mode. 1.51 is the version of Docker
  * Engine 28.5, the newest engine in quorate's tests. Later API versions, such as 1.52, omit some fields of responses
@@ -17,13 +14,18 @@ enum { our_oldest = 24, our_newest = 51 };
  * https://github.com/moby/moby/blob/master/daemon/server/router/volume/volume_routes.go). In later versions, a manager can answer with an error if the swarm
  * has no leader. */
 enum { volumes_newest = 41 };
-static const int64_t answer_ms = 5 * 1000, ping_after_ms = 2 * 1000, ssh_ready_ms = 15 * 1000, ssh_look_ms = 50;
+static const int64_t answer_ms = 5 * 1000, ping_after_ms = 2 * 1000, ssh_ready_ms = 15 * 1000;
 
 static void try_endpoint(struct connection *w);
+static void on_tunnel(void *ud, const char *why, bool is_refused);
 
 void connection_init(struct connection *w) {
     buf_init(&w->why, 0);
     w->current = w->n;
+    for (struct endpoint *e = w->endpoints; e < w->endpoints + w->n; e++)
+        if (e->kind == ENDPOINT_SSH)
+            e->tunnel = (struct tunnel){.loop = w->loop, .shells = w->shells, .arena = w->arena, .remote = e->path, .done = on_tunnel, .ud = w,
+                                        .host = endpoint_ssh_host(e, shells_ssh(w->shells), w->ssh_config)};
 }
 
 static void stop_asking(struct connection *w) {
@@ -39,7 +41,7 @@ static void stop_asking(struct connection *w) {
 void connection_close(struct connection *w) {
     stop_asking(w);
     for (size_t i = 0; i < w->n; i++)
-        endpoint_close(&w->endpoints[i]);
+        tunnel_close(&w->endpoints[i].tunnel);
     buf_done(&w->why);
 }
 
@@ -63,7 +65,7 @@ static void address(const struct connection *w, const struct endpoint *e, const 
         const bool tls = w->ca || w->cert || w->insecure, v6 = strchr(e->host, ':') != NULL;
         spec->url = arena_printf(a, "%s://%s%s%s:%s%s%s", tls ? "https" : "http", v6 ? "[" : "", e->host, v6 ? "]" : "", e->port, e->path, path);
     } else {
-        spec->unix_socket = e->kind == ENDPOINT_UNIX ? e->path : e->local;
+        spec->unix_socket = e->kind == ENDPOINT_UNIX ? e->path : e->tunnel.local;
         spec->url = arena_printf(a, "http://engine%s", path);
     }
 }
@@ -130,26 +132,14 @@ static void settle(struct connection *w, size_t current) {
     w->settled(w->ud);
 }
 
-static void try_next(struct connection *w, enum http_failure failure, const char *why) {
+static void try_next(struct connection *w, enum http_failure failure, const char *why, bool is_refused) {
+    w->is_refused |= is_refused;
     add_reason(w, &w->why, why);
     w->failure = failure;
     if (++w->trying < w->n)
         try_endpoint(w);
     else
         settle(w, w->n);
-}
-
-static void ask(void *ud);
-
-static void ssh_reason(struct endpoint *e, const struct http_result *r, char *why, size_t size) {
-    if (e->ended)
-        snprintf(why, size, "%s", e->why);
-    else if (r->failure == HTTP_CONNECT)
-        snprintf(why, size, "ssh did not connect within %.0f s%s%s", (double)ssh_ready_ms / 1000, *e->said ? ": " : "", e->said);
-    else if (r->failure == HTTP_TIMEOUT) /* ssh has logged in, but the connection may have broken since then */
-        snprintf(why, size, "no answer from %s over ssh within %.1f s%s%s", e->path, (double)r->elapsed_ms / 1000, *e->said ? ": " : "", e->said);
-    else
-        snprintf(why, size, "the ssh connection works, but %s does not answer there: %s", e->path, *e->said ? e->said : r->message);
 }
 
 /* Called when the endpoint has answered. Uses this endpoint if quorate and the engine have a common API version. */
@@ -159,28 +149,29 @@ static void found(struct connection *w, int oldest, int newest) {
     if (choose_version(w, oldest, newest, why, sizeof why))
         settle(w, w->trying);
     else
-        try_next(w, HTTP_BROKEN, why);
+        try_next(w, HTTP_BROKEN, why, true);
 }
 
-/* Called when the requests to the endpoint have failed. If ssh is still connecting, repeats the requests later. Otherwise tries the next endpoint. */
+/* Called when the requests to the endpoint have failed. */
 static void not_found(struct connection *w, const char *path, const struct http_result *r) {
     struct endpoint *e = &w->endpoints[w->trying];
     char why[600];
-    const bool ssh = e->kind == ENDPOINT_SSH, no_socket = ssh && r->failure == HTTP_CONNECT;
+    const bool is_ssh = e->kind == ENDPOINT_SSH;
     stop_asking(w);
-    if (no_socket && !e->ended && loop_now(w->loop) < w->try_until) {
-        w->next = loop_timer(w->loop, ssh_look_ms, ask, w);
+    if (is_ssh && !w->is_repaired && !r->refused && (r->failure == HTTP_BROKEN || r->failure == HTTP_CONNECT)) {
+        w->is_repaired = true;
+        tunnel_repair(&e->tunnel);
         return;
     }
     if (r->failure == HTTP_OK)
         snprintf(why, sizeof why, "GET %s answered %ld%s%.*s", path, r->status, r->len ? ": " : "", (int)(r->len > 200 ? 200 : r->len), r->body);
-    else if (ssh && r->failure != HTTP_UNAVAILABLE)
-        ssh_reason(e, r, why, sizeof why);
+    else if (is_ssh && r->failure == HTTP_TIMEOUT) /* ssh has logged in, but the connection may have broken since then */
+        snprintf(why, sizeof why, "no answer from %s over ssh within %.1f s", e->path, (double)r->elapsed_ms / 1000);
     else
         snprintf(why, sizeof why, "%s", r->message);
-    if (no_socket)
-        endpoint_close(e); /* ssh has ended, or has not connected in time. The next search starts a new ssh process */
-    try_next(w, r->failure == HTTP_OK ? HTTP_BROKEN : r->failure, why);
+    /* With the statuses 502 to 504, a proxy reports that it cannot reach the engine (RFC 9110, section 15.6). */
+    const bool is_refused = r->failure == HTTP_OK ? r->status < 502 || r->status > 504 : r->refused;
+    try_next(w, r->failure == HTTP_OK ? HTTP_BROKEN : r->failure, why, is_refused);
 }
 
 static struct http_request *get(struct connection *w, const char *path, int64_t timeout_ms, void (*done)(void *ud, const struct http_result *r)) {
@@ -213,6 +204,7 @@ static void on_look(void *ud, const struct http_result *r) {
     struct arena *a = arena_new();
     const struct val *body = NULL;
     w->look = NULL;
+    w->is_refused |= r->refused;
     if (r->failure == HTTP_OK && r->status == 200)
         json_parse(a, "/version", r->body, r->len, &body, err_new(a));
     const int oldest = minor_version(val_get_str(body, "MinAPIVersion", NULL)), newest = minor_version(val_get_str(body, "ApiVersion", NULL));
@@ -227,49 +219,38 @@ static void on_look(void *ud, const struct http_result *r) {
     }
 }
 
-static void ask(void *ud) {
-    struct connection *w = ud;
+static void ask(struct connection *w) {
     w->pinged = false;
     w->next = loop_timer(w->loop, ping_after_ms, ping, w);
     w->look = get(w, "/version", answer_ms, on_look);
 }
 
-/* Returns the path for a new socket, or NULL with errno. Uses only a folder that this process has created, because another user may own an existing folder. */
-static const char *new_socket(struct connection *w) {
-    struct connection_folder *f = w->folder;
-    if (!f->made && mkdir(f->path, 0700)) {
-        if (errno != EEXIST)
-            return NULL;
-        char *other = arena_printf(w->arena, "%s-XXXXXX", f->path);
-        if (!mkdtemp(other))
-            return NULL;
-        f->path = other;
-    }
-    f->made = true;
-    return arena_printf(w->arena, "%s/%zu.sock", f->path, f->sockets++);
+static void on_tunnel(void *ud, const char *why, bool is_refused) {
+    struct connection *w = ud;
+    stop_asking(w);
+    if (why)
+        try_next(w, w->is_repaired ? HTTP_BROKEN : HTTP_CONNECT, why, is_refused);
+    else
+        ask(w);
 }
 
-static void no_folder(void *ud) {
+static void on_slow_login(void *ud) {
     struct connection *w = ud;
-    char why[600];
-    snprintf(why, sizeof why, "quorate cannot create the folder %s for the ssh socket: %s", w->folder->path, w->endpoints[w->trying].why);
-    w->next = 0;
-    try_next(w, HTTP_CONNECT, why);
+    char why[60];
+    snprintf(why, sizeof why, "ssh did not connect within %.0f s", (double)ssh_ready_ms / 1000);
+    tunnel_stop(&w->endpoints[w->trying].tunnel);
+    on_tunnel(w, why, false);
 }
 
 static void try_endpoint(struct connection *w) {
     struct endpoint *e = &w->endpoints[w->trying];
-    if (e->kind == ENDPOINT_SSH) {
-        const char *local = e->local ? e->local : new_socket(w);
-        if (!local) {
-            snprintf(e->why, sizeof e->why, "%s", strerror(errno));
-            w->next = loop_timer(w->loop, 0, no_folder, w);
-            return;
-        }
-        w->try_until = loop_now(w->loop) + ssh_ready_ms;
-        endpoint_forward(e, w->loop, w->arena, local, w->ssh_config);
+    w->is_repaired = false;
+    if (e->kind != ENDPOINT_SSH) {
+        ask(w);
+        return;
     }
-    ask(w);
+    w->next = loop_timer(w->loop, ssh_ready_ms, on_slow_login, w);
+    tunnel_open(&e->tunnel);
 }
 
 void connection_find(struct connection *w) {
@@ -278,6 +259,7 @@ void connection_find(struct connection *w) {
     w->finding = true;
     w->current = w->n;
     w->trying = 0;
+    w->is_refused = false;
     buf_clear(&w->why);
     try_endpoint(w);
 }

@@ -13,18 +13,11 @@
 #include "docker/endpoint.h"
 #include "io/http.h"
 
-/* The private folder for forwarded sockets. quorate creates the folder for the first socket. */
-struct connection_folder {
-    const char *path;
-    bool made;      /* quorate has created the folder */
-    size_t sockets; /* number of sockets so far. A socket's name is its number, because the path of a socket has at most 108 bytes (unix(7)) */
-};
-
 struct connection {
     struct loop *loop;
     struct http *http;
     struct arena *arena; /* owns the strings, except `why` */
-    struct connection_folder *folder;
+    struct shells *shells;
     struct endpoint *endpoints;
     size_t n;
     const char *ca, *cert, *key, *ssh_config; /* may be NULL */
@@ -40,16 +33,17 @@ struct connection {
     char volumes[16];
     bool finding;     /* a search is running */
     size_t trying;    /* index of the endpoint that the search is trying */
-    int64_t try_until;                    /* deadline for ssh to connect to the endpoint with the index `trying` */
+    bool is_repaired; /* the search has called tunnel_repair for this endpoint */
     struct http_request *look, *ping;     /* the running requests for /version and /_ping */
     bool pinged;                          /* quorate has requested /_ping */
     uint64_t next;                        /* timer of the next request */
     struct buf why;            /* "URL: reason" of each endpoint that failed in the last search, on one line */
     enum http_failure failure; /* the failure of the last endpoint that was tried */
+    bool is_refused;           /* in the last search, an endpoint has failed in a way that proves that the machine runs */
 };
 
-void connection_init(struct connection *w);
-void connection_close(struct connection *w); /* also ends the ssh processes immediately */
+void connection_init(struct connection *w); /* call this after setting the public fields */
+void connection_close(struct connection *w);
 bool connection_ready(const struct connection *w);
 void connection_find(struct connection *w); /* starts a search, unless a search is running */
 /* Call this when a connection to endpoint i has failed. The next request will start a new search. */

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 static const int64_t default_timeout_ms = 30 * 1000;
 
@@ -37,7 +36,7 @@ struct engines {
     struct loop *loop;
     struct http *http;
     struct arena *arena;
-    struct connection_folder folder;
+    struct shells *shells;
     struct map *nodes;
     struct node nowhere; /* owns the requests to nodes that do not exist */
 };
@@ -49,7 +48,7 @@ static void on_settled(void *ud);
 struct engines *engines_new(struct loop *l, struct http *h, const char *runtime_dir) {
     struct arena *a = arena_new();
     struct engines *e = arena_new_of(a, struct engines);
-    *e = (struct engines){.loop = l, .http = h, .arena = a, .folder = {.path = arena_strdup(a, runtime_dir)}, .nodes = map_new(a)};
+    *e = (struct engines){.loop = l, .http = h, .arena = a, .shells = shells_new(l, runtime_dir), .nodes = map_new(a)};
     e->nowhere.engines = e;
     return e;
 }
@@ -62,7 +61,7 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
     struct node *n = arena_new_of(e->arena, struct node);
     *n = (struct node){.engines = e, .name = arena_strdup(e->arena, spec->name)};
     struct connection *w = &n->way;
-    *w = (struct connection){.loop = e->loop, .http = e->http, .arena = e->arena, .folder = &e->folder, .ca = kept(e, spec->ca),
+    *w = (struct connection){.loop = e->loop, .http = e->http, .arena = e->arena, .shells = e->shells, .ca = kept(e, spec->ca),
                       .cert = kept(e, spec->cert), .key = kept(e, spec->key), .ssh_config = kept(e, spec->ssh_config), .source = kept(e, spec->source),
                       .insecure = spec->insecure, .settled = on_settled, .ud = n};
     size_t count = 0;
@@ -75,12 +74,19 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
             w->n++;
     }
     connection_init(w);
+    for (size_t i = 0; i < w->n; i++) /* the first URL that is not tcp:// also serves commands */
+        if (w->endpoints[i].kind != ENDPOINT_TCP)
+            shells_add(e->shells, n->name, w->endpoints[i].tunnel.host);
     map_put(e->nodes, n->name, n);
 }
 
 const char *engines_unreached(const struct engines *e, const char *node) {
     const struct node *n = map_get(e->nodes, node);
     return n && !connection_ready(&n->way) && n->way.why.len ? n->way.why.data : NULL;
+}
+
+struct shells *engines_shells(const struct engines *e) {
+    return e->shells;
 }
 
 bool engines_has(const struct engines *e, const char *name) {
@@ -111,7 +117,8 @@ static void request_free(struct engine_request *r) {
 }
 
 static void request_fail(struct engine_request *r, enum http_failure failure, const char *message) {
-    const struct http_result result = {.failure = failure, .message = message, .body = ""};
+    const struct http_result result = {.failure = failure, .message = message, .body = "",
+                                       .refused = failure != HTTP_CANCELLED && r->node->way.is_refused};
     r->done(r->ud, &result);
     request_free(r);
 }
@@ -249,66 +256,6 @@ void engines_cancel(struct engine_request *r) {
     r->timer = loop_timer(l, 0, on_no_way, r);
 }
 
-/* ---- commands on the node ---- */
-
-static const struct endpoint *shell_endpoint(const struct node *n) {
-    for (size_t i = 0; n && i < n->way.n; i++)
-        if (n->way.endpoints[i].kind != ENDPOINT_TCP)
-            return &n->way.endpoints[i];
-    return NULL;
-}
-
-enum engine_shell engines_shell(const struct engines *e, const char *node) {
-    const struct endpoint *ep = shell_endpoint(map_get(e->nodes, node));
-    return !ep ? SHELL_NONE : ep->kind == ENDPOINT_UNIX ? SHELL_LOCAL : SHELL_SSH;
-}
-
-/* Quotes a word for the remote shell, which receives the command as one line (ssh(1)). */
-static const char *quoted(struct arena *a, const char *word) {
-    struct buf b = BUF_INIT;
-    buf_addc(&b, '\'');
-    for (; *word; word++)
-        if (*word == '\'')
-            buf_adds(&b, "'\\''");
-        else
-            buf_addc(&b, *word);
-    buf_addc(&b, '\'');
-    const char *s = arena_strdup(a, b.data);
-    buf_done(&b);
-    return s;
-}
-
-static const char *const *add_ssh(const struct engines *e, const char *node, const char *const *argv, bool shares, struct arena *a) {
-    const struct node *n = map_get(e->nodes, node);
-    const struct endpoint *ep = shell_endpoint(n);
-    if (!ep)
-        return NULL;
-    if (ep->kind == ENDPOINT_UNIX)
-        return argv;
-    size_t count = 0;
-    while (argv[count])
-        count++;
-    const char **words;
-    size_t k = endpoint_ssh_words(ep, a, n->way.ssh_config, count + 4, &words);
-    if (shares && ep->ssh && ep->control) { /* if the control socket does not exist, ssh opens a new connection (ControlMaster in ssh_config(5)) */
-        words[k++] = "-o";
-        words[k++] = arena_printf(a, "ControlPath=%s", ep->control);
-    }
-    words[k++] = ep->host;
-    words[k++] = "--";
-    for (size_t i = 0; i < count; i++)
-        words[k++] = quoted(a, argv[i]);
-    return words;
-}
-
-const char *const *engines_argv(const struct engines *e, const char *node, const char *const *argv, struct arena *a) {
-    return add_ssh(e, node, argv, false, a);
-}
-
-const char *const *engines_quick_argv(const struct engines *e, const char *node, const char *const *argv, struct arena *a) {
-    return add_ssh(e, node, argv, true, a);
-}
-
 /* ---- freeing ---- */
 
 static void drop_requests(struct node *n) { /* does not call done, because the callers no longer exist */
@@ -326,7 +273,6 @@ void engines_free(struct engines *e) {
         connection_close(&n->way);
     }
     drop_requests(&e->nowhere);
-    if (e->folder.made)
-        rmdir(e->folder.path);
+    shells_free(e->shells);
     arena_free(e->arena);
 }

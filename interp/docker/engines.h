@@ -5,14 +5,13 @@
  * the newest API version that both quorate and the engine support. There are two exceptions. With `newest_api`, a request uses the engine's newest version.
  * Requests for volumes use an older version if possible.
  *
- * For an ssh endpoint, quorate runs `ssh -N -L` to the remote socket, with BatchMode, ExitOnForwardFailure and StrictHostKeyChecking. The endpoint is
- * ready when the engine answers through the forwarded socket. The ssh process ends when quorate exits. */
+ * tunnel.h describes ssh endpoints. */
 #ifndef DOCKER_ENGINES_H
 #define DOCKER_ENGINES_H
 
 #include "base/arena.h"
 #include "io/http.h"
-#include "io/process.h"
+#include "io/shell.h"
 
 struct engine_spec {
     const char *name;               /* name of the node in the site */
@@ -53,15 +52,8 @@ struct engine_request;
 struct engine_request *engines_call(struct engines *e, const struct engine_call *call);
 void engines_cancel(struct engine_request *r);
 
-/* How quorate can run commands and access files on the node: locally (unix:// endpoint), over ssh, or not at all. */
-enum engine_shell { SHELL_NONE, SHELL_LOCAL, SHELL_SSH };
-enum engine_shell engines_shell(const struct engines *e, const char *node);
-/* Returns the command that runs argv on the node. For SHELL_LOCAL, this is argv itself. For SHELL_SSH, this is an ssh command with argv quoted for the
- * remote shell. Returns NULL for SHELL_NONE. */
-const char *const *engines_argv(const struct engines *e, const char *node, const char *const *argv, struct arena *a);
-/* Like engines_argv, for a short command that leaves no process running. If quorate has an ssh connection to the node, the command shares this connection and
- * so starts faster. */
-const char *const *engines_quick_argv(const struct engines *e, const char *node, const char *const *argv, struct arena *a);
+struct shells *engines_shells(const struct engines *e);
+#define engines_shell(e, node) shells_kind(engines_shells(e), node)
 
 /* Checks the form of an engine's URL, without connecting. Returns false with the reason in *why if the URL is invalid. */
 bool engines_check_url(const char *url, const char **why);

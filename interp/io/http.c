@@ -86,7 +86,7 @@ static const char *server_certificate(const struct http_request *r) {
     return NULL;
 }
 
-static void finish(struct http_request *r, enum http_failure failure, const char *message) {
+static void finish_as(struct http_request *r, enum http_failure failure, const char *message, bool refused) {
     struct http *h = r->http;
     long status = 0;
     if (r->easy)
@@ -94,6 +94,7 @@ static void finish(struct http_request *r, enum http_failure failure, const char
     if (r->soon)
         loop_timer_stop(h->loop, r->soon);
     struct http_result result = {.failure = failure, .message = message, .status = status, .elapsed_ms = loop_now(h->loop) - r->started, .sent = r->sent};
+    result.refused = refused;
     result.certificate = server_certificate(r);
     http_answer_tell(&r->answer, &result);
     unlink_request(r);
@@ -101,9 +102,20 @@ static void finish(struct http_request *r, enum http_failure failure, const char
     request_free(r);
 }
 
+static void finish(struct http_request *r, enum http_failure failure, const char *message) {
+    finish_as(r, failure, message, false);
+}
+
+/* In TLS 1.3, a server rejects a client certificate only after the handshake, so libcurl reports the alert as an error in reading or writing. */
+static bool is_tls_alert(const struct http_request *r, CURLcode code) {
+    return (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR) && strstr(r->error, " alert ");
+}
+
 static enum http_failure failure_of(const struct http_request *r, CURLcode code) {
     if (code != CURLE_OK && (*r->from.error || *r->answer.to.error))
         return HTTP_FILE;
+    if (is_tls_alert(r, code))
+        return HTTP_TLS;
     switch (code) {
     case CURLE_OK:
         return HTTP_OK;
@@ -169,6 +181,9 @@ static void message_of(const struct http_request *r, CURLcode code, char *text, 
         snprintf(text, size, "the answer is longer than %zu bytes", r->answer.body.max);
     else if (code == CURLE_SSL_CONNECT_ERROR && strstr(text, "wrong version number"))
         snprintf(text, size, "the server does not use TLS");
+    else if (is_tls_alert(r, code))
+        snprintf(text, size, "the server has refused the TLS connection:%.*s", (int)strcspn(strstr(r->error, " alert ") + 6, ","),
+                 strstr(r->error, " alert ") + 6);
     if (*r->from.error || *r->answer.to.error)
         snprintf(text, size, "%s", *r->from.error ? r->from.error : r->answer.to.error);
 }
@@ -196,7 +211,10 @@ static void finished(struct http_request *r, CURLcode code) {
     }
     if (code != CURLE_OK)
         message_of(r, code, text, sizeof text);
-    finish(r, failure_of(r, code), text);
+    const enum http_failure failure = failure_of(r, code);
+    /* libcurl 7.88 reports an answer without a status line as an unsupported protocol (Curl_http_readwrite_headers in lib/http.c) */
+    const bool is_not_http = r->sent && (code == CURLE_WEIRD_SERVER_REPLY || code == CURLE_UNSUPPORTED_PROTOCOL);
+    finish_as(r, failure, is_not_http ? "the answer is not HTTP" : text, failure == HTTP_TLS || is_not_http);
 }
 
 static void look_for_finished(struct http *h) {

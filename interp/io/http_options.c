@@ -67,8 +67,8 @@ static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec)
     const struct ca_paths machine = linkage_find_ca();
     if (spec->ca || machine.file)
         SET(CURLOPT_CAINFO, spec->ca ? spec->ca : machine.file);
-    if (machine.folder)
-        SET(CURLOPT_CAPATH, machine.folder);
+    if (spec->ca || machine.folder) /* NULL also removes the folder that was chosen when libcurl was built (CURLOPT_CAPATH(3)) */
+        SET(CURLOPT_CAPATH, spec->ca ? NULL : machine.folder);
     if (spec->cert)
         SET(CURLOPT_SSLCERT, spec->cert);
     if (spec->key)

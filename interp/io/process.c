@@ -35,13 +35,13 @@ struct process {
     pid_t pid;
     struct loop_child child;
     struct stream out, err;
-    int in;
+    int in, source; /* source: the file that is copied to `in` after `input`, or -1 */
     struct loop_fd *in_watch;
     char *input;
     size_t input_len, written;
     uint64_t timeout, kill_timer, linger;
     bool exited, timed_out, cancelled;
-    int status;
+    int status, in_errno;
     char error[256]; /* the reason why the process could not be started */
 };
 
@@ -66,6 +66,8 @@ static void close_input(struct process *p) {
     loop_fd_stop(p->in_watch);
     close(p->in);
     p->in = -1;
+    if (p->source >= 0)
+        close(p->source);
 }
 
 static void process_free(struct process *p) {
@@ -79,6 +81,8 @@ static void process_free(struct process *p) {
     buf_done(&p->err.text);
     buf_done(&p->out.line);
     buf_done(&p->err.line);
+    if (p->input)
+        explicit_bzero(p->input, p->input_len);
     free(p->input);
     free(p);
 }
@@ -94,11 +98,12 @@ static void finish(struct process *p) {
     close_input(p);
     if (p->timed_out || p->cancelled)
         kill(-p->pid, SIGKILL); /* end the remaining processes of the group */
-    reap(p);
+    if (p->pid)
+        reap(p);
     const struct process_result r = {.exit_status = WIFEXITED(p->status) ? WEXITSTATUS(p->status) : -1,
                                      .signal = WIFSIGNALED(p->status) ? WTERMSIG(p->status) : 0, .timed_out = p->timed_out,
                                      .cancelled = p->cancelled, .out = p->out.text, .err = p->err.text, .out_errno = p->out.read_errno,
-                                     .err_errno = p->err.read_errno};
+                                     .err_errno = p->err.read_errno, .in_errno = p->in_errno};
     if (p->spec.done)
         p->spec.done(p->spec.ud, &r);
     process_free(p);
@@ -111,7 +116,8 @@ void process_drop(struct process *p) {
     close_input(p);
     if (p->pid) {
         kill(-p->pid, SIGKILL);
-        reap(p);
+        if (!kill(p->pid, 0)) /* quorate may be unable to end sudo, and would wait forever */
+            reap(p);
     }
     process_free(p);
 }
@@ -224,13 +230,27 @@ static void on_readable(void *ud, unsigned events) {
     }
 }
 
+/* Replaces the written input by the next part of the source. Returns false at the end of the input. */
+static bool refill_input(struct process *p) {
+    enum { chunk = 64 << 10 };
+    if (p->source < 0)
+        return false;
+    explicit_bzero(p->input, p->input_len);
+    p->input = mem_realloc(p->input, chunk);
+    const ssize_t n = read(p->source, p->input, chunk);
+    p->in_errno = n < 0 ? errno : 0;
+    p->input_len = n > 0 ? (size_t)n : 0;
+    p->written = 0;
+    return n > 0;
+}
+
 static void on_writable(void *ud, unsigned events) {
     (void)events;
     struct process *p = ud;
     const ssize_t n = write(p->in, p->input + p->written, p->input_len - p->written);
     if (n > 0)
         p->written += (size_t)n;
-    if (p->written == p->input_len || (n < 0 && errno != EAGAIN && errno != EINTR))
+    if ((p->written == p->input_len && !refill_input(p)) || (n < 0 && errno != EAGAIN && errno != EINTR))
         close_input(p);
 }
 
@@ -287,9 +307,9 @@ static void never_started(void *ud) {
     process_free(p);
 }
 
-struct process *process_start(struct loop *l, const struct process_spec *spec) {
+static struct process *process_new(struct loop *l, const struct process_spec *spec) {
     struct process *p = mem_alloc(sizeof *p);
-    *p = (struct process){.loop = l, .spec = *spec, .in = -1};
+    *p = (struct process){.loop = l, .spec = *spec, .in = -1, .source = -1};
     if (!p->spec.max_output)
         p->spec.max_output = default_output;
     if (!p->spec.grace_ms)
@@ -301,28 +321,62 @@ struct process *process_start(struct loop *l, const struct process_spec *spec) {
     p->out.fd = p->err.fd = -1;
     p->guest = (struct loop_guest){.gone = on_gone, .ud = p};
     loop_join(l, &p->guest);
+    return p;
+}
+
+static void start_streams(struct process *p, const struct spawned *c) {
+    if (c->out >= 0)
+        stream_start(p, &p->out, c->out, false, p->spec.max_output);
+    stream_start(p, &p->err, c->err, true, p->spec.max_output);
+    if (c->in >= 0) {
+        p->input = mem_alloc(p->spec.input_len + 1);
+        if (p->spec.input_len)
+            memcpy(p->input, p->spec.input, p->spec.input_len);
+        p->input_len = p->spec.input_len;
+        p->in = c->in;
+        p->source = c->source;
+        fcntl(p->in, F_SETFL, O_NONBLOCK);
+        if (!p->spec.holds_input)
+            process_release_input(p);
+    }
+    p->spec.argv = p->spec.env = NULL;
+    p->spec.cwd = p->spec.input = p->spec.in_path = p->spec.out_path = NULL;
+}
+
+void process_release_input(struct process *p) {
+    buf_clear(&p->err.text);
+    if (p->in >= 0 && !p->in_watch)
+        p->in_watch = loop_fd_watch(p->loop, p->in, LOOP_WRITE, on_writable, p);
+}
+
+struct process *process_start(struct loop *l, const struct process_spec *spec) {
+    struct process *p = process_new(l, spec);
     struct spawned c;
     if (!spawn_start(spec, &c, p->error, sizeof p->error)) {
         p->timeout = loop_timer(l, 0, never_started, p);
         return p;
     }
     p->pid = c.pid;
-    p->spec.argv = p->spec.env = NULL;
-    p->spec.cwd = p->spec.input = p->spec.in_path = p->spec.out_path = NULL;
     p->child = (struct loop_child){.pid = p->pid, .fn = on_child_exit, .ud = p};
     loop_child_watch(l, &p->child);
-    if (c.out >= 0)
-        stream_start(p, &p->out, c.out, false, p->spec.max_output);
-    stream_start(p, &p->err, c.err, true, p->spec.max_output);
-    if (c.in >= 0) {
-        p->input = mem_alloc(spec->input_len);
-        memcpy(p->input, spec->input, spec->input_len);
-        p->input_len = spec->input_len;
-        p->in = c.in;
-        fcntl(p->in, F_SETFL, O_NONBLOCK);
-        p->in_watch = loop_fd_watch(l, p->in, LOOP_WRITE, on_writable, p);
-    }
+    start_streams(p, &c);
     if (p->spec.timeout_ms > 0)
         p->timeout = loop_timer(l, p->spec.timeout_ms, on_timeout, p);
     return p;
+}
+
+struct process *process_open_streams(struct loop *l, const struct process_spec *spec, int ret_fds[3]) {
+    struct process *p = process_new(l, spec);
+    struct spawned c;
+    ret_fds[0] = -1;
+    if (spawn_streams(spec, &c, ret_fds, p->error, sizeof p->error))
+        start_streams(p, &c);
+    else
+        p->timeout = loop_timer(l, 0, never_started, p);
+    return p;
+}
+
+void process_set_ended(struct process *p, int exit_status) {
+    p->status = W_EXITCODE(exit_status & 0xff, 0);
+    on_child_exit(p);
 }

@@ -17,6 +17,7 @@ struct process_result {
      * or quorate could not read all of it. */
     struct buf out, err;
     int out_errno, err_errno; /* why quorate could not read all of this stream, or 0 */
+    int in_errno;             /* why quorate could not read all of in_path, or 0. The command has seen an early end of its input */
 };
 
 struct process_spec {
@@ -25,7 +26,8 @@ struct process_spec {
     const char *cwd;                /* working directory of the child. NULL: quorate's working directory */
     const char *input;              /* text for stdin. If `input` and `in_path` are NULL, stdin is /dev/null */
     size_t input_len;
-    const char *in_path;            /* a regular file for stdin instead of `input`, or NULL */
+    const char *in_path;            /* a regular file for stdin, or NULL. Follows `input` if holds_input is set, and replaces it otherwise */
+    bool holds_input;               /* stdin is a pipe that stays empty until process_release_input */
     const char *out_path;           /* a new file (0600, not synced) for stdout. NULL: quorate reads stdout */
     size_t max_output;              /* maximum bytes to keep of each stream. Default: 1 MiB */
     int64_t timeout_ms;             /* 0: no timeout */
@@ -41,6 +43,15 @@ struct process *process_start(struct loop *l, const struct process_spec *spec);
 void process_cancel(struct process *p);
 /* Sends KILL to the process and its group, waits until the process has ended, and frees the object without calling done. */
 void process_drop(struct process *p);
+/* Begins to write the input of a process with holds_input. Discards the error output so far. */
+void process_release_input(struct process *p);
 int process_pid(const struct process *p); /* 0 if the process could not be started */
+
+/* Like process_start, for a command that another program runs. Only opens the streams, and ignores argv, env, cwd and timeout_ms. The caller
+ * passes on and closes ret_fds (stdin, stdout, stderr), and later calls process_set_ended or process_drop. If the streams cannot be opened,
+ * ret_fds[0] is -1, and `done` receives the error. */
+struct process *process_open_streams(struct loop *l, const struct process_spec *spec, int ret_fds[3]);
+/* Calls `done` after the streams were read to their end, possibly during this call. */
+void process_set_ended(struct process *p, int exit_status);
 
 #endif

@@ -17,6 +17,8 @@
 /* The ends of the pipes. -1: not open. */
 struct pipes {
     int in[2], out[2], err[2], report[2];
+    int source;
+    bool survives; /* the child may outlive quorate */
 };
 
 enum stage { STAGE_STREAMS, STAGE_INPUT, STAGE_OUTPUT, STAGE_FOLDER, STAGE_EXEC };
@@ -49,8 +51,9 @@ static const sigset_t *changed_signals(void) {
  * signal handler. */
 static void child(const struct process_spec *spec, char **env, const struct pipes *ends, pid_t parent, const sigset_t *changed) {
     setpgid(0, 0);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent)
+    if (!ends->survives)
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (!ends->survives && getppid() != parent)
         _exit(127);
     for (int s = 1; s < NSIG; s++)
         if (sigismember(changed, s) == 1)
@@ -114,7 +117,8 @@ static void close_end(int *fd) {
 }
 
 static void close_pipes(struct pipes *ends) {
-    int *const all[] = {&ends->in[0], &ends->in[1], &ends->out[0], &ends->out[1], &ends->err[0], &ends->err[1], &ends->report[0], &ends->report[1]};
+    int *const all[] = {&ends->in[0], &ends->in[1], &ends->out[0], &ends->out[1], &ends->err[0], &ends->err[1], &ends->report[0], &ends->report[1],
+                        &ends->source};
     for (size_t i = 0; i < sizeof all / sizeof *all; i++)
         close_end(all[i]);
 }
@@ -150,10 +154,11 @@ static bool is_file(int *fd) {
 static bool open_streams(struct pipes *ends, const struct process_spec *spec, enum stage *ret_stage) {
     *ret_stage = STAGE_INPUT;
     if (spec->in_path) {
-        ends->in[0] = open(spec->in_path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-        if (!is_file(&ends->in[0]))
+        int *file = spec->holds_input ? &ends->source : &ends->in[0];
+        *file = open(spec->in_path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+        if (!is_file(file) || (spec->holds_input && !open_pair(ends->in)))
             return false;
-    } else if (spec->input && spec->input_len) {
+    } else if (spec->holds_input || (spec->input && spec->input_len)) {
         if (!open_pair(ends->in))
             return false;
     } else {
@@ -192,8 +197,8 @@ static void await_exec(int fd, struct report *r) {
         r->error = 0; /* exec has closed the pipe */
 }
 
-bool spawn_start(const struct process_spec *spec, struct spawned *ret, char *why, size_t size) {
-    struct pipes ends = {{-1, -1}, {-1, -1}, {-1, -1}, {-1, -1}};
+static bool spawn(const struct process_spec *spec, bool survives, struct spawned *ret, char *why, size_t size) {
+    struct pipes ends = {{-1, -1}, {-1, -1}, {-1, -1}, {-1, -1}, -1, survives};
     struct report r = {.stage = STAGE_STREAMS};
     pid_t pid = -1;
     if (!open_streams(&ends, spec, &r.stage)) {
@@ -213,7 +218,7 @@ bool spawn_start(const struct process_spec *spec, struct spawned *ret, char *why
         await_exec(ends.report[0], &r);
     close_end(&ends.report[0]);
     if (!r.error) {
-        *ret = (struct spawned){.pid = pid, .in = ends.in[1], .out = ends.out[0], .err = ends.err[0]};
+        *ret = (struct spawned){.pid = pid, .in = ends.in[1], .out = ends.out[0], .err = ends.err[0], .source = ends.source};
         return true;
     }
     explain(spec, &r, why, size);
@@ -221,4 +226,30 @@ bool spawn_start(const struct process_spec *spec, struct spawned *ret, char *why
     while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
     }
     return false;
+}
+
+bool spawn_start(const struct process_spec *spec, struct spawned *ret, char *why, size_t size) {
+    return spawn(spec, false, ret, why, size);
+}
+
+bool spawn_survivor(const struct process_spec *spec, struct spawned *ret, char *why, size_t size) {
+    return spawn(spec, true, ret, why, size);
+}
+
+bool spawn_streams(const struct process_spec *spec, struct spawned *ret, int ret_child[3], char *why, size_t size) {
+    struct pipes ends = {{-1, -1}, {-1, -1}, {-1, -1}, {-1, -1}, -1, false};
+    struct report r;
+    if (!open_streams(&ends, spec, &r.stage)) {
+        r.error = errno;
+        explain(spec, &r, why, size);
+        close_pipes(&ends);
+        return false;
+    }
+    close_end(&ends.report[0]);
+    close_end(&ends.report[1]);
+    *ret = (struct spawned){.in = ends.in[1], .out = ends.out[0], .err = ends.err[0], .source = ends.source};
+    ret_child[0] = ends.in[0];
+    ret_child[1] = ends.out[1];
+    ret_child[2] = ends.err[1];
+    return true;
 }

@@ -54,7 +54,7 @@ static void add_option(struct words *w, char letter, const char *value, const ch
 }
 
 static bool is_port(const char *s) {
-    return *s && strlen(s) <= 5 && !s[strspn(s, "0123456789")] && atoi(s) >= 1 && atoi(s) <= 65535;
+    return *s && strlen(s) <= 5 && !s[strspn(s, "0123456789")] && strtol(s, NULL, 10) >= 1 && strtol(s, NULL, 10) <= 65535;
 }
 
 /* Adds [USER@]HOST or ssh://[USER@]HOST[:PORT], and ends the list. Returns a mistake, or NULL. */

@@ -53,6 +53,7 @@ static const struct task_help fields[] = {
     {"failure", "", "the kind of error, such as timeout, if the answer is missing or incomplete. Otherwise, nil", TASK_READ},
     {"unknown", "", "true if a failed request may have changed something: its answer is missing or incomplete, or its status is not 4xx", TASK_READ},
     {"sent", "", "false if no part of the request was sent", TASK_READ},
+    {"refused", "", "true if there is no status, but the server's machine has rejected quorate, for example in TLS or ssh", TASK_READ},
     {"date", "", "the Date header, or nil", TASK_READ},
     {"certificate", "", "the server's certificate as PEM, if the request asked for it", TASK_READ},
     {"elapsed", "", "seconds until the end of the answer, or until the error", TASK_READ},
@@ -104,6 +105,8 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op) {
     }
     lua_pushboolean(L, answered || r->sent);
     lua_setfield(L, -2, "sent");
+    lua_pushboolean(L, r->refused);
+    lua_setfield(L, -2, "refused");
     lua_pushboolean(L, !ok && op->changing && op->touched);
     lua_setfield(L, -2, "unknown");
     lua_pushnumber(L, (lua_Number)r->elapsed_ms / 1000);

@@ -16,10 +16,13 @@ static const size_t max_output = 4 << 20;
 struct command {
     struct op op;
     struct process_spec spec;
-    struct process *process;
+    const char *node, *become;
+    struct shell_job *job;
     struct process_result r; /* the texts in r are copies */
     const char *program;
-    bool over_ssh;
+    enum shell_stage stage;
+    enum ssh_cause cause;
+    bool is_broken;
     const char *file, *file_real, *file_why; /* file: the script's path for stdout. file_real: the path to open. file_why: why the file could not be synced or read */
     char sha256[65];
     int64_t bytes;
@@ -58,10 +61,16 @@ static void file_worked(void *ud) {
 
 /* ---- the command ---- */
 
-static void on_end(void *ud, const struct process_result *r) {
+static void on_end(void *ud, const struct shell_result *result) {
+    const struct process_result *r = &result->process;
     struct command *c = ud;
     struct arena *a = c->op.arena;
-    c->process = NULL;
+    c->job = NULL;
+    c->stage = result->stage;
+    c->cause = result->cause;
+    c->is_broken = result->is_broken;
+    if (r->in_errno)
+        c->file_why = arena_printf(a, "the input of %s cannot be read: %s", c->program, strerror(r->in_errno));
     c->r = *r;
     c->r.error = r->error ? arena_strdup(a, r->error) : NULL;
     c->r.out.data = arena_strndup(a, r->out.data, r->out.len);
@@ -75,20 +84,20 @@ static void on_end(void *ud, const struct process_result *r) {
 
 static void command_start(struct op *op) {
     struct command *c = (struct command *)op;
-    c->spec.done = on_end;
     c->spec.ud = c;
-    c->process = process_start(op->co->task->spec.world->loop, &c->spec);
+    c->job = shell_start(engines_shells(op->co->task->spec.world->engines),
+                         &(struct shell_spec){.node = c->node, .become = c->become, .process = c->spec, .done = on_end});
 }
 
 static void command_cancel(struct op *op) {
     struct command *c = (struct command *)op;
-    if (c->process)
-        process_cancel(c->process);
+    if (c->job)
+        shell_cancel(c->job);
 }
 
 static const char *failure_of(const struct command *c) {
     const struct process_result *r = &c->r;
-    return c->file_why ? "file" : r->error ? "start" : r->timed_out ? "timeout" : r->signal ? "signal" : c->over_ssh && r->exit_status == 255 ? "connect" : NULL;
+    return c->file_why ? "file" : r->error ? shell_stage_name(c->stage) : r->timed_out ? "timeout" : c->is_broken ? "connect" : r->signal ? "signal" : NULL;
 }
 
 static void set_string(lua_State *L, const char *key, const char *s, size_t len) {
@@ -108,6 +117,8 @@ static int command_push(lua_State *L, struct op *op) {
         message = arena_printf(op->arena, "%s could not be started: %s", c->program, right_shown(op, r->error));
     else if (r->timed_out)
         message = arena_printf(op->arena, "%s was ended after its timeout", c->program);
+    else if (c->is_broken)
+        message = arena_printf(op->arena, "the connection to %s broke while %s ran", c->node, c->program);
     else if (r->signal)
         message = arena_printf(op->arena, "%s was ended by signal %d", c->program, r->signal);
     else if (!ok)
@@ -116,8 +127,8 @@ static int command_push(lua_State *L, struct op *op) {
     lua_createtable(L, 0, 6);
     lua_pushboolean(L, ok);
     lua_setfield(L, -2, "ok");
-    if (r->exit_status >= 0) {
-        lua_pushinteger(L, r->exit_status);
+    if (r->exit_status >= 0 || c->stage == SHELL_CONNECT) {
+        lua_pushinteger(L, c->stage == SHELL_CONNECT ? 255 : r->exit_status); /* 255 is the status of ssh itself */
         lua_setfield(L, -2, "status");
     }
     if (!c->file) {
@@ -132,6 +143,10 @@ static int command_push(lua_State *L, struct op *op) {
         set_string(L, "message", message, strlen(message));
     if (failure)
         set_string(L, "failure", failure, strlen(failure));
+    if (c->cause)
+        set_string(L, "cause", ssh_cause_name(c->cause), strlen(ssh_cause_name(c->cause)));
+    lua_pushboolean(L, !r->error);
+    lua_setfield(L, -2, "sent");
     return 1;
 }
 
@@ -157,12 +172,10 @@ static const char *const *words(lua_State *L, struct arena *a) {
     return argv;
 }
 
-static const char *const *environment(lua_State *L, struct arena *a, bool remote) {
+static const char *const *environment(lua_State *L, struct arena *a) {
     lua_getfield(L, 1, "env");
     if (lua_isnil(L, -1))
         return NULL;
-    if (remote)
-        luaL_error(L, "ctx.exec: env does not work on another machine. Use argv = { \"env\", \"NAME=value\", … }");
     const struct val *m = arg_val(L, lua_gettop(L), a, "ctx.exec: env");
     const size_t n = val_len(m);
     const char **env = arena_array(a, const char *, n + 1);
@@ -205,14 +218,11 @@ int host_exec(lua_State *L) {
     lua_getfield(L, 1, "on");
     const char *node = lua_isnil(L, -1) ? NULL : arg_node(L, lua_gettop(L), a, "ctx.exec: on");
     lua_settop(L, 1);
-    if (node) {
-        c->over_ssh = engines_shell(w->engines, node) == SHELL_SSH;
-        argv = engines_argv(w->engines, node, argv, a);
-        if (!argv)
-            return luaL_error(L, "ctx.exec: quorate cannot run commands on %s, because the site has no ssh:// or unix:// endpoint for this node", node);
-    }
+    if (node && shells_kind(engines_shells(w->engines), node) == SHELL_NONE)
+        return luaL_error(L, "ctx.exec: quorate cannot run commands on %s, because the site has no ssh:// or unix:// endpoint for this node", node);
+    c->node = node;
     c->spec.argv = argv;
-    c->spec.env = environment(L, a, c->over_ssh);
+    c->spec.env = environment(L, a);
     right_need_exec(L, "ctx.exec", c->program, c->spec.env);
     lua_settop(L, 1);
     lua_getfield(L, 1, "stdin");

@@ -23,7 +23,7 @@ struct file {
     size_t max;
     int (*push_output)(lua_State *L, struct file *f, const char *text, size_t len);
     struct process_spec spec;
-    struct process *process;
+    struct shell_job *job;
     const char *why; /* the reason why the file could not be read */
     const char *text;
     size_t len;
@@ -100,16 +100,17 @@ static int push_size(lua_State *L, struct file *f, const char *text, size_t len)
 
 /* ---- over ssh ---- */
 
-static void on_end(void *ud, const struct process_result *r) {
+static void on_end(void *ud, const struct shell_result *result) {
+    const struct process_result *r = &result->process;
     struct file *f = ud;
     struct arena *a = f->op.arena;
-    f->process = NULL;
+    f->job = NULL;
     if (r->error)
-        f->why = arena_printf(a, "%s could not be started: %s", "ssh", r->error);
+        f->why = arena_strdup(a, r->error);
     else if (r->timed_out)
         f->why = arena_printf(a, "ssh did not end within %d s", (int)(ssh_timeout_ms / 1000));
-    else if (r->signal)
-        f->why = arena_printf(a, "signal %d ended ssh", r->signal);
+    else if (result->is_broken)
+        f->why = "the ssh connection broke";
     else if (r->exit_status)
         f->why = r->err.len ? arena_strndup(a, r->err.data, strcspn(r->err.data, "\r\n")) : arena_printf(a, "ssh ended with status %d", r->exit_status);
     else if (r->out.over)
@@ -122,14 +123,13 @@ static void on_end(void *ud, const struct process_result *r) {
 
 static void file_start(struct op *op) {
     struct file *f = (struct file *)op;
-    f->spec.done = on_end;
     f->spec.ud = f;
     f->spec.timeout_ms = ssh_timeout_ms;
-    f->process = process_start(op->co->task->spec.world->loop, &f->spec);
+    f->job = shell_start(engines_shells(op->co->task->spec.world->engines), &(struct shell_spec){.node = f->node, .process = f->spec, .done = on_end});
 }
 
 static void file_cancel(struct op *op) {
-    process_cancel(((struct file *)op)->process);
+    shell_cancel(((struct file *)op)->job);
 }
 
 static int file_push(lua_State *L, struct op *op) {
@@ -140,7 +140,7 @@ static int file_push(lua_State *L, struct op *op) {
 static const struct op_kind file_kind = {.start = file_start, .cancel = file_cancel, .push = file_push};
 
 /* Reads the arguments node and path. Stores in *ret_shell how quorate can reach the files of the node. */
-static struct file *file_new(lua_State *L, const char *name, enum engine_shell *ret_shell, enum right_use use) {
+static struct file *file_new(lua_State *L, const char *name, enum shell_kind *ret_shell, enum right_use use) {
     struct file *f = op_new(L, &file_kind, sizeof *f);
     struct arena *a = f->op.arena;
     const struct task_world *w = f->op.co->task->spec.world;
@@ -153,7 +153,7 @@ static struct file *file_new(lua_State *L, const char *name, enum engine_shell *
         luaL_error(L, "%s: the path '%s' must begin with '/'", name, path.s);
     f->op.label = arena_printf(a, "%s: %s", f->node, f->path);
     f->name = name;
-    *ret_shell = engines_shell(w->engines, f->node);
+    *ret_shell = shells_kind(engines_shells(w->engines), f->node);
     if (*ret_shell == SHELL_LOCAL)
         f->real = right_path(L, name, &f->op, f->path, use, &f->why);
     return f;
@@ -168,7 +168,7 @@ static int no_way(lua_State *L, struct file *f) {
 
 static int over_ssh(lua_State *L, struct file *f, const char *path, const char *const *argv, size_t max_output,
                     int (*push_output)(lua_State *L, struct file *f, const char *text, size_t len)) {
-    f->spec.argv = engines_quick_argv(f->op.co->task->spec.world->engines, f->node, right_remote(L, f->name, &f->op, path, argv), f->op.arena);
+    f->spec.argv = right_remote(L, f->name, &f->op, path, argv);
     f->spec.max_output = max_output;
     f->push_output = push_output;
     return op_wait(L, &f->op);
@@ -215,7 +215,7 @@ static bool read_local(struct file *f) {
 }
 
 int host_read(lua_State *L) {
-    enum engine_shell shell;
+    enum shell_kind shell;
     const lua_Integer max = luaL_optinteger(L, 3, default_max);
     if (max < 1 || max > most)
         return luaL_error(L, "ctx.read: max must be from 1 to %d bytes", (int)most);
@@ -236,7 +236,7 @@ int host_read(lua_State *L) {
 }
 
 int host_list(lua_State *L) {
-    enum engine_shell shell;
+    enum shell_kind shell;
     struct file *f = file_new(L, "ctx.list", &shell, RIGHT_LOOK);
     if (shell == SHELL_NONE)
         return no_way(L, f);
@@ -261,7 +261,7 @@ int host_list(lua_State *L) {
 }
 
 int host_size(lua_State *L) {
-    enum engine_shell shell;
+    enum shell_kind shell;
     struct file *f = file_new(L, "ctx.size", &shell, RIGHT_LOOK);
     if (shell == SHELL_NONE)
         return no_way(L, f);
@@ -279,7 +279,7 @@ int host_size(lua_State *L) {
 }
 
 int host_disk(lua_State *L) {
-    enum engine_shell shell;
+    enum shell_kind shell;
     struct file *f = file_new(L, "ctx.disk", &shell, RIGHT_LOOK);
     if (shell == SHELL_NONE)
         return no_way(L, f);

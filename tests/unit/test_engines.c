@@ -4,6 +4,7 @@
 #include "docker/engines.h"
 #include "io/process.h"
 #include "skip_time.h"
+#include "sshd.h"
 #include "wire.h"
 
 #include <dirent.h>
@@ -14,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -31,11 +33,8 @@ struct bench {
     struct wire *tcp, *unix_socket, *mute;
     char dir[64], runtime[80], socket[80];
     char to_tcp[64], to_socket[100], to_mute[64], to_nobody[64];
-    /* sshd */
-    struct process *sshd;
-    int port;
-    bool listens;
-    char to_ssh[100], config[80], sshd_config[80];
+    struct sshd sshd;
+    char to_ssh[140];
 };
 
 static int setup(void **state) {
@@ -69,8 +68,7 @@ static int teardown(void **state) {
     if (b->engines)
         engines_free(b->engines);
     assert_int_not_equal(access(b->runtime, F_OK), 0); /* the folder was removed */
-    if (b->sshd)
-        process_drop(b->sshd);
+    sshd_stop(&b->sshd);
     http_free(b->http);
     assert_false(loop_once(b->loop));
     loop_free(b->loop);
@@ -84,7 +82,7 @@ static int teardown(void **state) {
 
 static void add(struct bench *b, const char *name, const char *first, const char *second) {
     const char *endpoints[] = {first, second, NULL};
-    engines_add(b->engines, &(struct engine_spec){.name = name, .endpoints = endpoints, .ssh_config = *b->config ? b->config : NULL});
+    engines_add(b->engines, &(struct engine_spec){.name = name, .endpoints = endpoints, .ssh_config = *b->sshd.config ? b->sshd.config : NULL});
 }
 
 static void on_done(void *ud, const struct http_result *r) {
@@ -507,125 +505,86 @@ static void an_error_names_the_setting_that_selects_the_engine(void **state) {
 
 static void commands_run_where_a_shell_is_available(void **state) {
     struct bench *b = *state;
-    struct arena *a = arena_new();
-    const char *argv[] = {"sh", "-c", "echo 'a b'", NULL};
     add(b, "tcp", b->to_tcp, NULL);
     add(b, "unix", b->to_tcp, b->to_socket);
-    strcpy(b->config, "/etc/some/config");
     add(b, "ssh", b->to_tcp, "ssh://me@host:2222");
-    assert_int_equal(engines_shell(b->engines, "tcp"), SHELL_NONE);
-    assert_int_equal(engines_shell(b->engines, "nobody"), SHELL_NONE);
-    assert_null(engines_argv(b->engines, "tcp", argv, a));
-    assert_int_equal(engines_shell(b->engines, "unix"), SHELL_LOCAL);
-    assert_string_equal(engines_argv(b->engines, "unix", argv, a)[0], "sh");
-    assert_int_equal(engines_shell(b->engines, "ssh"), SHELL_SSH);
-    const char *const *words = engines_argv(b->engines, "ssh", argv, a);
-    struct buf line = BUF_INIT;
-    for (; *words; words++)
-        buf_printf(&line, "%s ", *words);
-    assert_non_null(strstr(line.data, "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes "));
-    assert_non_null(strstr(line.data, " -F /etc/some/config -p 2222 -l me host -- 'sh' '-c' 'echo '\\''a b'\\''' "));
-    buf_done(&line);
-    arena_free(a);
+    assert_int_equal(shells_kind(engines_shells(b->engines), "tcp"), SHELL_NONE);
+    assert_int_equal(shells_kind(engines_shells(b->engines), "nobody"), SHELL_NONE);
+    assert_int_equal(shells_kind(engines_shells(b->engines), "unix"), SHELL_LOCAL);
+    assert_int_equal(shells_kind(engines_shells(b->engines), "ssh"), SHELL_SSH);
+}
+
+static void an_answer_that_rejects_quorate_proves_that_the_machine_runs(void **state) {
+    static const struct {
+        struct wire_spec wire;
+        bool is_refused;
+    } cases[] = {{{.version_status = 403, .ping_status = 403}, true},
+                 {{.version_status = 503, .ping_status = 503}, false},
+                 {{.api_version = "1.12"}, true},
+                 {{.greeting = "SSH-2.0-OpenSSH_9.2\r\n"}, true}};
+    struct bench *b = *state;
+    struct call c = {0};
+    char url[64];
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct wire *w = wire_start(&cases[i].wire);
+        snprintf(url, sizeof url, "tcp://127.0.0.1:%d", wire_port(w));
+        add(b, url, url, b->to_nobody);
+        call(b, &c, url, "/hello", 0);
+        assert_int_not_equal(c.r.failure, HTTP_OK);
+        assert_int_equal(c.r.refused, cases[i].is_refused);
+        wire_stop(w);
+    }
+    forget(&c);
 }
 
 /* ---- ssh ---- */
 
-static void sshd_says(void *ud, bool is_err, const char *line, size_t len) {
-    struct bench *b = ud;
-    (void)is_err, (void)len;
-    if (!strncmp(line, "Server listening on ", 20))
-        b->listens = true;
+static void start_sshd(struct bench *b, const char *options) {
+    sshd_start(&b->sshd, b->loop, b->dir, options);
+    snprintf(b->to_ssh, sizeof b->to_ssh, "ssh://127.0.0.1:%d%s", b->sshd.port, b->socket);
 }
 
-static void sshd_ended(void *ud, const struct process_result *r) {
-    (void)r;
-    ((struct bench *)ud)->sshd = NULL;
+static void on_command_end(void *ud, const struct shell_result *r) {
+    buf_printf(ud, "%d %s", r->process.exit_status, r->process.out.data);
 }
 
-/* In debug mode (-d), sshd serves a single connection and then ends (sshd(8)). */
-static bool sshd_run(struct bench *b) {
-    const char *argv[] = {"/usr/sbin/sshd", "-d", "-e", "-f", b->sshd_config, NULL};
-    b->listens = false;
-    b->sshd = process_start(b->loop, &(struct process_spec){.argv = argv, .line = sshd_says, .done = sshd_ended, .ud = b});
-    while (b->sshd && !b->listens)
+static void assert_script(struct bench *b, const char *script, const char *expected) {
+    struct buf said = BUF_INIT;
+    const char *const argv[] = {"sh", "-c", script, NULL};
+    shell_start(engines_shells(b->engines), &(struct shell_spec){.node = "n", .process = {.argv = argv, .ud = &said}, .done = on_command_end});
+    while (!said.len)
         assert_true(loop_once(b->loop));
-    return b->listens;
-}
-
-static const char keys[] =
-    "cd %s && exec >/dev/null 2>&1 && rm -f host me && ssh-keygen -q -t ed25519 -N '' -f host && ssh-keygen -q -t ed25519 -N '' -f me && cp me.pub keys &&"
-    "chmod 600 keys && { [ \"$(id -u)\" != 0 ] || mkdir -p -m 755 /run/sshd; } &&"
-    "printf '[127.0.0.1]:%d %%s\\n' \"$(cut -d' ' -f1,2 host.pub)\" >known &&"
-    "printf 'Port %d\\nListenAddress 127.0.0.1\\nHostKey %s/host\\nAuthorizedKeysFile %s/keys\\nStrictModes no\\nPermitRootLogin yes\\n"
-    "UsePAM no\\nPidFile none\\nPasswordAuthentication no\\nKbdInteractiveAuthentication no\\n' >sshd_config &&"
-    "printf 'IdentityFile %s/me\\nIdentitiesOnly yes\\nUserKnownHostsFile %s/known\\nGlobalKnownHostsFile none\\n' >config";
-
-static bool sshd_start_at(struct bench *b, int port) {
-    char cmd[2000];
-    b->port = port;
-    snprintf(cmd, sizeof cmd, keys, b->dir, b->port, b->port, b->dir, b->dir, b->dir, b->dir);
-    assert_int_equal(system(cmd), 0);
-    snprintf(b->config, sizeof b->config, "%s/config", b->dir);
-    snprintf(b->sshd_config, sizeof b->sshd_config, "%s/sshd_config", b->dir);
-    snprintf(b->to_ssh, sizeof b->to_ssh, "ssh://127.0.0.1:%d%s", b->port, b->socket);
-    return sshd_run(b);
-}
-
-/* Tries several ports, because another program can take a free port before sshd does. */
-static bool sshd_start(struct bench *b) {
-    bool runs = false;
-    if (access("/usr/sbin/sshd", X_OK) || system("command -v ssh ssh-keygen >/dev/null"))
-        return false;
-    for (int i = 0; i < 5 && !runs; i++)
-        runs = sshd_start_at(b, wire_free_port());
-    return runs;
-}
-
-static void on_quick_end(void *ud, const struct process_result *r) {
-    struct buf *said = ud;
-    buf_printf(said, "%d %s", r->exit_status, r->out.data);
+    assert_string_equal(said.data, expected);
+    buf_done(&said);
 }
 
 static void calls_and_short_commands_share_one_ssh_connection(void **state) {
     struct bench *b = *state;
     struct call each[10] = {0};
     struct stat st;
-    if (!sshd_start(b))
-        skip();
+    start_sshd(b, "");
     add(b, "n", b->to_nobody, b->to_ssh);
     for (int i = 0; i < 10; i++)
         start(b, &each[i], "n", "/hello", 20000);
     for (int i = 0; i < 10; i++) {
         wait_for(b, &each[i]);
-        assert_ok(&each[i], "hello"); /* all calls share one connection, because sshd serves only one connection */
+        assert_ok(&each[i], "hello");
         forget(&each[i]);
     }
     assert_int_equal(stat(b->runtime, &st), 0);
     assert_int_equal(st.st_mode & 0777, 0700);
-    struct arena *a = arena_new();
-    struct buf said = BUF_INIT;
-    const char *const argv[] = {"echo", "over there", NULL};
-    process_start(b->loop, &(struct process_spec){.argv = engines_quick_argv(b->engines, "n", argv, a), .max_output = 100, .done = on_quick_end, .ud = &said});
-    while (!said.len)
-        assert_true(loop_once(b->loop));
-    assert_string_equal(said.data, "0 over there\n");
-    buf_done(&said);
-    arena_free(a);
+    assert_script(b, "echo over there", "0 over there\n");
+    assert_int_equal(b->sshd.logins, 1);
 }
 
 static void an_ssh_connection_that_has_ended_is_replaced_during_the_call(void **state) {
     struct bench *b = *state;
     struct call c = {0};
-    if (!sshd_start(b))
-        skip();
+    start_sshd(b, "");
     add(b, "n", b->to_ssh, NULL);
     call(b, &c, "n", "/hello", 20000);
     assert_ok(&c, "hello");
-    process_cancel(b->sshd);
-    while (b->sshd)
-        assert_true(loop_once(b->loop));
-    assert_true(sshd_run(b));
+    assert_script(b, "kill -9 $(cut -d' ' -f4 /proc/$PPID/stat)", "-1 "); /* ends the sshd of this connection */
     for (int i = 0; i < 3 && (!i || c.r.failure != HTTP_OK); i++) /* a call can fail if quorate sends the request before it detects the lost connection */
         call(b, &c, "n", "/hello", 20000);
     assert_ok(&c, "hello");
@@ -636,45 +595,76 @@ static void an_ssh_error_is_reported_with_the_text_of_ssh(void **state) {
     struct bench *b = *state;
     struct call c = {0};
     char want[400], cmd[300];
-    if (!sshd_start(b))
-        skip();
-    snprintf(cmd, sizeof cmd, "echo '[127.0.0.1]:%d ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA' >%s/known", b->port, b->dir);
+    start_sshd(b, "");
+    snprintf(cmd, sizeof cmd, "echo '[127.0.0.1]:%d ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA' >%s/known", b->sshd.port, b->dir);
     assert_int_equal(system(cmd), 0);
     add(b, "n", b->to_ssh, NULL);
     call(b, &c, "n", "/hello", 20000);
-    snprintf(want, sizeof want, "%s: ssh: Host key verification failed.", b->to_ssh);
+    snprintf(want, sizeof want, "%s: ssh: Host key verification failed. The key differs from the key in known_hosts", b->to_ssh);
     assert_string_equal(c.message, want);
-    assert_false(c.r.sent);
+    assert_true(c.r.refused && !c.r.sent);
     snprintf(b->to_ssh, sizeof b->to_ssh, "ssh://127.0.0.1:%d", wire_dead_port());
     add(b, "dead", b->to_ssh, NULL);
     call(b, &c, "dead", "/hello", 20000);
     assert_non_null(strstr(c.message, ": ssh: connect to host 127.0.0.1 port "));
     assert_non_null(strstr(c.message, "Connection refused"));
+    assert_false(c.r.refused);
     forget(&c);
 }
 
 static void a_stopped_engine_behind_ssh_is_not_reported_as_an_ssh_error(void **state) {
     struct bench *b = *state;
     struct call c = {0};
-    if (!sshd_start(b))
-        skip();
-    snprintf(b->to_ssh, sizeof b->to_ssh, "ssh://127.0.0.1:%d/no/such.sock", b->port);
+    start_sshd(b, "");
+    snprintf(b->to_ssh, sizeof b->to_ssh, "ssh://127.0.0.1:%d/no/such.sock", b->sshd.port);
     add(b, "n", b->to_ssh, NULL);
     const int64_t from = loop_now(b->loop);
     call(b, &c, "n", "/hello", 20000);
     assert_non_null(strstr(c.message, ": the ssh connection works, but /no/such.sock does not answer there: "));
     assert_in_range(loop_now(b->loop) - from, 0, 10000);
-    call(b, &c, "n", "/hello", 20000); /* over the same connection, because sshd serves only one connection */
+    call(b, &c, "n", "/hello", 20000);
     assert_non_null(strstr(c.message, ": the ssh connection works, but"));
+    assert_false(c.r.refused);
+    assert_int_equal(b->sshd.logins, 1);
     forget(&c);
+}
+
+static void without_forwarding_the_docker_client_carries_the_calls(void **state) {
+    struct bench *b = *state;
+    struct call each[12] = {0};
+    char cmd[300];
+    if (system("PATH=/usr/local/bin:/usr/bin command -v docker >/dev/null")) {
+        print_message("skipped, because the docker client is missing\n");
+        skip();
+    }
+    start_sshd(b, "DisableForwarding yes");
+    add(b, "n", b->to_ssh, NULL);
+    for (int i = 0; i < 12; i++) /* more than the sessions of one login */
+        start(b, &each[i], "n", "/hello", 60000);
+    for (int i = 0; i < 12; i++) {
+        wait_for(b, &each[i]);
+        assert_ok(&each[i], "hello");
+        forget(&each[i]);
+    }
+    snprintf(b->to_ssh, sizeof b->to_ssh, "ssh://127.0.0.1:%d%s/stale", b->sshd.port, b->dir);
+    snprintf(cmd, sizeof cmd, "%s/stale", b->dir);
+    const int fd = socket(AF_UNIX, SOCK_STREAM, 0);
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    memcpy(address.sun_path, cmd, strlen(cmd));
+    assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof address), 0);
+    close(fd);
+    add(b, "stopped", b->to_ssh, NULL);
+    call(b, each, "stopped", "/hello", 60000);
+    assert_non_null(strstr(each->message, "does not answer there: connection refused"));
+    assert_false(each->r.refused);
+    forget(each);
 }
 
 static void a_runtime_folder_of_another_user_is_not_used(void **state) {
     struct bench *b = *state;
     struct call c = {0};
     char file[100];
-    if (!sshd_start(b))
-        skip();
+    start_sshd(b, "");
     assert_int_equal(mkdir(b->runtime, 0777), 0);
     add(b, "n", b->to_ssh, NULL);
     call(b, &c, "n", "/hello", 20000);
@@ -721,6 +711,8 @@ int main(void) {
         test(an_ssh_connection_that_has_ended_is_replaced_during_the_call),
         test(an_ssh_error_is_reported_with_the_text_of_ssh),
         test(a_stopped_engine_behind_ssh_is_not_reported_as_an_ssh_error),
+        test(without_forwarding_the_docker_client_carries_the_calls),
+        test(an_answer_that_rejects_quorate_proves_that_the_machine_runs),
         test(a_runtime_folder_of_another_user_is_not_used),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,149 @@
+#include "io/ssh_priv.h"
+
+#include "io/process.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static const int64_t login_ms = 60 * 1000; /* ConnectTimeout does not limit the authentication */
+enum { max_attempts = 4, max_idle_logins = 64 };
+
+/* ssh uses the first value of each option, and prefers the command line to its files (ssh_config(5)). So the site can replace only the
+ * defaults. ClearAllForwardings removes the user's LocalForward, whose port may be taken. The causes of failures need the level INFO. */
+static const char *const required[] = {"ssh", "-T", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oControlPersist=no", "-oLogLevel=INFO", NULL};
+static const char *const defaults[] = {"-oConnectTimeout=5", "-oServerAliveInterval=5", "-oServerAliveCountMax=3", NULL};
+
+static const char *const *command_line(const struct ssh_host *h, const char *const *options, const char *command, struct arena *a) {
+    const char **argv = NULL;
+    size_t n = 0, cap = 0;
+    const char *const *word;
+    for (word = required; *word; word++)
+        *arena_push(a, argv, n, cap) = *word;
+    for (word = options; *word; word++)
+        *arena_push(a, argv, n, cap) = *word;
+    for (word = h->words; word[1]; word++)
+        *arena_push(a, argv, n, cap) = *word;
+    const char *destination = *word;
+    for (word = defaults; *word; word++)
+        *arena_push(a, argv, n, cap) = *word;
+    if (h->is_strict)
+        *arena_push(a, argv, n, cap) = "-oStrictHostKeyChecking=yes";
+    *arena_push(a, argv, n, cap) = destination;
+    if (command) {
+        *arena_push(a, argv, n, cap) = "--";
+        *arena_push(a, argv, n, cap) = command;
+    }
+    *arena_push(a, argv, n, cap) = NULL;
+    return argv;
+}
+
+const char *const *ssh_host_argv(const struct ssh_host *h, const char *command, struct arena *a) {
+    return command_line(h, (const char *const[]){"-oControlPath=none", NULL}, command, a);
+}
+
+static void fail(struct ssh_login *g, const char *text, const char *more) {
+    struct ssh_failure f = {.cause = SSH_OTHER, .is_recognized = true};
+    snprintf(f.text, sizeof f.text, "%s%s", text, more);
+    ssh_login_ended(g, &f);
+}
+
+static void start_process(void *ud);
+
+static void on_end(void *ud, const struct process_result *r) {
+    struct ssh_login *g = ud;
+    struct ssh *s = g->host->ssh;
+    struct ssh_failure f = ssh_failure_of(r->err.data);
+    ssh_folder_set_group(&s->folder, process_pid(g->process), false);
+    g->process = NULL;
+    loop_timer_stop(s->loop, g->timer);
+    if (!*f.text)
+        snprintf(f.text, sizeof f.text, r->signal ? "signal %d ended ssh" : "ssh ended with status %d", r->signal ? r->signal : r->exit_status);
+    if (r->error) {
+        fail(g, "quorate needs the program ssh (package openssh-client), but could not start it: ", r->error);
+    } else if (!g->is_ready && f.may_pass && g->attempt < max_attempts) {
+        /* The logins of different hosts wait for different times, because they may share a jump host. */
+        g->timer = loop_timer(s->loop, (int64_t)g->attempt * (200 + (int64_t)(s->folder.sockets++ * 137 % 600)), start_process, g);
+    } else {
+        ssh_login_ended(g, g->is_ready ? NULL : &f);
+    }
+}
+
+/* ssh creates its control socket after it has logged in. */
+static void look_for_socket(void *ud) {
+    struct ssh_login *g = ud;
+    struct loop *l = g->host->ssh->loop;
+    const int64_t waited = loop_now(l) - g->started;
+    if (!access(g->control, F_OK)) {
+        g->is_ready = true;
+        g->last_used = loop_now(l);
+        g->host->failure.cause = SSH_OK;
+        ssh_schedule(g->host, 0);
+    } else if (waited >= login_ms) {
+        fail(g, "ssh did not log in within 60 s", "");
+    } else {
+        g->timer = loop_timer(l, waited < 1000 ? 10 : 50, look_for_socket, g);
+    }
+}
+
+static void start_process(void *ud) {
+    struct ssh_login *g = ud;
+    struct ssh *s = g->host->ssh;
+    g->control = ssh_folder_socket(&s->folder);
+    if (!g->control) {
+        fail(g, "quorate cannot create a folder for the sockets of ssh: ", strerror(errno));
+        return;
+    }
+    struct arena *a = arena_new();
+    const char *const options[] = {"-N", "-oControlMaster=yes", "-S", g->control, NULL};
+    const struct process_spec spec = {.argv = command_line(g->host, options, NULL, a), .max_output = 64 << 10, .done = on_end, .ud = g};
+    g->attempt++;
+    g->started = loop_now(s->loop);
+    g->process = process_start(s->loop, &spec);
+    ssh_folder_set_group(&s->folder, process_pid(g->process), true);
+    g->timer = loop_timer(s->loop, 10, look_for_socket, g);
+    arena_free(a);
+}
+
+static void close_oldest_idle_login(struct ssh *s) {
+    struct ssh_login *oldest = NULL;
+    for (struct map_iter it = map_iter(s->hosts); map_next(&it);) {
+        const struct ssh_host *h = it.value;
+        for (struct ssh_login *g = h->first ? NULL : h->logins; g; g = g->next)
+            if (g->is_ready && !g->forwards && (!oldest || g->last_used < oldest->last_used))
+                oldest = g;
+    }
+    if (oldest)
+        ssh_login_close(oldest);
+}
+
+void ssh_login_start(struct ssh_host *h) {
+    struct ssh *s = h->ssh;
+    if (s->nlogins >= max_idle_logins)
+        close_oldest_idle_login(s);
+    struct ssh_login *g = mem_alloc(sizeof *g), **end = &h->logins;
+    while (*end)
+        end = &(*end)->next;
+    *end = g;
+    s->nlogins++;
+    *g = (struct ssh_login){.host = h, .timer = loop_timer(s->loop, 0, start_process, g)};
+}
+
+void ssh_login_close(struct ssh_login *g) {
+    struct ssh *s = g->host->ssh;
+    struct ssh_login **link = &g->host->logins;
+    while (*link != g)
+        link = &(*link)->next;
+    *link = g->next;
+    s->nlogins--;
+    loop_timer_stop(s->loop, g->timer);
+    if (g->process) {
+        ssh_folder_set_group(&s->folder, process_pid(g->process), false);
+        process_drop(g->process);
+    }
+    if (g->control)
+        unlink(g->control);
+    free(g);
+}

@@ -1,0 +1,55 @@
+/* ssh_priv.h: shared declarations of ssh.c, which assigns requests to logins, and ssh_login.c, which runs the ssh processes. */
+#ifndef IO_SSH_PRIV_H
+#define IO_SSH_PRIV_H
+
+#include "base/map.h"
+#include "io/ssh.h"
+#include "io/ssh_folder.h"
+
+struct ssh {
+    struct loop *loop;
+    struct arena *arena;
+    struct ssh_folder folder;
+    struct map *hosts;
+    size_t nlogins;
+};
+
+struct ssh_login {
+    struct ssh_host *host;
+    struct ssh_login *next;
+    struct process *process;
+    const char *control;  /* the control socket */
+    struct map *forwards; /* remote socket → local socket; or NULL. quorate never closes a login with forwards */
+    bool is_ready;
+    int attempt;
+    size_t sessions, opened; /* the requests that were sent to this login, and those of them that the server has accepted */
+    int64_t started, last_used, paused_until;
+    uint64_t timer;
+};
+
+struct ssh_host {
+    struct ssh *ssh;
+    const char **words;
+    bool is_strict;
+    struct ssh_login *logins;
+    struct ssh_request *first, *last; /* all requests, from the oldest to the newest */
+    uint64_t timer;
+    size_t most_opened; /* the largest number of sessions that the server has accepted on one login */
+    bool has_refused;   /* the server has refused a session, so most_opened is its limit */
+    bool is_crowded;    /* an additional login has failed, so the requests wait for the existing logins */
+    struct ssh_failure failure; /* of the last login */
+};
+
+/* ---- ssh_login.c ---- */
+
+void ssh_login_start(struct ssh_host *h);
+void ssh_login_close(struct ssh_login *g); /* the login must have no requests */
+
+/* ---- ssh.c ---- */
+
+/* Sends the waiting requests of the host after `ms`. */
+void ssh_schedule(struct ssh_host *h, int64_t ms);
+/* Closes a login that has ended or failed. failure is NULL if the login was ready. */
+void ssh_login_ended(struct ssh_login *g, const struct ssh_failure *failure);
+
+#endif

@@ -1,0 +1,313 @@
+/* Commands over ssh and through sudo, with a real sshd. */
+#include "io/shell.h"
+#include "sshd.h"
+#include "wire.h"
+
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+struct bench {
+    struct arena *a;
+    struct loop *loop;
+    struct shells *shells;
+    struct sshd sshd;
+    char dir[64];
+};
+
+struct call {
+    struct bench *bench;
+    bool over;
+    int lines;
+    struct shell_result r;
+    const char *out, *err, *error;
+};
+
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+static int setup(void **state) {
+    struct bench *b = calloc(1, sizeof *b);
+    snprintf(b->dir, sizeof b->dir, "/tmp/quorate-shell-XXXXXX");
+    assert_non_null(mkdtemp(b->dir));
+    b->a = arena_new();
+    b->loop = loop_new(clock_system());
+    b->shells = shells_new(b->loop, arena_printf(b->a, "%s/run", b->dir));
+    *state = b;
+    return 0;
+}
+
+/* Runs a script on this machine, in the folder of the test. */
+static bool holds(struct bench *b, const char *script) {
+    return system(arena_printf(b->a, "cd %s && %s", b->dir, script)) == 0;
+}
+
+static int teardown(void **state) {
+    struct bench *b = *state;
+    shells_free(b->shells);
+    sshd_stop(&b->sshd);
+    assert_false(loop_once(b->loop));
+    loop_free(b->loop);
+    assert_true(holds(b, "[ ! -e run ] && rm -r \"$PWD\""));
+    arena_free(b->a);
+    free(b);
+    return 0;
+}
+
+static void add(struct bench *b, const char *node, const char *option) {
+    shells_add(b->shells, node, ssh_host(shells_ssh(b->shells), WORDS("-F", b->sshd.config, option, "host"), false));
+}
+
+static struct bench *with_sshd(void **state, const char *options) {
+    struct bench *b = *state;
+    sshd_start(&b->sshd, b->loop, b->dir, options);
+    add(b, "n", "-4");
+    return b;
+}
+
+static void on_done(void *ud, const struct shell_result *r) {
+    struct call *c = ud;
+    assert_false(c->over);
+    c->over = true;
+    c->r = *r;
+    c->out = arena_strdup(c->bench->a, r->process.out.data);
+    c->err = arena_strdup(c->bench->a, r->process.err.data);
+    c->error = arena_strdup(c->bench->a, r->process.error ? r->process.error : "");
+}
+
+static void on_line(void *ud, bool is_err, const char *line, size_t len) {
+    (void)is_err, (void)line, (void)len;
+    ((struct call *)ud)->lines++;
+}
+
+static struct shell_job *start(struct bench *b, struct call *c, struct shell_spec spec) {
+    *c = (struct call){.bench = b};
+    spec.done = on_done;
+    spec.process.line = on_line;
+    spec.process.ud = c;
+    struct shell_job *j = shell_start(b->shells, &spec);
+    assert_false(c->over);
+    return j;
+}
+
+static void wait_for(struct bench *b, const struct call *c) {
+    while (!c->over)
+        assert_true(loop_once(b->loop));
+}
+
+static struct call run(struct bench *b, struct shell_spec spec) {
+    struct call c;
+    start(b, &c, spec);
+    wait_for(b, &c);
+    return c;
+}
+
+static struct call script(struct bench *b, const char *node, const char *text) {
+    return run(b, (struct shell_spec){.node = node, .process.argv = WORDS("sh", "-c", text)});
+}
+
+static void assert_output(struct call c, const char *out) {
+    assert_string_equal(c.error, "");
+    assert_string_equal(c.err, "");
+    assert_string_equal(c.out, out);
+    assert_int_equal(c.r.process.exit_status, 0);
+}
+
+static void assert_not_started(struct call c, enum shell_stage stage, enum ssh_cause cause, const char *text) {
+    if (!strstr(c.error, text))
+        fail_msg("'%s' does not contain '%s'", c.error, text);
+    assert_int_equal(c.r.stage, stage);
+    assert_int_equal(c.r.cause, cause);
+    assert_false(c.r.is_broken);
+    assert_int_equal(c.lines, 0);
+}
+
+static void commands_share_one_login_and_keep_their_words_and_statuses(void **state) {
+    struct bench *b = with_sshd(state, "");
+    assert_output(run(b, (struct shell_spec){.node = "n", .process.argv = WORDS("printf", "[%s]", "a  b;$HOME", "it's\n\\", "")}),
+                  "[a  b;$HOME][it's\n\\][]");
+    struct call c = script(b, "n", "echo out; echo err >&2; exit 255");
+    assert_true(c.r.process.exit_status == 255 && !c.r.is_broken && c.lines == 2);
+    assert_string_equal(c.err, "err\n");
+    c = script(b, "n", "kill -9 $$");
+    assert_true(c.r.process.exit_status == 137 && !c.r.is_broken);
+    assert_not_started(run(b, (struct shell_spec){.node = "n", .process.argv = WORDS("no-such-program")}), SHELL_START, SSH_OK, "no such command");
+    assert_not_started(run(b, (struct shell_spec){.node = "n", .process = {.argv = WORDS("true"), .cwd = "/no/such"}}), SHELL_START, SSH_OK,
+                       "/no/such");
+    assert_int_equal(b->sshd.logins, 1);
+}
+
+static void assert_private_input(struct bench *b, const char *node, const char *become) {
+    static const char text[] = "cat /proc/[0-9]*/cmdline 2>/dev/null | grep -ac 's3cr[e]t'; printf '%s|' \"$A\" \"$PWD\"; cat";
+    const struct process_spec p = {.argv = WORDS("sh", "-c", text), .env = WORDS("A=s3cret\n'$(id)\\\n"), .cwd = "/usr",
+                                   .input = "s3cret\nin", .input_len = 9};
+    assert_output(run(b, (struct shell_spec){.node = node, .become = become, .process = p}), "0\ns3cret\n'$(id)\\\n|/usr|s3cret\nin");
+}
+
+static void the_environment_and_the_input_are_in_no_argument_list(void **state) {
+    assert_private_input(with_sshd(state, ""), "n", NULL);
+}
+
+static void files_are_streamed_in_both_directions(void **state) {
+    struct bench *b = with_sshd(state, "");
+    assert_true(holds(b, "head -c 5000001 /dev/urandom >in"));
+    const struct process_spec p = {.argv = WORDS("cat"), .env = WORDS("A=1"), .in_path = arena_printf(b->a, "%s/in", b->dir),
+                                   .out_path = arena_printf(b->a, "%s/out", b->dir)};
+    assert_output(run(b, (struct shell_spec){.node = "n", .process = p}), "");
+    assert_true(holds(b, "cmp in out"));
+    assert_not_started(run(b, (struct shell_spec){.node = "n", .process = {.argv = WORDS("cat"), .in_path = "/no/such"}}), SHELL_START, SSH_OK,
+                       "/no/such");
+}
+
+/* Starts a script whose child prints a line and sleeps, cancels it, and checks that the child has ended. */
+static void assert_cancel_ends_it(struct bench *b, const char *node, const char *become, const char *prefix) {
+    struct call c;
+    const struct process_spec p = {.argv = WORDS("sh", "-c", arena_printf(b->a, "%s sleep 60 & echo $!; wait", prefix)), .grace_ms = 300};
+    struct shell_job *j = start(b, &c, (struct shell_spec){.node = node, .become = become, .process = p});
+    while (!c.lines && !c.over)
+        assert_true(loop_once(b->loop));
+    assert_false(c.over);
+    shell_cancel(j);
+    wait_for(b, &c);
+    assert_true(c.r.process.cancelled && !c.r.process.error && !c.r.is_broken);
+    assert_false(holds(b, arena_printf(b->a, "grep -qs sleep /proc/%ld/cmdline", strtol(c.out, NULL, 10))));
+}
+
+static void cancelling_ends_the_command_on_the_node(void **state) {
+    struct bench *b = with_sshd(state, "");
+    assert_cancel_ends_it(b, "n", NULL, "");
+    assert_cancel_ends_it(b, "n", NULL, "trap '' TERM;");
+}
+
+static void become_runs_the_command_through_sudo(void **state) {
+    if (!holds(*state, "sudo -n -u nobody true 2>/dev/null")) {
+        print_message("skipped, because sudo -n does not work for this user\n");
+        skip();
+    }
+    struct bench *b = with_sshd(state, "");
+    for (int remote = 0; remote < 2; remote++) {
+        const char *node = remote ? "n" : NULL;
+        assert_output(run(b, (struct shell_spec){.node = node, .become = "nobody", .process.argv = WORDS("id", "-un")}), "nobody\n");
+        assert_private_input(b, node, "nobody");
+        assert_cancel_ends_it(b, node, "nobody", "");
+        assert_not_started(run(b, (struct shell_spec){.node = node, .become = "no-such-user", .process.argv = WORDS("true")}), SHELL_BECOME,
+                           SSH_OK, "sudo -n -u no-such-user failed: ");
+    }
+}
+
+static void a_failed_login_has_a_cause_and_starts_nothing(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const int dead = wire_dead_port();
+    const char *jump = arena_printf(b->a, "-oProxyCommand=ssh -F %s", b->sshd.config);
+    const struct {
+        const char *option, *text;
+        enum ssh_cause cause;
+    } cases[] = {
+        {arena_printf(b->a, "-p%d", dead), "Connection refused", SSH_REFUSED},
+        {"-oUserKnownHostsFile=/dev/null", "Host key verification failed", SSH_HOST_KEY},
+        {"-oPubkeyAuthentication=no", "Permission denied", SSH_LOGIN},
+        {arena_printf(b->a, "%s -W 127.0.0.1:%d host", jump, dead), "Connection refused", SSH_REFUSED},
+        {arena_printf(b->a, "%s -p %d -W %%h:%%p host", jump, dead), "the jump host failed", SSH_OTHER},
+        {"-oNoSuchOption=1", "Bad configuration option", SSH_OTHER},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        add(b, cases[i].option, cases[i].option);
+        assert_not_started(script(b, cases[i].option, "touch ran"), SHELL_CONNECT, cases[i].cause, cases[i].text);
+        assert_int_equal(shells_failure(b->shells, cases[i].option)->cause, cases[i].cause);
+    }
+    assert_false(holds(b, "[ -e ran ]"));
+    assert_int_equal(ssh_failure_of("ssh: connect to host a port 22: No route to host\r\n").cause, SSH_UNREACHABLE);
+    assert_int_equal(ssh_failure_of("ssh: Could not resolve hostname a: Name or service not known\r\n").cause, SSH_RESOLVE);
+}
+
+static void a_timeout_during_the_login_starts_nothing(void **state) {
+    struct bench *b = with_sshd(state, "");
+    struct wire *mute = wire_start(&(struct wire_spec){.mute = true});
+    add(b, "mute", arena_printf(b->a, "-p%d", wire_port(mute)));
+    assert_not_started(run(b, (struct shell_spec){.node = "mute", .process = {.argv = WORDS("true"), .timeout_ms = 100}}), SHELL_CONNECT,
+                       SSH_OTHER, "before the timeout");
+    wire_stop(mute);
+}
+
+static void a_connection_that_breaks_later_is_reported_and_replaced(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const struct call c = script(b, "n", "kill -9 $(cut -d' ' -f4 /proc/$PPID/stat)"); /* ends the sshd of this connection */
+    assert_true(c.r.is_broken && !c.r.process.error);
+    assert_output(script(b, "n", "echo again"), "again\n");
+    assert_int_equal(b->sshd.logins, 2);
+}
+
+static void settings_for_interactive_use_do_no_harm(void **state) {
+    struct bench *b = with_sshd(state, "");
+    assert_true(holds(b, arena_printf(b->a, "printf '%%s\\n' 'LocalForward 127.0.0.1:%d 127.0.0.1:%d' 'ExitOnForwardFailure yes' 'RequestTTY force' "
+                                            "'RemoteCommand false' 'ControlMaster auto' 'ControlPersist 1h' \"ControlPath $PWD/own\" >>config",
+                                      b->sshd.port, b->sshd.port)));
+    assert_output(script(b, "n", "[ ! -t 1 ] && echo plain"), "plain\n");
+    assert_false(holds(b, "[ -e own ]"));
+}
+
+/* Each command waits until all have begun. */
+static void parallel_commands_can_exceed_the_sessions_of_one_login(void **state) {
+    struct bench *b = with_sshd(state, "MaxSessions 3");
+    struct call each[7];
+    const char *const *argv = WORDS("sh", "-c", "echo >>$HOME/begun; while [ $(wc -l <$HOME/begun) -lt 7 ]; do sleep 0.2; done");
+    for (int i = 0; i < 7; i++)
+        start(b, &each[i], (struct shell_spec){.node = "n", .process = {.argv = argv, .timeout_ms = 60000}});
+    for (int i = 0; i < 7; i++) {
+        wait_for(b, &each[i]);
+        assert_output(each[i], "");
+    }
+    assert_int_equal(b->sshd.logins, 3);
+}
+
+static void a_server_without_sessions_is_a_plain_failure(void **state) {
+    assert_not_started(script(with_sshd(state, "MaxSessions 0"), "n", "true"), SHELL_CONNECT, SSH_LOGIN, "refused");
+}
+
+static void nothing_is_left_after_kill_9(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const char *proxy = arena_printf(b->a, "-oProxyCommand=sh -c 'touch %s/begun; while sleep 1; do :; done'", b->dir);
+    const pid_t pid = fork();
+    if (!pid) {
+        struct call hanging;
+        b->loop = loop_new(clock_system());
+        b->shells = shells_new(b->loop, arena_printf(b->a, "%s/killed", b->dir));
+        add(b, "n", "-4");
+        add(b, "hanging", proxy);
+        start(b, &hanging, (struct shell_spec){.node = "hanging", .process.argv = WORDS("true")});
+        script(b, "n", "until [ -e $HOME/begun ]; do sleep 0.05; done; ls $HOME/killed >$HOME/seen");
+        raise(SIGKILL);
+    }
+    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_true(holds(b, "grep -q sock seen"));
+    assert_true(holds(b, "for i in $(seq 200); do [ ! -e killed ] && ! grep -qas \"$PWD/\\(kille[d]\\|begu[n]\\)\" /proc/[0-9]*/cmdline && exit; "
+                         "sleep 0.05; done; false"));
+}
+
+#define test(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
+
+int main(void) {
+    signal(SIGPIPE, SIG_IGN);
+    const struct CMUnitTest tests[] = {
+        test(commands_share_one_login_and_keep_their_words_and_statuses),
+        test(the_environment_and_the_input_are_in_no_argument_list),
+        test(files_are_streamed_in_both_directions),
+        test(cancelling_ends_the_command_on_the_node),
+        test(become_runs_the_command_through_sudo),
+        test(a_failed_login_has_a_cause_and_starts_nothing),
+        test(a_timeout_during_the_login_starts_nothing),
+        test(a_connection_that_breaks_later_is_reported_and_replaced),
+        test(settings_for_interactive_use_do_no_harm),
+        test(parallel_commands_can_exceed_the_sessions_of_one_login),
+        test(a_server_without_sessions_is_a_plain_failure),
+        test(nothing_is_left_after_kill_9),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
