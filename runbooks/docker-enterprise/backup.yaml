@@ -35,26 +35,40 @@ state:
   dtr: { probe: dtr.cluster }
 
 preconditions:
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: "The swarm has no quorum (${{ state.swarm.quorum.why }})."
     fix:
       advice: "Recover the swarm first"
       runbook: docker-enterprise/recover
-  - check: state.ucp.doubt == nil
+  - id: ucp-state-known
+    check: state.ucp.doubt == nil
     message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}."
     fix:
       advice: "To back up only the swarm"
       runbook: swarm/backup
       inputs:
         file: FILE
-  - check: state.dtr.doubt == nil
-    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }} To back up only the other layers, start with UCP (quorate run ucp/backup --input file=FILE). Then back up the swarm (quorate run swarm/backup --input file=FILE)."
-  - check: not state.ucp.installed or not ucp.has_lost_quorum(state.ucp)
+  - id: dtr-state-known
+    check: state.dtr.doubt == nil
+    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }}"
+    fix:
+      - advice: "To back up only UCP"
+        runbook: ucp/backup
+        inputs:
+          file: FILE
+      - advice: "To back up only the swarm (do this after UCP)"
+        runbook: swarm/backup
+        inputs:
+          file: FILE
+  - id: ucp-quorum
+    check: not state.ucp.installed or not ucp.has_lost_quorum(state.ucp)
     message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}."
     fix:
       advice: "Recover UCP first"
       runbook: docker-enterprise/recover
-  - check: not state.dtr.installed or state.dtr.quorum.held
+  - id: dtr-quorum
+    check: not state.dtr.installed or state.dtr.quorum.held
     message: "DTR has lost its quorum."
     fix:
       advice: "Recover DTR first"
@@ -79,7 +93,8 @@ steps:
     with: { file: "${{ inputs.folder }}/swarm.tar.gz", stop_engine: "${{ inputs.stop_engine }}", start_engine: "${{ inputs.start_engine }}" }
 
 postconditions:
-  - check: state.swarm.quorum.held
+  - id: result-swarm-quorum
+    check: state.swarm.quorum.held
     message: "The backups are complete, but the swarm has lost its quorum (${{ state.swarm.quorum.why }})."
     fix:
       advice: "Recover the swarm"

@@ -92,16 +92,19 @@ state:
   dtr: { probe: dtr.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: not state.swarm.quorum.held or ucp.problem_summary(state.ucp) ~= "" or ((state.dtr.installed or inputs.dtr_backup ~= nil) and not state.dtr.quorum.held) or count(dtr.unhealthy_replicas(state.dtr)) > 0
+  - id: fault-found
+    check: not state.swarm.quorum.held or ucp.problem_summary(state.ucp) ~= "" or ((state.dtr.installed or inputs.dtr_backup ~= nil) and not state.dtr.quorum.held) or count(dtr.unhealthy_replicas(state.dtr)) > 0
     message: "The swarm has its quorum, UCP is healthy, and no replica of DTR is unhealthy, so there is nothing to recover."
     fix:
       advice: "If all replicas of DTR are lost"
       runbook: docker-enterprise/recover
       inputs:
         dtr_backup: BACKUP
-  - check: products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) == ""
+  - id: options-valid
+    check: products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.ucp_uninstall_options, inputs.ucp_restore_options, inputs.dtr_restore_options, inputs.dtr_join_options) }}. Correct or remove this option."
 
 steps:
@@ -226,25 +229,32 @@ steps:
       join_options: ${{ inputs.dtr_join_options }}
 
 postconditions:
-  - check: state.swarm.quorum.held
+  - id: result-swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
+  - id: result-ucp-quorum
+    check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
     message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
-  - check: not state.dtr.installed or state.dtr.quorum.held
-    message: "DTR has no quorum. Repair DTR (quorate run dtr/emergency-repair)."
+  - id: result-dtr-quorum
+    check: not state.dtr.installed or state.dtr.quorum.held
+    message: "DTR has no quorum."
     fix:
-      advice: "If no replica can be repaired, restore a backup"
-      runbook: dtr/restore-from-backup
-      inputs:
-        file: BACKUP
-  - check: state.swarm.quorum.voters >= inputs.managers
+      - advice: "Repair DTR"
+        runbook: dtr/emergency-repair
+      - advice: "If no replica can be repaired, restore a backup"
+        runbook: dtr/restore-from-backup
+        inputs:
+          file: BACKUP
+  - id: result-enough-managers
+    check: state.swarm.quorum.voters >= inputs.managers
     message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers."
     fix:
       advice: "To add managers"
       runbook: swarm/add-managers
       inputs:
         managers: ${{ inputs.managers }}
-  - check: not state.dtr.installed or count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
+  - id: result-enough-replicas
+    check: not state.dtr.installed or count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas."
     fix:
       advice: "To add replicas"

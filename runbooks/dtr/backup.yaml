@@ -34,14 +34,17 @@ state:
   docker: { probe: docker.images }
 
 preconditions:
-  - check: dtr.is_installed(state.dtr)
+  - id: dtr-installed
+    check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
-  - check: state.dtr.quorum.held
+  - id: dtr-quorum
+    check: state.dtr.quorum.held
     message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."
     fix:
       advice: "Repair DTR first"
       runbook: dtr/emergency-repair
-  - check: not state.dtr.quorum.held or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
+  - id: replica-healthy
+    check: not state.dtr.quorum.held or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
     message: "'${{ inputs.replica }}' is not the ID of a healthy replica."
     fix:
       advice: >-
@@ -50,9 +53,11 @@ preconditions:
       runbook: dtr/backup
       inputs:
         replica: ID
-  - check: state.dtr.credentials == "proved"
+  - id: credentials
+    check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
-  - check: dtr.same_release(inputs.image, state.dtr.version)
+  - id: same-version
+    check: dtr.same_release(inputs.image, state.dtr.version)
     message: >-
       DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
@@ -81,7 +86,8 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: state.dtr.quorum.held
+  - id: result-dtr-quorum
+    check: state.dtr.quorum.held
     message: "The backup is complete, but DTR has lost its quorum."
     fix:
       advice: "Repair DTR"

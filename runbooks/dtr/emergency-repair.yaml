@@ -54,30 +54,36 @@ state:
   docker: { probe: docker.images }
 
 preconditions:
-  - check: dtr.is_installed(state.dtr)
+  - id: dtr-installed
+    check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
-  - check: not state.dtr.quorum.held
+  - id: dtr-quorum-lost
+    check: not state.dtr.quorum.held
     message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy). An emergency repair would remove all replicas except one."
     fix:
       advice: "If some replicas are unhealthy, replace only these"
       runbook: dtr/repair-replicas
-  - check: count(dtr.repair_candidates(state.dtr)) > 0
+  - id: replica-usable
+    check: count(dtr.repair_candidates(state.dtr)) > 0
     message: "No replica that answers has usable volumes, so quorate cannot repair DTR."
     fix:
       advice: "Start the node of a replica again, or restore a backup"
       runbook: dtr/restore-from-backup
       inputs:
         file: BACKUP
-  - check: inputs.replicas % 2 == 1
+  - id: odd-replicas
+    check: inputs.replicas % 2 == 1
     message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }})."
     fix:
       advice: "Choose an odd number"
       runbook: dtr/emergency-repair
       inputs:
         replicas: ${{ inputs.replicas + 1 }}
-  - check: state.dtr.credentials == "proved"
+  - id: credentials
+    check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
-  - check: dtr.same_release(inputs.image, state.dtr.version)
+  - id: same-version
+    check: dtr.same_release(inputs.image, state.dtr.version)
     message: >-
       DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
@@ -85,21 +91,24 @@ preconditions:
       runbook: dtr/emergency-repair
       inputs:
         image: ${{ dtr.default_image(state.dtr) }}
-  - check: docker.has_image(state.docker, dtr.best_repair_candidate(state.dtr).node, inputs.image)
+  - id: image-present
+    check: docker.has_image(state.docker, dtr.best_repair_candidate(state.dtr).node, inputs.image)
     message: "${{ dtr.best_repair_candidate(state.dtr).node or 'An unknown node' }} has the best replica for the repair, but not the image ${{ inputs.image }}. quorate does not pull images. Without the image, quorate cannot repair DTR from this replica. Other replicas may have older data."
     fix:
       advice: "Load the image on that node (docker load), or name an image that is there"
       runbook: dtr/emergency-repair
       inputs:
         image: IMAGE
-  - check: 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) >= inputs.replicas
+  - id: enough-nodes
+    check: 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(dtr.nodes_without_replica(inputs.join_on, state.dtr)) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas."
     fix:
       advice: "Choose fewer replicas (--input replicas=N), or name more nodes"
       runbook: dtr/emergency-repair
       inputs:
         join_on: NODE,NODE
-  - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
+  - id: options-valid
+    check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}. Correct or remove this option."
 
 steps:
@@ -154,12 +163,18 @@ steps:
         message: "Waiting until these replicas are healthy: ${{ table.concat(dtr.ids(dtr.unhealthy_replicas(state.dtr)), ', ') }}"
 
 postconditions:
-  - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas)."
+  - id: result-dtr-healthy
+    check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
+    message: "DTR is not healthy."
     fix:
-      advice: "Otherwise, repair DTR from one replica"
-      runbook: dtr/emergency-repair
-  - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
+      - if: state.dtr.quorum.held
+        advice: "Replace the unhealthy replicas"
+        runbook: dtr/repair-replicas
+      - if: not state.dtr.quorum.held
+        advice: "Repair DTR from one replica"
+        runbook: dtr/emergency-repair
+  - id: result-enough-replicas
+    check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas."
     fix:
       advice: "To add replicas"

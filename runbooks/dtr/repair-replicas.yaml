@@ -41,14 +41,17 @@ state:
   docker: { probe: docker.images }
 
 preconditions:
-  - check: dtr.is_installed(state.dtr)
+  - id: dtr-installed
+    check: dtr.is_installed(state.dtr)
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
-  - check: state.dtr.quorum.held
+  - id: dtr-quorum
+    check: state.dtr.quorum.held
     message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."
     fix:
       advice: "Repair DTR from one replica"
       runbook: dtr/emergency-repair
-  - check: count(dtr.unhealthy_replicas(state.dtr)) > 0 or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
+  - id: replica-faulty-or-missing
+    check: count(dtr.unhealthy_replicas(state.dtr)) > 0 or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
     message: "Every replica is healthy, so there is nothing to repair."
     fix:
       advice: "To add replicas"
@@ -56,16 +59,19 @@ preconditions:
       inputs:
         replicas: N
         join_on: NODE,NODE
-  - check: inputs.replicas % 2 == 1
+  - id: odd-replicas
+    check: inputs.replicas % 2 == 1
     message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }})."
     fix:
       advice: "Choose an odd number"
       runbook: dtr/repair-replicas
       inputs:
         replicas: ${{ inputs.replicas + 1 }}
-  - check: state.dtr.credentials == "proved"
+  - id: credentials
+    check: state.dtr.credentials == "proved"
     message: "${{ dtr.credentials_problem(state.dtr) }}"
-  - check: dtr.same_release(inputs.image, state.dtr.version)
+  - id: same-version
+    check: dtr.same_release(inputs.image, state.dtr.version)
     message: >-
       DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
@@ -73,17 +79,33 @@ preconditions:
       runbook: dtr/repair-replicas
       inputs:
         image: ${{ dtr.default_image(state.dtr) }}
-  - check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
+  - id: enough-nodes
+    check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
     message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas."
     fix:
       advice: "Choose fewer replicas (--input replicas=N), or name more nodes"
       runbook: dtr/repair-replicas
       inputs:
         join_on: NODE,NODE
-  - check: products.options_problem(inputs.join_options) == ""
+  - id: options-valid
+    check: products.options_problem(inputs.join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}. Correct or remove this option."
-  - check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
-    message: "The removal of the unhealthy replicas would delete these volumes, which may contain the only copy of some images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}. Copy the images first (docker volume inspect VOLUME shows their folder on the node). Then repeat the repair (quorate run dtr/repair-replicas --input local_images=copied). If the images are stored elsewhere, use --input local_images=elsewhere instead."
+  - id: images-kept
+    check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
+    message: >-
+      The removal of the unhealthy replicas would delete these volumes, which may contain the only
+      copy of some images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}.
+    fix:
+      - advice: >-
+          Copy the images first (docker volume inspect VOLUME shows their folder on the node). Then
+          repeat the repair
+        runbook: dtr/repair-replicas
+        inputs:
+          local_images: copied
+      - advice: "If the images are stored elsewhere"
+        runbook: dtr/repair-replicas
+        inputs:
+          local_images: elsewhere
 
 steps:
   - id: remove
@@ -128,12 +150,18 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas)."
+  - id: result-dtr-healthy
+    check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
+    message: "DTR is not healthy."
     fix:
-      advice: "Otherwise, repair DTR from one replica"
-      runbook: dtr/emergency-repair
-  - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
+      - if: state.dtr.quorum.held
+        advice: "Replace the unhealthy replicas"
+        runbook: dtr/repair-replicas
+      - if: not state.dtr.quorum.held
+        advice: "Repair DTR from one replica"
+        runbook: dtr/emergency-repair
+  - id: result-enough-replicas
+    check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas."
     fix:
       advice: "To add replicas"

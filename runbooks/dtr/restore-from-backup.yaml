@@ -89,100 +89,129 @@ state:
   backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
 
 preconditions:
-  - check: state.backup.readable
-    message: ${{ state.backup.why }}. Check the file, or name another file (--input file=BACKUP).
-  - check: not state.backup.encrypted
+  - id: backup-readable
+    check: state.backup.readable
+    message: "${{ state.backup.why }}."
+    fix:
+      advice: "Check the file, or name another file"
+      runbook: dtr/restore-from-backup
+      inputs:
+        file: BACKUP
+  - id: backup-not-encrypted
+    check: not state.backup.encrypted
     message: "${{ inputs.file }} is encrypted. Decrypt the file first: gpg --decrypt ${{ inputs.file }} > FILE"
-  - check: state.backup.kind == "dtr"
+  - id: backup-kind
+    check: state.backup.kind == "dtr"
     message: "${{ inputs.file }} is not a backup of DTR (${{ state.backup.why }})."
     fix:
       advice: "Name another file"
       runbook: dtr/restore-from-backup
       inputs:
         file: BACKUP
-  - check: state.backup.age <= inputs.max_age * 86400
+  - id: backup-recent
+    check: state.backup.age <= inputs.max_age * 86400
     message: "${{ inputs.file }} is ${{ dtr.format_age(state.backup.age) }} old, and all later changes would be lost."
     fix:
       advice: "If you have no newer backup"
       runbook: dtr/restore-from-backup
       inputs:
         max_age: ${{ math.floor(state.backup.age / 86400) + 1 }}
-  - check: not state.dtr.quorum.held or inputs.though_repairable
-    message: "DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy), so a restore is not necessary. If replicas are unhealthy, replace them (quorate run dtr/repair-replicas)."
+  - id: dtr-quorum-lost
+    check: not state.dtr.quorum.held or inputs.though_repairable
+    message: >-
+      DTR has its quorum (${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas
+      are healthy), so a restore is not necessary.
     fix:
-      advice: "To restore a backup anyway"
-      runbook: dtr/restore-from-backup
-      inputs:
-        though_repairable: true
-  - check: count(dtr.repair_candidates(state.dtr)) == 0 or inputs.though_repairable
-    message: "DTR can still be repaired from a replica. A repair loses less data than a restore, so repair DTR (quorate run dtr/emergency-repair)."
+      - advice: "If replicas are unhealthy, replace them"
+        runbook: dtr/repair-replicas
+      - advice: "To restore a backup anyway"
+        runbook: dtr/restore-from-backup
+        inputs:
+          though_repairable: true
+  - id: no-replica-usable
+    check: count(dtr.repair_candidates(state.dtr)) == 0 or inputs.though_repairable
+    message: "DTR can still be repaired from a replica."
     fix:
-      advice: "To restore a backup anyway"
-      runbook: dtr/restore-from-backup
-      inputs:
-        though_repairable: true
-  - check: dtr.same_release(inputs.image, state.backup.version)
+      - advice: "A repair loses less data than a restore, so repair DTR"
+        runbook: dtr/emergency-repair
+      - advice: "To restore a backup anyway"
+        runbook: dtr/restore-from-backup
+        inputs:
+          though_repairable: true
+  - id: same-version
+    check: dtr.same_release(inputs.image, state.backup.version)
     message: "The backup was made by DTR ${{ dtr.release(state.backup.version) }}, but ${{ inputs.image }} is another version."
     fix:
       advice: "Only the version of the backup can restore it"
       runbook: dtr/restore-from-backup
       inputs:
         image: ${{ dtr.backup_image(state.backup.version) }}
-  - check: not dtr.storage_change_drops_tags(dtr.release(state.backup.version), inputs.storage)
+  - id: tags-kept
+    check: not dtr.storage_change_drops_tags(dtr.release(state.backup.version), inputs.storage)
     message: "DTR ${{ dtr.release(state.backup.version) }} loses all tags if it is restored with an NFS address. On each node that gets a replica, create a volume for this NFS folder (docker volume create)."
     fix:
       advice: "Then name the volume"
       runbook: dtr/restore-from-backup
       inputs:
         storage: VOLUME
-  - check: state.dtr.credentials == "proved"
+  - id: credentials
+    check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
-  - check: inputs.node ~= nil
+  - id: node-chosen
+    check: inputs.node ~= nil
     message: "quorate could not choose a node for the restored replica."
     fix:
       advice: "Name a node"
       runbook: dtr/restore-from-backup
       inputs:
         node: NODE
-  - check: state.dtr.doubt ~= "product"
+  - id: product-supported
+    check: state.dtr.doubt ~= "product"
     message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
-  - check: state.dtr.doubt == nil or state.dtr.doubt == "silence" or inputs.though_repairable
+  - id: dtr-state-known
+    check: state.dtr.doubt == nil or state.dtr.doubt == "silence" or inputs.though_repairable
     message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }}"
     fix:
       advice: "If you know that DTR has no replica"
       runbook: dtr/restore-from-backup
       inputs:
         though_repairable: true
-  - check: count(dtr.unreachable_nodes(state.dtr, site.nodes, run.attested)) == 0
+  - id: silent-nodes-attested
+    check: count(dtr.unreachable_nodes(state.dtr, site.nodes, run.attested)) == 0
     message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }}"
     fix:
       advice: "Only if these machines can never start again with their old state"
       runbook: dtr/restore-from-backup
       attest: ${{ dtr.unreachable_nodes(state.dtr, site.nodes) }}
-  - check: docker.has_image(state.docker, inputs.node, inputs.image)
+  - id: image-present
+    check: docker.has_image(state.docker, inputs.node, inputs.image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images. Without the image, the run would destroy the old replicas and then fail to restore the backup."
     fix:
       advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
       runbook: dtr/restore-from-backup
       inputs:
         image: IMAGE
-  - check: inputs.replicas % 2 == 1
+  - id: odd-replicas
+    check: inputs.replicas % 2 == 1
     message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }})."
     fix:
       advice: "Choose an odd number"
       runbook: dtr/restore-from-backup
       inputs:
         replicas: ${{ inputs.replicas + 1 }}
-  - check: 1 + count(inputs.join_on) >= inputs.replicas
+  - id: enough-nodes
+    check: 1 + count(inputs.join_on) >= inputs.replicas
     message: "DTR would have ${{ 1 + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas."
     fix:
       advice: "Name more nodes"
       runbook: dtr/restore-from-backup
       inputs:
         join_on: NODE,NODE
-  - check: inputs.local_images ~= "unknown" or not dtr.is_local_storage(inputs.storage) or dtr.images_problem(state.dtr, inputs.replica, inputs.node) == ""
+  - id: images-kept
+    check: inputs.local_images ~= "unknown" or not dtr.is_local_storage(inputs.storage) or dtr.images_problem(state.dtr, inputs.replica, inputs.node) == ""
     message: ${{ dtr.images_problem(state.dtr, inputs.replica, inputs.node) }}
-  - check: inputs.local_images ~= "copied" or inputs.replica ~= nil
+  - id: replica-id-known
+    check: inputs.local_images ~= "copied" or inputs.replica ~= nil
     message: "The images must be in the volume of the replica that was backed up, but quorate does not know the ID of this replica."
     fix:
       advice: "Name the ID"
@@ -190,7 +219,8 @@ preconditions:
       inputs:
         local_images: copied
         replica: ID
-  - check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
+  - id: options-valid
+    check: products.options_problem(inputs.restore_options, inputs.join_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.restore_options, inputs.join_options) }}. Correct or remove this option."
 
 steps:
@@ -258,12 +288,18 @@ steps:
         message: "Waiting until these replicas are healthy: ${{ table.concat(dtr.ids(dtr.unhealthy_replicas(state.dtr)), ', ') }}"
 
 postconditions:
-  - check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy. If DTR has its quorum, replace the unhealthy replicas (quorate run dtr/repair-replicas)."
+  - id: result-dtr-healthy
+    check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
+    message: "DTR is not healthy."
     fix:
-      advice: "Otherwise, repair DTR from one replica"
-      runbook: dtr/emergency-repair
-  - check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
+      - if: state.dtr.quorum.held
+        advice: "Replace the unhealthy replicas"
+        runbook: dtr/repair-replicas
+      - if: not state.dtr.quorum.held
+        advice: "Repair DTR from one replica"
+        runbook: dtr/emergency-repair
+  - id: result-enough-replicas
+    check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
     message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas."
     fix:
       advice: "To add replicas"

@@ -41,26 +41,41 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms
+  - id: one-swarm
+    check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: (state.swarm.engines[inputs.node] or {}).answers ~= false
+  - id: node-answers
+    check: (state.swarm.engines[inputs.node] or {}).answers ~= false
     message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). Start it, and try again."
     fix: ${{ swarm.other_backup_node(state.swarm) }}
-  - check: swarm.is_working_manager(state.swarm, inputs.node)
+  - id: node-is-manager
+    check: swarm.is_working_manager(state.swarm, inputs.node)
     message: "${{ inputs.node }} is not a reachable manager. Name another one, or repair the swarm first (quorate diagnose)."
     fix: ${{ swarm.other_backup_node(state.swarm) }}
-  - check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
+  - id: not-the-leader
+    check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
     message: "${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time. A backup needs another manager that the quorum can spare."
     fix: ${{ swarm.other_backup_node(state.swarm) }}
-  - check: swarm.keeps_quorum_without(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
+  - id: quorum-stays
+    check: swarm.keeps_quorum_without(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
     message: "Without ${{ inputs.node }}, the swarm would lose its quorum. Start the missing managers first."
     fix:
       advice: "If no manager is missing, add one"
       runbook: swarm/add-managers
-  - check: state.swarm.quorum.voters > 1 or inputs.outage
-    message: "${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule tasks or accept changes. To accept this outage, add --input outage=true --accept-risk swarm.held_quorum to your command."
+  - id: outage-accepted
+    check: state.swarm.quorum.voters > 1 or inputs.outage
+    message: >-
+      ${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule
+      tasks or accept changes.
+    fix:
+      advice: "To accept this outage"
+      runbook: swarm/backup
+      inputs:
+        outage: true
+      accept: [swarm.held_quorum]
 
 steps:
   - id: room
@@ -122,5 +137,6 @@ steps:
     message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ inputs.file }}"
 
 postconditions:
-  - check: swarm.problem_summary(state.swarm) == ""
+  - id: result-swarm-healthy
+    check: swarm.problem_summary(state.swarm) == ""
     message: "The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}. To find the repair: quorate diagnose"

@@ -20,9 +20,11 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
 
 steps:

@@ -28,13 +28,17 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)
+  - id: one-record-each
+    check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)
     message: "At least one of these nodes has no record in the swarm, or has several records: ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a manager."
-  - check: swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) == ""
+  - id: can-renew
+    check: swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) == ""
     message: ${{ swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) }}.
 
 steps:
@@ -96,5 +100,6 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: swarm.managers_agree(state.swarm)
+  - id: result-managers-agree
+    check: swarm.managers_agree(state.swarm)
     message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.

@@ -39,18 +39,26 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: swarm.obstacle_to_reset(state.swarm, inputs.nodes) == ""
+  - id: can-reset
+    check: swarm.obstacle_to_reset(state.swarm, inputs.nodes) == ""
     message: ${{ swarm.obstacle_to_reset(state.swarm, inputs.nodes) }}.
-  - check: not inputs.copy or count(swarm.without_copy(state.swarm, inputs.nodes)) == 0
+  - id: can-copy
+    check: not inputs.copy or count(swarm.without_copy(state.swarm, inputs.nodes)) == 0
     message: >-
-      quorate cannot copy the swarm folder of
-      ${{ table.concat(swarm.without_copy(state.swarm, inputs.nodes), ", ") }}, which may have the
-      only copy of an old swarm. Add an ssh:// URL to the site file. If you have copied the folder
-      yourself, or do not need it: quorate run swarm/reset-node --input copy=false
+      quorate cannot copy the swarm folder of ${{ table.concat(swarm.without_copy(state.swarm,
+      inputs.nodes), ", ") }}, which may have the only copy of an old swarm. Add an ssh:// URL to
+      the site file.
+    fix:
+      advice: "If you have copied the folder yourself, or do not need it"
+      runbook: swarm/reset-node
+      inputs:
+        copy: false
 
 steps:
   - id: reset
@@ -131,7 +139,8 @@ steps:
         on_failure: continue
 
 postconditions:
-  - check: inputs.join == "no" or count(swarm.not_joined(state.swarm, inputs.nodes)) == 0
+  - id: result-joined
+    check: inputs.join == "no" or count(swarm.not_joined(state.swarm, inputs.nodes)) == 0
     message: >-
       These machines have joined, but are not ready or not reachable:
       ${{ table.concat(swarm.not_joined(state.swarm, inputs.nodes), ", ") }}. Check the network

@@ -16,14 +16,25 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and (state.swarm.others == nil or inputs.key_file ~= nil)
+  - id: one-swarm
+    check: not swarm.two_swarms and (state.swarm.others == nil or inputs.key_file ~= nil)
     message: ${{ merge.why_first(state.swarm) }}
-  - check: count(swarm.locked_engines(state.swarm)) > 0
+  - id: engine-locked
+    check: count(swarm.locked_engines(state.swarm)) > 0
     message: No engine is locked. quorate diagnose lists all faults of the swarm.
-  - check: swarm.obstacle_to_unlocking(state.swarm) == ""
+  - id: can-unlock
+    check: swarm.obstacle_to_unlocking(state.swarm) == ""
     message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.
-  - check: inputs.key_file ~= nil or swarm.has_quorum(state.swarm)
-    message: "quorate has no unlock key, and without a quorum no manager returns the key. The key begins with SWMKEY-1-, and Docker printed it when autolock was switched on. Write the key into a file, and name that file: quorate run swarm/unlock --input key_file=FILE"
+  - id: key-available
+    check: inputs.key_file ~= nil or swarm.has_quorum(state.swarm)
+    message: >-
+      quorate has no unlock key, and without a quorum no manager returns the key. The key begins
+      with SWMKEY-1-, and Docker printed it when autolock was switched on.
+    fix:
+      advice: "Write the key into a file, and name that file"
+      runbook: swarm/unlock
+      inputs:
+        key_file: FILE
 
 steps:
   - id: majority
@@ -75,7 +86,9 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: swarm.has_quorum(state.swarm)
+  - id: result-swarm-quorum
+    check: swarm.has_quorum(state.swarm)
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.locked_engines(state.swarm)) == 0
+  - id: result-unlocked
+    check: count(swarm.locked_engines(state.swarm)) == 0
     message: "These engines are still locked: ${{ table.concat(swarm.locked_engines(state.swarm), ', ') }}. Run docker swarm unlock on each of them."

@@ -34,41 +34,55 @@ state:
   docker: { probe: docker.images }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.ucp.doubt == nil
+  - id: ucp-state-known
+    check: state.ucp.doubt == nil
     message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
-  - check: state.swarm.quorum.held
-    message: "The swarm has no quorum (${{ state.swarm.quorum.why }}). Recover the swarm first (quorate run swarm/recover-quorum). If UCP has no quorum afterwards, restore an older backup (quorate run ucp/restore-from-backup --input file=BACKUP)."
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
+    message: "The swarm has no quorum (${{ state.swarm.quorum.why }})."
     fix:
-      advice: "If you have no backup"
-      runbook: ucp/recover-without-backup
-      inputs:
-        file: FILE
-  - check: state.ucp.installed
+      - advice: "Recover the swarm first"
+        runbook: swarm/recover-quorum
+      - advice: "If UCP has no quorum afterwards, restore an older backup"
+        runbook: ucp/restore-from-backup
+        inputs:
+          file: BACKUP
+      - advice: "If you have no backup"
+        runbook: ucp/recover-without-backup
+        inputs:
+          file: FILE
+  - id: ucp-installed
+    check: state.ucp.installed
     message: "UCP is not installed (${{ state.ucp.why }}), so there is nothing to back up."
     fix:
       advice: "To restore an older backup"
       runbook: ucp/restore-from-backup
       inputs:
         file: BACKUP
-  - check: not ucp.has_lost_quorum(state.ucp)
+  - id: ucp-quorum
+    check: not ucp.has_lost_quorum(state.ucp)
     message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
-  - check: ucp.has_data(state.ucp, state.swarm, inputs.node)
+  - id: node-has-ucp
+    check: ucp.has_data(state.ucp, state.swarm, inputs.node)
     message: "${{ inputs.node }} is not a manager that answers and has UCP."
     fix:
       advice: "Choose another manager"
       runbook: ucp/backup
       inputs:
         node: ${{ ucp.best_manager(state.ucp, state.swarm) }}
-  - check: ucp.version_of(inputs.image) ~= ""
+  - id: image-has-version
+    check: ucp.version_of(inputs.image) ~= ""
     message: "The tag of ${{ inputs.image }} is not a version."
     fix:
       advice: "Name the image of the installed version"
       runbook: ucp/backup
       inputs:
         image: ${{ state.ucp.version and ucp.default_image(state.ucp.version) or 'docker/ucp:VERSION' }}
-  - check: ucp.same_release(inputs.image, state.ucp.version)
+  - id: same-version
+    check: ucp.same_release(inputs.image, state.ucp.version)
     message: >-
       UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
@@ -76,14 +90,16 @@ preconditions:
       runbook: ucp/backup
       inputs:
         image: ${{ ucp.default_image(state.ucp.version) }}
-  - check: docker.has_image(state.docker, inputs.node, inputs.image)
+  - id: image-present
+    check: docker.has_image(state.docker, inputs.node, inputs.image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images."
     fix:
       advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
       runbook: ucp/backup
       inputs:
         image: IMAGE
-  - check: inputs.allow_outage or not ucp.backup_causes_outage(state.ucp, inputs.image, inputs.node)
+  - id: outage-accepted
+    check: inputs.allow_outage or not ucp.backup_causes_outage(state.ucp, inputs.image, inputs.node)
     message: "Up to UCP 3.1, a backup stops UCP on ${{ inputs.node }}. No other manager is healthy, so UCP would be unavailable during the backup."
     fix:
       advice: "To accept this outage"
@@ -108,12 +124,14 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: not ucp.has_lost_quorum(state.ucp)
+  - id: result-ucp-quorum
+    check: not ucp.has_lost_quorum(state.ucp)
     message: "The backup is complete, but UCP has lost its quorum: ${{ ucp.problem_summary(state.ucp) }}. If managers are missing, start them."
     fix:
       advice: "If UCP still has no quorum"
       runbook: ucp/restore-from-backup
       inputs:
         file: ${{ inputs.file }}
-  - check: ucp.problem_summary(state.ucp) == ""
+  - id: result-ucp-healthy
+    check: ucp.problem_summary(state.ucp) == ""
     message: "The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"

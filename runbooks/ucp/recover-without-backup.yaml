@@ -76,44 +76,52 @@ state:
   earlier_backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.ucp.doubt == nil
+  - id: ucp-state-known
+    check: state.ucp.doubt == nil
     message: "quorate cannot recover UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
-  - check: state.ucp.installed
+  - id: ucp-installed
+    check: state.ucp.installed
     message: "UCP is not installed (${{ state.ucp.why }}), so there is no data to recover."
     fix:
       advice: "To restore an older backup"
       runbook: ucp/restore-from-backup
       inputs:
         file: BACKUP
-  - check: ucp.has_lost_quorum(state.ucp) or not state.swarm.quorum.held
+  - id: ucp-quorum-lost
+    check: ucp.has_lost_quorum(state.ucp) or not state.swarm.quorum.held
     message: "UCP has its quorum, so it must not be rebuilt. If a manager is off, start it."
     fix:
       advice: "To replace a faulty manager"
       runbook: ucp/replace-manager
-  - check: ucp.has_data(state.ucp, state.swarm, inputs.survivor)
+  - id: node-has-ucp
+    check: ucp.has_data(state.ucp, state.swarm, inputs.survivor)
     message: "${{ inputs.survivor }} is not a manager that answers and has UCP's data, so quorate cannot recover UCP from it."
     fix:
       advice: "To restore an older backup"
       runbook: ucp/restore-from-backup
       inputs:
         file: BACKUP
-  - check: state.swarm.quorum.held or swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
+  - id: autolock-off
+    check: state.swarm.quorum.held or swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
     message: "The swarm has no quorum. Autolock is on, or quorate could not check it. If the swarm is autolocked, forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker swarm unlock on each)."
     fix:
       advice: "If you know that the swarm is not autolocked"
       runbook: ucp/recover-without-backup
       inputs:
         autolock: off
-  - check: ucp.version_of(inputs.image) ~= ""
+  - id: image-has-version
+    check: ucp.version_of(inputs.image) ~= ""
     message: "The tag of ${{ inputs.image }} is not a version."
     fix:
       advice: "Name the image of the installed version"
       runbook: ucp/recover-without-backup
       inputs:
         image: ${{ state.ucp.version and ucp.default_image(state.ucp.version) or 'docker/ucp:VERSION' }}
-  - check: ucp.same_release(inputs.image, state.ucp.version)
+  - id: same-version
+    check: ucp.same_release(inputs.image, state.ucp.version)
     message: >-
       UCP ${{ state.ucp.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
@@ -121,7 +129,8 @@ preconditions:
       runbook: ucp/recover-without-backup
       inputs:
         image: ${{ ucp.default_image(state.ucp.version) }}
-  - check: docker.has_image(state.docker, inputs.survivor, inputs.image)
+  - id: image-present
+    check: docker.has_image(state.docker, inputs.survivor, inputs.image)
     message: "${{ inputs.survivor }} does not have the image ${{ inputs.image }}, and quorate does not pull images."
     fix:
       advice: >-
@@ -129,16 +138,32 @@ preconditions:
       runbook: ucp/recover-without-backup
       inputs:
         image: IMAGE
-  - check: not state.earlier_backup.found
-    message: "The file ${{ inputs.file }} exists already, and a new backup would replace it. If an earlier attempt made this file, it may be the only complete backup of UCP, so restore it (quorate run ucp/restore-from-backup --input file=${{ inputs.file }}). Otherwise, choose another file (quorate run ucp/recover-without-backup --input file=FILE). With docker-enterprise/recover, use --input ucp_file=FILE."
-  - check: inputs.file ~= inputs.file_after
+  - id: file-is-new
+    check: not state.earlier_backup.found
+    message: >-
+      The file ${{ inputs.file }} exists already, and a new backup would replace it. With
+      docker-enterprise/recover, the input for this file is ucp_file.
+    fix:
+      - advice: >-
+          If an earlier attempt made this file, it may be the only complete backup of UCP, so
+          restore it
+        runbook: ucp/restore-from-backup
+        inputs:
+          file: ${{ inputs.file }}
+      - advice: "Otherwise, choose another file"
+        runbook: ucp/recover-without-backup
+        inputs:
+          file: FILE
+  - id: files-differ
+    check: inputs.file ~= inputs.file_after
     message: "The second backup would replace the first backup, ${{ inputs.file }}."
     fix:
       advice: "Choose another file for the second backup"
       runbook: ucp/recover-without-backup
       inputs:
         file_after: FILE
-  - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
+  - id: options-valid
+    check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}. Correct or remove this option."
 
 steps:
@@ -262,18 +287,21 @@ steps:
         timeout: 30m
 
 postconditions:
-  - check: not ucp.has_lost_quorum(state.ucp) and state.ucp.installed
+  - id: result-ucp-quorum
+    check: not ucp.has_lost_quorum(state.ucp) and state.ucp.installed
     message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}."
     fix:
       advice: "To restore it again"
       runbook: ucp/restore-from-backup
       inputs:
         file: ${{ inputs.file }}
-  - check: ucp.problem_summary(state.ucp) == "" and ucp.is_on_all_managers(state.ucp, state.swarm)
+  - id: result-ucp-healthy
+    check: ucp.problem_summary(state.ucp) == "" and ucp.is_on_all_managers(state.ucp, state.swarm)
     message: >-
       UCP is not healthy on every manager yet. ${{ ucp.problem_summary(state.ucp) }}
       (a new manager can need some minutes). To check again: quorate diagnose
-  - check: state.swarm.quorum.voters > count(inputs.managers)
+  - id: result-enough-managers
+    check: state.swarm.quorum.voters > count(inputs.managers)
     message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ count(inputs.managers) + 1 }} managers. Make a new backup after you have added managers."
     fix:
       advice: "To add them"

@@ -33,13 +33,17 @@ state:
   ucp: { probe: ucp.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: seen(state.ucp, "installed") == true and not ucp.has_lost_quorum(state.ucp)
+  - id: ucp-quorum
+    check: seen(state.ucp, "installed") == true and not ucp.has_lost_quorum(state.ucp)
     message: "quorate cannot replace a manager, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
-  - check: ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) == ""
+  - id: can-replace
+    check: ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) == ""
     message: ${{ ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) }}
 
 steps:
@@ -149,5 +153,6 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: ucp.other_managers_problem(state.ucp, state.swarm, {}) == ""
+  - id: result-ucp-healthy
+    check: ucp.other_managers_problem(state.ucp, state.swarm, {}) == ""
     message: "The cluster is not healthy yet, because ${{ ucp.other_managers_problem(state.ucp, state.swarm, {}) }}. To see all faults: quorate diagnose"

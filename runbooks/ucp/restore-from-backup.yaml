@@ -54,42 +54,55 @@ state:
   backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
 
 preconditions:
-  - check: state.backup.found
-    message: "quorate found no backup at ${{ inputs.file }} (${{ state.backup.why }}). If you have another backup, restore it (quorate run ucp/restore-from-backup --input file=BACKUP)."
+  - id: backup-found
+    check: state.backup.found
+    message: "quorate found no backup at ${{ inputs.file }} (${{ state.backup.why }})."
     fix:
-      advice: "If you have no other backup, but a manager still has UCP's data"
-      runbook: ucp/recover-without-backup
-      inputs:
-        file: FILE
-  - check: not state.backup.encrypted
+      - advice: "If you have another backup, restore it"
+        runbook: ucp/restore-from-backup
+        inputs:
+          file: BACKUP
+      - advice: "If you have no other backup, but a manager still has UCP's data"
+        runbook: ucp/recover-without-backup
+        inputs:
+          file: FILE
+  - id: backup-not-encrypted
+    check: not state.backup.encrypted
     message: "${{ inputs.file }} is encrypted. quorate gives UCP's tool no passphrase, because every user of the machine that runs the tool could read it. Decrypt the file on this machine first: gpg --decrypt ${{ inputs.file }} > FILE"
-  - check: state.backup.readable
+  - id: backup-readable
+    check: state.backup.readable
     message: "${{ inputs.file }} cannot be read to its end (${{ state.backup.why }}), so quorate cannot restore it."
     fix:
       advice: "Name another file"
       runbook: ucp/restore-from-backup
       inputs:
         file: BACKUP
-  - check: state.backup.kind == "ucp" or (state.backup.kind == "unknown" and inputs.unrecognised)
+  - id: backup-kind
+    check: state.backup.kind == "ucp" or (state.backup.kind == "unknown" and inputs.unrecognised)
     message: "quorate does not recognize ${{ inputs.file }} as a backup of UCP (${{ state.backup.why }}). Name another file."
     fix:
       advice: "If quorate could not identify the file, but you know that it is a backup of UCP"
       runbook: ucp/restore-from-backup
       inputs:
         unrecognised: true
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
+  - id: swarm-quorum
+    check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
     message: UCP can be restored only when the swarm has its quorum. ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: state.ucp.doubt ~= "product"
+  - id: product-supported
+    check: state.ucp.doubt ~= "product"
     message: "quorate cannot restore a backup, because ${{ ucp.problem_summary(state.ucp) }}. Use the tools of that product."
-  - check: state.ucp.doubt ~= "silence" or all(ucp.silent_nodes(state.ucp, site.nodes), function(node) return contains(run.attested, node) end)
+  - id: silent-nodes-attested
+    check: state.ucp.doubt ~= "silence" or all(ucp.silent_nodes(state.ucp, site.nodes), function(node) return contains(run.attested, node) end)
     message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. Start these machines, or repair the connections to their engines, and try again."
     fix:
       advice: "Only if these machines can never start again with their old state"
       runbook: ucp/restore-from-backup
       attest: ${{ ucp.silent_nodes(state.ucp, site.nodes) }}
-  - check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
+  - id: ucp-state-known
+    check: (state.ucp.doubt ~= "parts" and state.ucp.doubt ~= "url") or inputs.though_healthy
     message: "Do not restore a backup yet, because ${{ ucp.problem_summary(state.ucp) }}. First find out whether UCP works."
     fix:
       advice: "To remove all parts of UCP that were found, and restore the backup"
@@ -97,35 +110,44 @@ preconditions:
       inputs:
         though_healthy: true
   # ucp.trouble is an alias of ucp.problem_summary. The check has the same text as in version 0.1.0, because scripts may search plans for this text.
-  - check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
+  - id: ucp-faulty
+    check: ucp.trouble(state.ucp) ~= "" or inputs.though_healthy
     message: "UCP is healthy on every manager, so there is nothing to recover."
     fix:
       advice: "To restore a backup anyway"
       runbook: ucp/restore-from-backup
       inputs:
         though_healthy: true
-  - check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
-    message: "UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{ ucp.problem_summary(state.ucp) }}. If a manager is off, start it. If you cannot repair the manager, replace it (quorate run ucp/replace-manager)."
+  - id: ucp-quorum-lost
+    check: state.ucp.doubt ~= nil or not state.ucp.installed or ucp.has_lost_quorum(state.ucp) or ucp.problem_summary(state.ucp) == "" or inputs.though_healthy
+    message: >-
+      UCP has its quorum, so a restore is not necessary. Solve this problem instead: ${{
+      ucp.problem_summary(state.ucp) }}. If a manager is off, start it.
     fix:
-      advice: "To restore a backup anyway"
-      runbook: ucp/restore-from-backup
-      inputs:
-        though_healthy: true
-  - check: ucp.can_restore(state.swarm, inputs.node)
+      - advice: "If you cannot repair the manager, replace it"
+        runbook: ucp/replace-manager
+      - advice: "To restore a backup anyway"
+        runbook: ucp/restore-from-backup
+        inputs:
+          though_healthy: true
+  - id: node-can-restore
+    check: ucp.can_restore(state.swarm, inputs.node)
     message: "UCP cannot be restored on ${{ inputs.node }}. Choose a manager of the swarm that answers."
     fix:
       advice: "If there is no swarm, choose a machine that has no state of an old swarm"
       runbook: ucp/restore-from-backup
       inputs:
         node: NODE
-  - check: ucp.version_of(inputs.image) ~= ""
+  - id: image-has-version
+    check: ucp.version_of(inputs.image) ~= ""
     message: "The tag of ${{ inputs.image }} is not a version."
     fix:
       advice: "Name the image with the major and minor version of the backup"
       runbook: ucp/restore-from-backup
       inputs:
         image: docker/ucp:VERSION
-  - check: ucp.can_restore_version(inputs.image, inputs.version)
+  - id: version-can-restore
+    check: ucp.can_restore_version(inputs.image, inputs.version)
     message: "${{ inputs.image }} cannot restore a backup of UCP ${{ inputs.version }}."
     fix:
       advice: >-
@@ -134,23 +156,27 @@ preconditions:
       runbook: ucp/restore-from-backup
       inputs:
         image: ${{ ucp.default_image(inputs.version) }}
-  - check: docker.has_image(state.docker, inputs.node, inputs.image)
+  - id: image-present
+    check: docker.has_image(state.docker, inputs.node, inputs.image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.image }}, and quorate does not pull images."
     fix:
       advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
       runbook: ucp/restore-from-backup
       inputs:
         image: IMAGE
-  - check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
+  - id: uninstall-image-present
+    check: not ucp.needs_uninstall(state.ucp) or docker.has_image(state.docker, inputs.node, inputs.uninstall_image)
     message: "${{ inputs.node }} does not have the image ${{ inputs.uninstall_image }}, which uninstalls the existing UCP. quorate does not pull images."
     fix:
       advice: "Load the image on ${{ inputs.node }} (docker load), or name an image that is there"
       runbook: ucp/restore-from-backup
       inputs:
         uninstall_image: IMAGE
-  - check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
+  - id: leftovers-reachable
+    check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
     message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead. To do so, run docker swarm join-token worker on a manager, and then the printed command on each machine."
-  - check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
+  - id: options-valid
+    check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}. Correct or remove this option."
 
 steps:
@@ -205,7 +231,9 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
+  - id: result-ucp-quorum
+    check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
     message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
-  - check: ucp.problem_summary(state.ucp) == ""
+  - id: result-ucp-healthy
+    check: ucp.problem_summary(state.ucp) == ""
     message: "UCP is restored, but not healthy yet: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"

@@ -47,7 +47,7 @@ site() {
 	wrong quorum 4 'has its quorum.*nothing to recover' run swarm/recover-quorum --yes
 	wrong repair 4 'nothing to repair' run dtr/repair-replicas --input replicas=1 --yes
 	wrong emergency 4 'quorate plan dtr/repair-replicas' run dtr/emergency-repair --input replicas=1 --yes
-	wrong dtr_restore 4 'quorate run dtr/repair-replicas' run dtr/restore-from-backup --input file=dtr.tar --yes
+	wrong dtr_restore 4 'quorate plan dtr/repair-replicas' run dtr/restore-from-backup --input file=dtr.tar --yes
 	wrong ucp_restore 4 'UCP is healthy .*though_healthy=true' run ucp/restore-from-backup --input file=ucp.tar --yes
 	wrong without 4 'UCP has its quorum.* quorate plan ucp/replace-manager' run ucp/recover-without-backup --input file=x.tar --yes
 	wrong recover 4 'nothing to recover' run docker-enterprise/recover --yes
