@@ -26,15 +26,24 @@ static void add_targets(struct arena *a, const struct step *st, const struct val
         add_name(a, val_get(values, val_cstr(val_at(targets, i))), names);
 }
 
+/* The prefix keeps the path of a step apart from a service with the same name. */
+static const char *fallback_name(struct arena *a, const char *path) {
+    return arena_printf(a, "the fallback %s", path);
+}
+
 static bool may_run(const struct plan_line *line) {
     return line && line->will != WILL_SKIP && line->will != WILL_ALREADY && line->will != WILL_NOT;
 }
 
 const struct val *contract_names(struct arena *a, const struct plan *p) {
     struct val *names = val_map_new(a), *list = val_list_new(a);
-    for (size_t i = 0; i < p->nlines; i++)
-        if (may_run(&p->lines[i]))
-            add_targets(a, p->lines[i].step, p->lines[i].with, names);
+    for (size_t i = 0; i < p->nlines; i++) {
+        const struct plan_line *line = &p->lines[i];
+        if (line->will == WILL_ELSE)
+            val_map_set(a, names, fallback_name(a, line->path), val_null());
+        else if (may_run(line))
+            add_targets(a, line->step, line->with, names);
+    }
     for (size_t i = 0; i < val_len(names); i++)
         val_list_add(a, list, val_str(a, names->map.pairs[i].key));
     return list;
@@ -64,7 +73,7 @@ static bool is_named(const struct exec *x, const struct val *v) {
 /* The targets of an action are different names of one thing, such as its name and its ID. Returns the first of them if the plan has none, otherwise NULL. */
 static const struct val *find_unnamed(const struct exec *x, const struct step *st, const struct val *with) {
     const struct val *targets = targets_of(st), *first = NULL;
-    for (size_t i = 0; x->run->named && i < val_len(targets); i++) {
+    for (size_t i = 0; i < val_len(targets); i++) {
         const struct val *v = val_get(with, val_cstr(val_at(targets, i)));
         if (is_named(x, v))
             return NULL;
@@ -103,10 +112,22 @@ static bool is_planned(const struct exec *x, const struct item *it) {
     return is_named(x, val_get(it->item, "id")) || is_named(x, val_get(it->item, "node_id")) || (name && names_has(x->run->attested, name));
 }
 
+/* The plan shows a fallback as one line, without the steps inside it. */
+static bool is_in_fallback(const struct exec *x, const struct item *it) {
+    const struct val *named = x->run->named;
+    while (it->fan && !val_get(named, fallback_name(x->scratch, it->path)) && !val_get(named, fallback_name(x->scratch, it->fan->path)))
+        it = it->fan->owner;
+    return it->fan != NULL;
+}
+
+static bool applies(const struct exec *x, const struct item *it) {
+    return x->run->named && !run_in_undo(it->fan) && !is_in_fallback(x, it);
+}
+
 bool contract_skips(struct live *l) {
     const struct item *it = l->item;
     const struct step *st = it->fan->step;
-    if (!l->x->run->named || !st->unplanned || (!it->item && targets_of(st)) || is_planned(l->x, it))
+    if (!st->unplanned || !applies(l->x, it) || (!it->item && targets_of(st)) || is_planned(l->x, it))
         return false;
     leave_alone(l, item_name(it));
     return true;
@@ -115,7 +136,7 @@ bool contract_skips(struct live *l) {
 bool contract_stops(struct live *l, const struct val *with) {
     struct exec *x = l->x;
     const struct step *st = l->item->fan->step;
-    const struct val *name = run_in_undo(l->item->fan) ? NULL : find_unnamed(x, st, with), *attests = NULL;
+    const struct val *name = targets_of(st) && applies(x, l->item) ? find_unnamed(x, st, with) : NULL, *attests = NULL;
     if (!name || (!st->unplanned && !files_has_embedded(x->spec->ld->files, st->in->src)))
         return false;
     if (st->unplanned)

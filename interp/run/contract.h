@@ -10,7 +10,7 @@
 struct exec;
 struct live;
 
-/* Returns the targets of all actions that the plan may run, as a list for the field `named` of a record. */
+/* Returns the targets of all actions that the plan may run, and its fallbacks, as a list for the field `named` of a record. */
 const struct val *contract_names(struct arena *a, const struct plan *p);
 /* Updates r->named after an event was applied. */
 void contract_apply(struct run *r, const struct event *e);

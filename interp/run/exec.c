@@ -4,6 +4,7 @@
 #include "base/exits.h"
 #include "plan/explore.h"
 #include "run/interrupt.h"
+#include "run/contract.h"
 #include "run/record.h"
 
 #include <assert.h>
@@ -346,6 +347,7 @@ static bool start(struct exec *x) {
     field_str(x, d, "asked", s->asked);
     field_str(x, d, "folder", s->folder);
     val_map_set(x->scratch, d, "planned", planned_record(x->scratch, s->plan));
+    val_map_set(x->scratch, d, "named", contract_names(x->scratch, s->plan));
     val_map_set(x->scratch, d, "steps", steps_record(x->scratch, rb));
     val_map_set(x->scratch, d, "inputs", s->plan->inputs);
     const struct val *attested = val_get(s->run, "attested");

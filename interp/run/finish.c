@@ -2,6 +2,7 @@
 
 #include "base/exits.h"
 #include "plan/fixes.h"
+#include "run/contract.h"
 #include "run/postconditions.h"
 
 #include <string.h>
@@ -15,6 +16,8 @@ struct verdict {
 };
 
 static void run_end(struct exec *x, struct verdict v) {
+    if (v.status == EXIT_DONE || v.status == EXIT_POSTCONDITION || v.status == EXIT_STEP)
+        contract_report(x);
     locked_ending(x);
     struct val *d = event_data(x);
     field_str(x, d, "outcome", outcome_name(v.outcome));

@@ -115,6 +115,7 @@ steps:
     with:
       existing_replica: ${{ dtr.best_healthy_replica(state.dtr).id }}
       replicas: ${{ dtr.ids(dtr.unhealthy_replicas(state.dtr)) }}
+      nodes: ${{ map(dtr.unhealthy_replicas(state.dtr), function(x) return x.node or x.id end) }}
       image: ${{ inputs.image }}
       protect_images: ${{ inputs.local_images == "unknown" }}
     timeout: 15m

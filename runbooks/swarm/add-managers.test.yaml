@@ -63,6 +63,55 @@ cases:
       swarm.services.db: { id: s1db, mode: replicated, desired: 1, running: 1, local_volume: true, constrained: false, force_update: 0, spread: { dddd4: 1 } }
     expect: { never: ["add[node4].leave"], order: ["add[node3].promote", "add[node2].promote"] }
 
+  - name: a machine in no swarm is preferred to a worker whose tasks would stop
+    set:
+      swarm.services.web: &web { id: s1web, mode: replicated, desired: 2, running: 2,
+        local_volume: false, constrained: false, force_update: 0, spread: { dddd4: 2 } }
+      swarm.engines.node2.joined_through: null
+      swarm.engines.node5.swarm_dir: unknown
+      swarm.nodes.bbbb2.state: down
+    attest: [node5]
+    expect: { order: ["add[node3].promote", "add[node5].join"], never: ["add[node4].leave"] }
+
+  - name: the second worker stays until the tasks of the first one run again
+    set: &two_leave
+      swarm.services.web: { <<: *web, spread: { cccc3: 1, dddd4: 1 } }
+      swarm.engines.node3.joined_through: null
+    inputs: { nodes: [node3, node4] }
+    happen: { "add[node3].agreed": { swarm.services.web.running: 1 } }
+    fail: { "add[node4].tasks": timeout }
+    expect: { exit: 1, order: ["add[node3].join"], never: ["add[node4].leave"] }
+
+  - name: a service that lacked tasks before the run does not block it
+    set: { <<: *two_leave, swarm.services.web: { <<: *web, desired: 3 } }
+    inputs: { nodes: [node3, node4] }
+    expect: { order: ["add[node3].join", "add[node4].join"] }
+
+  - name: a worker with a local volume leaves if its task can only return to the same machine
+    set:
+      swarm.services.db: &db { id: s1db, mode: replicated, desired: 1, running: 1,
+        local_volume: true, constrained: true, constraints: [node.labels.zone == c],
+        force_update: 0, spread: { dddd4: 1 } }
+    inputs: { managers: 5 }
+    expect: { order: ["add[node4].join"] }
+
+  - name: a worker to whose ID a service is bound is only suggested, with a warning
+    set: { swarm.services.db: { <<: *db, constraints: [node.id==dddd4] } }
+    inputs: { managers: 5 }
+    expect: { verdict: refused, message: is bound to the node ID of node4 }
+
+  - name: the last worker stays if a service runs only on workers
+    set: { swarm.services.web: { <<: *web, constraints: [node.role==worker] } }
+    inputs: { managers: 5 }
+    expect: { verdict: refused, message: "is the last worker, and the service web runs only" }
+
+  - name: a manager that answers, but is not reached, is not sent to replace-manager
+    world: worlds/healthy.yaml
+    set: { swarm.managers.cccc3node3ccccccccccccccc.reachability: unreachable }
+    expect:
+      verdict: refused
+      fix: { runbook: swarm/reset-node, inputs: { nodes: [node3] } }
+
   - name: without enough machines, the run is refused
     set: *data
     inputs: { managers: 5 }

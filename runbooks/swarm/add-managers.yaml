@@ -7,6 +7,8 @@ description: |
   not in a swarm. After each new manager, it waits until all managers name the same leader.
   A promotion fails if the worker joined through a manager that is gone (seen on Docker Engine 20.10.24). So if that manager is gone or unknown, the worker
   leaves and joins again as a manager. The node keeps its labels and availability, and its tasks start on other nodes.
+  The runbook prefers machines on which no task has to stop. Before a worker leaves, it waits until
+  the services run as many tasks as at the start.
 
 inputs:
   managers:
@@ -18,13 +20,16 @@ inputs:
     type: list
     items: node
     default: []
-    description: The machines to choose from. By default, quorate does not make a worker leave the swarm if its tasks use local volumes
+    description: >-
+      The machines to choose from. By default, quorate leaves a worker out if a service would lose
+      its local volume or its last suitable node
   spread_by:
     type: string
     default: zone
     description: The name of a node label. quorate prefers new managers with different values of this label
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 
@@ -32,29 +37,65 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.lost_managers(state.swarm)) == 0
-    message: "These managers are not available: ${{ table.concat(swarm.lost_managers(state.swarm), ', ') }}. Start or replace them first: quorate run swarm/replace-manager"
-  - check: swarm.managers_agree(state.swarm)
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: managers-available
+    check: count(swarm.lost_managers(state.swarm)) == 0
+    message: >-
+      These managers are not available: ${{ table.concat(swarm.lost_managers(state.swarm), ", ") }}.
+      Start them, or repair their connection to the leader.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: managers-agree
+    check: swarm.managers_agree(state.swarm)
     message: "First repair the engines that have an error or do not name the leader. ${{ swarm.problem_summary(state.swarm) }}"
-  - check: inputs.managers % 2 == 1
-    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/add-managers --input managers=${{ inputs.managers + 1 }}"
-  - check: state.swarm.quorum.voters < inputs.managers
-    message: "The swarm has ${{ state.swarm.quorum.voters }} managers already. To add more: quorate run swarm/add-managers --input managers=${{ swarm.next_manager_count(state.swarm) }}"
-  - check: state.swarm.quorum.voters + count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) == inputs.managers
-    message: "For ${{ inputs.managers }} managers, you need ${{ inputs.managers - state.swarm.quorum.voters }} more machines, but quorate found ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) }}. Add machines to the site file (they must not be in a swarm). You can also name workers that may leave the swarm and join again: quorate run swarm/add-managers --input nodes=NODE,NODE"
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: odd-input
+    check: inputs.managers % 2 == 1
+    message: >-
+      An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd
+      number below it (${{ inputs.managers - 1 }}).
+    fix:
+      advice: Choose an odd number
+      runbook: swarm/add-managers
+      inputs: { managers: "${{ inputs.managers + 1 }}" }
+  - id: too-few-managers
+    check: state.swarm.quorum.voters < inputs.managers
+    message: The swarm has ${{ state.swarm.quorum.voters }} managers already.
+    fix:
+      advice: To add more
+      runbook: swarm/add-managers
+      inputs: { managers: "${{ swarm.next_manager_count(state.swarm) }}" }
+  - id: enough-machines
+    check: state.swarm.quorum.voters + count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by)) == inputs.managers
+    message: >-
+      For ${{ inputs.managers }} managers, you need
+      ${{ inputs.managers - state.swarm.quorum.voters }} more machines, but quorate found
+      ${{ count(swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by))
+      }}. Start machines that are in no swarm, and add them to the site file.
+    fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers, inputs.nodes) }}
 
 steps:
   - id: add
     title: Make ${{ item.name }} a manager
     for_each: ${{ swarm.new_managers(state.swarm, inputs.managers, inputs.nodes, inputs.spread_by) }}
     steps:
+      - id: tasks
+        if: item.way == "rejoin"
+        title: Wait until the services have their tasks back, before ${{ item.name }} leaves
+        wait_for: count(swarm.services_behind(state.swarm, item.running)) == 0
+        every: 2s
+        timeout: 5m
+        message: >-
+          ${{ item.name }} stays a worker until these services have their tasks back:
+          ${{ table.concat(swarm.services_behind(state.swarm, item.running), ", ") }}
       - id: leave
         if: item.way == "rejoin"
-        title: Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown. ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown. ${{ swarm.task_loss(state.swarm, item.name) }}${{ item.risk and ". " .. item.risk or "" }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m
@@ -79,7 +120,7 @@ steps:
         timeout: 4m
       - id: promote
         if: item.way == "promote"
-        title: Promote the worker ${{ item.name }}
+        title: Promote the worker ${{ item.name }}${{ item.risk and ". " .. item.risk or "" }}
         uses: swarm.promote
         with: { node_id: "${{ item.node_id }}" }
         timeout: 2m
@@ -100,5 +141,10 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: state.swarm.quorum.voters % 2 == 1
-    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager: quorate run swarm/add-managers"
+  - id: odd-managers
+    check: state.swarm.quorum.voters % 2 == 1
+    message: >-
+      The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more
+      failures than the odd number below it
+      (${{ state.swarm.quorum.voters - 1 }}).${{ swarm.advice_for_managers(state.swarm) }}
+    fix: ${{ swarm.manager_fixes(state.swarm) }}

@@ -198,3 +198,17 @@ cases:
     happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }
+
+  - name: a worker that the plan does not name stays, even if it is not ready
+    world: worlds/healthy.yaml
+    inputs: { addresses: { node1: 10.0.1.1 } }
+    happen: { found: { swarm.nodes.dddd4node4ddddddddddddddd.state: unknown } }
+    fail: { found: timeout }
+    expect: { never: ["workers[node4]"] }
+
+  - name: the run continues if the tasks of a named worker need longer
+    world: worlds/healthy.yaml
+    inputs: { addresses: { node1: 10.0.1.1 }, workers: [node4] }
+    happen: { "workers[node4].tasks": { swarm.services.web.running: 3 } }
+    fail: { "workers[node4].tasks": timeout }
+    expect: { order: ["workers[node4].tasks", agreed] }

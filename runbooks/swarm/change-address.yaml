@@ -7,7 +7,7 @@ description: |
   managers and workers do not find each other. An engine cannot change the address that it advertises. So you must first add the old addresses to the managers,
   in addition to the new ones. The run shows the commands and waits. Then one manager at a time leaves the swarm, and joins again at its new address, with the
   same labels and availability. The services, secrets and configs stay. If the swarm has only one manager, the runbook temporarily promotes a worker.
-  At the end, workers that do not find the managers join again. If other workers have new addresses, name these workers (--input workers='[node4]'). Otherwise,
+  At the end, workers that do not find the managers join again, if the plan names them. If other workers have new addresses, name these workers (--input workers='[node4]'). Otherwise,
   their containers cannot reach containers on other machines.
   First write the new addresses into the site file, and make sure that no other machine has one of the old addresses. If the site file has the addresses of
   another network, such as one for administration, name the new addresses: --input addresses='{ node1: 10.0.0.1 }'.
@@ -34,6 +34,7 @@ inputs:
     description: Workers whose machines have new addresses. They join again even if they reach the managers
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. Name the addresses that have changed"
 
@@ -41,11 +42,14 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: seen(state.swarm.quorum, "held") ~= nil
+  - id: quorum-known
+    check: seen(state.swarm.quorum, "held") ~= nil
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: swarm.address_changes(state.swarm, inputs.addresses).obstacle == ""
+  - id: obstacle
+    check: swarm.address_changes(state.swarm, inputs.addresses).obstacle == ""
     message: ${{ swarm.address_changes(state.swarm, inputs.addresses).obstacle }}.
 
 steps:
@@ -82,7 +86,7 @@ steps:
         wait_for: not swarm.is_member(state.swarm, item.name)
         every: 2s
         timeout: 1m
-        message: "${{ item.name }} is still a manager, because another manager was not available. When all managers are available, run on a manager: docker node demote ${{ item.node_id }}"
+        message: "${{ item.name }} is still a manager, because another manager was not available. Start that manager, and run this runbook again."
       - id: leave
         title: Remove ${{ item.name }} from the swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
@@ -140,6 +144,7 @@ steps:
   - id: workers
     title: Make the worker ${{ item.name }} leave and join again
     for_each: ${{ swarm.stranded_workers(state.swarm, inputs.workers) }}
+    unplanned: ${{ swarm.record_fixes(state.swarm, item) }}
     steps:
       - id: leave
         title: Remove ${{ item.name }} from the swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
@@ -162,6 +167,17 @@ steps:
           left: true
           data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
         timeout: 4m
+      - id: tasks
+        title: Wait until the tasks of ${{ item.name }} run again
+        wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+        if: contains(inputs.workers, item.name)
+        every: 2s
+        timeout: 1m
+        message: >-
+          Services with too few running tasks:
+          ${{ table.concat(swarm.underreplicated_services(state.swarm), ", ") }}
+        effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+        on_failure: continue
 
   - id: services
     title: Wait until every service runs all its tasks
@@ -181,5 +197,7 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: swarm.managers_agree(state.swarm)
+  - id: managers-agree
+    check: swarm.managers_agree(state.swarm)
     message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
+    fix: ${{ swarm.repair_fix(state.swarm) }}

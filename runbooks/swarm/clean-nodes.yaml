@@ -19,13 +19,18 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.without_old_record(state.swarm, inputs.nodes)) == 0
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: not-an-old-record
+    check: count(swarm.without_old_record(state.swarm, inputs.nodes)) == 0
     message: "The swarm has no old record of ${{ table.concat(swarm.without_old_record(state.swarm, inputs.nodes), ', ') }}. Name only nodes that are down and do not count for the quorum. To list the nodes, run docker node ls on a manager."
-  - check: count(swarm.old_records(state.swarm, run.attested, inputs.nodes)) > 0
+  - id: nothing-to-delete
+    check: count(swarm.old_records(state.swarm, run.attested, inputs.nodes)) > 0
     message: ${{ swarm.why_no_old_records(state.swarm) }}
 
 steps:

@@ -52,21 +52,37 @@ cases:
     inputs: { managers: 1, join: [node2, node3] }
     expect: { never: [return.join], state: [ state.swarm.quorum.voters == 3 ] }
 
-  - name: a worker whose swarm data was cleared joins again with its labels
+  - name: a worker that has left the swarm is not in the plan, so its machine and its record stay
     happen:
       calm:
-        swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
-        swarm.nodes.dddd4node4ddddddddddddddd: &cleared { name: node4, host: node4, role: worker, in_raft: false, state: down, ghost: true, labels: { zone: b }, availability: active }
+        swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+          address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
+        swarm.nodes.dddd4node4ddddddddddddddd: { name: node4, host: node4, role: worker,
+          in_raft: false, state: down, ghost: true, labels: { zone: b }, availability: active }
     expect:
       exit: 0
-      state: [ state.swarm.quorum.voters == 3, "state.swarm.nodes[state.swarm.engines.node4.node_id].labels.zone == 'b'" ]
+      never: ["replace[node4]"]
+      state:
+        - state.swarm.quorum.voters == 3
+        - state.swarm.nodes.dddd4node4ddddddddddddddd ~= nil
 
-  - name: a worker that may have swarm data does not join, and the run does not stop for it
+  - name: an older record of the survivor is not in the plan, so it stays
     happen:
       calm:
-        swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: unknown, members: {} }
-        swarm.nodes.dddd4node4ddddddddddddddd: *cleared
-    expect: { exit: 0, order: ["replace[node4].remove"], never: ["replace[node4].join"] }
+        swarm.nodes.old1: { name: node1, host: node1, role: manager, in_raft: false, state: down,
+          ghost: true, labels: {}, availability: active }
+    expect:
+      exit: 11
+      check: no-problem
+      fix: { runbook: swarm/clean-nodes }
+      never: ["replace[node1]"]
+
+  - name: a record that the plan names by its ID is deleted under its host name
+    set: { swarm.managers.cccc3node3ccccccccccccccc.name: null }
+    attest: [node2, cccc3node3ccccccccccccccc, lost3]
+    inputs: { managers: 1 }
+    happen: { calm: { swarm.nodes.cccc3node3ccccccccccccccc.host: lost3 } }
+    expect: { order: ["replace[lost3].remove"] }
 
   - name: a machine that has already left the old swarm does not leave again
     world: worlds/seven-lost-four.yaml
@@ -132,6 +148,19 @@ cases:
   - name: if no machine replaces a lost manager, the missing managers are reported
     fail: { machines: timeout }
     expect: { exit: 11, message: 1 of 3 managers, never: ["replace[node2].join"] }
+
+  - name: without machines for the lost managers, the workers are suggested as managers
+    world: worlds/five-lost-three.yaml
+    attest: [node3, node4, node5]
+    inputs: { managers: 3 }
+    happen:
+      services:
+        swarm.engines.node5: { answers: true, local_state: active, control: false, node_id: w5,
+          address: 10.0.0.5, host: node5, swarm_dir: present, members: {} }
+        swarm.nodes.w5: { name: node5, host: node5, role: worker, in_raft: false, state: ready,
+          ghost: false, labels: {}, availability: active }
+    fail: { machines: timeout }
+    expect: { exit: 11, check: enough-managers, fix: { runbook: swarm/add-managers } }
 
   # ---- stops ---------------------------------------------------------------------------------------------------------
 

@@ -7,7 +7,8 @@ description: |
   them. If the missing managers do not come back, the runbook forces a new cluster from one survivor. The survivor's services, secrets and configs stay.
   You lose changes that reached only the missing managers. The other old managers that answer leave the swarm and join again, one at a time.
   The runbook removes the records of lost machines. Empty machines join in their place until there are enough managers.
-  Old managers that are not needed as managers join as workers. Workers whose swarm data was cleared also join again.
+  Old managers that are not needed as managers join as workers.
+  The runbook leaves machines and records alone that its plan does not name, and lists them at the end.
   Each manager that does not answer needs an attestation (--attest NODE). You confirm that the machine can never start again with its old state.
   Otherwise, these managers could continue the old swarm beside the new one.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
@@ -24,8 +25,10 @@ inputs:
     description: The number of managers at the end, which must be odd
   grace:
     type: duration
-    default: 2m
-    description: How long to wait for the missing managers before a new cluster is forced
+    default: ${{ swarm.default_grace(state.swarm, run.attested) }}
+    description: >-
+      How long to wait for the missing managers before a new cluster is forced. The default is 30s
+      if all of them are attested, otherwise 2m
   replacements:
     type: duration
     default: 1m
@@ -51,6 +54,7 @@ inputs:
     description: Workers to promote to managers
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
   rejoin_as_workers:
@@ -62,24 +66,59 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms
+  - id: one-swarm
+    check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: swarm.no_quorum
+  - id: no-quorum
+    check: swarm.no_quorum
     message: ${{ swarm.why_not_force(state.swarm) }}
-  - check: swarm.obstacle_to_forcing(state.swarm) == ""
+  - id: obstacle
+    check: swarm.obstacle_to_forcing(state.swarm) == ""
     message: ${{ swarm.obstacle_to_forcing(state.swarm) }}.
-  - check: state.swarm.engines[inputs.survivor].answers and state.swarm.engines[inputs.survivor].control
-    message: "${{ swarm.describe_engine(state.swarm, inputs.survivor) }}. A new cluster can be forced only on a manager that answers. Start the engine of an old manager. If no old manager can start, restore a backup: quorate run swarm/restore --input file=FILE"
-  - check: swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) ~= "on"
-    message: The swarm is autolocked, so forcing a new cluster would make the engine of ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker swarm unlock on each). The swarm then has its quorum again.
-  - check: swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
-    message: "quorate cannot find out on ${{ inputs.survivor }} whether the swarm is autolocked. Forcing a new cluster would make the engine of an autolocked swarm inactive. If the swarm is autolocked, unlock a majority of the old managers instead (run docker swarm unlock on each). If you know that the swarm is not autolocked: quorate run swarm/recover-quorum --input autolock=off"
-  - check: inputs.managers % 2 == 1
-    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/recover-quorum --input managers=${{ inputs.managers + 1 }}"
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: survivor
+    check: state.swarm.engines[inputs.survivor].answers and state.swarm.engines[inputs.survivor].control
+    message: >-
+      ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}. A new cluster can be forced only
+      on a manager that answers. Start the engine of an old manager.
+    fix:
+      - if: count(swarm.survivors(state.swarm)) > 0
+        advice: Choose a manager that answers
+        runbook: swarm/recover-quorum
+        inputs: { survivor: "${{ swarm.best_survivor(state.swarm) }}" }
+      - if: count(swarm.survivors(state.swarm)) == 0
+        advice: If no old manager can start, restore a backup
+        runbook: swarm/restore
+        inputs: { file: FILE }
+  - id: autolock-on
+    check: swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) ~= "on"
+    message: >-
+      The swarm is autolocked, so forcing a new cluster would make the engine of
+      ${{ inputs.survivor }} inactive. Unlock a majority of the old managers instead (run docker
+      swarm unlock on each). The swarm then has its quorum again. If their machines are lost, start
+      their disks or backups on machines with the old addresses first.
+  - id: autolock-unknown
+    check: swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "off"
+    message: "quorate cannot find out on ${{ inputs.survivor }} whether the swarm is autolocked. Forcing a new cluster would make the engine of an autolocked swarm inactive. If the swarm is autolocked, unlock a majority of the old managers instead (run docker swarm unlock on each)."
+    fix:
+      advice: If you know that the swarm is not autolocked
+      runbook: swarm/recover-quorum
+      inputs: { autolock: "off" }
+  - id: odd-input
+    check: inputs.managers % 2 == 1
+    message: >-
+      An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd
+      number below it (${{ inputs.managers - 1 }}).
+    fix:
+      advice: Choose an odd number
+      runbook: swarm/recover-quorum
+      inputs: { managers: "${{ inputs.managers + 1 }}" }
 
 steps:
   - id: grace
-    title: Wait for ${{ table.concat(swarm.lost_managers(state.swarm), ", ") }} to come back
+    title: >-
+      Wait for ${{ count(swarm.lost_managers(state.swarm)) > 0 and
+      table.concat(swarm.lost_managers(state.swarm), ", ") or "the other managers" }} to come back
     wait_for: state.swarm.quorum.held
     every: 2s
     timeout: ${{ inputs.grace }}
@@ -120,6 +159,7 @@ steps:
   - id: return
     title: Make the old manager ${{ item.name }} leave and join again
     for_each: ${{ swarm.leftover_nodes(state.swarm, true) }}
+    unplanned: ${{ swarm.record_fixes(state.swarm, item) }}
     steps:
       - id: leave
         if: swarm.has_engine(state.swarm, item.name, item.node_id)
@@ -163,8 +203,8 @@ steps:
     on_failure: continue
 
   - id: machines
-    title: "Wait for empty machines in place of ${{ table.concat(map(swarm.leftover_nodes(state.swarm), function(x) return x.name end), ', ') }}. Without them the swarm has ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers"
-    if: count(swarm.leftover_nodes(state.swarm)) > 0
+    title: "Wait for empty machines in place of ${{ table.concat(swarm.former_managers(state.swarm), ', ') }}. Without them the swarm has ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers"
+    if: count(swarm.former_managers(state.swarm)) > 0
     wait_for: swarm.machines_back(state.swarm, inputs.managers)
     every: 3s
     timeout: ${{ inputs.replacements }}
@@ -182,6 +222,7 @@ steps:
   - id: replace
     title: Delete the old record of ${{ item.name }}, and join its new machine if there is one
     for_each: ${{ swarm.leftover_nodes(state.swarm) }}
+    unplanned: ${{ swarm.record_fixes(state.swarm, item) }}
     steps:
       - id: leave
         if: swarm.has_old_state(state.swarm, item.name, item.node_id) and item.role == "manager"
@@ -236,7 +277,9 @@ steps:
 
   - id: odd
     title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
-    if: swarm.spare_manager(state.swarm) ~= nil and count(inputs.join) + count(inputs.promote) == 0
+    if: >-
+      not steps.force.skipped and swarm.spare_manager(state.swarm) ~= nil and
+      count(inputs.join) + count(inputs.promote) == 0
     uses: swarm.demote
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
     timeout: 2m
@@ -260,13 +303,33 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: swarm.problem_summary(state.swarm) == ""
-    message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: swarm.managers_agree(state.swarm)
+  - id: no-problem
+    check: swarm.recovery_problem(state.swarm) == ""
+    message: ${{ swarm.recovery_problem(state.swarm) }}
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: managers-agree
+    check: swarm.managers_agree(state.swarm)
     message: The swarm is not healthy yet. Not every manager that answers names the same leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
-  - check: state.swarm.quorum.voters >= inputs.managers
-    message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers.${{ count(run.attested) > 0 and ' Keep ' .. table.concat(run.attested, ', ') .. ' switched off until you have deleted their swarm data (/var/lib/docker/swarm). With this data, they could form a second swarm.' or '' }}"
-  - check: state.swarm.quorum.voters % 2 == 1
-    message: "An even number of managers (${{ state.swarm.quorum.voters }}) tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager, or demote one (docker node demote NODE)."
-  - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: enough-managers
+    check: state.swarm.quorum.voters >= inputs.managers
+    message: >-
+      The swarm has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }}
+      managers.${{ swarm.advice_for_managers(state.swarm, inputs.managers) }}${{
+      count(run.attested) > 0 and " Keep " .. table.concat(run.attested, ", ") .. " switched off" ..
+      " until you have deleted their swarm data (/var/lib/docker/swarm). With this data, they" ..
+      " could form a second swarm." or "" }}
+    fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}
+  - id: odd-managers
+    check: state.swarm.quorum.voters % 2 == 1
+    message: >-
+      An even number of managers (${{ state.swarm.quorum.voters }}) tolerates no more failures than
+      the odd number below it
+      (${{ state.swarm.quorum.voters - 1 }}).${{ swarm.advice_for_managers(state.swarm) }}
+    fix: ${{ swarm.manager_fixes(state.swarm) }}
+  - id: all-tasks
+    check: count(swarm.underreplicated_services(state.swarm)) == 0
+    message: >-
+      Services with too few running tasks:
+      ${{ table.concat(swarm.underreplicated_services(state.swarm), ", ") }}.
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -36,6 +36,24 @@ cases:
       never: ["replace[node3].machine"]
       state: state.swarm.quorum.voters == 3
 
+  - name: an engine whose error names another node keeps its state
+    set:
+      swarm.engines.node3: &foreign { answers: true, control: false, local_state: error,
+        error: "certificate (1 - zzzz9) not valid after Mon, 01 Jun 2026", address: 10.0.0.3,
+        host: node3, swarm_dir: present, members: {} }
+    expect:
+      verdict: refused
+      fix: { runbook: swarm/reset-node, inputs: { nodes: [node3] } }
+
+  - name: a broken engine with another host name keeps its state
+    set: { swarm.engines.node3: { <<: *foreign, error: broken log, host: staging1 } }
+    expect: { verdict: refused, check: foreign-state }
+
+  - name: if the planned machine does not come, no worker is changed in its place
+    inputs: { make_odd: true }
+    fail: { "replace[node3].machine": timeout }
+    expect: { exit: 11, fix: { runbook: swarm/add-managers }, never: [add, demote] }
+
   - name: an engine that leaves without being demoted is replaced, too
     set: &broken
       swarm.engines.node3: { answers: true, control: false, local_state: error, error: "manager stopped: irreparable WAL error", address: 10.0.0.3, host: node3, node_id: cccc3node3ccccccccccccccc, swarm_dir: present, members: {} }

@@ -25,6 +25,7 @@ inputs:
     description: If the number of managers is even at the end, add a manager. If no manager can be added, demote one. The default is yes if a manager is not in the site, or if its machine has joined again already
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
 
@@ -32,16 +33,33 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(inputs.managers) > 0
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: nothing-to-replace
+    check: count(inputs.managers) > 0
     message: No manager is lost or broken, so there is nothing to replace. quorate diagnose lists all faults of the swarm.
-  - check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: not-a-manager
+    check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
     message: "Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}. To list the managers, run docker node ls on a manager."
-  - check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
+  - id: leader
+    check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
     message: "${{ swarm.leader_name(state.swarm) }} leads the swarm, so this runbook cannot replace it. If the other managers have a majority without it, stop its engine. Wait until they have elected a new leader, and plan again."
+  - id: foreign-state
+    check: count(swarm.with_foreign_state(state.swarm, inputs.managers)) == 0
+    message: >-
+      The machine at the address of
+      ${{ table.concat(swarm.with_foreign_state(state.swarm, inputs.managers), ", ") }} has swarm
+      state that may belong to another node. Check that the site file names the right machine.
+    fix:
+      advice: To copy that state, clear it, and join the machine
+      runbook: swarm/reset-node
+      inputs: { nodes: "${{ swarm.with_foreign_state(state.swarm, inputs.managers) }}" }
 
 steps:
   - id: replace
@@ -92,12 +110,14 @@ steps:
   - id: add
     if: inputs.make_odd and swarm.managers_agree(state.swarm) and state.swarm.quorum.voters % 2 == 0 and count(swarm.new_managers(state.swarm, state.swarm.quorum.voters + 1, {}, "zone")) > 0
     title: Add a manager, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
+    unplanned: ${{ swarm.manager_fixes(state.swarm) }}
     uses: runbook:swarm/add-managers
     with: { data_path_addr: "${{ inputs.data_path_addr }}" }
 
   - id: demote
     if: inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil and (state.swarm.quorum.voters > 2 or swarm.managers_agree(state.swarm)) and count(swarm.lost_managers(state.swarm)) == 0
     title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
+    unplanned: ${{ swarm.manager_fixes(state.swarm) }}
     uses: swarm.demote
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
     timeout: 2m
@@ -120,7 +140,14 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: swarm.managers_agree(state.swarm)
+  - id: managers-agree
+    check: swarm.managers_agree(state.swarm)
     message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
-  - check: state.swarm.quorum.voters % 2 == 1
-    message: "The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more failures than the odd number below it (${{ state.swarm.quorum.voters - 1 }}). Add a manager: quorate run swarm/add-managers"
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: odd-managers
+    check: state.swarm.quorum.voters % 2 == 1
+    message: >-
+      The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more
+      failures than the odd number below it
+      (${{ state.swarm.quorum.voters - 1 }}).${{ swarm.advice_for_managers(state.swarm) }}
+    fix: ${{ swarm.manager_fixes(state.swarm) }}

@@ -23,6 +23,36 @@ cases:
       order: [unpack, "stop", extract, start, recover.force]
       state: [ state.swarm.quorum.held, "swarm.is_leader(state.swarm, 'node1')", swarm.problem_summary(state.swarm) == "" ]
 
+  - name: the only manager is restored without a forced cluster
+    set: &only
+      swarm.managers.bbbb2node2bbbbbbbbbbbbbbb: null
+      swarm.managers.cccc3node3ccccccccccccccc: null
+      swarm.quorum: { held: { $unobserved: no manager answers }, voters: 1, needed: 1,
+        answering: 0 }
+      swarm.engines.node4.members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" }
+    inputs: { file: /backups/swarm.tgz }
+    attest: []
+    expect: { verdict: safe, order: [start, found, services], never: [recover] }
+
+  - name: workers and tasks that do not return to the only manager are reported
+    set: *only
+    inputs: { file: /backups/swarm.tgz }
+    attest: []
+    happen:
+      found:
+        swarm.nodes.dddd4node4ddddddddddddddd: { name: node4, role: worker, state: down }
+        swarm.services.web: { mode: replicated, desired: 1, running: 0, spread: {} }
+    fail: { found: timeout, services: timeout }
+    expect: { exit: 11, check: all-tasks, fix: { runbook: swarm/repair-services } }
+
+  - name: by default, the swarm gets its old number of managers
+    inputs: { file: /backups/swarm.tgz }
+    expect: { state: state.swarm.quorum.voters == 3 }
+
+  - name: a manager that runs, but refuses quorate, prevents the restore
+    set: { swarm.engines.node2.refuses: true }
+    expect: { verdict: refused, check: no-refusal }
+
   - name: machines that replace the other managers join
     inputs: { file: /backups/swarm.tgz, managers: 3 }
     happen: { recover.machines: { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }, swarm.engines.node3: { answers: true, local_state: inactive, control: false, address: 10.0.0.3, host: node3, swarm_dir: empty, members: {} } } }

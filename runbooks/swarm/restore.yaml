@@ -32,8 +32,9 @@ inputs:
   managers:
     type: integer
     min: 1
-    default: 3
-    description: The number of managers at the end, which must be odd
+    description: >-
+      The number of managers at the end, which must be odd. The default is the number of managers
+      in the backup
   only_manager:
     type: boolean
     default: false
@@ -49,6 +50,7 @@ inputs:
     description: Additional machines that join as managers. They must not be in a swarm yet
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
   stop_engine:
@@ -67,30 +69,63 @@ state:
   backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
 
 preconditions:
-  - check: state.backup.readable and not state.backup.encrypted
+  - id: readable
+    check: state.backup.readable and not state.backup.encrypted
     message: "${{ state.backup.why }}${{ state.backup.encrypted and '. Decrypt it first: gpg --decrypt BACKUP > FILE' or '. Check the file, or name another file (--input file=FILE).' }}"
-  - check: state.backup.kind == "swarm"
-    message: "${{ inputs.file }} is not a backup of a swarm (${{ state.backup.why }}). Choose another file: quorate run swarm/restore --input file=FILE"
-  - check: not swarm.two_swarms
+  - id: kind
+    check: state.backup.kind == "swarm"
+    message: ${{ inputs.file }} is not a backup of a swarm (${{ state.backup.why }}).
+    fix: { advice: Choose another file, runbook: swarm/restore, inputs: { file: FILE } }
+  - id: one-swarm
+    check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: not swarm.has_quorum(state.swarm)
+  - id: no-quorum
+    check: not swarm.has_quorum(state.swarm)
     message: The swarm has its quorum, so there is nothing to restore. A restore would undo all changes that were made after the backup.
-  - check: count(swarm.survivors(state.swarm)) == 0
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: no-refusal
+    check: count(swarm.refusing_managers(state.swarm)) == 0
+    message: ${{ swarm.quorum_problem(state.swarm) }}.
+  - id: no-survivor
+    check: count(swarm.survivors(state.swarm)) == 0
     message: "The state of a manager still exists on ${{ table.concat(swarm.survivors(state.swarm), ', ') }}. This state is probably newer than the backup. ${{ swarm.quorum_problem(state.swarm) }}."
-  - check: state.swarm.engines[inputs.node].answers
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: engine-answers
+    check: state.swarm.engines[inputs.node].answers
     message: ${{ swarm.describe_engine(state.swarm, inputs.node) }}. Start the engine first, because quorate must read its version and its data folder.
-  - check: run.rehearsal or site.nodes[inputs.node].shell ~= nil
+  - id: shell
+    check: run.rehearsal or site.nodes[inputs.node].shell ~= nil
     message: quorate cannot copy the backup to ${{ inputs.node }}. Add an ssh:// URL for its engine to the site file.
-  - check: inputs.address ~= "" and inputs.engine ~= ""
-    message: "${{ inputs.file }} does not record the address or the engine version of the backed-up machine. If you know both: quorate run swarm/restore --input node=NODE --input address=ADDRESS --input engine=VERSION"
-  - check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)
+  - id: origin-known
+    check: inputs.address ~= "" and inputs.engine ~= ""
+    message: >-
+      ${{ inputs.file }} does not record the address or the engine version of the backed-up machine.
+    fix:
+      advice: If you know both
+      runbook: swarm/restore
+      inputs: { node: NODE, address: ADDRESS, engine: VERSION }
+  - id: same-address
+    check: swarm.same_host(inputs.address, site.nodes[inputs.node].address)
     message: The backup was made at the address ${{ inputs.address }}, but ${{ inputs.node }} has ${{ site.nodes[inputs.node].address and 'the address ' .. site.nodes[inputs.node].address or 'no address in the site file' }}. With another address, other managers could not join, and the swarm would lose its quorum. Give the machine the old address, and write this address into the site file.
-  - check: inputs.engine == state.swarm.engines[inputs.node].version
+  - id: same-engine
+    check: inputs.engine == state.swarm.engines[inputs.node].version
     message: The backup was made by engine ${{ inputs.engine }}, but ${{ inputs.node }} has engine ${{ state.swarm.engines[inputs.node].version }}. Install engine ${{ inputs.engine }} on ${{ inputs.node }}.
-  - check: not state.backup.unlock_key or inputs.only_manager
-    message: "The swarm was autolocked, so one backup is not enough if the swarm had several managers. A single manager cannot be unlocked without a leader. Forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each. If this was the only manager: quorate run swarm/restore --input only_manager=true"
-  - check: inputs.managers % 2 == 1
-    message: "An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd number below it (${{ inputs.managers - 1 }}). Choose an odd number: quorate run swarm/restore --input managers=${{ inputs.managers + 1 }}"
+  - id: autolock
+    check: not state.backup.unlock_key or inputs.only_manager
+    message: "The swarm was autolocked, so one backup is not enough if the swarm had several managers. A single manager cannot be unlocked without a leader. Forcing a new cluster would make its locked engine inactive. Restore the backups of a majority of the managers by hand, each on its own machine. Then start their engines and run docker swarm unlock on each."
+    fix:
+      advice: If this was the only manager
+      runbook: swarm/restore
+      inputs: { only_manager: true }
+  - id: odd-input
+    check: (inputs.managers or 1) % 2 == 1
+    message: >-
+      An even number of managers (${{ inputs.managers }}) tolerates no more failures than the odd
+      number below it (${{ inputs.managers - 1 }}).
+    fix:
+      advice: Choose an odd number
+      runbook: swarm/restore
+      inputs: { managers: "${{ inputs.managers + 1 }}" }
 
 steps:
   - id: unpack
@@ -144,8 +179,44 @@ steps:
       join: ${{ inputs.join }}
       data_path_addr: ${{ inputs.data_path_addr }}
 
+  - id: found
+    title: Wait until the workers have found the restored manager
+    if: steps.recover.skipped
+    wait_for: swarm.workers_ready(state.swarm)
+    every: 2s
+    timeout: 2m
+    message: Waiting until the workers are ready in the restored swarm.
+    effect: { swarm: "${{ swarm.after_workers_ready(state.swarm) }}" }
+    on_failure: continue
+
+  - id: services
+    title: Wait until every service runs all its tasks
+    if: steps.recover.skipped
+    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
+    every: 3s
+    timeout: 2m
+    message: >-
+      Services with too few running tasks:
+      ${{ table.concat(swarm.underreplicated_services(state.swarm), ", ") }}
+    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
+    on_failure: continue
+
 postconditions:
-  - check: swarm.problem_summary(state.swarm) == ""
-    message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.swarm.quorum.voters >= inputs.managers
-    message: "The swarm is restored, but it has only ${{ state.swarm.quorum.voters }} of ${{ inputs.managers }} managers. Add managers with swarm/add-managers. Then rotate the join tokens (docker swarm join-token --rotate manager, and the same for worker). If the swarm is autolocked, also rotate the unlock key (docker swarm unlock-key --rotate)."
+  - id: no-problem
+    check: swarm.recovery_problem(state.swarm) == ""
+    message: ${{ swarm.recovery_problem(state.swarm) }}
+    fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: enough-managers
+    check: state.swarm.quorum.voters >= (inputs.managers or 1)
+    message: >-
+      The swarm is restored, but it has only ${{ state.swarm.quorum.voters }} of
+      ${{ inputs.managers }} managers.${{ swarm.advice_for_managers(state.swarm, inputs.managers) }}
+      Also rotate the join tokens (docker swarm join-token --rotate manager, and the same for
+      worker). If the swarm is autolocked, rotate the unlock key (docker swarm unlock-key --rotate).
+    fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}
+  - id: all-tasks
+    check: count(swarm.underreplicated_services(state.swarm)) == 0
+    message: >-
+      The swarm is restored. Services with too few running tasks:
+      ${{ table.concat(swarm.underreplicated_services(state.swarm), ", ") }}.
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -125,6 +125,21 @@ functions.can_join = func {
   end,
 }
 
+-- An attested manager will not come back, so it is enough to wait until the loss of the quorum is confirmed.
+functions.default_grace = func {
+  summary = "default_grace(swarm, attested) → how long to wait for missing managers: \"30s\" if all of them are attested, otherwise \"2m\"",
+  call = function(s, attested)
+    return all(keys(lib.absent(s)), function(name) return contains(attested, name) end) and "30s" or "2m"
+  end,
+}
+
+functions.former_managers = func {
+  summary = "former_managers(swarm) → the names of the managers in leftover_nodes",
+  call = function(s)
+    return map(filter(left_over(s), function(x) return x.role == "manager" end), function(x) return x.name end)
+  end,
+}
+
 functions.has_engine = func {
   summary = "has_engine(swarm, name, node_id) → whether that engine answers and has this node ID",
   call = function(s, name, id)

@@ -1,6 +1,7 @@
 -- Functions that only the library itself uses.
 
 local address, leaderless = library "common/address", library "swarm/leaderless"
+local loss_watch = library "swarm/loss_watch"
 local internal = {}
 
 -- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version
@@ -118,34 +119,25 @@ internal.certificate_expiry = func {
 
 -- Before a new cluster is forced, all managers that answer must report the loss of the quorum for `steady` seconds without interruption. The managers start the
 -- election of a new leader up to 20 s after the loss of the old one (see `election`). Also, engines can return outdated answers for about 17 s (seen on Docker
--- Engine 20.10.24). If the loss is still not certain after `patience` seconds, quorate does not force a new cluster.
+-- Engine 20.10.24). If the loss is still not certain after `patience` seconds, quorate does not force a new cluster. The rounds of earlier probes count
+-- towards `steady` (see lib/loss_watch.lua).
 
 local steady, patience, every = 30, 180, 3
 
 internal.confirm_quorum_loss = func {
   summary = "confirm_quorum_loss(ctx, node) → fails unless that manager and all other managers that answer report the loss of the quorum; for runs",
   call = function(ctx, node)
-    local start, lost_since, doubt, seen_alive = ctx.now(), nil, nil, {}
+    local start = ctx.now()
     ctx.progress("making sure for " .. steady .. " s that the quorum is lost")
-    while not lost_since or ctx.now() - lost_since < steady * 1000 do
+    while true do
       local engines = ctx.all(map(ctx.nodes, function(_, name)
         return function() return (swarm.ask_engine(ctx, name)) end
       end))
       local views = swarm.ask_managers(ctx, engines)
-      local _, leads = find(views, function(v) return v.leader ~= nil end)
-      if leads then return ctx.fail(leads .. " names a leader, so no new cluster is forced") end
-      for name, e in pairs(engines) do
-        if e.answers and e.control then seen_alive[name] = e end -- a manager that has answered once still counts if it does not answer later
-      end
-      local names, members = lib.alive(seen_alive)
-      if #names > 1 and #names >= quorum(count(members)) then
-        return ctx.fail(table.concat(names, ", ") .. " answer and would have the quorum if they reached each other. So quorate does not force a new cluster. Repair the network between them")
-      end
-      local open = find(views, function(v) return not v.lost end)
-      local refusing = leaderless.refusing_managers(engines, members)[1]
-      doubt = open and open.why or refusing and refusing .. " " .. lib.no_report(engines[refusing]) or
-        not views[node] and node .. " does not answer as a manager" or nil
-      lost_since = not doubt and (lost_since or ctx.now()) or nil
+      local doubt, is_final = loss_watch.add_round(ctx.now(), engines, views)
+      if is_final then return ctx.fail(doubt) end
+      if (loss_watch.seconds(node) or 0) >= steady then return end
+      doubt = doubt or not views[node] and node .. " does not answer as a manager"
       if doubt and ctx.now() - start >= patience * 1000 then
         return ctx.fail("quorate does not force a new cluster, because it cannot determine the state of the quorum (" .. doubt .. ")")
       end
@@ -291,6 +283,7 @@ internal.observe_leadership = func {
     while true do
       local views = swarm.ask_managers(ctx, engines)
       local leaders = leaders_in(views, engines)
+      loss_watch.add_round(ctx.now(), engines, views)
       local r = { views = views, leaders = leaders }
       if next(views) == nil then
         r.held, r.why = without_managers(engines)

@@ -120,6 +120,18 @@ records.can_take_place = func {
   end,
 }
 
+records.with_foreign_state = func {
+  summary = "with_foreign_state(swarm, names) → the machines of these managers that cannot take their place, because they have the swarm state of another node",
+  call = function(s, names)
+    local items = filter(swarm.manager_records(s, names), function(x)
+      local e = s.engines[x.name]
+      if not e or not e.answers or e.local_state == "inactive" then return e ~= nil and e.answers and e.swarm_dir == "present" end
+      return not s.nodes[identity.node_id(e) or ""] and not identity.may_be(s, e, x.node_id)
+    end)
+    return map(items, function(x) return x.name end)
+  end,
+}
+
 records.lacks_replacement = func {
   summary = "lacks_replacement(swarm, names) → whether the site has too few machines to replace all records of these managers",
   call = function(s, names)

@@ -226,7 +226,7 @@ local function record_of(records, node)
   return nil
 end
 
--- The effect of starting an engine. With `restored`, the engine has the state of a backup, and the other managers in this state do not answer. Otherwise, the
+-- The effect of starting an engine. With `restored`, the engine has the state of a backup, and any other managers in this state do not answer. Otherwise, the
 -- engine has its old state. `with`: the inputs node, root, locked and restored of swarm.start_engine. → false if the site does not have this engine
 function lib.started(state, with)
   local s = state.swarm
@@ -234,6 +234,7 @@ function lib.started(state, with)
   if not e then return false end
   if e.answers and not with.restored then return true end
   local id, m = record_of(s.managers, with.node)
+  local is_only_manager = id ~= nil and count(s.managers) == 1
   if not id then
     local worker, n = record_of(s.nodes, with.node)
     if worker and not with.restored then
@@ -258,7 +259,9 @@ function lib.started(state, with)
   end
   if s.nodes[id] then s.nodes[id].state = "ready" end
   swarm.settle(s)
-  if with.restored then
+  if with.restored and is_only_manager then -- it elects itself (seen on Docker Engine 28.5.2)
+    s.nodes[id] = s.nodes[id] or swarm.new_record(with.node, e, "manager", true, "ready")
+  elseif with.restored then
     s.quorum.held, s.leader, s.leaders, e.leader = false, nil, {}, nil
     s.quorum.why = "predicted: the other managers of the backup do not answer"
     e.error = "The swarm does not have a leader."
