@@ -9,6 +9,8 @@ return {
   ["tasks"] = "swarm/tasks",
   ["text"] = "common/text",
   ["upkeep"] = "common/upkeep",
+  -- functions of ctx. The function of the library gets ctx as its first argument.
+  ["ctx.login"] = "ucp.login",
   -- definitions
   ["docker.has"] = "docker.has_image",
   ["dtr.age_text"] = "dtr.format_age",

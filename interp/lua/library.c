@@ -92,6 +92,12 @@ const struct def *library_condition(struct library *lib, const char *name, struc
     return d || !library_has(lib, name) ? d : library_get(lib, name, DEF_FINDING, at, quiet);
 }
 
+const struct def *library_moved_function(struct library *lib, lua_State *L, const char *old_name) {
+    struct entry *e = library_entry(lib, old_name, READER_SHIPPED);
+    const struct def *d = e && !e->own ? entry_find(lib, L, e) : NULL;
+    return d && d->kind == DEF_FUNC ? d : NULL;
+}
+
 /* Whether a line of the text begins with `return KIND`. */
 static bool returns(const struct source *src, const char *kind) {
     const char *end = src->text + src->len;
@@ -106,8 +112,7 @@ static bool returns(const struct source *src, const char *kind) {
     return false;
 }
 
-/* Whether the definition can have this kind. Reads the text of the file, but does not run it. */
-static bool can_be(struct library *lib, const struct entry *e, enum def_kind kind, struct err *err) {
+bool entry_can_be(struct library *lib, const struct entry *e, enum def_kind kind, struct err *err) {
     if (e->kind >= 0)
         return e->kind == (int)kind;
     const struct source *src = files_read((struct files *)(uintptr_t)lib->files, e->file, err);
@@ -121,9 +126,9 @@ bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *
     size_t n = 0;
     for (size_t i = 0; i < lib->nnames; i++) {
         struct entry *e = library_entry(lib, lib->names[i], READER_SITE);
-        if (e->shipped && !can_be(lib, e, kind, err)) /* for example, a site's action does not replace a shipped rule with the same name */
+        if (e->shipped && !entry_can_be(lib, e, kind, err)) /* for example, a site's action does not replace a shipped rule with the same name */
             e = e->shipped;
-        const struct def *d = can_be(lib, e, kind, err) ? get(lib, e, kind, mark_none(), err) : NULL;
+        const struct def *d = entry_can_be(lib, e, kind, err) ? get(lib, e, kind, mark_none(), err) : NULL;
         if (d)
             defs[n++] = d;
     }

@@ -1,17 +1,18 @@
 /* library.h: the library of Lua files, which define actions, probes, rules, events, capabilities, findings and functions.
  *
  * Files, with names as in value/files.h:
- *   stdlib/swarm/actions/leave.lua    the action swarm.leave
- *   stdlib/swarm/probes/cluster.lua   the probe swarm.cluster
- *   stdlib/swarm/functions.lua        a module with many definitions. Each definition begins with a line such as
+ *   stdlib/db/family.lua              the system of the family db (lua/family.h)
+ *   stdlib/db/actions/leave.lua       the action db.leave
+ *   stdlib/db/probes/cluster.lua      the probe db.cluster
+ *   stdlib/db/functions.lua           a module with many definitions. Each definition begins with a line such as
  *                                     `functions.best_survivor = func {`. A module can have any name, and returns the table with its definitions
- *   stdlib/swarm/leave.lua            the definition swarm.leave, of any kind. Sites use this layout
+ *   stdlib/db/leave.lua               the definition db.leave, of any kind. Sites use this layout
  *   stdlib/replica_id.lua             the definition hooks.replica_id
- *   stdlib/swarm/lib.lua              helper functions. Files of the family call them through `lib`. Other files use library "swarm"
- *   stdlib/swarm/lib/tasks.lua        more helper functions: library "swarm/tasks"
+ *   stdlib/db/lib.lua                 helper functions. Files of the family call them through `lib`. Other files use library "db"
+ *   stdlib/db/lib/tasks.lua           more helper functions: library "db/tasks"
  *   stdlib/old_names.lua              the old and the current names of shipped definitions
  *
- * quorate loads a definition when it is first needed. Lua files and expressions call functions and capabilities by name (swarm.best_survivor).
+ * quorate loads a definition when it is first needed. Lua files and expressions call functions and capabilities by name (db.best_survivor).
  *
  * A site can have a definition with the same name as a shipped definition. If both exist, the commands and the site's files use the site's
  * definition, and quorate prints a warning. In a family that quorate ships, shipped files use only shipped definitions.
@@ -23,7 +24,7 @@
 #include "value/files.h"
 #include "value/schema.h"
 
-enum def_kind { DEF_ACTION, DEF_PROBE, DEF_RULE, DEF_EVENT, DEF_CAPABILITY, DEF_FINDING, DEF_FUNC };
+enum def_kind { DEF_ACTION, DEF_PROBE, DEF_RULE, DEF_EVENT, DEF_CAPABILITY, DEF_FINDING, DEF_FAMILY, DEF_FUNC };
 
 /* The Lua functions that a definition can have. The table `kinds` in library_decl.c has the functions of each kind. */
 enum def_fn {
@@ -39,6 +40,7 @@ enum def_fn {
     FN_NEVER,   /* rule: never(state, before, by) → message or nothing; by: "step" or "event" */
     FN_FINALLY, /* rule: finally(state) → message or nothing */
     FN_WHEN,    /* event: when(state) → boolean, or a list of the ways in which the event can happen; finding: when(state, now) → list of occurrences */
+    FN_APPLIES, /* family: applies(site) → boolean[, "why not"] */
     FN_CALL,    /* func: call(…) */
     FN_COUNT
 };
@@ -50,12 +52,12 @@ struct def_outcome {
 
 struct def {
     enum def_kind kind;
-    const char *name;           /* "swarm.leave" */
+    const char *name;           /* "db.leave" */
     const char *family;
     const struct source *src;
     const struct source *part;  /* the text of this definition: a part of src, or src itself if the file has only one definition */
     size_t at;                  /* the position of the definition in its file, in bytes */
-    const char *file;           /* path below stdlib/, such as "swarm/actions/leave.lua", or "replica_id.lua" for a hook */
+    const char *file;           /* path below stdlib/, such as "db/actions/leave.lua", or "replica_id.lua" for a hook */
     bool own;                   /* the definition is in a file of the site, so it needs permissions (lua/rights.h) */
     const struct val *decl;     /* all keys of the definition that are not functions, such as summary, inputs, outputs, changes and schema */
     int fn[FN_COUNT];           /* Lua registry references; 0 = not declared */
@@ -72,14 +74,17 @@ struct library *library_new(struct arena *a, struct sandbox *sandbox, const stru
 /* Returns a definition, and loads it if necessary. `at` is the position of the name. If this position is in a shipped file, returns the definition
  * that shipped files use. Returns NULL and adds an error if the name is unknown, if the file cannot be loaded, or if the definition has another kind. */
 const struct def *library_get(struct library *lib, const char *name, enum def_kind kind, struct mark at, struct err *err);
-/* Returns a capability or a finding. Expressions can use both as conditions, as in `swarm.quorum`. Returns NULL for other names. */
+/* Returns a capability or a finding. Expressions can use both as conditions, as in `db.quorum`. Returns NULL for other names. */
 const struct def *library_condition(struct library *lib, const char *name, struct mark at);
 /* Stores all definitions of a kind in *ret, sorted by name. Loads only the files that can contain definitions of this kind. If a definition cannot be loaded,
  * returns false. *ret then has the definitions that could be loaded. */
 bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *const **ret, size_t *ret_n, struct err *err);
+/* Returns the shipped func that had this name in an older release, or NULL. For C functions that scripts call: raises a Lua error in
+ * L if the func cannot be loaded. */
+const struct def *library_moved_function(struct library *lib, struct lua_State *L, const char *old_name);
 /* Whether a definition has this name, or had it in an older release. Does not load the definition. */
 bool library_has(const struct library *lib, const char *name);
-/* Stores the sorted current names of a family, such as "swarm.leave", in *ret, and returns their number. With family == NULL, stores the names of all
+/* Stores the sorted current names of a family, such as "db.leave", in *ret, and returns their number. With family == NULL, stores the names of all
  * families. */
 size_t library_names(const struct library *lib, const char *family, const char *const **ret);
 /* Returns the file of the helpers FAMILY or FAMILY/NAME, or NULL. */
@@ -94,8 +99,8 @@ const struct val *library_files(const struct library *lib, struct arena *a);
 const char *def_kind_name(enum def_kind k);
 /* The keys that a definition of this kind can have, including functions. quorate uses the table for checks and for `quorate doc`. */
 const struct field *def_fields(enum def_kind k);
-/* The keys of an input and of a schema in Lua files. */
-extern const struct field declared_input_fields[], schema_fields[];
+/* The keys of an input, of a schema and of a family's setting in Lua files. */
+extern const struct field declared_input_fields[], schema_fields[], setting_fields[];
 /* The names of the types of inputs and schemas, also in runbooks. Ends with NULL. */
 extern const char *const value_type_names[];
 /* The types of inputs and schemas. `key` is the name of the type, and `text` is its help text. */

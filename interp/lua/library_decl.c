@@ -19,7 +19,7 @@ static const char *const words_on_unknown[] = {"check", "again", "ask", NULL};
     X("node", "the name of a node of the site")                                     \
     X("address", "an address such as 10.0.0.1 or host:2377")                        \
     X("path", "the path of a file or folder")                                       \
-    X("image", "an image such as docker/dtr:2.9.0")                                 \
+    X("image", "an image such as library/redis:7.2")                                \
     X("url", "a URL such as https://host")                                          \
     X("secret", "text that quorate never prints")                                   \
     X("any", "any value")
@@ -81,7 +81,7 @@ static const struct field action_fields[] = {
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. To approve the action, the operator must type the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
      "again: repeat the action. ask: ask the operator. The default is check for actions with `done`, and ask for other actions", NULL, words_on_unknown},
-    {"membership", F_STRING, false, "a name such as swarm. Actions with the same `membership` never run at the same time", NULL, NULL},
+    {"membership", F_STRING, false, "the name of a cluster. Actions with the same `membership` never run at the same time", NULL, NULL},
     {"settle", F_DURATION, false, "the longest time until the predicted change is visible (default 60s)", NULL, NULL},
     {"shows", F_DURATION, false, "the longest time until a part of the change is visible (default: the value of `settle`). "
      "If `done` still returns false after this time, quorate assumes that the action did not happen", NULL, NULL},
@@ -120,7 +120,7 @@ static const struct field rule_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the rule reads. quorate checks the rule only if the runbook probes all these parts", NULL, NULL},
     {"never", F_ANY, false, "function(state, before, by): returns the problem with the change from `before` to `state`, or nothing. "
      "`by` is \"step\" or \"event\"", NULL, NULL},
-    {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two swarms\". The plan reports if no explored path leads to this harm", NULL, NULL},
+    {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two leaders\". The plan reports if no explored path leads to this harm", NULL, NULL},
     {"finally", F_ANY, false, "function(state): returns the problem that is left at the end of a run, or nothing", NULL, NULL},
     {0},
 };
@@ -158,6 +158,38 @@ static const struct field finding_fields[] = {
     {0},
 };
 
+static const char *const setting_types[] = {"string", "integer", "number", "boolean", "list", "map",
+                                            "path",   "url",     "origin", "secret",  NULL};
+
+const struct field setting_fields[] = {
+    {"type", F_STRING, true, "path: a file, relative to the site file. url: http:// or https://. origin: https://host[:port]. "
+     "secret: the site has { from: SOURCES } instead of the value", NULL, setting_types},
+    {"required", F_BOOL, false, "true: the site must have this key", NULL, NULL},
+    {"default", F_ANY, false, "the value if the site does not have this key", NULL, NULL},
+    {"needs", F_STRING, false, "another key. quorate warns if the site has this key without the other one", NULL, NULL},
+    {"description", F_STRING, false, "the meaning of the key", NULL, NULL},
+    {0},
+};
+
+static const struct field family_fields[] = {
+    COMMON,
+    {"title", F_STRING, false, "the name of the system for people. Layers without a title come after all others", NULL, NULL},
+    {"below", F_STRING, false, "the family on which this system runs. diagnose repairs the lower layer first. "
+     "Probes and actions of this family also get the secrets of the lower layers, if they have the permission", NULL, NULL},
+    {"site", F_MAP, false, "the keys under `FAMILY:` in the site file, as NAME = { type = …, … }. Expressions read them as "
+     "site.FAMILY.NAME. Only ctx.site has the secrets", NULL, NULL},
+    {"tls", F_BOOL, false, "true: `FAMILY:` also has the keys ca, cert, key and verify. "
+     "ctx.site.FAMILY has them as ca, ca_text, cert, key and insecure", NULL, NULL},
+    {"applies", F_ANY, false, "function(site): returns whether the site has this system, or false and the reason. diagnose and "
+     "capture probe only these systems. Default: the site has `FAMILY:`, or the family has no keys", NULL, NULL},
+    {"members", F_LIST, false, "the keys of the family's state that list members, each as { ID = { name, host, addr } }. "
+     "--attest accepts these names. Default: managers, nodes and gone", NULL, NULL},
+    {"member", F_STRING, false, "the word for a member that votes (default: member)", NULL, NULL},
+    {"engines", F_BOOL, false, "true: the actions change Docker engines. They need the lock on the engine even without a site file",
+     NULL, NULL},
+    {0},
+};
+
 static const struct field func_fields[] = {
     COMMON,
     {"public", F_BOOL, false, "true: `quorate doc` lists the function, because authors of runbooks need it", NULL, NULL},
@@ -177,6 +209,7 @@ static const struct {
     [DEF_EVENT] = {"event", event_fields, 1u << FN_WHEN | 1u << FN_EFFECT},
     [DEF_CAPABILITY] = {"capability", capability_fields, 1u << FN_HOLDS},
     [DEF_FINDING] = {"finding", finding_fields, 1u << FN_WHEN},
+    [DEF_FAMILY] = {"family", family_fields, 1u << FN_APPLIES},
     [DEF_FUNC] = {"func", func_fields, 1u << FN_CALL},
 };
 
@@ -195,7 +228,7 @@ const struct field *def_fields(enum def_kind k) {
 const char *def_fn_key(enum def_fn fn) {
     static const char *const keys[FN_COUNT] = {[FN_RUN] = "run",     [FN_EFFECT] = "effect", [FN_BEFORE] = "before",
                                                [FN_DONE] = "done",   [FN_ATTESTS] = "attests", [FN_FOLLOW] = "follow", [FN_IMAGES] = "images", [FN_HOLDS] = "holds",
-                                               [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_CALL] = "call",
+                                               [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_APPLIES] = "applies", [FN_CALL] = "call",
                                                [FN_PUT_BACK] = "put_back"};
     return keys[fn];
 }
@@ -249,7 +282,7 @@ static const struct val *without_idle(struct decl *d, const struct val *entry, c
     struct val *m = val_map_new(d->a);
     for (size_t i = 0; i < entry->map.n; i++) {
         const struct val_pair *p = &entry->map.pairs[i];
-        if (!field_named(fields, p->key) && field_named(others, p->key))
+        if (fields != setting_fields && !field_named(fields, p->key) && field_named(others, p->key))
             err_advise(d->err, p->mark, "no-effect", "'%s' has no effect in %s", p->key, what);
         else
             val_map_set_marked(d->a, m, p->key, p->mark, p->val);
@@ -338,6 +371,7 @@ static bool check_all(struct decl *d, enum def_kind kind, const struct val *decl
     bool ok = schema_check(at_key(d, decl), kinds[kind].fields, NULL, what, d->err);
     ok = check_entries(d, val_get(decl, "inputs"), "inputs", declared_input_fields, "the input") && ok;
     ok = check_entries(d, val_get(decl, "outputs"), "outputs", schema_fields, "the output") && ok;
+    ok = check_entries(d, val_get(decl, "site"), "site", setting_fields, "the key") && ok;
     const struct val *schema = val_get(decl, "schema");
     if (schema && schema->kind == VAL_MAP) {
         d->path[d->n++] = "schema";

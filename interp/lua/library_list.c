@@ -66,7 +66,7 @@ static size_t begins_definition(const char *line, const char **name, int *kind) 
     const size_t word = strspn(p, name_chars);
     for (*kind = DEF_ACTION; *kind <= DEF_FUNC; ++*kind) {
         const char *s = def_kind_name((enum def_kind)*kind);
-        if (strlen(s) == word && !memcmp(s, p, word))
+        if (*kind != DEF_FAMILY && strlen(s) == word && !memcmp(s, p, word)) /* a family has its own file */
             return n;
     }
     return 0;
@@ -157,7 +157,7 @@ static void list_file(struct library *lib, const char *file) {
     add(lib, entry_new(lib, f->name, member, file, kind));
 }
 
-/* Adds the old names of shipped definitions and helpers. The file old_names.lua has pairs such as ["swarm.old"] = "swarm.new". */
+/* Adds the old names of shipped definitions and helpers. The file old_names.lua has pairs such as ["db.old"] = "db.new". */
 static void list_old_names(struct library *lib) {
     const char *hidden = files_hidden(lib->files, old_names), *file = hidden ? hidden : old_names;
     const struct source *src = files_is_own(lib->files, file) ? NULL : read_quietly(lib, file);

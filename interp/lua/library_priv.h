@@ -9,7 +9,7 @@
 
 enum load_state { LOAD_NEW, LOAD_RUNNING, LOAD_READY, LOAD_BROKEN };
 
-struct module { /* a file with many definitions, such as stdlib/swarm/functions.lua */
+struct module { /* a file with many definitions, such as stdlib/db/functions.lua */
     const char *file;
     const struct source *src;
     enum load_state state;
@@ -18,7 +18,7 @@ struct module { /* a file with many definitions, such as stdlib/swarm/functions.
 };
 
 struct entry { /* a definition, which may not be loaded yet */
-    const char *name, *family, *file; /* "swarm.leave", "swarm", "stdlib/swarm/actions/leave.lua" */
+    const char *name, *family, *file; /* "db.leave", "db", "stdlib/db/actions/leave.lua" */
     bool own;                         /* from a file of the site */
     struct entry *shipped;            /* if `own` is set: the shipped definition with the same name, or NULL */
     int kind;                         /* enum def_kind, or -1 if the kind is not known from the path of the file or from the module */
@@ -44,6 +44,8 @@ struct helpers { /* FAMILY/lib.lua or FAMILY/lib/NAME.lua */
 struct family {
     const char *name;
     bool shipped; /* at least one file of the family is part of quorate */
+    bool is_searched;
+    struct entry *declaration; /* if is_searched: family.lua, or NULL */
     const char **names;
     size_t n;
 };
@@ -69,6 +71,8 @@ struct family *library_family(const struct library *lib, const char *name);
 
 /* library.c: returns READER_SHIPPED if the position is in a shipped file */
 enum reader reader_at(const struct library *lib, struct mark at);
+/* Whether the definition can have this kind. Reads the text of the file, but does not run it. */
+bool entry_can_be(struct library *lib, const struct entry *e, enum def_kind kind, struct err *err);
 
 /* library_load.c */
 const struct def *entry_load(struct library *lib, lua_State *L, struct entry *e, struct err *err);

@@ -404,7 +404,7 @@ static int do_call(lua_State *L) {
     luaL_checkstack(L, (int)j->nargs + 8, NULL);
     lua_rawgeti(L, LUA_REGISTRYINDEX, j->def->fn[j->fn]);
     int n = 0;
-    if (j->fn != FN_CALL) {
+    if (j->fn != FN_CALL && j->fn != FN_APPLIES) {
         push_state(L, j->from);
         n++;
     }

@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* qsort_r */
 #include "plan/advise.h"
 
 #include <stdlib.h>
@@ -25,20 +26,6 @@ const char *advice_kind_name(enum advice_kind k) {
 
 /* ---- layers ---- */
 
-static int rank(const char *part) {
-    static const char *const order[] = {"swarm", "ucp", "dtr"};
-    enum { norder = sizeof order / sizeof *order };
-    for (int i = 0; part && i < norder; i++)
-        if (!strcmp(part, order[i]))
-            return i;
-    return part ? norder : norder + 1;
-}
-
-int layer_cmp(const char *a, const char *b) {
-    const int ra = rank(a), rb = rank(b);
-    return ra != rb ? (ra > rb) - (ra < rb) : a && b ? strcmp(a, b) : 0;
-}
-
 const char *layer_title(const char *part) {
     static const char *const titles[][2] = {{"swarm", "Swarm"}, {"ucp", "UCP"}, {"dtr", "DTR"}};
     for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
@@ -47,20 +34,20 @@ const char *layer_title(const char *part) {
     return part;
 }
 
-static const char *layer_of(const struct runbook *rb) {
+static const char *layer_of(struct library *lib, const struct runbook *rb) {
     const char *layer = NULL;
     const size_t family = strcspn(rb->name, "/");
     for (size_t i = 0; i < rb->nparts; i++)
         if (strlen(rb->parts[i].name) == family && !strncmp(rb->parts[i].name, rb->name, family))
             return rb->parts[i].name;
-        else if (!layer || layer_cmp(rb->parts[i].name, layer) > 0)
+        else if (!layer || layer_cmp(lib, rb->parts[i].name, layer) > 0)
             layer = rb->parts[i].name;
     return layer;
 }
 
-static int by_layer(const void *a, const void *b) {
+static int by_layer(const void *a, const void *b, void *lib) {
     const struct entry *x = a, *y = b;
-    const int c = layer_cmp(x->layer, y->layer);
+    const int c = layer_cmp(lib, x->layer, y->layer);
     return c ? c : strcmp(x->name, y->name);
 }
 
@@ -83,7 +70,7 @@ static void entry_load(struct loader *ld, struct entry *e, bool head) {
     struct err *faults = err_new(ld->arena);
     e->head = head;
     if ((head ? runbook_load_head : runbook_load)(ld, e->name, mark_none(), &e->rb, faults)) {
-        e->layer = layer_of(e->rb);
+        e->layer = layer_of(ld->lib, e->rb);
         return;
     }
     err_sort(faults);
@@ -102,7 +89,7 @@ static struct advisor *load(struct loader *ld, bool head) {
         ad->entries[i].name = names[i];
         entry_load(ld, &ad->entries[i], head);
     }
-    qsort(ad->entries, ad->n, sizeof *ad->entries, by_layer);
+    qsort_r(ad->entries, ad->n, sizeof *ad->entries, by_layer, ld->lib);
     for (size_t i = 0; i < ad->n; i++)
         if (ad->entries[i].rb)
             ad->good[ad->ngood++] = ad->entries[i].rb;

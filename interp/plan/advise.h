@@ -3,12 +3,13 @@
  * A runbook applies if its `requires` and all its preconditions hold. These checks use the inputs from the site and the default values. A runbook that is not a
  * repair gets ADVICE_ANYTIME instead of ADVICE_APPLIES.
  *
- * Each part of the state is a layer. The name of a runbook begins with its layer: dtr/repair-replicas belongs to the layer dtr. If the runbook does not
+ * Each part of the state is a layer. The name of a runbook begins with its layer: db/failover belongs to the layer db. If the runbook does not
  * read that part of the state, the runbook belongs to the highest layer that it reads. quorate suggests repairs in the order of the layers, from the lowest to
- * the highest: Swarm, UCP, DTR, then other layers. */
+ * the highest (layer_cmp). */
 #ifndef PLAN_ADVISE_H
 #define PLAN_ADVISE_H
 
+#include "lua/family.h"
 #include "plan/plan.h"
 
 enum advice_kind {
@@ -22,7 +23,7 @@ const char *advice_kind_name(enum advice_kind k);
 
 struct advice {
     const char *name, *title; /* title can be NULL */
-    const char *layer;        /* such as "dtr". NULL: the runbook reads no state, or has errors */
+    const char *layer;        /* such as "db". NULL: the runbook reads no state, or has errors */
     enum advice_kind kind;
     const char *message;      /* NULL for ADVICE_APPLIES and ADVICE_ANYTIME */
     const struct runbook *rb; /* NULL for ADVICE_BROKEN */
@@ -54,8 +55,6 @@ const struct advice *advise_one(struct arena *a, const struct advisor *ad, const
 /* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns the number of names. */
 size_t advise_names(struct arena *a, struct advisor *ad, const struct advise_spec *spec, const char *const **ret);
 
-/* Compares two layers, and returns a number as strcmp does: swarm < ucp < dtr < others by name < NULL. */
-int layer_cmp(const char *a, const char *b);
 /* The display name of a layer, such as "UCP" for "ucp". */
 const char *layer_title(const char *part);
 

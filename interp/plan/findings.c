@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* qsort_r */
 #include "plan/findings.h"
 
 #include <stdlib.h>
@@ -23,7 +24,7 @@ struct look {
 /* ---- definitions ---- */
 
 /* Returns the layer of a definition. The layer is the highest part of the state that the definition reads. If a finding reads the part of its own family, such
- * as state.swarm for swarm.no_quorum, that part is the layer.
+ * as state.db for db.no_quorum, that part is the layer.
  * *ret_there: true if quorate has observed all parts that the definition reads. */
 static const char *layer_of(const struct look *k, const struct def *d, bool *ret_there) {
     const struct val *needs = val_get(d->decl, "needs");
@@ -33,7 +34,7 @@ static const char *layer_of(const struct look *k, const struct def *d, bool *ret
         const char *part = val_cstr(val_at(needs, i));
         const struct val *v = NULL;
         *ret_there &= part && model_has(k->spec->state, part) && model_get(k->spec->state, part, k->arena, &v, err_new(k->arena)) && !val_unobserved_why(v);
-        if (part && (!layer || layer_cmp(part, layer) > 0))
+        if (part && (!layer || layer_cmp(k->ld->lib, part, layer) > 0))
             layer = part;
     }
     return d->kind == DEF_FINDING && names_has(needs, d->family) ? d->family : layer;
@@ -186,7 +187,7 @@ static const struct advice *repair_of(const struct look *k, const char *layer) {
 
 /* Returns the reason why a capability does not hold. The text includes the name of the layer. */
 static const char *named(const struct look *k, const struct condition *c) {
-    const char *title = layer_title(c->layer);
+    const char *title = layer_name(k->ld->lib, c->layer);
     return strstr(c->why, title) ? c->why : arena_printf(k->arena, "%s: %s", title, c->why);
 }
 
@@ -209,9 +210,9 @@ static void add_conditions(struct look *k) {
 
 /* ---- the result ---- */
 
-static int by_layer(const void *a, const void *b) {
+static int by_layer(const void *a, const void *b, void *lib) {
     const struct found *x = a, *y = b;
-    const int layer = layer_cmp(x->f.layer, y->f.layer), file = strcmp(x->def->file, y->def->file);
+    const int layer = layer_cmp(lib, x->f.layer, y->f.layer), file = strcmp(x->def->file, y->def->file);
     if (layer || x->f.fault != y->f.fault)
         return layer ? layer : y->f.fault - x->f.fault;
     return file ? file : (x->def->at > y->def->at) - (x->def->at < y->def->at);
@@ -228,7 +229,7 @@ struct findings findings_look(struct arena *a, struct loader *ld, const struct a
         look_for(&k, defs[i]);
     add_conditions(&k);
     if (k.n)
-        qsort(k.list, k.n, sizeof *k.list, by_layer);
+        qsort_r(k.list, k.n, sizeof *k.list, by_layer, ld->lib);
     to.list = arena_array(a, struct finding, k.n + 1);
     for (size_t i = 0; i < k.n; i++)
         to.list[to.n++] = k.list[i].f;

@@ -99,7 +99,7 @@ void hooks_check(struct loading *ld) {
 
 /* ---- the permissions that the hooks need ---- */
 
-static const struct val *asked_for(const struct runbook *rb, const char *file) {
+const struct val *hooks_asked_for(const struct runbook *rb, const char *file) {
     const struct val *hooks = val_get(rb->doc, "hooks");
     for (size_t i = 0; i < val_len(hooks); i++) {
         const char *name = val_cstr(val_get(val_at(hooks, i), "file"));
@@ -114,7 +114,7 @@ static void check_use(struct loading *ld, const struct def *d, struct mark at) {
     if (!d || !d->own || map_get(ld->advised, d->file))
         return;
     map_put(ld->advised, d->file, ld);
-    const struct val *allow = asked_for(ld->rb, d->file), *granted = ld->ld->site ? val_get(ld->ld->site->hooks, d->file) : NULL;
+    const struct val *allow = hooks_asked_for(ld->rb, d->file), *granted = ld->ld->site ? val_get(ld->ld->site->hooks, d->file) : NULL;
     const size_t n = right_functions(ld->arena, d->src->text, d->src->len, &functions);
     for (size_t i = 0; i < n; i++) {
         const char *word = right_of(functions[i]);

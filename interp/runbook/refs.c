@@ -108,20 +108,31 @@ static void check_word(const struct place *p, const struct expr_ref *r, size_t i
     diag_accepted(p->ld->err, d, r->names[i], names, n);
 }
 
-/* Checks references to `site` and `run`. For UCP and DTR, expressions can read only the URLs and the username. Only tasks can use passwords and
- * certificates. */
+/* Checks references to `site` and `run`. Only tasks can read the secrets and the TLS settings of a family. */
 static void check_words(const struct place *p, const struct expr_ref *r) {
-    static const char *const of_site[] = {"name", "nodes", "groups", "ucp", "dtr"}, *const of_run[] = {"id", "attested", "rehearsal"};
-    static const char *const of_ucp[] = {"url", "username"}, *const of_dtr[] = {"url"};
+    static const char *const of_site[] = {"name", "nodes", "groups"}, *const of_run[] = {"id", "attested", "rehearsal"};
+    size_t n = sizeof of_site / sizeof *of_site;
     if (strcmp(r->names[0], "site")) {
         check_word(p, r, 1, of_run, 3);
         return;
     }
-    check_word(p, r, 1, of_site, 5);
-    if (r->n > 2 && !strcmp(r->names[1], "ucp"))
-        check_word(p, r, 2, of_ucp, 2);
-    if (r->n > 2 && !strcmp(r->names[1], "dtr"))
-        check_word(p, r, 2, of_dtr, 1);
+    if (r->n < 2 || is_one(r->names[1], of_site, n))
+        return;
+    const struct def *const *families;
+    const size_t nfamilies = family_all(p->ld->ld->lib, &families, NULL);
+    const char **names = arena_array(p->ld->arena, const char *, n + nfamilies);
+    memcpy(names, of_site, sizeof of_site);
+    for (size_t i = 0; i < nfamilies; i++) {
+        if (!family_has_settings(families[i]))
+            continue;
+        names[n++] = families[i]->family;
+        if (strcmp(r->names[1], families[i]->family) != 0)
+            continue;
+        const char *const *keys;
+        const size_t nkeys = settings_visible_names(p->ld->arena, families[i], &keys);
+        check_word(p, r, 2, keys, nkeys);
+    }
+    check_word(p, r, 1, names, n);
 }
 
 static void check_family(const struct place *p, const struct expr_ref *r) {

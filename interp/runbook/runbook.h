@@ -171,6 +171,8 @@ const char *command_unfit(struct arena *a, const struct val *with, const struct 
 const char *command_tells(const struct val *with);
 /* Returns the first action that quorate can only plan and rehearse, or NULL. Also searches the runbooks that this runbook uses. */
 const struct def *runbook_planned_only(const struct runbook *rb);
+/* Returns the permissions that the runbook asks for a hook, or NULL. */
+const struct val *hooks_asked_for(const struct runbook *rb, const char *file);
 /* Checks the names under `hooks:` of the site. Adds advice (err_advise) for each name that has no file. */
 void hooks_check_site(struct loader *ld, struct err *err);
 /* Checks a value against an input: type, enum, pattern, min, max, items. Also converts text, as on the command line: "3" to an

@@ -1,6 +1,5 @@
 #include "runbook/site.h"
 
-#include "base/redact.h"
 #include "lua/rights.h"
 #include "runbook/runbook.h"
 #include "value/file.h"
@@ -10,35 +9,13 @@
 
 static const size_t max_site = 4 << 20; /* bytes */
 
-static const struct field password_fields[] = {
-    {"from", F_LIST | F_STRING, true, "where to look for the password: env:NAME, file:PATH, command:WORDS, prompt", NULL, NULL},
-    {0},
-};
-
-static const struct field ucp_fields[] = {
-    {"url", F_STRING, true, "the address, as https://host[:port]", NULL, NULL},
-    {"username", F_STRING, false, "the name of the UCP account", NULL, NULL},
-    {"password", F_MAP, false, "where to look for the password", password_fields, NULL},
-    {"ca", F_STRING, false, "file with the certificates that are trusted", NULL, NULL},
-    {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be UCP", NULL, NULL},
-    {0},
-};
-
-static const struct field dtr_fields[] = {
-    {"url", F_STRING, true, "the address, as https://host[:port]. Names of images in DTR begin with host[:port]", NULL, NULL},
-    {"ca", F_STRING, false,
-     "file with the certificates that are trusted. Without this file, quorate sends passwords to a replica only if 'verify' is false", NULL, NULL},
-    {"verify", F_BOOL, false, "false: quorate does not check the certificate, so another machine can pretend to be DTR and get the password", NULL, NULL},
-    {0},
-};
-
 static const struct field store_fields[] = {
     {"url", F_STRING, true, "sqlite:PATH or etcd://HOST:PORT[,HOST:PORT...][/PREFIX]", NULL, NULL},
     {"ca", F_STRING, false, "file with the certificates that are trusted. With this file or with 'cert', quorate connects over TLS", NULL, NULL},
     {"cert", F_STRING, false, "file with the client certificate", NULL, NULL},
     {"key", F_STRING, false, "file with the key of the client certificate", NULL, NULL},
     {"username", F_STRING, false, "the account in etcd", NULL, NULL},
-    {"password", F_MAP, false, "where to look for the password", password_fields, NULL},
+    {"password", F_MAP, false, "where to look for the password", secret_fields, NULL},
     {0},
 };
 
@@ -57,8 +34,6 @@ static const struct field backups_fields[] = {
 const struct field site_fields[] = {
     {"site", F_STRING, true, "the name of the site", NULL, NULL},
     {"nodes", F_MAP, true, "the machines, by name", NULL, NULL},
-    {"ucp", F_MAP, false, "how to reach UCP", ucp_fields, NULL},
-    {"dtr", F_MAP, false, "how to reach DTR", dtr_fields, NULL},
     {"store", F_STRING | F_MAP, false, "the journal, as sqlite:PATH or etcd://HOST:PORT,... For TLS or a password, use a map", store_fields,
      NULL},
     {"library", F_LIST, false, "folders with the site's own runbooks and Lua files", NULL, NULL},
@@ -131,60 +106,6 @@ static void read_hooks(struct reading *r, const struct val *hooks) {
     }
 }
 
-/* Returns "https://host[:port]" without a slash at the end, because quorate appends paths to this URL. */
-static const char *https_url(struct reading *r, const struct val *map) {
-    const struct val *v = val_get(map, "url");
-    const char *s = val_cstr(v);
-    if (!s)
-        return NULL;
-    size_t n = strlen(s);
-    while (n && s[n - 1] == '/')
-        n--;
-    if (!strncmp(s, "https://", 8) && n > 8 && !memchr(s + 8, '/', n - 8) && !strpbrk(s, " \t@?#"))
-        return arena_strndup(r->arena, s, n);
-    redact_url(s);
-    struct diag *d = err_add(r->err, v->mark, "bad-url", "'%s' must have the form https://host or https://host:port", s);
-    diag_hint(r->err, d, "the URL must not have a path or credentials. The keys for credentials are ucp.username and ucp.password");
-    return NULL;
-}
-
-/* A user may write the password instead of its source (env:NAME, …). Masks this password, because the error message quotes the line. */
-static void hide_literal(const struct val *v) {
-    const char *s = val_cstr(v), *why;
-    if (s && !input_source_fits(s))
-        (void)redact_add(s, strlen(s), &why);
-    for (size_t i = 0; i < val_len(v); i++)
-        hide_literal(v->kind == VAL_MAP ? v->map.pairs[i].val : v->list.items[i]);
-}
-
-static void hide_literals(const struct val *site) {
-    static const char *const owners[] = {"ucp", "store"};
-    for (size_t i = 0; i < sizeof owners / sizeof *owners && val_is(site, VAL_MAP); i++) {
-        const struct val *owner = val_get(site, owners[i]);
-        if (val_is(owner, VAL_MAP))
-            hide_literal(val_get(owner, "password"));
-    }
-}
-
-/* The sources in password.from, ended by NULL. */
-static const char **password_words(struct reading *r, const struct val *owner) {
-    const struct val *from = val_get(val_get(owner, "password"), "from");
-    const size_t n = val_is(from, VAL_LIST) ? val_len(from) : from ? 1 : 0;
-    const char **out = arena_array(r->arena, const char *, n + 1);
-    size_t k = 0;
-    for (size_t i = 0; i < n; i++) {
-        const struct val *v = val_is(from, VAL_LIST) ? val_at(from, i) : from;
-        const char *s = val_cstr(v);
-        if (s && input_source_fits(s))
-            out[k++] = s;
-        else
-            diag_accepted(r->err,
-                          err_add(r->err, v->mark, "unknown-source", "unknown source '%s' for a password", s ? s : val_kind_name(v->kind)),
-                          s ? s : "", input_sources, 4);
-    }
-    return out;
-}
-
 static void read_store(struct reading *r, const struct val *v) {
     struct site *s = r->site;
     const struct val *url = val_is(v, VAL_MAP) ? val_get(v, "url") : v;
@@ -199,32 +120,12 @@ static void read_store(struct reading *r, const struct val *v) {
                              .cert = path_in(r, v, "cert"),
                              .key = path_in(r, v, "key"),
                              .username = val_get_str(v, "username", NULL),
-                             .password_from = password_words(r, v)};
+                             .password_from = settings_sources(r->arena, val_get(v, "password"), r->err)};
     if (!a->cert != !a->key)
         err_add(r->err, v->mark, "missing-key", "the store has only one of 'cert' and 'key', but needs both");
     if (!a->username != !*a->password_from)
         err_add(r->err, v->mark, "missing-key", "the store has only one of 'username' and 'password', but needs both");
     s->store_access = a;
-}
-
-static void read_enterprise(struct reading *r, const struct val *site) {
-    const struct val *ucp = val_get(site, "ucp");
-    if (ucp) {
-        struct site_ucp *u = arena_new_of(r->arena, struct site_ucp);
-        *u = (struct site_ucp){.url = https_url(r, ucp), .username = val_get_str(ucp, "username", NULL), .ca = path_in(r, ucp, "ca"),
-                               .insecure = !val_get_bool(ucp, "verify", true)};
-        u->password_from = password_words(r, ucp);
-        if (*u->password_from && !u->username) /* only a warning, because quorate 0.1.0 accepts this site, and a swarm needs no account */
-            diag_hint(r->err, err_warn(r->err, val_pair(ucp, "password")->mark, "missing-key", "'ucp' has a password but no 'username', so quorate cannot log in"),
-                      "add the name of an administrator, such as username: admin");
-        r->site->ucp = u;
-    }
-    const struct val *dtr = val_get(site, "dtr");
-    if (dtr) {
-        struct site_dtr *d = arena_new_of(r->arena, struct site_dtr);
-        *d = (struct site_dtr){.url = https_url(r, dtr), .ca = path_in(r, dtr, "ca"), .insecure = !val_get_bool(dtr, "verify", true)};
-        r->site->dtr = d;
-    }
 }
 
 static void read_backups(struct reading *r, const struct val *v) {
@@ -239,18 +140,40 @@ static void read_backups(struct reading *r, const struct val *v) {
     r->site->backups = val_map_with(r->arena, val_map_with(r->arena, v, "days", val_int(r->arena, days)), "folder", val_str(r->arena, path_in(r, v, "folder")));
 }
 
-bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why), struct site **ret,
-               struct err *err) {
+bool site_open(struct arena *a, const char *path, struct site **ret, struct err *err) {
     struct site *s = arena_new_of(a, struct site);
+    struct reading r = {.arena = a, .site = s, .err = err_new(a)}; /* site_read reports the errors */
+    if (!file_read(a, path, NULL, max_site, &s->src, err) || !yaml_parse(a, s->src, NULL, &s->doc, err))
+        return false;
+    settings_mask_literals(NULL, s->doc);
+    s->dir = path_dir(a, path);
+    const struct val *folders = val_get(s->doc, "library");
+    read_library(&r, val_is(folders, VAL_LIST) ? folders : NULL);
+    *ret = s;
+    return true;
+}
+
+/* Returns the fields that the site can have. Reports the errors in the declaration of a family only if the site has its key. A site
+ * without other keys than site_fields needs no declarations. */
+static const struct field *fields_for(struct arena *a, const struct val *doc, struct library *lib, struct err *err) {
+    bool has_other_keys = false;
+    for (size_t i = 0; lib && val_is(doc, VAL_MAP) && i < val_len(doc); i++)
+        if (!field_named(site_fields, doc->map.pairs[i].key)) {
+            has_other_keys = true;
+            (void)family_get(lib, doc->map.pairs[i].key, err);
+        }
+    return has_other_keys ? settings_fields(a, lib, site_fields) : site_fields;
+}
+
+bool site_read(struct arena *a, struct site *s, struct library *lib, bool (*check_url)(const char *url, const char **why),
+               struct err *err) {
     struct reading r = {.arena = a, .site = s, .err = err};
     const size_t errors = err->nerrors;
-    const struct val *v;
-    if (!file_read(a, path, NULL, max_site, &s->src, err) || !yaml_parse(a, s->src, NULL, &v, err))
+    const struct val *v = s->doc;
+    const struct field *fields = fields_for(a, v, lib, err);
+    settings_mask_literals(lib, v);
+    if (err->nerrors != errors || !schema_check(v, fields, NULL, "the site", err))
         return false;
-    hide_literals(v);
-    if (!schema_check(v, site_fields, NULL, "the site", err))
-        return false;
-    s->dir = path_dir(a, path);
     s->name = val_get_str(v, "site", "?");
     const struct val *nodes = val_get(v, "nodes");
     s->nodes = arena_array(a, struct site_node, val_len(nodes) + 1);
@@ -265,13 +188,19 @@ bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *
         if (!val_is(s->inputs->map.pairs[i].val, VAL_MAP))
             err_add(err, s->inputs->map.pairs[i].mark, "wrong-type", "the inputs of the runbook '%s' must be a map", s->inputs->map.pairs[i].key);
     read_hooks(&r, val_get(v, "hooks"));
-    read_enterprise(&r, v);
+    s->settings = settings_read(a, lib, site_fields, v, s->dir, err);
     read_backups(&r, val_get(v, "backups"));
     if (val_pair(v, "require"))
         s->require_mark = val_pair(v, "require")->mark;
     s->require_clean = val_get_bool(val_get(v, "require"), "clean", false);
     s->require_signed = val_get_bool(val_get(v, "require"), "signed", false);
-    if (err->nerrors != errors)
+    return err->nerrors == errors;
+}
+
+bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why),
+               struct site **ret, struct err *err) {
+    struct site *s;
+    if (!site_open(a, path, &s, err) || !site_read(a, s, NULL, check_url, err))
         return false;
     *ret = s;
     return true;
@@ -281,6 +210,7 @@ struct site *site_none(struct arena *a) {
     struct site *s = arena_new_of(a, struct site);
     *s = (struct site){.name = "local", .dir = ".", .nodes = arena_array(a, struct site_node, 1), .nnodes = 1};
     s->nodes[0] = (struct site_node){.name = "local", .engines = arena_array(a, const char *, 1), .labels = val_map_new(a)};
+    s->settings = arena_new_of(a, struct site_settings);
     s->library = arena_array(a, const char *, 1);
     s->library_marks = arena_array(a, struct mark, 1);
     return s;
@@ -306,6 +236,8 @@ const struct val *site_nodes_val(const struct site *s, struct arena *a) {
             val_map_set(a, n, "groups", s->nodes[i].groups);
         if (s->nodes[i].become)
             val_map_set(a, n, "become", val_str(a, s->nodes[i].become));
+        if (!s->is_world) /* without a site file, the only node is the engine that the docker client would use */
+            val_map_set(a, n, "engine", val_bool(a, !s->src || s->nodes[i].engines[0]));
         val_map_set(a, n, "labels", s->nodes[i].labels);
         val_map_set(a, all, s->nodes[i].name, n);
     }

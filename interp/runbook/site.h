@@ -4,26 +4,13 @@
 
 #include "base/map.h"
 #include "runbook/site_node.h"
-
-struct site_ucp {
-    const char *url;       /* "https://ucp.example:443", without a path */
-    const char *username;  /* or NULL */
-    const char **password_from; /* the sources of the password (input_sources), ended by NULL. Paths in the sources are relative to site.dir */
-    const char *ca;        /* a file, or NULL */
-    bool insecure;         /* quorate does not check the certificate, because of `verify: false` */
-};
+#include "runbook/site_settings.h"
 
 /* The credentials with which quorate connects to a journal in etcd. */
 struct site_store {
     const char *ca, *cert, *key;  /* files, or NULL */
     const char *username;         /* or NULL */
-    const char **password_from;   /* as in struct site_ucp; can be empty */
-};
-
-struct site_dtr {
-    const char *url;       /* "https://dtr.example", without a path */
-    const char *ca;        /* a file, or NULL */
-    bool insecure;         /* as in struct site_ucp */
+    const char **password_from;   /* as in struct site_secret; can be empty */
 };
 
 struct site {
@@ -43,21 +30,28 @@ struct site {
     const struct val *backups; /* {folder, days}: the inputs of the probe docker.backup_folder; or NULL */
     bool require_clean, require_signed; /* the git checks that must pass before a run */
     struct mark require_mark;
-    const struct site_ucp *ucp; /* or NULL */
-    const struct site_dtr *dtr; /* or NULL */
+    const struct val *doc;                /* the content of the site file, or NULL */
+    const struct site_settings *settings; /* ends with an entry without a family */
 };
 
 extern const struct field site_fields[];
 
-/* Reads and checks a site file. check_url checks the URL of an engine. If check_url is NULL, site_load does not check these URLs. check_url is a parameter
- * because runbook/ must not include io/. */
-bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why), struct site **ret, struct err *err);
+/* The library declares some keys of the site, and the site names the folders of the library. So a site is read in two stages.
+ * site_open parses the file, and sets only src, dir, doc and the library folders. site_read checks and reads all keys.
+ * lib: NULL if the site can have no keys of families. check_url checks the URL of an engine, and can be NULL. It is a parameter
+ * because runbook/ must not include docker/. */
+bool site_open(struct arena *a, const char *path, struct site **ret, struct err *err);
+bool site_read(struct arena *a, struct site *s, struct library *lib, bool (*check_url)(const char *url, const char **why),
+               struct err *err);
+/* Calls site_open and site_read, for a site without keys of families. */
+bool site_load(struct arena *a, const char *path, bool (*check_url)(const char *url, const char **why),
+               struct site **ret, struct err *err);
 /* Reports each word in the list that is not a permission (code unknown-right). */
 void site_rights_check(const struct val *rights, struct err *err);
 /* Returns the site that quorate uses if it has no site file. This site has only the node "local", without a URL. */
 struct site *site_none(struct arena *a);
 const struct site_node *site_node(const struct site *s, const char *name);
-/* The value of site.nodes for tasks and expressions: {name → {name, address, hosts, groups, become, labels}}. This value has no URLs and no secrets. */
+/* The value of site.nodes for tasks and expressions: {name → {name, address, hosts, groups, become, engine, labels}}. This value has no URLs and no secrets. */
 const struct val *site_nodes_val(const struct site *s, struct arena *a);
 
 #endif

@@ -1,5 +1,6 @@
 #include "session/session.h"
 
+#include "session/credentials.h"
 #include "session/embedded.h"
 #include "docker/engine_choice.h"
 #include "store/store.h"
@@ -38,20 +39,23 @@ bool prints_json(const struct app *c) {
 
 /* ---- runbooks and library ---- */
 
-static bool load_site(struct app *c) {
+static bool open_site(struct app *c) {
     const char *path = c->opt.site;
     if (!path && getenv("QUORATE_SITE") && *getenv("QUORATE_SITE"))
         path = getenv("QUORATE_SITE");
     if (!path && access(path_yaml(c->arena, "site"), F_OK) == 0)
         path = path_yaml(c->arena, "site");
-    if (path && !site_load(c->arena, path, engines_check_url, &c->site, c->err))
+    if (path && !site_open(c->arena, path, &c->site, c->err))
         return false;
     c->site_text = c->site ? c->site->src : NULL;
-    const char *const *const passwords[] = {c->site && c->site->ucp ? c->site->ucp->password_from : NULL,
-                                            c->site && c->site->store_access ? c->site->store_access->password_from : NULL};
-    for (size_t i = 0; i < 2; i++) /* child processes must not inherit passwords from the environment */
-        for (const char *const *from = passwords[i]; from && *from; from++)
-            secret_hide(c, *from);
+    /* Child processes must not inherit secrets from the environment. With --rev, git runs before the families are known. */
+    for (size_t i = 0; c->site && val_is(c->site->doc, VAL_MAP) && i < val_len(c->site->doc); i++) {
+        const struct val_pair *p = &c->site->doc->map.pairs[i];
+        const bool can_have_secrets = !strcmp(p->key, "store") || !field_named(site_fields, p->key);
+        for (size_t k = 0; can_have_secrets && val_is(p->val, VAL_MAP) && k < val_len(p->val); k++)
+            for (const char **from = settings_sources(c->arena, p->val->map.pairs[k].val, err_new(c->arena)); *from; from++)
+                secret_hide(c, *from);
+    }
     return true;
 }
 
@@ -99,7 +103,7 @@ static bool rev_is_used(struct app *c) {
 
 bool app_language(struct app *c) {
     static const char *const no_prefix[] = {"", NULL};
-    if (!load_site(c))
+    if (!open_site(c))
         return false;
     c->files = files_new(c->arena);
     bool ok = true;
@@ -114,7 +118,7 @@ bool app_language(struct app *c) {
     c->sandbox = sandbox_new(NULL);
     c->lib = library_new(c->arena, c->sandbox, c->files);
     c->loader = (struct loader){.arena = c->arena, .sandbox = c->sandbox, .files = c->files, .lib = c->lib, .site = c->site};
-    return ok;
+    return (!c->site || site_read(c->arena, c->site, c->lib, engines_check_url, c->err)) && ok;
 }
 
 /* ---- the cluster ---- */
@@ -215,12 +219,10 @@ bool app_world(struct app *c, bool may_change) {
         c->runner = runner_world(c->arena, c->loop, c->sandbox, val_get(c->world, "state"));
         return true;
     }
-    const struct val *site;
-    if (!credentials(c, &site))
-        return false;
     c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .engines = c->engines, .sandbox = c->sandbox,
-                                        .nodes = val_get(c->site_val, "nodes"), .site = site, .run = c->run_val,
+                                        .nodes = val_get(c->site_val, "nodes"), .site = c->site_val, .run = c->run_val, .lib = c->lib,
                                         .hooks = c->site->hooks, .site_dir = c->site->dir};
+    credentials_add_tls(c);
     c->runner = runner_live(c->arena, &c->task_world, may_change);
     return true;
 }

@@ -1,4 +1,4 @@
-#include "session/lock.h"
+#define _GNU_SOURCE /* qsort_r */
 #include "session/observe.h"
 
 #include <stdlib.h>
@@ -13,6 +13,7 @@ struct choice {
     struct part part;
     const struct runbook *rb;
     int rank;
+    bool is_read_by_site; /* a runbook of the site reads the part */
 };
 
 /* Returns the priority of a probe for a part. FAMILY.cluster has the highest priority, because all runbooks of the layer can use its result. A probe without
@@ -23,18 +24,20 @@ static int rank(const struct part *p) {
     return 2 * own + !p->with;
 }
 
-static int by_layer(const void *a, const void *b) {
+static int by_layer(const void *a, const void *b, void *lib) {
     const struct choice *x = a, *y = b;
-    return layer_cmp(x->part.name, y->part.name);
+    return layer_cmp(lib, x->part.name, y->part.name);
 }
 
-static void add(struct choice *list, size_t *n, const struct part *p, const struct runbook *rb) {
+static void add(struct app *c, struct choice *list, size_t *n, const struct part *p, const struct runbook *rb) {
     const struct choice one = {.part = *p, .rb = rb, .rank = rank(p)};
     size_t at = 0;
     while (at < *n && strcmp(list[at].part.name, p->name))
         at++;
+    const bool is_read_by_site = list[at].is_read_by_site || (rb && !files_has_embedded(c->files, rb->src));
     if (at == *n || one.rank > list[at].rank)
         list[at] = one;
+    list[at].is_read_by_site = is_read_by_site;
     *n += at == *n;
 }
 
@@ -53,6 +56,14 @@ static bool family_part(struct app *c, const char *name, struct part *ret) {
         return false;
     const struct def *d = library_get(c->lib, name, DEF_PROBE, mark_none(), err_new(c->arena));
     *ret = (struct part){.name = arena_strndup(c->arena, name, (size_t)(dot - name)), .mark = mark_none(), .probe = d};
+    if (d && d->own && family_get(c->lib, d->family, NULL) && val_get(c->site->hooks, d->file)) {
+        /* no runbook asks for permissions, so the grant of the site is enough */
+        struct val *hook = val_map_new(c->arena), *hooks = val_list_new(c->arena);
+        val_map_set(c->arena, hook, "file", val_str(c->arena, d->file));
+        val_map_set(c->arena, hook, "allow", val_get(c->site->hooks, d->file));
+        val_list_add(c->arena, hooks, hook);
+        ret->hooks = hooks;
+    }
     return d && asked_with_nothing(d);
 }
 
@@ -66,26 +77,66 @@ static size_t choose(struct app *c, const struct advisor *ad, struct choice **re
     struct choice *list = arena_array(c->arena, struct choice, max + 1);
     for (size_t i = 0; i < nbooks; i++)
         for (size_t k = 0; k < books[i]->nparts; k++)
-            add(list, &n, &books[i]->parts[k], books[i]);
+            add(c, list, &n, &books[i]->parts[k], books[i]);
     struct part p;
     for (size_t i = 0; i < nnames; i++)
         if (family_part(c, names[i], &p))
-            add(list, &n, &p, NULL);
-    qsort(list, n, sizeof *list, by_layer);
+            add(c, list, &n, &p, NULL);
+    qsort_r(list, n, sizeof *list, by_layer, c->lib);
     *ret = list;
     return n;
 }
 
-/* If a layer is missing in the world file or the site, returns the reason. Otherwise returns NULL. Without `ucp` in the site, quorate probes neither UCP nor
- * DTR, because both probes need the account in `ucp`. */
-static const char *absent(struct app *c, const char *part, bool for_plans) {
+const char *family_absence(struct app *c, const char *name) {
+    const struct def *family = family_get(c->lib, name, NULL);
+    if (!family)
+        return NULL;
+    if (!family->fn[FN_APPLIES]) {
+        if (!family_has_settings(family) || val_get(c->site_val, name))
+            return NULL;
+        return arena_printf(c->arena, c->site->src ? "the site has no '%s:'" : "'%s:' needs a site file", name);
+    }
+    struct model *state = model_new(c->sandbox);
+    struct err *faults = err_new(c->arena);
+    struct call_signal sig = {0};
+    const struct val *applies = NULL, *why = NULL;
+    const enum call_result r = model_call(state, family, FN_APPLIES, &c->site_val, 1, c->arena, &applies, &why, &sig, faults);
+    model_free(state);
+    if (r != CALL_OK) { /* an error is no proof that the site lacks the system */
+        err_warn(c->err, mark_whole(family->src), "broken-definition", "'applies' failed, so quorate probes %s: %s", name,
+                 faults->first ? faults->first->message : sig.text);
+        return NULL;
+    }
+    if (!val_is_null(applies) && !(val_is(applies, VAL_BOOL) && !applies->boolean))
+        return NULL;
+    return val_cstr(why) ? val_cstr(why) : "the family does not apply to this site";
+}
+
+/* If a part is missing in the world file or the site, returns the reason. Otherwise returns NULL. is_needed: a plan
+ * could read the part, so probe it unless its probe needs settings. */
+static const char *absent(struct app *c, const struct choice *choice, bool is_needed) {
     if (c->world)
-        return val_get(val_get(c->world, "state"), part) ? NULL : "the world file does not have this part";
-    if ((!strcmp(part, "ucp") || !strcmp(part, "dtr")) && !c->site->ucp)
-        return c->site->src ? "the site has no 'ucp:'" : "'ucp:' needs a site file";
-    if (!for_plans && !strcmp(part, "swarm") && !lock_inventory(c)[0])
-        return "no node of the site has an 'engine:'";
-    return NULL;
+        return val_get(val_get(c->world, "state"), choice->part.name) ? NULL : "the world file does not have this part";
+    const struct def *family = family_get(c->lib, choice->part.probe->family, NULL);
+    if (is_needed && family && !family_has_settings(family))
+        return NULL;
+    return family_absence(c, choice->part.probe->family);
+}
+
+static const struct def *system_of(struct app *c, const struct seen *s) {
+    return family_lowest(c->lib, family_get(c->lib, s->part.probe->family, NULL));
+}
+
+/* Whether the site has other systems, but no layer of this part's system. The user then needs no word about this system. */
+static bool is_foreign(struct app *c, const struct seen *all, size_t n, const struct seen *s) {
+    const struct def *system = system_of(c, s);
+    bool has_other = false;
+    for (size_t i = 0; system && i < n; i++) {
+        if (all[i].how != SEEN_ABSENT && system_of(c, &all[i]) == system)
+            return false;
+        has_other |= all[i].how != SEEN_ABSENT;
+    }
+    return has_other;
 }
 
 static void answer(struct app *c, struct model *state, struct seen *s, const struct val *with) {
@@ -157,16 +208,31 @@ static void observe_backups(struct app *c, struct observed *o) {
 
 struct observed observe_all(struct app *c, const struct advisor *ad, bool for_plans) {
     struct choice *choices;
-    struct observed o = {.state = model_new(c->sandbox), .n = choose(c, ad, &choices)};
-    o.parts = arena_array(c->arena, struct seen, o.n + 1);
-    o.decls = arena_array(c->arena, struct part, o.n + 1);
-    for (size_t i = 0; i < o.n; i++) {
-        struct seen *s = &o.parts[i];
-        o.decls[i] = s->part = choices[i].part;
-        s->why = absent(c, s->part.name, for_plans);
-        if (s->why)
-            s->how = SEEN_ABSENT;
-        else if (!s->part.with)
+    const size_t n = choose(c, ad, &choices);
+    const struct def *const *families;
+    struct err *faults = err_new(c->arena);
+    (void)family_all(c->lib, &families, faults);
+    for (const struct diag *d = faults->first; d; d = d->next)
+        if (d->severity == SEV_ERROR)
+            err_warn(c->err, d->mark, "broken-definition", "quorate ignores the declaration of a family: %s", d->message);
+    struct seen *all = arena_array(c->arena, struct seen, n + 1);
+    bool any_applies = false;
+    for (size_t i = 0; for_plans && i < n && !any_applies; i++)
+        any_applies = !absent(c, &choices[i], false);
+    for (size_t i = 0; i < n; i++) {
+        const char *why = absent(c, &choices[i], for_plans && (choices[i].is_read_by_site || !any_applies));
+        all[i] = (struct seen){.part = choices[i].part, .why = why, .how = why ? SEEN_ABSENT : SEEN_UNASKED};
+    }
+    struct observed o = {.state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
+                         .decls = arena_array(c->arena, struct part, n + 1)};
+    for (size_t i = 0; i < n; i++) {
+        if (is_foreign(c, all, n, &all[i]))
+            continue;
+        choices[o.n] = choices[i];
+        o.decls[o.n] = all[i].part;
+        struct seen *s = &o.parts[o.n++];
+        *s = all[i];
+        if (s->how != SEEN_ABSENT && !s->part.with)
             answer(c, o.state, s, NULL);
     }
     for (size_t i = 0; i < o.n; i++)

@@ -29,9 +29,12 @@ struct observed {
 };
 
 /* Observes all parts of the state that the runbooks read. Observes each part only once. If runbooks use different probes for a part, prefers the probe
- * FAMILY.cluster, such as swarm.cluster. Also runs the library's other FAMILY.cluster probes if they need no inputs. If a probe fails, its part gets
- * SEEN_UNOBSERVED, and the function adds no error. The caller must free the state. for_plans: also probes the swarm of a site without engines, because plans
- * need this part. */
+ * FAMILY.cluster. Also runs the library's other FAMILY.cluster probes if they need no inputs. If a probe fails, its part gets
+ * SEEN_UNOBSERVED, and the function adds no error. Omits a system of which the site has no layer, if the site has another system.
+ * The caller must free the state. for_plans: also probes the parts that the site's runbooks read, even if their family does not
+ * apply, and all parts if no family applies. */
 struct observed observe_all(struct app *c, const struct advisor *ad, bool for_plans);
+/* Returns the reason why a family does not apply to the site, or NULL. */
+const char *family_absence(struct app *c, const char *family);
 
 #endif

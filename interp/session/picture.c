@@ -100,7 +100,8 @@ struct screen *screen_for(struct app *c, const struct execution *e) {
     if (prints_json(c))
         return screen_json(c->arena, stdout);
     /* the plan of a resumed run has only the lines from the journal, so the screen cannot number the steps */
-    const struct live_spec spec = {.out = stdout, .style = c->style, .loop = c->loop, .plan = e->resume ? NULL : e->plan, .state = e->plan->before,
+    const struct live_spec spec = {.out = stdout, .style = c->style, .loop = c->loop, .lib = c->lib,
+                                   .plan = e->resume ? NULL : e->plan, .state = e->plan->before,
                                    .picture = picture_of_value, .ud = c, .yes = c->opt.yes};
     if (c->opt.verbose || !screen_is_live(stdout))
         return screen_with_summary(c->arena, screen_plain(c->arena, stdout, c->style, c->opt.verbose, c->loop), &spec);

@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-/* On a site without engines, the lock is an entry in the journal. The journal also shows whether a process still works on the run of this entry. If no process
- * works on that run, the next run can start. If the earlier run ended abnormally, the next run prints a warning. */
+/* On a site without engines, the lock is an entry in the journal. The journal also shows whether a process still works on
+ * the run of this entry. After a crash or an unknown outcome, the entry stays until the run is resumed or unlocked. */
 
 static struct lock_holder holder_of(const struct store_owner *o) {
     return (struct lock_holder){.run = o->run, .user = o->user, .host = o->host, .pid = o->pid, .since = o->since};
@@ -25,19 +25,25 @@ static void add_broken_off(const struct store_owner *by, struct buf *b) {
     buf_adds(b, owner_life(by) == OWNER_GONE ? "\nIts process has ended, but" : "\nIts process has ended or cannot reach the journal, and");
     buf_adds(b, " a step could be half done or still running.\nTo continue that run: quorate resume ");
     lock_visible(b, by->run);
+    buf_adds(b, "\nTo abandon that run: quorate unlock ");
+    lock_visible(b, by->run);
     buf_addc(b, '\n');
 }
 
-static int refused(struct app *c, const struct store *s, const struct store_owner *by) {
-    const struct lock_holder h = holder_of(by);
+static int refused(struct app *c, const struct store *s, const struct site_taker *by) {
+    const struct lock_holder h = holder_of(by->owner);
     struct buf b = BUF_INIT;
     buf_adds(&b, "quorate: the command is refused, because another run holds the lock of ");
     add_site(c, &b);
     buf_adds(&b, ". Nothing was changed\n");
-    lock_show_holder(c, &h, &b);
-    buf_printf(&b, ". The lock is in the journal %s\nWait until this run has ended. To see what it does: quorate show ", s->url);
-    lock_visible(&b, h.run);
-    buf_addc(&b, '\n');
+    if (by->broke_off) {
+        add_broken_off(by->owner, &b);
+    } else {
+        lock_show_holder(c, &h, &b);
+        buf_printf(&b, ". The lock is in the journal %s\nWait until this run has ended. To see what it does: quorate show ", s->url);
+        lock_visible(&b, h.run);
+        buf_addc(&b, '\n');
+    }
     lock_say(&b);
     buf_done(&b);
     return EXIT_LOCKED;
@@ -54,25 +60,15 @@ static const struct val *locked(struct app *c, const char *what, const char *tex
 
 static int without_lock(struct app *c, bool resume, struct lock_waiting *w, struct execution *e) {
     struct buf b = BUF_INIT;
-    buf_adds(&b, "Another run could change the cluster at the same time. No node of ");
+    buf_adds(&b, "Another run could change the cluster at the same time. The lock of ");
     add_site(c, &b);
-    buf_printf(&b, " has an engine, and no other process sees the journal %s.\nContinue without a lock?", e->store->url);
+    buf_printf(&b, " is in its journal, but no other process sees the journal %s.\nContinue without a lock?", e->store->url);
     const bool yes = lock_approved(c, "lock.none", &b, resume, e->asker, w);
     buf_done(&b);
     if (!yes)
         return c->interrupted ? EXIT_INTERRUPTED : EXIT_APPROVAL;
     e->locked = locked(c, "none", arena_printf(c->arena, "the run has no lock. lock.none was approved by %s", w->how), w->how);
     return 0;
-}
-
-static void warn_of(struct app *c, const struct store_owner *by) {
-    struct buf b = BUF_INIT;
-    buf_adds(&b, "quorate: warning: the last run of ");
-    add_site(c, &b);
-    buf_adds(&b, " ended abnormally:\n");
-    add_broken_off(by, &b);
-    lock_say(&b);
-    buf_done(&b);
 }
 
 int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct execution *e) {
@@ -82,12 +78,10 @@ int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct executi
     if (!s->excludes)
         return without_lock(c, resume, w, e);
     if (!s->ops->take_site(s, site, e->run_id, &last, c->err))
-        return last.owner ? refused(c, s, last.owner) : EXIT_JOURNAL;
+        return last.owner ? refused(c, s, &last) : EXIT_JOURNAL;
     const bool own = last.owner && !strcmp(last.owner->run, e->run_id);
-    if (last.owner && !own)
-        warn_of(c, last.owner);
     e->site = site;
-    e->broke_off = own; /* if this run was interrupted before, the journal must warn other runs until this run has ended */
+    e->broke_off = own; /* if this run was interrupted before, it keeps the lock until it has ended */
     e->locked = locked(c, "held", arena_printf(c->arena, "held in the journal %s. Runs with another journal do not see this lock", s->url), NULL);
     return 0;
 }
@@ -98,15 +92,12 @@ static void show(struct app *c, const struct store *s, const struct site_taker *
     struct buf b = BUF_INIT;
     buf_adds(&b, "The lock of ");
     add_site(c, &b);
-    buf_printf(&b, " is %s in the journal %s", by->owner && !by->broke_off ? "held" : "free", s ? s->url : app_store(c, &(struct mark){0}));
+    buf_printf(&b, " is %s in the journal %s", by->owner ? "held" : "free", s ? s->url : app_store(c, &(struct mark){0}));
     if (!s)
         buf_printf(&b, ", which does not exist or is empty%s%s", journal_others(c) ? "\n" : "", journal_others(c) ? journal_others(c) : "");
     buf_adds(&b, !by->owner ? "\n" : by->broke_off ? ". The last run ended abnormally:\n" : ":\n");
     if (by->owner && by->broke_off) {
         add_broken_off(by->owner, &b);
-        buf_adds(&b, "To abandon this run: quorate unlock ");
-        lock_visible(&b, by->owner->run);
-        buf_addc(&b, '\n');
     } else if (by->owner) {
         const struct lock_holder h = holder_of(by->owner);
         lock_show_holder(c, &h, &b);
@@ -141,7 +132,7 @@ static int free_site(struct app *c, struct store *s, const char *site, const str
     if (!s->ops->own(s, run_id, c->err))
         return EXIT_DONE;
     if (!s->ops->take_site(s, site, run_id, &now, c->err))
-        return now.owner ? refused(c, s, now.owner) : EXIT_DONE;
+        return now.owner ? refused(c, s, &now) : EXIT_DONE;
     if (!s->ops->give_site(s, site, false, c->err))
         return EXIT_DONE;
     out_printf(stdout, "removed\n");
@@ -158,7 +149,7 @@ int unlock_site(struct app *c, const char *run_id) {
     if (s)
         s->ops->close(s);
     if (!run_id)
-        return by.owner && !by.broke_off ? EXIT_LOCKED : EXIT_DONE;
+        return by.owner ? EXIT_LOCKED : EXIT_DONE;
     if (s && !journal_open(c, JOURNAL_WRITE, &s))
         return app_report(c);
     const int status = free_site(c, s, site, &by, run_id);

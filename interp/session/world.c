@@ -47,8 +47,7 @@ struct site *world_site(struct arena *a, const struct val *world, const struct s
     }
     if (real) {
         s->inputs = real->inputs;
-        s->ucp = real->ucp;
-        s->dtr = real->dtr;
+        s->settings = real->settings;
         s->library = real->library;
         s->library_marks = real->library_marks;
     }
@@ -60,15 +59,8 @@ const struct val *site_seen(struct arena *a, const struct site *s, const struct 
     val_map_set(a, v, "name", val_str(a, s->name));
     val_map_set(a, v, "nodes", nodes);
     val_map_set(a, v, "groups", site_groups_val(a, nodes));
-    if (s->ucp) {
-        struct val *ucp = val_map_new(a);
-        val_map_set(a, ucp, "url", val_str(a, s->ucp->url));
-        if (s->ucp->username)
-            val_map_set(a, ucp, "username", val_str(a, s->ucp->username));
-        val_map_set(a, v, "ucp", ucp);
-    }
-    if (s->dtr)
-        val_map_set(a, v, "dtr", val_map_with(a, val_map_new(a), "url", val_str(a, s->dtr->url)));
+    for (const struct site_settings *settings = s->settings; settings && settings->family; settings++)
+        val_map_set(a, v, settings->family->family, settings->values);
     return v;
 }
 

@@ -70,7 +70,7 @@ static enum etcd_end take(struct etcd *s, struct arena *a, const char *site_id, 
             return end;
         if (ret_by->owner && !strcmp(ret_by->owner->run, run_id)) { /* this process holds the run, so no other process works on it */
             ret_by->broke_off = true;
-        } else if (ret_by->owner && !ret_by->broke_off) {
+        } else if (ret_by->owner && (!ret_by->broke_off || site_stays_locked(ret_by, run_id))) {
             *ret_why = NULL;
             return ETCD_REFUSED;
         }

@@ -117,3 +117,7 @@ const char *owner_text(struct arena *a, const struct store_owner *o) {
     buf_done(&b);
     return s;
 }
+
+bool site_stays_locked(const struct site_taker *by, const char *run_id) {
+    return by->owner && *by->owner->run && strcmp(by->owner->run, run_id) != 0;
+}

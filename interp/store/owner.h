@@ -31,6 +31,9 @@ struct site_taker {
     const struct store_owner *owner;
     bool broke_off; /* the run has not ended, but no process works on it now */
 };
+/* Whether another run keeps the lock although no process works on it. An unreadable entry names no run that could be resumed or
+ * unlocked, so it does not keep the lock. */
+bool site_stays_locked(const struct site_taker *by, const char *run_id);
 
 /* Whether the process still runs. quorate can only check this for processes of this machine. */
 enum owner_life { OWNER_ELSEWHERE /* the process belongs to another machine, or quorate cannot check it */, OWNER_GONE, OWNER_ALIVE };

@@ -146,6 +146,10 @@ bool run_lock_take_site(struct run_locks *h, const char *site_id, const char *ru
     if (fd < 0)
         return false;
     *ret_by = (struct site_taker){.owner = read_written(fd, err->arena), .broke_off = true};
+    if (site_stays_locked(ret_by, run_id)) {
+        close(fd);
+        return false;
+    }
     return keep(h, site_id, path, fd, run_id, err);
 }
 

@@ -60,11 +60,11 @@ struct store_ops {
     /* The next three functions exist only if `excludes` is set.
      *
      * Acquires the lock of a site for a run that this process holds. Only one run at a time can hold the lock of a site. Returns false if another run holds the
-     * lock, and a process still works on that run. *ret_by is then the other run. After an error, returns false with an empty *ret_by. If the previous holder
-     * of the lock did not finish, returns true and sets *ret_by to that run. */
+     * lock, even if its process has died. *ret_by is then the other run. After an error, returns false with an empty *ret_by. If
+     * this run had kept the lock, returns true and sets *ret_by to this run. */
     bool (*take_site)(struct store *s, const char *site_id, const char *run_id, struct site_taker *ret_by, struct err *err);
-    /* Releases the lock of the site. With broke_off, the journal still names this run, as if the process had died. So the next run can detect that this run did
-     * not finish. */
+    /* Releases the lock of the site. With broke_off, the journal still names this run, as if the process had died. So only this run can take
+     * the lock again. */
     bool (*give_site)(struct store *s, const char *site_id, bool broke_off, struct err *err);
     /* Finds the run that holds the lock of the site. */
     bool (*site_taker)(struct store *s, const char *site_id, struct arena *a, struct site_taker *ret, struct err *err);

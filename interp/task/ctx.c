@@ -24,15 +24,13 @@ static const struct host {
       "Returns {ok, status, stdout, stderr, bytes, sha256, message, failure}. For the container's exit status, use POST …/wait. "
       "A script cannot use `stdout` if it is longer than 1 MiB, because quorate then marks it as unobserved. `stderr` has at most the last 256 KiB",
       TASK_CHANGE}, host_engine_attach},
-    {{"ctx.http", "{url, method, headers, body, timeout, ca, insecure, user, password, certificate, connect = \"HOST:PORT\"}",
+    {{"ctx.http", "{url, method, headers, body, timeout, ca, cert, key, insecure, user, password, certificate, reads, connect = \"HOST:PORT\"}",
       "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. If the body is a table, it is sent as JSON. "
-      "Probes can only use GET and HEAD. `ca` is a file with CA certificates. `insecure` accepts any certificate. `user` and `password` are for basic "
+      "Probes can only use GET, HEAD, and POST with `reads = true`, which promises that the request changes nothing. "
+      "`ca` is a file with CA certificates. `cert` and `key` are the files of a client certificate. `insecure` accepts any certificate. `user` and `password` are for basic "
       "authentication. `connect` replaces the host and port in the URL for the connection. "
       "With `certificate = true`, the answer has the server's certificate",
       TASK_READ}, host_http},
-    {{"ctx.login", "{url, username, password, timeout, ca, insecure}",
-      "logs in to UCP and returns {ok, token, status, message, failure}. The token is a secret. `timeout`, `ca` and `insecure` are the same as in ctx.http",
-      TASK_READ}, host_login},
     {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, timeout, reads}",
       "runs a command on the operator's machine, or on the node `on`. The input is the text `stdin` or the file `stdin_file`. `env` adds variables to the "
       "environment, but not over ssh. The default timeout is 600 seconds. Returns {ok, status, stdout, stderr, message, failure}. If stdout goes to a file, the "
@@ -71,7 +69,7 @@ static const struct host {
     {{"ctx.fail", "(message[, {unknown = true}])",
       "ends the task with the outcome failed. With `unknown`, the outcome is unknown, because a change may have happened", TASK_READ}, host_fail},
     {{"ctx.nodes", "", "{name = {name, address, labels, shell}}: the nodes of the site", TASK_READ}, NULL},
-    {{"ctx.site", "", "the site, with the same fields as in expressions. `ucp` has {url, username, password, ca, ca_text, insecure}", TASK_READ}, NULL},
+    {{"ctx.site", "", "the site, with the same fields as in expressions. The settings of a family also have its secrets and TLS settings: quorate doc family", TASK_READ}, NULL},
     {{"ctx.run", "", "the run, with the same fields as in expressions. In actions, it also has step and attempt", TASK_READ}, NULL},
 };
 enum { nhosts = sizeof hosts / sizeof *hosts };
@@ -84,7 +82,36 @@ static bool has_prefix(const char *s, const char *prefix) {
     return !strncmp(s, prefix, strlen(prefix));
 }
 
+static int return_all(lua_State *L, int status, lua_KContext k) {
+    (void)status;
+    (void)k;
+    return lua_gettop(L);
+}
+
+/* Calls a function of the library with ctx as its first argument. Upvalues: the function and ctx. */
+static int call_with_ctx(lua_State *L) {
+    lua_pushvalue(L, lua_upvalueindex(1));
+    lua_pushvalue(L, lua_upvalueindex(2));
+    lua_rotate(L, 1, 2);
+    lua_callk(L, lua_gettop(L) - 1, LUA_MULTRET, 0, return_all);
+    return lua_gettop(L);
+}
+
+/* Pushes a former function of ctx that is now in the library. old_names.lua lists these functions. */
+static bool push_moved_function(lua_State *L) {
+    struct library *lib = lua_touserdata(L, lua_upvalueindex(1));
+    const struct def *d = lib ? library_moved_function(lib, L, lua_pushfstring(L, "ctx.%s", lval_text(L, 2))) : NULL;
+    if (!d)
+        return false;
+    lua_rawgeti(L, LUA_REGISTRYINDEX, d->fn[FN_CALL]);
+    lua_pushvalue(L, 1);
+    lua_pushcclosure(L, call_with_ctx, 2);
+    return true;
+}
+
 static int unknown_member(lua_State *L) {
+    if (push_moved_function(L))
+        return 1;
     const char *names[nhosts];
     size_t n = 0;
     for (size_t i = 0; i < nhosts; i++)
@@ -159,7 +186,8 @@ void ctx_push(lua_State *L, struct task *t) {
     }
     lua_setfield(L, -2, "run");
     lua_createtable(L, 0, 2);
-    lua_pushcfunction(L, unknown_member);
+    lua_pushlightuserdata(L, w->lib);
+    lua_pushcclosure(L, unknown_member, 1);
     lua_setfield(L, -2, "__index");
     lua_pushcfunction(L, read_only);
     lua_setfield(L, -2, "__newindex");

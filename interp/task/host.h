@@ -30,7 +30,7 @@ struct op {
     const struct op_kind *kind;
     struct co *co;
     struct arena *arena;
-    const char *label;  /* for messages, such as "node1 POST /swarm/leave". NULL: messages do not mention the operation */
+    const char *label;  /* for messages, such as "node1 POST /volumes/create". NULL: messages do not mention the operation */
     bool changing;      /* the operation changes something */
     bool touched;       /* the change may have happened. Set this field before calling op_finished */
     bool waiting;
@@ -141,7 +141,6 @@ int host_engine_post(lua_State *L);
 int host_engine_delete(lua_State *L);
 int host_engine_attach(lua_State *L);
 int host_http(lua_State *L);
-int host_login(lua_State *L);
 int host_exec(lua_State *L);
 int host_read(lua_State *L);
 int host_list(lua_State *L);

@@ -1,8 +1,5 @@
 #include "task/rights.h"
 
-#include "base/redact.h"
-#include "value/json.h"
-
 #include <string.h>
 #include <strings.h>
 
@@ -79,6 +76,10 @@ static void header_lines(lua_State *L, struct request *r) {
 /* Reads the options for TLS and the timeout. */
 static void trust(lua_State *L, struct request *r, const char *what) {
     r->spec.ca = option(L, r->op.arena, "ca").s;
+    r->spec.cert = option(L, r->op.arena, "cert").s;
+    r->spec.key = option(L, r->op.arena, "key").s;
+    if (!r->spec.cert != !r->spec.key)
+        luaL_error(L, "%s: the options cert and key must be used together", what);
     lua_getfield(L, 1, "insecure");
     r->spec.insecure = lua_toboolean(L, -1);
     lua_settop(L, 1);
@@ -86,7 +87,8 @@ static void trust(lua_State *L, struct request *r, const char *what) {
 }
 
 int host_http(lua_State *L) {
-    static const char *const accepted[] = {"method", "url", "headers", "body", "timeout", "ca", "insecure", "user", "password", "connect", "certificate"};
+    static const char *const accepted[] = {"method", "url", "headers", "body", "timeout", "ca", "cert", "key", "insecure",
+                                           "user", "password", "connect", "certificate", "reads"};
     struct request *r = op_new(L, &request_kind, sizeof *r);
     struct arena *a = r->op.arena;
     lua_settop(L, 1);
@@ -100,7 +102,11 @@ int host_http(lua_State *L) {
     r->spec.method = method.s ? method.s : "GET";
     if (!*r->spec.method || r->spec.method[strspn(r->spec.method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")])
         return luaL_error(L, "ctx.http: method must be a word in capitals, such as GET, not '%s'", r->spec.method);
-    r->op.changing = strcmp(r->spec.method, "GET") && strcmp(r->spec.method, "HEAD");
+    lua_getfield(L, 1, "reads");
+    const bool reads = lua_toboolean(L, -1);
+    if (reads && strcmp(r->spec.method, "POST"))
+        return luaL_error(L, "ctx.http: reads works only with the method POST, not with %s", r->spec.method);
+    r->op.changing = !reads && strcmp(r->spec.method, "GET") && strcmp(r->spec.method, "HEAD");
     if (r->op.changing)
         co_may_change(L, lua_pushfstring(L, "ctx.http with method %s", r->spec.method));
     header_lines(L, r);
@@ -118,66 +124,5 @@ int host_http(lua_State *L) {
     trust(L, r, "ctx.http");
     right_need_http(L, "ctx.http", &r->spec);
     r->op.label = arena_printf(a, "%s %s", r->spec.method, url.secret ? "***" : url.s);
-    return op_wait(L, &r->op);
-}
-
-/* ---- logging in to UCP ---- */
-
-/* Returns an answer with the field `token` instead of `body`. The token is a secret. */
-static int login_push(lua_State *L, struct op *op) {
-    const struct request *r = (struct request *)op;
-    const struct http_result *h = &r->answer.r;
-    const struct val *body = NULL;
-    const char *token = NULL;
-    if (h->failure == HTTP_OK && h->status == 200 && json_parse(op->arena, "answer", h->body, h->len, &body, err_new(op->arena)))
-        token = val_get_str(body, "auth_token", NULL);
-    answer_push(L, &r->answer, op);
-    lua_pushnil(L); /* the body contains the token */
-    lua_setfield(L, -2, "body");
-    lua_pushboolean(L, token != NULL);
-    lua_setfield(L, -2, "ok");
-    const char *why;
-    if (token && !redact_add(token, strlen(token), &why))
-        return luaL_error(L, "ctx.login: quorate cannot use the token: %s", why);
-    if (token) {
-        lval_push(L, val_secret(op->arena, val_str(op->arena, token)));
-        lua_setfield(L, -2, "token");
-    } else if (h->failure == HTTP_OK && h->status == 200) {
-        lua_pushstring(L, "the answer has no auth_token. Is this the URL of UCP?");
-        lua_setfield(L, -2, "message");
-    }
-    return 1;
-}
-
-static const struct op_kind login_kind = {.start = request_start, .cancel = request_cancel, .push = login_push};
-
-/* Probes can use ctx.login, too, because they need the token to read from UCP. See
- * https://github.com/docker/docs/blob/24726c2cd194135e4cf25b4ad069261be85bc645/ee/ucp/user-access/cli.md */
-int host_login(lua_State *L) {
-    static const char *const accepted[] = {"url", "username", "password", "timeout", "ca", "insecure"};
-    static const char *const headers[] = {"Content-Type: application/json", NULL};
-    struct request *r = op_new(L, &login_kind, sizeof *r);
-    struct arena *a = r->op.arena;
-    lua_settop(L, 1);
-    if (!lua_istable(L, 1))
-        return luaL_error(L, "ctx.login takes a table, such as ctx.login{ url = \"https://…\", username = …, password = … }");
-    arg_options(L, 1, "ctx.login", accepted, sizeof accepted / sizeof *accepted);
-    const struct text url = option(L, a, "url"), user = option(L, a, "username"), password = option(L, a, "password");
-    if (!url.s || strncmp(url.s, "https://", 8) || strpbrk(url.s, " \r\n\t"))
-        return luaL_error(L, "ctx.login: url must begin with https:// and must not contain spaces");
-    if (!user.s || !password.s)
-        return luaL_error(L, "ctx.login: the options username and password are required");
-    struct val *body = val_map_new(a);
-    val_map_set(a, body, "username", val_strn(a, user.s, user.len));
-    val_map_set(a, body, "password", val_strn(a, password.s, password.len));
-    struct buf b = BUF_INIT;
-    json_print(body, JSON_COMPACT, &b);
-    r->spec = (struct http_spec){.method = "POST", .url = arena_printf(a, "%s/auth/login", url.s), .headers = headers, .body = arena_strndup(a, b.data, b.len),
-                                 .len = b.len};
-    explicit_bzero(b.data, b.len);
-    buf_done(&b);
-    trust(L, r, "ctx.login");
-    right_need_http(L, "ctx.login", &r->spec);
-    r->op.label = arena_printf(a, "POST %s", r->spec.url);
     return op_wait(L, &r->op);
 }

@@ -1,5 +1,6 @@
 #include "task/rights.h"
 
+#include "lua/family.h"
 #include "lua/rights.h"
 
 #include <arpa/inet.h>
@@ -126,6 +127,33 @@ static const char *word_of(lua_State *L, const char *name, const char *s, size_t
     return lua_pushfstring(L, strchr(host, ':') ? "http:[%s]:%s" : "http:%s:%s", host, port);
 }
 
+static bool sees_secrets(const struct task *t, const struct def *family, const struct val *settings) {
+    const struct lists l = lists_of(t);
+    return family_shows_secrets(t->arena, family, val_get_str(settings, "url", NULL), t->spec.def, l.of[of_runbook], l.of[of_site]);
+}
+
+/* Whether the file is this TLS setting of a family, and the hook may use it. A client certificate is as good as a password. */
+static bool is_family_file(const struct task *t, const char *key, const char *file) {
+    const struct val *site = t->spec.world->site;
+    for (size_t i = 0; t->spec.world->lib && i < val_len(site); i++) {
+        const struct val_pair *p = &site->map.pairs[i];
+        const struct def *family = family_get(t->spec.world->lib, p->key, NULL);
+        if (family && !strcmp(val_get_str(p->val, key, ""), file) && (!strcmp(key, "ca") || sees_secrets(t, family, p->val)))
+            return true;
+    }
+    return false;
+}
+
+static void check_tls_file(lua_State *L, const char *name, const char *key, const char **file) {
+    struct co *co = co_of(L);
+    const char *why = NULL;
+    if (!*file || is_family_file(co->task, key, *file))
+        return;
+    *file = right_path(L, name, co->op, *file, RIGHT_READ, &why);
+    if (!*file)
+        luaL_error(L, "%s: %s: %s", name, key, why);
+}
+
 void right_need_http(lua_State *L, const char *name, struct http_spec *spec) {
     struct co *co = co_of(L);
     const struct task *t = co->task;
@@ -150,31 +178,23 @@ void right_need_http(lua_State *L, const char *name, struct http_spec *spec) {
     *g = (struct guard){.site = lists_of(t).of[of_site], .host = arena_strdup(co->op->arena, host)};
     spec->may_connect = may_connect;
     spec->connect_ud = g;
-    if (spec->ca) {
-        const struct val *ucp = val_get(t->spec.world->site, "ucp");
-        const char *known = ucp ? val_get_str(ucp, "ca", NULL) : NULL, *why = NULL;
-        if (!known || strcmp(known, spec->ca)) {
-            spec->ca = right_path(L, name, co->op, spec->ca, RIGHT_READ, &why);
-            if (!spec->ca)
-                luaL_error(L, "%s: ca: %s", name, why);
-        }
-    }
+    check_tls_file(L, name, "ca", &spec->ca);
+    check_tls_file(L, name, "cert", &spec->cert);
+    check_tls_file(L, name, "key", &spec->key);
 }
 
 const struct val *right_site(const struct task *t) {
-    const struct val *site = t->spec.world->site, *ucp = val_is(site, VAL_MAP) ? val_get(site, "ucp") : NULL;
-    if (!limited(t) || !val_is(ucp, VAL_MAP) || !val_get(ucp, "password"))
-        return site;
-    const struct lists l = lists_of(t);
-    const char *url = val_get_str(ucp, "url", ""), *s = strstr(url, "://");
-    const char *word = s ? arena_printf(t->arena, "http:%.*s", (int)strcspn(s + 3, "/?#"), s + 3) : "http:";
-    if (!strchr(word + 5, ':'))
-        word = arena_printf(t->arena, "%s:443", word);
-    if (right_in(l.of[of_runbook], word) && right_in(l.of[of_site], word))
-        return site;
-    struct val *without = val_map_new(t->arena);
-    for (size_t i = 0; i < val_len(ucp); i++)
-        if (strcmp(ucp->map.pairs[i].key, "password"))
-            val_map_set(t->arena, without, ucp->map.pairs[i].key, ucp->map.pairs[i].val);
-    return val_map_with(t->arena, site, "ucp", without);
+    const struct val *all = t->spec.world->site, *site = all;
+    for (size_t i = 0; limited(t) && t->spec.world->lib && i < val_len(all); i++) {
+        const struct val_pair *p = &all->map.pairs[i];
+        const struct def *family = val_is(p->val, VAL_MAP) ? family_get(t->spec.world->lib, p->key, NULL) : NULL;
+        if (!family || sees_secrets(t, family, p->val))
+            continue;
+        struct val *without = val_map_new(t->arena);
+        for (size_t k = 0; k < val_len(p->val); k++)
+            if (!p->val->map.pairs[k].val->secret)
+                val_map_set(t->arena, without, p->val->map.pairs[k].key, p->val->map.pairs[k].val);
+        site = val_map_with(t->arena, site, p->key, without);
+    }
+    return site;
 }

@@ -37,7 +37,7 @@ const char *const *right_remote(lua_State *L, const char *name, struct op *op, c
 /* Returns the permissions for the hook of a task: ret[0] from the runbook, ret[1] from the site. A missing list is NULL. */
 void right_lists(const struct task *t, const struct val *ret[2]);
 
-/* Returns ctx.site for the task. ctx.site contains the password of UCP only if the task has the permission to send requests to UCP. */
+/* Returns ctx.site for the task. ctx.site has the secrets of a family only if family_shows_secrets allows it. */
 const struct val *right_site(const struct task *t);
 
 #endif

@@ -19,6 +19,7 @@ struct task_world {
     struct http *http;
     struct engines *engines;
     struct sandbox *sandbox;
+    struct library *lib; /* can be NULL if `site` has no settings of families */
     const struct val *nodes; /* ctx.nodes */
     const struct val *site;
     const struct val *run;

@@ -10,22 +10,22 @@
 
 /* ---- collecting ---- */
 
-static char *tolerance_text(struct arena *a, const char *part, const struct val *value) {
+static char *tolerance_text(struct arena *a, struct library *lib, const char *part, const struct val *value) {
     const struct val *q = val_get(value, "quorum");
     const long long needed = val_get_int(q, "needed", 0), spare = val_get_int(q, "answering", val_get_int(q, "healthy", 0)) - needed;
-    const char *member = val_get(value, "managers") ? "manager" : val_get(value, "replicas") ? "replica" : "member";
+    const char *member = layer_member(lib, part);
     if (!val_get_bool(q, "held", false) || val_get_bool(value, "split", false) || !needed || spare < 0)
         return arena_strdup(a, "");
     if (!spare)
-        return arena_printf(a, "%s loses its quorum if any %s fails", layer_title(part), member);
-    return arena_printf(a, "%s keeps its quorum if %lld %s%s", layer_title(part), spare, member, spare == 1 ? " fails" : "s fail");
+        return arena_printf(a, "%s loses its quorum if any %s fails", layer_name(lib, part), member);
+    return arena_printf(a, "%s keeps its quorum if %lld %s%s", layer_name(lib, part), spare, member, spare == 1 ? " fails" : "s fail");
 }
 
 static void observe_part(struct summary *v, const char *part, const struct val *value) {
     const char *text = v->spec->picture ? v->spec->picture(v->spec->ud, part, value) : NULL;
-    map_put(v->tolerance, part, tolerance_text(v->arena, part, value));
+    map_put(v->tolerance, part, tolerance_text(v->arena, v->spec->lib, part, value));
     if (!text && map_get(v->now, part)) /* the earlier description of this part is out of date */
-        text = arena_printf(v->arena, "%s: not known", layer_title(part));
+        text = arena_printf(v->arena, "%s: not known", layer_name(v->spec->lib, part));
     if (!text)
         return;
     char *copy = arena_strdup(v->arena, text);

@@ -15,6 +15,7 @@ struct live_spec {
     FILE *out;
     struct style style;
     struct loop *loop;
+    struct library *lib;      /* for the names of the layers */
     const struct plan *plan;  /* the plan, from which the steps get their numbers and titles; or NULL */
     const struct val *state;  /* the state before the run: {part: value} */
     const char *(*picture)(void *ud, const char *part, const struct val *value); /* returns one line about a part, or NULL */

@@ -112,6 +112,9 @@ static void an_invalid_runbook_is_reported_with_its_place_and_does_not_stop_the_
 static void runbooks_are_ordered_by_the_highest_layer_that_they_change(void **state) {
     struct kit *k = *state;
     const char *pre = "preconditions: [ { check: 1 == 1, message: M. } ]\n";
+    kit_file(k, "stdlib/swarm/family.lua", "return family { title = 'Swarm' }");
+    kit_file(k, "stdlib/ucp/family.lua", "return family { title = 'UCP', below = 'swarm' }");
+    kit_file(k, "stdlib/dtr/family.lua", "return family { title = 'DTR', below = 'ucp' }");
     book(k, "a/own", arena_printf(k->a, "state: { aaa: { probe: demo.cluster } }\n%s", pre));
     book(k, "b/dtr", arena_printf(k->a, "state: { swarm: { probe: demo.cluster }, dtr: { probe: demo.cluster }, ucp: { probe: demo.cluster } }\n%s", pre));
     book(k, "c/ucp", arena_printf(k->a, "state: { ucp: { probe: demo.cluster }, swarm: { probe: demo.cluster } }\n%s", pre));

@@ -1,4 +1,5 @@
 /* Reading a site file: the inventory, paths relative to the file, and errors. */
+#include "session/embedded.h"
 #include "plan_kit.h"
 
 #include <stdio.h>
@@ -7,6 +8,15 @@
 static bool starts_well(const char *url, const char **why) {
     *why = "no such scheme";
     return !strncmp(url, "unix:", 5) || !strncmp(url, "tcp:", 4) || !strncmp(url, "ssh:", 4);
+}
+
+static struct library *shipped_library(struct kit *k) {
+    if (!k->lib) {
+        struct files *files = files_new(k->a);
+        files_add_embedded(files, embedded_files);
+        k->lib = library_new(k->a, k->sandbox, files);
+    }
+    return k->lib;
 }
 
 /* Loads a text as DIR/site.yaml. Returns NULL if it has errors. */
@@ -19,13 +29,13 @@ static const struct site *load(struct kit *k, const char *text, const char **ret
     fputs(text, f);
     fclose(f);
     struct site *s = NULL;
-    const bool ok = site_load(k->a, path, starts_well, &s, k->err);
+    const bool ok = site_open(k->a, path, &s, k->err) && site_read(k->a, s, shipped_library(k), starts_well, k->err);
     assert_int_equal(ok, !k->err->nerrors);
     if (ret_dir)
         *ret_dir = arena_strdup(k->a, dir);
     unlink(path);
     rmdir(dir);
-    return s;
+    return ok ? s : NULL;
 }
 
 static void all_keys_are_read_and_paths_are_relative_to_the_file(void **state) {
@@ -116,8 +126,8 @@ static void certificates_are_verified_unless_the_site_disables_this(void **state
         if (!s)
             fail_msg("%s", kit_errors(k));
         assert_int_equal(s->nodes[0].tls.insecure, cases[i].insecure);
-        assert_int_equal(s->ucp->insecure, cases[i].insecure);
-        assert_int_equal(s->dtr->insecure, cases[i].insecure);
+        assert_int_equal(val_get_bool(s->settings[0].tls, "insecure", !cases[i].insecure), cases[i].insecure);
+        assert_int_equal(val_get_bool(s->settings[1].tls, "insecure", !cases[i].insecure), cases[i].insecure);
     }
 }
 

@@ -150,7 +150,15 @@ static pid_t start_holder(struct journal *j, const char *run) {
     return pid;
 }
 
-static void a_run_whose_process_was_killed_does_not_block_other_runs_and_is_reported(void **state) {
+/* Does what `quorate unlock` does. */
+static void unlock(struct journal *j, struct store *s, const char *run) {
+    struct site_taker by;
+    ok(j, take(j, s, "db", run, &by));
+    ok(j, s->ops->give_site(s, store_site_id(j->a, "db"), false, j->err));
+    s->ops->disown(s, run);
+}
+
+static void a_run_whose_process_was_killed_blocks_other_runs_until_it_is_unlocked(void **state) {
     struct journal *j = *state;
     struct store *s = open_journal(j);
     struct site_taker by;
@@ -161,21 +169,24 @@ static void a_run_whose_process_was_killed_does_not_block_other_runs_and_is_repo
     kill(pid, SIGKILL);
     waitpid(pid, NULL, 0);
     assert_true(taker(j, s, "db").broke_off);
-    ok(j, take(j, s, "db", "r2", &by));
+    assert_false(take(j, s, "db", "r2", &by));
     assert_string_equal(by.owner->run, "r1");
     assert_true(by.broke_off);
+    assert_string_equal(taker(j, s, "db").owner->run, "r1");
+    unlock(j, s, "r1");
+    ok(j, take(j, s, "db", "r2", &by));
     assert_string_equal(taker(j, s, "db").owner->run, "r2");
     s->ops->close(s);
 }
 
-static void a_run_that_releases_the_site_with_an_unknown_outcome_is_reported(void **state) {
+static void a_run_with_an_unknown_outcome_keeps_the_site(void **state) {
     struct journal *j = *state;
     struct store *s = open_journal(j), *t = open_journal(j);
     struct site_taker by;
     ok(j, take(j, s, "db", "r1", &by));
     ok(j, s->ops->give_site(s, store_site_id(j->a, "db"), true, j->err));
     s->ops->close(s);
-    ok(j, take(j, t, "db", "r2", &by));
+    assert_false(take(j, t, "db", "r2", &by));
     assert_string_equal(by.owner->run, "r1");
     t->ops->close(t);
 }
@@ -196,7 +207,8 @@ static void a_resumed_run_gets_its_site_again(void **state) {
     s->ops->close(s);
 }
 
-/* The machine of the first run has slept until its lease in etcd has expired. Meanwhile, a second run has acquired the lock of the site. */
+/* The machine of the first run has slept until its lease in etcd has expired. Meanwhile, an operator has unlocked the site,
+ * and a second run has acquired the lock. */
 static void a_run_that_has_lost_the_site_can_append_nothing(void **state) {
     struct journal *j = *state;
     struct store *s = open_journal(j), *t = open_journal(j);
@@ -206,6 +218,7 @@ static void a_run_that_has_lost_the_site_can_append_nothing(void **state) {
     ok(j, s->ops->create(s, "r1", j->err));
     ok(j, store_append_wait(s, "r1", &record, 1, j->err));
     s->ops->disown(s, "r1");
+    unlock(j, t, "r1");
     ok(j, take(j, t, "db", "r2", &by));
     ok(j, s->ops->own(s, "r1", j->err));
     assert_false(store_append_wait(s, "r1", &record, 1, j->err));
@@ -229,7 +242,7 @@ static void a_process_of_this_machine_keeps_the_site_without_a_lease(void **stat
     assert_false(taker(j, s, "db").broke_off);
     kill(pid, SIGKILL);
     waitpid(pid, NULL, 0);
-    ok(j, take(j, s, "db", "r2", &by));
+    assert_false(take(j, s, "db", "r2", &by));
     assert_true(by.broke_off);
     s->ops->close(s);
 }
@@ -239,8 +252,8 @@ static void a_process_of_this_machine_keeps_the_site_without_a_lease(void **stat
 int main(void) {
     const struct CMUnitTest tests[] = {
         BOTH(a_site_has_one_run_at_a_time),
-        BOTH(a_run_whose_process_was_killed_does_not_block_other_runs_and_is_reported),
-        BOTH(a_run_that_releases_the_site_with_an_unknown_outcome_is_reported),
+        BOTH(a_run_whose_process_was_killed_blocks_other_runs_until_it_is_unlocked),
+        BOTH(a_run_with_an_unknown_outcome_keeps_the_site),
         BOTH(a_resumed_run_gets_its_site_again),
         {"a_process_of_this_machine_keeps_the_site_without_a_lease: in etcd", a_process_of_this_machine_keeps_the_site_without_a_lease, in_etcd, teardown, NULL},
         {"a_run_that_has_lost_the_site_can_append_nothing: in etcd", a_run_that_has_lost_the_site_can_append_nothing, in_etcd, teardown, NULL},

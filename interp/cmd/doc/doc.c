@@ -49,7 +49,7 @@ static void doc_runbook(struct arena *a, const struct runbook *rb, const char *w
 }
 
 static const struct def *any_def(struct app *c, const char *name) {
-    static const enum def_kind kinds[] = {DEF_ACTION, DEF_PROBE, DEF_CAPABILITY, DEF_FINDING, DEF_FUNC, DEF_RULE, DEF_EVENT};
+    static const enum def_kind kinds[] = {DEF_ACTION, DEF_PROBE, DEF_CAPABILITY, DEF_FINDING, DEF_FUNC, DEF_RULE, DEF_EVENT, DEF_FAMILY};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         const struct def *d = library_get(c->lib, name, kinds[i], mark_none(), err_new(c->arena));
         if (d)
@@ -60,6 +60,10 @@ static const struct def *any_def(struct app *c, const char *name) {
 
 /* ---- topics ---- */
 
+static void doc_family(void) {
+    doc_kind("family");
+}
+
 static const struct topic {
     const char *name, *text;
     void (*print)(void);
@@ -69,7 +73,8 @@ static const struct topic {
     {"input", "the keys and types of an input", doc_inputs},
     {"expressions", "what expressions can read and call", doc_expressions},
     {"test", "the keys of a runbook's tests", doc_test_keys},
-    {"site", "the keys of a site file", doc_site_keys},
+    {"site", "the keys of a site file", NULL},
+    {"family", "how a family describes its system", doc_family},
     {"schema", "what a probe can return", doc_schema},
     {"ctx", "how probes and actions reach the cluster", doc_ctx},
     {"permissions", "the permissions of a site's own Lua files", doc_permissions},
@@ -108,7 +113,7 @@ static bool print_topic(struct app *c, const char *name) {
             if (topics[i].print)
                 topics[i].print();
             else
-                doc_worlds(c);
+                (strcmp(name, "site") ? doc_worlds : doc_site_keys)(c);
             return true;
         }
     for (int k = DEF_ACTION; k <= DEF_FUNC; k++)
@@ -128,7 +133,7 @@ static void list_topics(void) {
 
 /* ---- lists ---- */
 
-/* Whether a runbook or a definition belongs to a family. For example, swarm/rebalance and swarm.join belong to swarm. family NULL: any family. */
+/* Whether a runbook or a definition belongs to a family. For example, db/failover and db.join belong to db. family NULL: any family. */
 static bool is_of(const char *name, const char *family) {
     const size_t n = family ? strlen(family) : 0;
     return !family || (!strncmp(name, family, n) && (name[n] == '/' || name[n] == '.'));
@@ -150,7 +155,7 @@ static size_t list_runbooks(struct app *c, const char *family) {
     return listed;
 }
 
-/* Prints a name and a summary. The summary of a function can begin with its name and arguments, as in "best_survivor(swarm) → …". This function prints the name
+/* Prints a name and a summary. The summary of a function can begin with its name and arguments, as in "best_survivor(cluster) → …". This function prints the name
  * only once. */
 static void list_entry(struct arena *a, const char *name, const char *summary) {
     static const char arrow[] = " → ";
@@ -219,7 +224,7 @@ static void unknown(struct app *c, const char *name) {
     struct diag *d = err_add(c->err, mark_none(), "unknown-name", "unknown runbook, library entry or topic '%s'", name);
     if (near)
         diag_hint(c->err, d, "did you mean '%s'?", near);
-    diag_note(c->err, d, "to list all names of a family, such as swarm: quorate doc swarm");
+    diag_note(c->err, d, "to list all names of a family: quorate doc FAMILY");
 }
 
 /* For FAMILY.lib, returns FAMILY. This is the name that the Lua function `library` accepts. Returns FAMILY/NAME unchanged. */
@@ -265,7 +270,7 @@ int cmd_doc(struct app *c) {
     if (!name) {
         list(c, NULL);
         out_adds(stdout, "\nquorate doc NAME describes an entry of these lists, and quorate doc NAME --source prints its text.\n"
-                         "quorate doc swarm lists all entries of the family swarm, including functions.\n");
+                         "quorate doc FAMILY lists all entries of a family, including functions.\n");
         list_topics();
     } else if (d) {
         print_def(c, d, name);

@@ -27,7 +27,7 @@ void doc_inputs(void);
 void doc_schema(void);
 void doc_step_keys(void);
 void doc_test_keys(void);
-void doc_site_keys(void);
+void doc_site_keys(struct app *c);
 void doc_expressions(void);
 void doc_ctx(void);
 void doc_permissions(void);

@@ -54,6 +54,7 @@ void doc_kind(const char *kind) {
                                         [DEF_EVENT] = "is a change that can happen in the cluster without any step. `plan` explores its consequences.",
                                         [DEF_CAPABILITY] = "is a condition that a working cluster meets. Runbooks name it under `requires`, and `diagnose` checks it.",
                                         [DEF_FINDING] = "is a fault or a risk that `diagnose` looks for. Expressions can use it as a condition.",
+                                        [DEF_FAMILY] = "describes a system. Its file is FAMILY/family.lua.",
                                         [DEF_FUNC] = "is a pure function for expressions and for other Lua files."};
     for (int k = DEF_ACTION; k <= DEF_FUNC; k++) {
         if (strcmp(def_kind_name((enum def_kind)k), kind) != 0)
@@ -64,6 +65,10 @@ void doc_kind(const char *kind) {
         buf_done(&b);
         doc_heading("keys");
         doc_fields(2, def_fields((enum def_kind)k));
+        if (k == DEF_FAMILY) {
+            doc_heading("each key under `site`");
+            doc_fields(2, setting_fields);
+        }
     }
 }
 

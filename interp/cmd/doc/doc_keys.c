@@ -98,15 +98,15 @@ void doc_test_keys(void) {
     doc_entry(2, "lost", "", "the step was done, but quorate got no answer");
     doc_entry(2, "lost-before", "", "the step was not done, and quorate got no answer");
     doc_entry(2, "timeout, holds", "", "for a wait: the timeout expires, or the condition becomes true");
-    doc_entry(2, "others", "", "outcomes that the action declares, as in quorate doc swarm.force_new_cluster");
+    doc_entry(2, "others", "", "outcomes that the action declares, which quorate doc ACTION lists");
     doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new/new.test.yaml");
 }
 
-void doc_site_keys(void) {
+void doc_site_keys(struct app *c) {
     doc_text("The keys of a site file. `quorate new site --from ENGINE` writes a site file with all machines that an engine knows. Relative paths begin at the "
              "folder of the site file.");
     doc_heading("keys");
-    for (const struct field *f = site_fields; f->key; f++) {
+    for (const struct field *f = settings_fields(c->arena, c->lib, site_fields); f->key; f++) {
         doc_field(2, f);
         if (!strcmp(f->key, "nodes"))
             doc_fields(4, node_fields);
