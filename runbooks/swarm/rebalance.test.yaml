@@ -22,6 +22,27 @@ cases:
     set: { swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 } }
     expect: { verdict: refused, message: there is nothing to rebalance }
 
+  - name: a service with local volumes is left out
+    set: { swarm.services.web.local_volume: true }
+    expect: { verdict: refused, message: leaves out web (local volumes) }
+
+  - name: a service with a paused update is left out
+    set: { swarm.services.web.update: paused }
+    expect: { verdict: refused, message: leaves out web (a paused update) }
+
+  - name: a service that lacks tasks is left out
+    set: { swarm.services.web.desired: 5 }
+    expect: { verdict: refused, message: leaves out web (missing tasks) }
+
+  - name: a service with a paused update is restarted if the input names it
+    set: { swarm.services.web.update: paused }
+    inputs: { services: [web] }
+    expect: { order: ["update[web]"] }
+
+  - name: a node that cannot take a task does not make a service uneven
+    set: { swarm.services.web.unsuitable_nodes: 1 }
+    expect: { verdict: refused, message: there is nothing to rebalance }
+
   - name: an unknown service is refused
     inputs: { services: [web, wbe] }
     expect: { verdict: refused, message: "does not have these services: wbe" }

@@ -6,6 +6,8 @@ description: |
   A swarm does not move running tasks to balance the load, so a node that is new or was down can stay idle (see "Force the swarm to rebalance" in Docker's
   administration guide). With Docker 1.13 or later, this runbook restarts the tasks of one service after the other, according to the update settings of the
   service. The swarm then starts the new tasks on the nodes with the fewest tasks. The restart may disrupt clients of the service.
+  A task that moves leaves its local volumes behind, and a restart continues a paused update. So
+  quorate restarts these services only if you name them. The plan then states what you can lose.
 source: { document: disaster-recovery, section: Force the swarm to rebalance }
 routine: true
 
@@ -14,7 +16,7 @@ inputs:
     type: list
     items: string
     default: ${{ swarm.unbalanced_services(state.swarm) }}
-    description: The services to rebalance. By default, quorate chooses a replicated service if one node has at least two more of its tasks than another node. quorate skips services with placement constraints
+    description: The services to rebalance. By default, quorate chooses a replicated service if one node has at least two more of its tasks than another node. quorate skips services with local volumes, missing tasks, an unfinished update or placement constraints
 
   by:
     type: string
@@ -33,11 +35,15 @@ preconditions:
   - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
   - check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
-    message: "quorate found no unbalanced services, so there is nothing to rebalance. To restart the tasks of a service anyway: quorate run swarm/rebalance --input services=NAME"
+    message: "quorate found no unbalanced services, so there is nothing to rebalance.${{ swarm.left_unbalanced(state.swarm) }}"
+    fix:
+      advice: To restart the tasks of a service anyway
+      runbook: swarm/rebalance
+      inputs: { services: NAME }
 
 steps:
   - id: update
-    title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service
+    title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service${{ swarm.restart_loss(state.swarm, item) }}
     for_each: ${{ inputs.by == "force" and inputs.services or list{} }}
     uses: swarm.force_update
     with: { service: "${{ item }}" }
@@ -49,7 +55,7 @@ steps:
     for_each: ${{ inputs.by == "scale" and swarm.scale_steps(state.swarm, inputs.services) or list{} }}
     steps:
       - id: set
-        title: Set ${{ item.service }} to ${{ item.to }} replicas
+        title: Set ${{ item.service }} to ${{ item.to }} replicas${{ swarm.restart_loss(state.swarm, item.service) }}
         if: item.back or swarm.is_spread_unevenly(state.swarm, item.service)
         uses: swarm.scale
         with: { service: "${{ item.service }}", replicas: "${{ item.to }}" }
@@ -72,4 +78,7 @@ steps:
 
 postconditions:
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."
+    message: |-
+      Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}.
+      ${{ swarm.missing_tasks(state.swarm) }}
+    fix: ${{ swarm.restart_fix(state.swarm) }}

@@ -54,4 +54,7 @@ steps:
 
 postconditions:
   - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."
+    message: |-
+      Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}.
+      ${{ swarm.missing_tasks(state.swarm) }}
+    fix: ${{ swarm.restart_fix(state.swarm) }}

@@ -54,6 +54,23 @@ cases:
     inputs: { services: [web] }
     expect: { exit: 0, order: ["restart[web].update"] }
 
+  - name: a stuck service whose running tasks have local volumes is only restarted if it is named
+    set: { swarm.services.web.local_volume: true }
+    expect:
+      exit: 11
+      never: ["restart[web].update"]
+      fix: { runbook: swarm/repair-services, inputs: { services: [web] } }
+
+  - name: a service that has finished its work needs no repair
+    set: { swarm.services.web.completed: 2 }
+    expect: { verdict: refused, message: there is nothing to repair }
+
+  - name: a crash loop is reported although all tasks run, and is not restarted
+    set:
+      swarm.services.web.running: 4
+      swarm.services.web.problems: [ { kind: loop, tasks: 0, what: it crashes, next: Read its log } ]
+    expect: { exit: 11, never: ["restart[web].update"], message: "web: it crashes. Read its log" }
+
   - name: an unknown service is refused
     inputs: { services: [wbe] }
     expect: { verdict: refused, message: "does not have these services: wbe" }

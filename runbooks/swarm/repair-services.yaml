@@ -12,7 +12,7 @@ inputs:
     type: list
     items: string
     default: ${{ swarm.stuck_services(state.swarm) }}
-    description: The services whose tasks may be restarted. The default is every service whose tasks are stuck without a known cause. If the restart policy of a service does not restart its tasks, name the service here
+    description: The services whose tasks may be restarted. The default is every service whose tasks are stuck without a known cause. If the restart policy of a service does not restart its tasks, or if its running tasks have local volumes, name the service here
   patience:
     type: duration
     default: 30s
@@ -32,7 +32,7 @@ preconditions:
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
-  - check: not swarm.has_quorum(state.swarm) or count(swarm.underreplicated_services(state.swarm)) > 0
+  - check: not swarm.has_quorum(state.swarm) or swarm.missing_tasks(state.swarm) ~= ""
     message: All services run all their tasks, so there is nothing to repair.
 
 steps:
@@ -51,7 +51,7 @@ steps:
     steps:
       - id: update
         if: swarm.can_restart(state.swarm, item)
-        title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service
+        title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service${{ swarm.restart_loss(state.swarm, item) }}
         uses: swarm.force_update
         with: { service: "${{ item }}", wait: false }
         timeout: 2m
@@ -67,5 +67,6 @@ steps:
         on_failure: continue
 
 postconditions:
-  - check: count(swarm.underreplicated_services(state.swarm)) == 0
+  - check: swarm.missing_tasks(state.swarm) == ""
     message: "Some services have too few running tasks.\n${{ swarm.missing_tasks(state.swarm) }}"
+    fix: ${{ swarm.restart_fix(state.swarm, inputs.services) }}

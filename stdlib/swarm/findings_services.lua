@@ -1,32 +1,124 @@
 -- The faults and risks of services. quorate can only read services while the swarm has its quorum.
 
-local names_text, plural = library "common/text".few_names, library "common/text".plural
+local health, text = library "swarm/health", library "common/text"
+local names_text, plural = text.few_names, text.plural
 local findings = {}
+
+local most = 10 -- findings of one kind. A broken registry can affect hundreds of services, each with another image
+
+local function has_services(s) return swarm.has_quorum(s) and not s.split and seen(s, "services") ~= nil end
+
+local function age_text(since, now)
+  local from, to = swarm.parse_time(since), swarm.parse_time(now)
+  if not from or not to or to < from then return "" end
+  local seconds = (to - from) // 1000
+  if seconds < 120 then return " (for " .. seconds .. " s)" end
+  if seconds < 2 * 3600 then return " (for " .. seconds // 60 .. " min)" end
+  return " (for " .. (seconds < 2 * 86400 and seconds // 3600 .. " hours)" or seconds // 86400 .. " days)")
+end
+
+-- Groups the services that have the same heading and the same causes. `heading_of(service)` → the heading for one and for several
+local function group_by_cause(s, names, heading_of)
+  local groups, by_key = list{}, {}
+  for _, name in ipairs(names) do
+    local service = s.services[name]
+    local one, several = heading_of(service)
+    local key = one .. table.concat(map(health.causes(service), "what"), "\n") .. tostring(health.risks_data(service))
+    if not by_key[key] then
+      by_key[key] = { one = one, several = several, names = list{} }
+      groups[#groups + 1] = by_key[key]
+    end
+    table.insert(by_key[key].names, name)
+  end
+  return groups
+end
+
+-- The first service of a group is the example for the advice.
+local function describe(s, group, now)
+  local names, evidence, advice = group.names, list{}, list{}
+  local problems = health.causes(s.services[names[1]])
+  for _, p in ipairs(problems) do
+    evidence[#evidence + 1] = names[1] .. ": " .. p.what .. age_text(p.since, now)
+    if not contains(advice, p.next) then advice[#advice + 1] = p.next end
+  end
+  for _, name in ipairs(#problems == 0 and take(names, 5) or {}) do
+    for _, why in ipairs(s.services[name].waiting or {}) do evidence[#evidence + 1] = name .. ": " .. why end
+  end
+  if #names > 1 and #problems > 0 then evidence[#evidence + 1] = "The other services have the same cause" end
+  local labels = map(names, function(name) return health.count_label(name, s.services[name]) end)
+  return { what = plural(#names, group.one, group.several) .. ": " .. names_text(labels), evidence = evidence,
+           advice = #advice > 0 and table.concat(take(advice, 3), ". ") or "Look at its tasks: docker service ps --no-trunc " .. names[1] }
+end
+
+-- `complete(found, names)` can change the finding of a group.
+local function describe_all(s, groups, now, complete)
+  local r, rest = list{}, list{}
+  for i, group in ipairs(groups) do
+    if i <= most then
+      r[i] = describe(s, group, now)
+      if complete then complete(r[i], group.names) end
+    else
+      for _, name in ipairs(group.names) do rest[#rest + 1] = name end
+    end
+  end
+  if #rest > 0 then
+    r[#r + 1] = { what = "More services need attention: " .. names_text(health.labels(s, sorted(rest))),
+                  advice = "Solve the problems above, and check again" }
+  end
+  return r
+end
+
+local function fault_heading(service)
+  if service.mode == "job" then return "This job does not complete", "These jobs do not complete" end
+  if health.judge(service) == "restarting" then return "This service is in a crash loop", "These services are in a crash loop" end
+  if health.lacks_tasks(service) then return "This service lacks tasks", "These services lack tasks" end
+  return "This service cannot start its new tasks", "These services cannot start their new tasks"
+end
 
 findings.tasks_missing = finding {
   summary = "Services lack tasks",
+  description = "The finding also covers crash loops, failed jobs and updates that hang.",
   severity = "fault",
   needs = { "swarm" },
-  when = function(state)
+  when = function(state, now)
     local s = state.swarm
     if not swarm.has_quorum(s) or s.split then return nil end
-    if not seen(s, "services") then
-      local _, why = seen(s, "services")
-      return nil, list{ "the services (" .. tostring(why) .. ")" }
+    local services, why = seen(s, "services")
+    if not services then return nil, list{ "the services (" .. tostring(why) .. ")" } end
+    local r = describe_all(s, group_by_cause(s, health.survey(s).faulty, fault_heading), now, function(found, names)
+      local first = services[names[1]]
+      if health.is_stuck(first) then
+        found.advice, found.fix = nil, { runbook = "swarm/repair-services" }
+      elseif health.can_restart(first) then
+        found.advice = "Find out whether the cause still exists (docker service ps --no-trunc " .. names[1] .. ")"
+        found.fix = { runbook = "swarm/repair-services", inputs = { services = names } }
+      end
+    end)
+    local has_traffic = count(s.nodes) > 1 and any(services, "overlay")
+    return r, has_traffic and list{ "the traffic of overlay networks, because no engine reports lost packets" } or nil
+  end,
+}
+
+local change_headings = {
+  starting = { "This service is starting", "These services are starting" },
+  updating = { "This service is being updated", "These services are being updated" },
+  paused = { "This service has a paused update", "These services have paused updates" },
+  rolled_back = { "This service was rolled back", "These services were rolled back" },
+}
+
+findings.services_changing = finding {
+  summary = "Services are starting, or their last update is not complete",
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state, now)
+    local s = state.swarm
+    if not has_services(s) then return nil end
+    local names = filter(health.survey(s).notable, function(name) return not select(2, health.judge(s.services[name])) end)
+    local function heading(service)
+      local words = change_headings[health.judge(service)]
+      return words[1], words[2]
     end
-    local short, reasons = swarm.underreplicated_services(s), list{}
-    if #short == 0 then return nil end
-    for name, service in pairs(s.services) do
-      local lacks = service.mode ~= "job" and service.running < service.desired
-      for _, text in ipairs(lacks and service.waiting or list{}) do reasons[#reasons + 1] = name .. ": " .. text end
-    end
-    local found = { what = plural(#short, "This service lacks tasks: ", "These services lack tasks: ") .. names_text(short), evidence = take(reasons, 5) }
-    if #swarm.stuck_services(s) > 0 then
-      found.fix = { runbook = "swarm/repair-services" }
-    else
-      found.advice = "To see each cause and the next command: quorate plan swarm/repair-services"
-    end
-    return list{ found }
+    return describe_all(s, group_by_cause(s, names, heading), now)
   end,
 }
 
@@ -35,10 +127,39 @@ findings.uneven_tasks = finding {
   severity = "warning",
   needs = { "swarm" },
   when = function(state)
-    local s = state.swarm
-    local names = swarm.has_quorum(s) and not s.split and seen(s, "services") and swarm.unbalanced_services(s) or list{}
+    local names = has_services(state.swarm) and swarm.unbalanced_services(state.swarm) or list{}
     if #names == 0 then return nil end
     return list{ { what = "The tasks of " .. names_text(names) .. " are unevenly distributed over the nodes", fix = { runbook = "swarm/rebalance" } } }
+  end,
+}
+
+-- Before 23.0, the first two numbers name a release, as in 19.03 and 20.10 (https://docs.docker.com/engine/release-notes/).
+local function major_version(version)
+  local first, both = string.match(version or "", "^(%d+)%."), string.match(version or "", "^%d+%.%d+")
+  return both and (tonumber(first) < 23 and both or first)
+end
+
+findings.mixed_versions = finding {
+  summary = "The engines of the swarm have different major versions",
+  description = "Some combinations lose traffic while all tasks run, such as 28 and 29 on an encrypted overlay network.",
+  see = { "https://github.com/moby/moby/issues/51798" },
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state)
+    local s, majors = state.swarm, {}
+    for id, n in pairs(s.nodes) do
+      local version = n.state == "ready" and seen(n.name and s.engines[n.name] or {}, "version") or n.state == "ready" and n.version or nil
+      local major = major_version(version)
+      if major then
+        majors[major] = majors[major] or { version = version, names = list{} }
+        table.insert(majors[major].names, lib.label(n, id))
+      end
+    end
+    if count(majors) < 2 then return nil end
+    return list{ { what = "The engines have different major versions",
+                   evidence = map(values(majors), function(m) return m.version .. ": " .. names_text(sorted(m.names)) end),
+                   advice = "Upgrade all engines to one version. Until then, test the traffic between the nodes, above all on " ..
+                     "encrypted overlay networks" } }
   end,
 }
 

@@ -1,13 +1,16 @@
 -- Functions that predict the state at the end of a runbook's successful `wait` step.
 
+local health = library "swarm/health"
 local predictions = {}
 
 -- A task that waits for a suitable node may start after a node has joined. Repairing the nodes does not remove other causes, such as a missing image.
-local function start_tasks(s)
-  for _, service in pairs(s.services) do
-    local blocked = 0
+-- `lacking`: the names of the services that lack tasks.
+local function start_tasks(s, lacking)
+  for _, name in ipairs(lacking) do
+    local service = s.services[name]
+    local blocked = service.completed or 0
     for _, p in ipairs(service.problems or list{}) do
-      if p.kind ~= "node" and p.kind ~= "port" and p.kind ~= "update" then blocked = blocked + p.tasks end
+      if p.kind ~= "node" and p.kind ~= "port" and health.is_fault(p) then blocked = blocked + p.tasks end
     end
     service.running = math.min(service.desired, math.max(service.running, service.desired - blocked))
   end
@@ -53,12 +56,12 @@ predictions.after_node_down = func {
 predictions.after_node_states_known = func {
   summary = "after_node_states_known(swarm) → the predicted state after a forced cluster has determined the state of each node",
   call = function(s)
-    local names = lib.engine_names(s)
+    local names, lacking = lib.engine_names(s), health.survey(s).lacking
     s = copy(s)
     for id, n in pairs(s.nodes) do
       if n.state == "unknown" then n.state = names[id] and "ready" or "down" end
     end
-    start_tasks(s)
+    start_tasks(s, lacking)
     return s
   end,
 }
@@ -87,8 +90,9 @@ predictions.after_old_addresses_added = func {
 predictions.after_services_started = func {
   summary = "after_services_started(swarm) → the predicted state after the swarm has started the tasks that only waited for a node",
   call = function(s)
+    local lacking = health.survey(s).lacking
     s = copy(s)
-    start_tasks(s)
+    start_tasks(s, lacking)
     return s
   end,
 }

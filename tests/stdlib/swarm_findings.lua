@@ -74,12 +74,12 @@ end)
 test("a runbook is suggested for missing tasks only if a restart can help", function()
   local function fix(kind, update)
     local found = swarm.tasks_missing.when(state(function(s)
-      s.services.web = { mode = "replicated", desired = 3, running = 1, update = update, problems = list{ { kind = kind, tasks = 2, what = "", next = "" } } }
+      s.services.web = { mode = "replicated", desired = 3, running = 1, update = update, problems = list{ { kind = kind, tasks = 2, what = "", next = "Load it" } } }
     end), now)[1]
     return found.fix and found.fix.runbook or found.advice
   end
   same("swarm/repair-services", fix("stuck"))
-  same("To see each cause and the next command: quorate plan swarm/repair-services", fix("image"))
+  same("Load it", fix("image"))
   same(fix("image"), fix("stuck", "paused"))
 end)
 

@@ -91,8 +91,10 @@ end)
 test("the image and the nodes without it are named, but not an older image", function()
   local function failed(node, image) return { Slot = 1, NodeID = node, DesiredState = "shutdown", Status = { State = "rejected", Err = "No such image: " .. image }, Spec = { ContainerSpec = { Image = image } } } end
   local ready = { Slot = 1, DesiredState = "ready", Status = { State = "new" } }
-  same("image 1 node1 and node2 do not have the image shop:2, and cannot pull it | Load the image there (docker load), or choose another image: docker service update --image IMAGE web\n" ..
-       "update 0 its update is paused | Continue the update (docker service update web), or undo it: docker service rollback web",
+  same("image 1 node1 and node2 do not have the image shop:2, and cannot pull it | Check the name of the image. " ..
+       "If the registry needs a login, run docker login on a manager, and then docker service update --with-registry-auth web. " ..
+       "If the registry is down, load the image on the nodes (docker load)\n" ..
+       "update 0 its update is paused | Continue the update when the cause is gone (docker service update web), or undo it: docker service rollback web",
        problems({}, { failed("id3", "shop:1"), failed("id1", "shop:2"), failed("id2", "shop:2"), ready }, { update = "paused" }))
 end)
 
@@ -100,12 +102,13 @@ test("a network without a free address is named", function()
   local net = { ID = "n1", Spec = { Name = "shop" }, IPAMOptions = { Configs = list{ { Subnet = "10.0.9.0/29" } } } }
   local function on(ip) return { NodeID = "id1", DesiredState = "running", Status = { State = "running" }, NetworksAttachments = list{ { Network = net, Addresses = list{ ip } } } } end
   local template = { Networks = list{ { Target = "n1" } } }
-  same("address 1 the network shop has no free address", problems(template, { on("10.0.9.2/29"), on("10.0.9.3/29"), on("10.0.9.4/29"), on("10.0.9.5/29"), new() }):match("^(.-) |"))
+  same("address 1 the network shop has no free address (all 5 of 10.0.9.0/29)", problems(template, { on("10.0.9.2/29"), on("10.0.9.3/29"), on("10.0.9.4/29"), on("10.0.9.5/29"), new() }):match("^(.-) |"))
   same("stuck 1", problems(template, { on("10.0.9.2/29"), on("10.0.9.3/29"), new() }):sub(1, 7))
 end)
 
 test("tasks that the restart policy does not start again have ended", function()
-  same("ended 1 its tasks have ended (task: non-zero exit (1)), and its restart policy does not start them again | Start them again: docker service update --force web",
+  same("ended 1 its tasks have ended (task: non-zero exit (1)), and its restart policy does not start them again | Read the log of the service: docker service logs web. " ..
+       "swarm/repair-services can restart them",
        problems({}, { { NodeID = "id1", DesiredState = "shutdown", Status = { State = "failed", Err = "task: non-zero exit (1)" } } }))
 end)
 

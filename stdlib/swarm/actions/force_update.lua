@@ -2,7 +2,7 @@
 -- This request corresponds to `docker service update --force`. The service's own settings for rolling updates apply
 -- (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 
-local objects = library "swarm/objects"
+local objects, health = library "swarm/objects", library "swarm/health"
 
 -- Converts a duration such as "500ms", "30s", "5m" or "2h" to seconds. A number is returned unchanged.
 local function seconds(v, default)
@@ -36,8 +36,8 @@ return action {
     end
     s.force_update, s.update = (s.force_update or 0) + 1, with.wait == false and "updating" or "completed"
     if with.wait == false then return end
-    s.running = s.desired
-    local nodes = sorted(keys(filter(swarm.nodes, function(n) return n.state == "ready" and n.availability == "active" end)))
+    s.running, s.completed, s.problems = s.desired, nil, nil
+    local nodes = health.suitable_nodes(swarm, s)
     if #nodes == 0 then return end
     s.spread = {}
     for i = 1, s.desired do
@@ -59,7 +59,7 @@ return action {
     local s = state.swarm.services[with.service]
     if not s then return false end
     if (s.force_update or 0) <= (before and before.force_update or 0) then return false end
-    if with.wait == false or s.running >= s.desired and s.update ~= "updating" then return {} end
+    if with.wait == false or not health.lacks_tasks(s) and s.update ~= "updating" then return {} end
     return "pending"
   end,
 

@@ -1,12 +1,12 @@
 -- Set the number of replicas of a service, as `docker service scale` does: POST /services/{id}/update with Replicas.
 
-local objects = library "swarm/objects"
+local objects, health = library "swarm/objects", library "swarm/health"
 
 -- Predicts where the tasks run. The prediction assumes that new tasks go to the ready, active nodes with the fewest tasks. It also assumes that the nodes with
 -- the most tasks lose tasks first.
 local function respread(s, service, replicas)
   if not service.spread then return end
-  local nodes = sorted(keys(filter(s.nodes, function(n) return n.state == "ready" and n.availability == "active" end)))
+  local nodes = health.suitable_nodes(s, service)
   if #nodes == 0 then return end
   local total = 0
   for _, n in pairs(service.spread) do total = total + n end

@@ -1,366 +1,390 @@
--- Determines why the tasks of a service do not run. The scheduler's own text ("no suitable node (…)") names neither the constraint nor the resource. So this
--- file checks the nodes as the scheduler does (https://github.com/moby/swarmkit/blob/master/manager/scheduler/filter.go).
+-- Counts the tasks of a service as the orchestrators do, and finds in their history why tasks do not run.
+--
+-- Each replica of a service has a *slot*. For a global service, each node is a slot. A slot has the history of its tasks, and at most
+-- one *wanted* task, except during an update with the order start-first.
 
+local scheduler, subnets, errors = library "swarm/scheduler", library "swarm/subnets", library "swarm/task_errors"
+local text = library "common/text"
 local lib = {}
-
-local most = 5 -- longer lists of names are truncated, because a swarm can have hundreds of nodes
-
-local list_names = library "common/text".names
-local function names_text(names) return list_names(names, most) end
-
--- Quotes a text for a shell, because constraints can contain spaces and quotes.
-local function shell_word(text)
-  return string.find(text, "^[%w._:/=,@%%+-]+$") and text or "'" .. string.gsub(text, "'", "'\\''") .. "'"
-end
-
--- ---- the lists of the engine -----------------------------------------------------------------------------------------
 
 -- The states of a task that still uses its node, its addresses and its ports
 -- (https://docs.docker.com/engine/swarm/how-swarm-mode-works/swarm-task-states/).
-local live = { new = true, pending = true, allocated = true, assigned = true, accepted = true, preparing = true, ready = true, starting = true, running = true }
+local is_live = { new = true, pending = true, allocated = true, assigned = true, accepted = true, preparing = true, ready = true,
+                  starting = true, running = true }
+-- A replacement has the desired state "ready" during the restart delay. The tasks of jobs have the desired state "complete"
+-- (https://github.com/moby/swarmkit/tree/3e72cb64da35/manager/orchestrator).
+local is_wanted = { ready = true, running = true, complete = true }
+local has_ended = { failed = true, rejected = true, complete = true }
 
-local function host_ports(service)
-  local endpoint, r = service.Spec.EndpointSpec or {}, {}
-  for _, p in ipairs(endpoint.Ports or {}) do
-    if p.PublishMode == "host" and (p.PublishedPort or 0) ~= 0 then r[p.PublishedPort .. "/" .. (p.Protocol or "tcp")] = true end
-  end
-  return r
-end
+local second = 1000 -- all times are in ms
+local minute = 60 * second
+local placing = 15 * second -- the allocator and the scheduler normally need less than a second
+local starting = 5 * minute -- for the pull of an image and the start of a container
+local short_life = 10 * minute
+local loop_length = 3 -- a swarm keeps four old tasks for each slot by default (--task-history-limit)
 
--- Adds the resources of one task to the totals. The totals of a node are its CPUs, memory, host ports and number of tasks per service. The total of a network
--- is the set of used addresses.
-local function add_use(view, t)
-  local s, reserved = view.services[t.ServiceID], (t.Spec.Resources or {}).Reservations or {}
-  local n = t.NodeID and view.use[t.NodeID]
-  if n then
-    n.NanoCPUs, n.MemoryBytes = n.NanoCPUs + (reserved.NanoCPUs or 0), n.MemoryBytes + (reserved.MemoryBytes or 0)
-    n.tasks[t.ServiceID] = (n.tasks[t.ServiceID] or 0) + 1
-    for port in pairs(s and host_ports(s) or {}) do n.ports[port] = s.Spec.Name end
-  end
-  for _, a in ipairs(t.NetworksAttachments or {}) do
-    local net = a.Network or {}
-    view.networks[net.ID] = view.networks[net.ID] or { name = net.Spec and net.Spec.Name, ipam = net.IPAMOptions or {}, addresses = {}, nodes = {} }
-    for _, address in ipairs(a.Addresses or {}) do view.networks[net.ID].addresses[address] = true end
-    if t.NodeID then view.networks[net.ID].nodes[t.NodeID] = true end
-  end
-end
+-- ---- the lists of the engine ---------------------------------------------------------------------------------------------------
 
--- Prepares the lists of GET /services, /tasks and /nodes for lib.problems. `names`: the names of the nodes, by ID.
-function lib.view(services, tasks, nodes, names)
-  local view = { services = {}, tasks = {}, nodes = list{}, names = names, use = {}, networks = {} }
-  for _, s in ipairs(services) do view.services[s.ID] = s end
-  for _, n in ipairs(nodes) do
-    view.nodes[#view.nodes + 1] = { ID = n.ID, name = names[n.ID], Spec = n.Spec or {}, Status = n.Status or {}, Description = n.Description }
-    view.use[n.ID] = { NanoCPUs = 0, MemoryBytes = 0, ports = {}, tasks = {} }
-  end
-  for _, raw in ipairs(tasks) do
-    local t = { ID = raw.ID, ServiceID = raw.ServiceID, Slot = raw.Slot, NodeID = raw.NodeID, CreatedAt = raw.CreatedAt, DesiredState = raw.DesiredState,
-                NetworksAttachments = raw.NetworksAttachments, Spec = raw.Spec or {}, Status = raw.Status or {} }
-    view.tasks[t.ServiceID] = view.tasks[t.ServiceID] or list{}
-    view.tasks[t.ServiceID][#view.tasks[t.ServiceID] + 1] = t
-    if live[t.Status.State] then add_use(view, t) end
-  end
-  for _, s in ipairs(services) do
-    for _, ip in ipairs(s.Endpoint and s.Endpoint.VirtualIPs or {}) do
-      if ip.Addr and view.networks[ip.NetworkID] then view.networks[ip.NetworkID].addresses[ip.Addr] = true end
+-- Prepares the lists of GET /services, /tasks and /nodes. `names`: the names of the nodes, by ID. `more` can have these keys:
+--   now                     the time on the clock of the manager
+--   list_networks(node ID)  the answer to GET /networks on this node (default: a manager), or nil
+function lib.view(services, tasks, nodes, names, more)
+  local view = { services = {}, tasks = {}, nodes = list{}, node = {}, by_host = {}, names = names, is_live = is_live, is_wanted = is_wanted,
+                 now = more and more.now, list_networks = more and more.list_networks or function() return nil end }
+  for _, s in ipairs(services) do view.services[s.ID], view.tasks[s.ID] = s, list{} end
+  for i, raw in ipairs(nodes) do
+    local about, spec = raw.Description or {}, raw.Spec or {}
+    local platform, host = about.Platform or {}, about.Hostname
+    local n = { ID = raw.ID, name = names[raw.ID], Spec = spec, Status = raw.Status or {}, Description = raw.Description,
+                UpdatedAt = raw.UpdatedAt,
+                values = { ["node.id"] = raw.ID, ["node.hostname"] = host, ["node.role"] = spec.Role, ["node.platform.os"] = platform.OS,
+                           ["node.platform.arch"] = platform.Architecture } }
+    view.nodes[i], view.node[n.ID] = n, n
+    if host then
+      view.by_host[host] = view.by_host[host] or list{}
+      table.insert(view.by_host[host], n)
     end
+  end
+  for _, t in ipairs(tasks) do
+    local own = view.tasks[t.ServiceID or ""]
+    t.Spec, t.Status = t.Spec or {}, t.Status or {}
+    if own then own[#own + 1] = t end
   end
   return view
 end
 
--- ---- no suitable node ------------------------------------------------------------------------------------------------
-
--- A condition for nodes has these keys:
---   fits(node)   whether the node fulfils the condition; nil if this cannot be determined
---   text         the words after "No node" in the message, such as "has the platform of the image"
---   next(nodes)  what a person can do. `nodes`: the nodes that fulfil the conditions before this one
-
--- The name of a node for a docker command. quorate assumes that these commands accept a host name or an ID. The name in the site cannot be used.
-local function node_name(nodes)
-  if #nodes ~= 1 then return "NODE" end
-  local host = nodes[1].Description and nodes[1].Description.Hostname
-  return host and host == nodes[1].name and host or nodes[1].ID
+local function between(from, to)
+  from, to = swarm.parse_time(from), swarm.parse_time(to)
+  return from and to and to - from
 end
 
--- The node's value for the key of a constraint (https://github.com/moby/swarmkit/blob/master/manager/constraint/constraint.go). nil if this cannot be
--- determined.
-local function constrained_value(key, n)
-  local about, lower = n.Description or {}, string.lower(key)
-  local label = string.match(key, "^[Nn][Oo][Dd][Ee]%.[Ll][Aa][Bb][Ee][Ll][Ss]%.(.+)$")
-  if label then return (n.Spec.Labels or {})[label] or "" end
-  label = string.match(key, "^[Ee][Nn][Gg][Ii][Nn][Ee]%.[Ll][Aa][Bb][Ee][Ll][Ss]%.(.+)$")
-  if label then return about.Engine and ((about.Engine.Labels or {})[label] or "") end
-  return ({ ["node.id"] = n.ID, ["node.hostname"] = about.Hostname, ["node.role"] = n.Spec.Role, ["node.platform.os"] = about.Platform and about.Platform.OS,
-            ["node.platform.arch"] = about.Platform and about.Platform.Architecture })[lower]
+-- Whether a time is at most `limit` ago; nil if this is not known.
+local function is_recent(view, time, limit)
+  local at = view.now and swarm.parse_time(time)
+  return at and view.now - at <= limit
 end
 
-local function constraint(text, service)
-  local key, operator, value = string.match(text, "^%s*(.-)%s*([=!]=)%s*(.-)%s*$")
-  local label = operator == "==" and string.match(key, "^node%.labels%.(.+)$")
-  return {
-    text = "fulfils the constraint " .. text,
-    fits = function(n)
-      local is = key and constrained_value(key, n)
-      if is == nil then return nil end
-      return (string.lower(is) == string.lower(value)) == (operator == "==")
-    end,
-    next = function(nodes)
-      if label then return "Run docker node update --label-add " .. shell_word(label .. "=" .. value) .. " " .. node_name(nodes) end
-      return "Remove the constraint: docker service update --constraint-rm " .. shell_word(text) .. " " .. service
-    end,
-  }
+local function ready_node(view, task)
+  local n = view.node[task.NodeID or ""]
+  return n and n.Status.State == "ready" and n
 end
 
--- Images and engines can use different names for one architecture (https://github.com/moby/swarmkit/blob/master/manager/scheduler/filter.go).
-local architectures = { x86_64 = "amd64", aarch64 = "arm64" }
-local function architecture(name) return architectures[name] or name end
+-- The last reported state of a task on a lost node stays "running" (seen on Docker Engine 20.10.24).
+local function runs(view, task) return task.Status.State == "running" and is_wanted[task.DesiredState] and ready_node(view, task) end
 
-local function platform(wanted)
-  local texts = map(wanted, function(p) return (p.OS or "any system") .. "/" .. (p.Architecture and architecture(p.Architecture) or "any processor") end)
-  return {
-    text = "has the platform of the image (" .. table.concat(texts, ", ") .. ")",
-    fits = function(n)
-      local is = n.Description and n.Description.Platform
-      if not is then return nil end
-      return any(wanted, function(p)
-        return ((p.OS or "") == "" or p.OS == is.OS) and ((p.Architecture or "") == "" or architecture(p.Architecture) == architecture(is.Architecture))
-      end)
-    end,
-    next = function() return "Add a node with this platform, or use an image for the platform of the nodes" end,
-  }
-end
-
-local available = {
-  text = "is ready and active",
-  fits = function(n) return n.Status.State == "ready" and (n.Spec.Availability or "active") == "active" end,
-  next = function(nodes)
-    local down = map(filter(nodes, function(n) return n.Status.State ~= "ready" end), "name")
-    if #down == #nodes then return "Start " .. names_text(down) end
-    return "Make a node active again: docker node update --availability active " .. node_name(nodes)
-  end,
-}
-
-local function amount(key, n)
-  if key == "NanoCPUs" then return string.format("%g", n / 1e9) .. " CPUs" end
-  return n >= 1 << 30 and string.format("%.4g GiB", n / (1 << 30)) .. " of memory" or string.format("%.4g MiB", n / (1 << 20)) .. " of memory"
-end
-
-local function resource(view, key, wanted, service)
-  return {
-    text = "has " .. amount(key, wanted) .. " free for reservations",
-    fits = function(n)
-      local has = n.Description and n.Description.Resources and n.Description.Resources[key]
-      return has and has - view.use[n.ID][key] >= wanted
-    end,
-    next = function()
-      return "Add a node, or reserve less: docker service update " .. (key == "NanoCPUs" and "--reserve-cpu" or "--reserve-memory") .. " AMOUNT " .. service
-    end,
-  }
-end
-
-local function port(view, wanted)
-  local users = {}
-  for _, use in pairs(view.use) do
-    if use.ports[wanted] then users[use.ports[wanted]] = true end
-  end
-  local who = names_text(keys(users))
-  return {
-    text = "has the port " .. wanted .. " free" .. (next(users) ~= nil and ", because the service " .. who .. " uses it" or ""),
-    fits = function(n) return view.use[n.ID].ports[wanted] == nil end,
-    next = function() return "Add a node, or publish another port for one of the services" end,
-  }
-end
-
-local function replicas(view, id, max, service)
-  return {
-    text = "can take another task, because the service allows only " .. max .. " on each node",
-    fits = function(n) return (view.use[n.ID].tasks[id] or 0) < max end,
-    next = function() return "Add a node, or allow more tasks: docker service update --replicas-max-per-node NUMBER " .. service end,
-  }
-end
-
-local function conditions(view, service)
-  local spec, r = service.Spec, list{}
-  local task, name = spec.TaskTemplate or {}, spec.Name
-  local placement, reserved = task.Placement or {}, task.Resources and task.Resources.Reservations or {}
-  for _, text in ipairs(placement.Constraints or {}) do r[#r + 1] = constraint(text, name) end
-  if #(placement.Platforms or {}) > 0 then r[#r + 1] = platform(placement.Platforms) end
-  r[#r + 1] = available
-  for _, key in ipairs{ "NanoCPUs", "MemoryBytes" } do
-    if (reserved[key] or 0) > 0 then r[#r + 1] = resource(view, key, reserved[key], name) end
-  end
-  for wanted in pairs(host_ports(service)) do r[#r + 1] = port(view, wanted) end
-  if (placement.MaxReplicas or 0) > 0 then r[#r + 1] = replicas(view, service.ID, placement.MaxReplicas, name) end
-  return r
-end
-
--- Returns a problem for the first condition that no node fulfils. Otherwise, returns nil and a flag. The flag is true if a node certainly fulfils all
--- conditions.
-local function unfulfilled(view, service)
-  local left, narrowed, certain = view.nodes, list{}, true
-  for _, c in ipairs(conditions(view, service)) do
-    local fitting = list{}
-    for _, n in ipairs(left) do
-      local fits = c.fits(n)
-      certain = certain and fits ~= nil
-      if fits ~= false then fitting[#fitting + 1] = n end
-    end
-    if #fitting == 0 then
-      local who = #narrowed > 0 and "no node that " .. table.concat(narrowed, " and ") .. " " or "no node "
-      return { kind = "node", what = who .. c.text, next = c.next(left) }
-    end
-    if #fitting < #left then narrowed[#narrowed + 1] = c.text end
-    left = fitting
-  end
-  return nil, certain
-end
-
--- ---- addresses -------------------------------------------------------------------------------------------------------
-
--- The number of IPv4 addresses that tasks, services and nodes can have, or nil if it is not known. quorate assumes that three addresses of each subnet are
--- reserved: the first address, the last address and the gateway.
-local function capacity(ipam)
-  local n = 0
-  for _, c in ipairs(ipam.Configs or {}) do
-    local bits = string.match(c.Subnet or "", "^%d+%.%d+%.%d+%.%d+/(%d+)$")
-    if not bits or (c.Range or "") ~= "" then return nil end
-    n = n + (1 << (32 - tonumber(bits))) - 3
-  end
-  return n > 0 and n or nil
-end
-
--- The networks of a service that have no free address. Since Docker 18.09, each node with tasks in a network also needs an address
--- (https://github.com/moby/moby/issues/40989).
-local function full_networks(view, service)
-  local r = list{}
-  for _, where in ipairs{ service.Spec.TaskTemplate or {}, service.Spec } do
-    for _, target in ipairs(where.Networks or {}) do
-      local net = view.networks[target.Target]
-      local room = net and capacity(net.ipam)
-      if room and count(net.addresses) + count(net.nodes) >= room then r[#r + 1] = net.name or target.Target end
-    end
-  end
-  return r
-end
-
--- ---- problems --------------------------------------------------------------------------------------------------------
-
-local function see_tasks(service) return "Look at its tasks: docker service ps --no-trunc " .. service end
-
--- Whether a task of this slot has the desired state "running" or "ready". quorate assumes that no task has these states if the restart policy of the service
--- allows no more attempts.
-local function is_wanted(tasks)
-  return any(tasks, function(t) return t.DesiredState == "running" or t.DesiredState == "ready" end)
-end
-
--- The problem of a slot whose last task has failed or ended. `tasks`: the tasks of the slot, `task`: the last task, `where`: the name of its node.
-local function failure(tasks, task, service, where)
-  local err, image = task.Status.Err or "", (task.Spec.ContainerSpec or {}).Image
-  if not is_wanted(tasks) then
-    return { kind = "ended", what = "its tasks have ended" .. (err ~= "" and " (" .. err .. ")" or "") .. ", and its restart policy does not start them again",
-             next = "Start them again: docker service update --force " .. service }
-  end
-  if string.find(string.lower(err), "no such image", 1, true) and image then return { kind = "image", image = image } end
-  local port = string.match(err, ":(%d+) failed: port is already allocated")
-  if port then
-    return { kind = "port", what = "the port " .. port .. " of " .. where .. " is in use",
-             next = "To see which container uses it, run on " .. where .. ": docker ps --filter publish=" .. port }
-  end
-  if err == "" then return nil end
-  return { kind = "failure", what = "the last task on " .. where .. " failed: " .. err, next = "Read the log of the service: docker service logs " .. service }
-end
-
--- Why the slot of a service has no running task, or nil if the task is about to start. `tasks`: the tasks of the slot, the newest one first
-local function slot_problem(view, service, tasks)
-  local name, newest = service.Spec.Name, tasks[1]
-  local status = newest.Status
-  local waits = newest.DesiredState == "running" and (status.State == "new" or status.State == "pending")
-  if waits and (status.Err or "") ~= "" then
-    if newest.NodeID or not string.find(status.Err, "^no suitable node") then
-      return { kind = "node", what = status.Err .. (newest.NodeID and " (" .. tostring(view.names[newest.NodeID]) .. ")" or ""), next = see_tasks(name) }
-    end
-    local problem, fits = unfulfilled(view, service)
-    if problem then return problem end
-    -- quorate assumes that the scheduler can overlook a node that has become suitable. But the scheduler also checks conditions that this file does not check,
-    -- such as plugins and volumes (see filter.go at the top of this file).
-    if fits and not string.find(status.Err, "plugin") and not string.find(status.Err, "volume") then return { kind = "stuck" } end
-    return { kind = "node", what = status.Err, next = see_tasks(name) }
-  elseif waits then
-    local full = full_networks(view, service)
-    if #full == 0 then return { kind = "stuck" } end
-    return { kind = "address", what = "the network " .. names_text(full) .. " has no free address",
-             next = "Remove services from this network, or move this service to a larger one: docker service update --network-add NETWORK --network-rm " ..
-               full[1] .. " " .. name }
-  end
+local function node_names(view, tasks)
+  local names = {}
   for _, t in ipairs(tasks) do
-    if not live[t.Status.State] then return failure(tasks, t, name, tostring(view.names[t.NodeID] or "an unknown node")) end
+    if t.NodeID then names[view.names[t.NodeID] or t.NodeID] = true end
   end
-  return nil
+  return keys(names)
 end
 
--- Finds the slots without a running task, and returns their tasks, the newest task first. For a global service, the function treats each node as a slot.
-local function idle_slots(view, service)
-  local slots, global, image = {}, (service.Spec.Mode or {}).Global ~= nil, ((service.Spec.TaskTemplate or {}).ContainerSpec or {}).Image
-  for _, t in ipairs(sorted(view.tasks[service.ID] or list{}, function(t) return tostring(t.CreatedAt) end)) do
-    local slot = not global and t.Slot or t.NodeID or t.ID
-    local old = (t.Spec.ContainerSpec or {}).Image ~= image and not live[t.Status.State] -- the task failed before the service got its current image
-    if not old and t.DesiredState ~= "remove" then
-      slots[slot] = slots[slot] or {}
-      table.insert(slots[slot], 1, t)
+local function see_tasks(service) return "Look at its tasks: docker service ps --no-trunc " .. service.Spec.Name end
+local function see_log(service) return "Read the log of the service: docker service logs " .. service.Spec.Name end
+local function restart_policy(service) return (service.Spec.TaskTemplate or {}).RestartPolicy or {} end
+local function milliseconds(nanoseconds) return (nanoseconds or 0) // 1000000 end
+
+-- ---- tasks that have ended -----------------------------------------------------------------------------------------------------
+
+-- The tasks that have ended one after the other before the present task, the newest one first. Tasks from before the last update
+-- do not count, because the update may have removed the cause.
+local function last_endings(service, tasks)
+  local r, image = list{}, ((service.Spec.TaskTemplate or {}).ContainerSpec or {}).Image
+  local updated = service.UpdateStatus and service.UpdateStatus.StartedAt
+  for _, t in ipairs(tasks) do
+    if not (is_live[t.Status.State] and is_wanted[t.DesiredState]) then
+      local is_old = ((t.Spec.ContainerSpec or {}).Image or image) ~= image or (between(t.CreatedAt, updated) or 0) > 0
+      if is_old or not has_ended[t.Status.State] then break end
+      r[#r + 1] = t
     end
   end
-  return filter(slots, function(tasks)
-    return not any(tasks, function(t) return t.Status.State == "running" end) and (is_wanted(tasks) or not global)
+  return r
+end
+
+-- A service can use a long restart delay to run at intervals.
+local function is_periodic(service, task)
+  return task.Status.State == "complete" and milliseconds(restart_policy(service).Delay) >= minute
+end
+
+-- The last endings after which the container had started, but had only a short life. → these tasks, and their longest life
+local function short_lives(service, endings)
+  local r, longest = list{}, 0
+  for _, t in ipairs(endings) do
+    local life = between(t.CreatedAt, t.Status.Timestamp) or 0
+    if t.Status.State == "rejected" or life > short_life or is_periodic(service, t) then break end
+    r[#r + 1], longest = t, math.max(longest, life)
+  end
+  return r, longest
+end
+
+local function ending_text(task)
+  return (task.Status.Err or "") ~= "" and task.Status.Err or task.Status.State == "complete" and "exit status 0" or task.Status.State
+end
+
+local function crash_loop(service, crashes)
+  return { kind = "loop", what = "its tasks end soon after each start (" .. ending_text(crashes[1]) .. ")", next = see_log(service),
+           evidence = crashes }
+end
+
+-- A running task ends a crash loop when it has lived clearly longer than the tasks before it.
+local function find_loop(view, service, tasks, current)
+  local crashes, longest = short_lives(service, last_endings(service, tasks))
+  return #crashes >= loop_length and is_recent(view, current.CreatedAt, math.max(minute, 2 * longest)) and crash_loop(service, crashes) or nil
+end
+
+-- The problem of a slot whose last tasks have ended, and will be replaced. `describe` runs once for all slots with the same error.
+local function failure(view, service, endings)
+  local last, crashes = endings[1], short_lives(service, endings)
+  local alike = filter(endings, function(t) return t.Status.Err == last.Status.Err end)
+  local function describe(nodes)
+    local known, where = errors.explain(view, service, last, nodes), text.few_names(nodes)
+    if known then return known end
+    if #crashes >= loop_length then return crash_loop(service, crashes) end
+    if last.Status.State == "rejected" then -- there is no container, and so no log
+      return { kind = "rejected", what = where .. " rejected its task: " .. ending_text(last),
+               next = "Look for this error in the log of the engine on " .. where .. " (journalctl -u docker)" }
+    end
+    return { kind = "failure", what = "the last task on " .. where .. " failed: " .. ending_text(last), next = see_log(service) }
+  end
+  return { key = ending_text(last) .. (#crashes >= loop_length and " again" or ""), describe = describe, evidence = alike }
+end
+
+-- A server can also end with exit status 0, for example when its machine shuts down. So a task has only finished its work if the
+-- service publishes no port. With the restart condition on-failure, the task must not have run for more than an hour either.
+local function has_finished(service, task, is_job)
+  if task.Status.State ~= "complete" or is_job then return task.Status.State == "complete" end
+  local condition = restart_policy(service).Condition
+  local is_short = (between(task.CreatedAt, task.Status.Timestamp) or 0) <= 60 * minute
+  return #((service.Spec.EndpointSpec or {}).Ports or {}) == 0 and (condition == "none" or condition == "on-failure" and is_short)
+end
+
+local function ended(service, task, is_job)
+  local why = (task.Status.Err or "") ~= "" and " (" .. task.Status.Err .. ")" or ""
+  local cause = task.Status.State == "failed" and see_log(service) .. ". " or ""
+  return { kind = is_job and "failure" or "ended", evidence = list{ task },
+           what = "its tasks have ended" .. why .. ", and its restart policy does not start them again",
+           next = cause .. (is_job and "Correct the cause, and deploy the job again" or "swarm/repair-services can restart them") }
+end
+
+-- ---- tasks that wait -----------------------------------------------------------------------------------------------------------
+
+local function starting_problem(task)
+  return { kind = "starting", what = "its tasks are starting", next = "Wait a moment, and check again", evidence = list{ task } }
+end
+
+-- Tasks in the state `new` wait for the allocator (https://github.com/moby/moby/issues/37073). Each new leader starts a new allocator
+-- (becomeLeader in https://github.com/moby/swarmkit/blob/master/manager/manager.go).
+local function stuck(view, task)
+  if is_recent(view, task.CreatedAt, placing) then return starting_problem(task) end
+  return { kind = "stuck", what = "its tasks wait, although nothing is missing", evidence = list{ task },
+           next = "If a restart with swarm/repair-services does not help, make sure that all managers are " ..
+             "available, and restart the engine of the leader, so that another manager becomes the leader" }
+end
+
+-- The problem of a task that has no address or no node yet. `memo` keeps the obstacle that all slots of a service share.
+local function unplaced(view, service, task, is_served, memo)
+  local err, evidence = task.Status.Err or "", list{ task }
+  if err == "" then
+    if memo.full == nil then memo.full = task.Status.State == "new" and subnets.find_full(view, service) or false end
+    if memo.full then return { kind = "address", what = memo.full.what, next = memo.full.next, evidence = evidence } end
+    return stuck(view, task)
+  end
+  local key = view.node[task.NodeID or ""] and task.NodeID or ""
+  memo[key] = memo[key] or { scheduler.find_obstacle(view, service, key ~= "" and key or nil) }
+  local obstacle, is_certain = memo[key][1], memo[key][2]
+  if obstacle and obstacle.is_full and is_served then
+    return { kind = "node", what = "its update waits, because " .. obstacle.what, evidence = evidence,
+             next = "With the order start-first, a new task needs room beside the old one. Add a node, or stop each old task first: " ..
+               "docker service update --update-order stop-first " .. service.Spec.Name }
+  end
+  if obstacle then return { kind = "node", what = obstacle.what, next = obstacle.next, evidence = evidence } end
+  -- quorate assumes that the scheduler can overlook a node that has become suitable. But the scheduler also checks plugins for
+  -- networks and logs, and cluster volumes.
+  local is_checked = string.find(err, "^no suitable node") and not string.find(err, "plugin") and not string.find(err, "volume")
+  if is_certain and is_checked then return stuck(view, task) end
+  return { kind = "node", what = err, next = see_tasks(service), evidence = evidence }
+end
+
+-- How long a task may stay in a state before its container runs. A task stays "starting" until its health check has passed.
+local function patience(service, state)
+  local container = (service.Spec.TaskTemplate or {}).ContainerSpec or {}
+  if state == "ready" then return starting + milliseconds(restart_policy(service).Delay) + milliseconds(container.StopGracePeriod) end
+  local check = state == "starting" and container.Healthcheck or {}
+  return starting + milliseconds(check.StartPeriod) + milliseconds(check.Interval) * (check.Retries or 3)
+end
+
+local function hanging(view, service, task)
+  local state, image = task.Status.State, (task.Spec.ContainerSpec or {}).Image or "IMAGE"
+  local function describe(nodes)
+    local where = text.few_names(nodes)
+    local check = state == "preparing" and "The pull of the image may hang. Try it on " .. where .. " (docker pull " .. image .. "), and read" or
+      state == "starting" and "Its health check may never pass. " .. see_log(service) .. ". Also read" or "Read"
+    return { kind = "hanging", what = "its task on " .. where .. " hangs in the state " .. state,
+             next = check .. " the log of the engine on " .. where .. " (journalctl -u docker)" }
+  end
+  return { key = state, describe = describe, evidence = list{ task } }
+end
+
+-- ---- slots ---------------------------------------------------------------------------------------------------------------------
+
+-- Judges a slot. `tasks`: its tasks, the newest one first. → its problem, or "finished", or nil if its wanted task runs well
+local function judge_slot(view, service, tasks, is_job, memo)
+  local current = find(tasks, function(t) return is_wanted[t.DesiredState] end)
+  if (is_job or not current) and has_finished(service, tasks[1], is_job) then return "finished" end
+  if not current then -- a task that was shut down with its node is normally replaced in a moment
+    local policy = restart_policy(service)
+    local is_final = has_ended[tasks[1].Status.State] or policy.Condition == "none" or (policy.MaxAttempts or 0) > 0
+    return is_final and ended(service, tasks[1], is_job) or nil
+  end
+  if runs(view, current) then return find_loop(view, service, tasks, current) end
+  local state, node, endings = current.Status.State, view.node[current.NodeID or ""], last_endings(service, tasks)
+  if node and node.Status.State ~= "ready" then
+    return { kind = "node", what = "its task is on " .. node.name .. ", which is " .. tostring(node.Status.State), evidence = list{ current },
+             next = "Start " .. node.name .. ", or wait until the swarm has replaced the task" }
+  end
+  -- A new task can need the port or the reservation of the task that it replaces.
+  local old = find(tasks, function(t) return t.Status.State == "running" and not is_wanted[t.DesiredState] and ready_node(view, t) end)
+  if old and is_recent(view, current.CreatedAt, patience(service, "ready")) then return starting_problem(current) end
+  local waits = state == "new" or state == "pending"
+  if waits and ((current.Status.Err or "") ~= "" or #endings == 0 or current.DesiredState ~= "ready") then
+    return unplaced(view, service, current, any(tasks, function(t) return runs(view, t) end), memo)
+  end
+  if endings[1] and is_periodic(service, endings[1]) then return "finished" end
+  if is_live[state] and is_recent(view, current.Status.Timestamp, patience(service, state)) == false then
+    return hanging(view, service, current)
+  end
+  if endings[1] then return failure(view, service, endings) end
+  return view.now and starting_problem(current) or nil
+end
+
+-- The slots of a service, as lists of tasks with the newest task first. A job has only the tasks of its last execution.
+local function read_slots(view, service, is_global, is_job)
+  local slots, by_key = list{}, {}
+  local iteration = is_job and service.JobStatus and ((service.JobStatus.JobIteration or {}).Index or 0)
+  local tasks = sorted(view.tasks[service.ID], function(t) return t.CreatedAt or "" end)
+  for i = #tasks, 1, -1 do
+    local t = tasks[i]
+    if t.DesiredState ~= "remove" and (not iteration or ((t.JobIteration or {}).Index or 0) == iteration) then
+      local key = is_global and (t.NodeID or "") or t.Slot or is_job and 0 or i
+      if not by_key[key] then by_key[key] = list{} slots[#slots + 1] = by_key[key] end
+      table.insert(by_key[key], t)
+    end
+  end
+  return slots
+end
+
+-- The number of tasks that must run or complete, and for a global service or job the IDs of their nodes.
+local function count_wanted(view, service, mode)
+  if mode.Replicated then return mode.Replicated.Replicas or 0 end
+  if mode.ReplicatedJob then return mode.ReplicatedJob.TotalCompletions or mode.ReplicatedJob.MaxConcurrent or 1 end
+  local placed, running = {}, {}
+  for _, t in ipairs(view.tasks[service.ID]) do
+    if t.NodeID and is_wanted[t.DesiredState] then placed[t.NodeID] = true end
+    if runs(view, t) then running[#running + 1] = t.NodeID end
+  end
+  local nodes = scheduler.global_nodes(view, service, placed)
+  for _, id in ipairs(running) do nodes[id] = true end
+  return count(nodes), nodes
+end
+
+-- Joins the problems that have the same cause. → list of { kind, tasks, what, next, since, nodes }
+local function summarize(view, problems)
+  local groups, by_key = list{}, {}
+  for _, p in ipairs(problems) do
+    local key = p.key or p.kind .. p.what
+    if not by_key[key] then by_key[key] = { first = p, tasks = 0, evidence = list{} } groups[#groups + 1] = by_key[key] end
+    local group = by_key[key]
+    group.tasks = group.tasks + p.tasks
+    for _, t in ipairs(p.evidence) do group.evidence[#group.evidence + 1] = t end
+  end
+  return map(groups, function(group)
+    local nodes, since = node_names(view, group.evidence), nil
+    for _, t in ipairs(group.evidence) do
+      local time = t.Status.Timestamp or t.CreatedAt
+      if time and (not since or time < since) then since = time end
+    end
+    local p = group.first.describe and group.first.describe(#nodes > 0 and nodes or list{ "an unknown node" }) or group.first
+    return { kind = p.kind, tasks = group.tasks, what = p.what, next = p.next, since = since, nodes = #nodes > 0 and nodes or nil }
   end)
 end
 
 local updates = {
-  paused = function(name) return "its update is paused", "Continue the update (docker service update " .. name .. "), " ..
-    "or undo it: docker service rollback " .. name end,
-  rollback_paused = function(name) return "the rollback of its update is paused", "Continue the rollback: docker service update " .. name end,
-  updating = function(name) return "its update has not ended", see_tasks(name) end,
-  rollback_completed = function(name) return "its update failed and was rolled back", see_tasks(name) end,
+  paused = { "its update is paused", "Continue the update when the cause is gone (docker service update NAME), or undo it: " ..
+               "docker service rollback NAME" },
+  rollback_paused = { "the rollback of its update is paused", "Remove the cause, and continue the rollback: docker service update NAME" },
+  updating = { "its update has not ended" },
+  rollback_started = { "its update failed, and is being rolled back" },
+  rollback_completed = { "its update was rolled back" },
 }
 
--- Tasks in the state `new` wait for the allocator (https://github.com/moby/moby/issues/37073). Each new leader starts a new allocator
--- (becomeLeader in https://github.com/moby/swarmkit/blob/master/manager/manager.go).
-local function still_stuck(name)
-  return "Restart them: docker service update --force " .. name .. ". If this does not help, restart the engine of the leader, so that another manager becomes the leader"
+-- The status of the last update stays until the next one, so a completed rollback is only reported for a day.
+local function update_problem(view, service)
+  local status = service.UpdateStatus or {}
+  local words, since = updates[status.State or ""], status.CompletedAt or status.StartedAt
+  if not words or status.State == "rollback_completed" and is_recent(view, since, 24 * 60 * minute) == false then return nil end
+  return { kind = "update", tasks = 0, what = words[1], since = since,
+           next = words[2] and (string.gsub(words[2], "NAME", service.Spec.Name)) or see_tasks(service) }
 end
 
--- Why a service lacks tasks: a list of { kind, tasks, what, next }. `tasks` is the number of tasks with this problem, `what` the cause, and `next` what a
--- person can do. Tasks of the kind `stuck` wait although nothing is missing, so a restart can help.
-function lib.problems(view, id)
-  local service, r, images = view.services[id], list{}, {}
-  local name, update = service.Spec.Name, service.UpdateStatus and updates[service.UpdateStatus.State]
-  local function add(p)
-    if p.kind == "stuck" then p.what, p.next = "its tasks wait, although nothing is missing", still_stuck(name) end
-    local same = find(r, function(x) return x.kind == p.kind and x.what == p.what end)
-    if same then same.tasks = same.tasks + 1 else r[#r + 1] = { kind = p.kind, tasks = 1, what = p.what, next = p.next } end
-  end
-  for _, tasks in pairs(idle_slots(view, service)) do
-    local p = slot_problem(view, service, tasks)
-    if p and p.kind == "image" then
-      images[p.image] = images[p.image] or { tasks = 0, nodes = {} }
-      images[p.image].tasks = images[p.image].tasks + 1
-      for _, t in ipairs(tasks) do
-        if t.NodeID and t.Status.State == "rejected" then images[p.image].nodes[tostring(view.names[t.NodeID])] = true end
+-- Whether the orchestrator may not have had the time to create the tasks that are missing.
+local function is_new(view, service, nodes)
+  return is_recent(view, service.UpdatedAt, placing) or any(nodes or {}, function(_, id)
+    return is_recent(view, view.node[id].UpdatedAt, placing)
+  end)
+end
+
+-- Sets `completed` in `r`, and returns the problems of the slots. Old engines keep the slots that were scaled away, so slots without
+-- a wanted task count only as long as tasks are missing.
+local function judge_slots(view, service, r, nodes, is_job)
+  local problems, unwanted, open, memo = list{}, list{}, r.desired, {}
+  for _, tasks in ipairs(read_slots(view, service, nodes ~= nil, is_job)) do
+    if not nodes or nodes[tasks[1].NodeID or ""] then
+      local verdict = judge_slot(view, service, tasks, is_job, memo)
+      local is_served = not is_job and any(tasks, function(t) return runs(view, t) end)
+      if type(verdict) == "table" then verdict.tasks = is_served and 0 or 1 end
+      if any(tasks, function(t) return is_wanted[t.DesiredState] end) then
+        open = open - 1
+        if verdict == "finished" then r.completed = r.completed + 1 else problems[#problems + 1] = verdict end
+      else
+        unwanted[#unwanted + 1] = verdict
       end
-    elseif p then
-      add(p)
     end
   end
-  for image, found in pairs(images) do
-    local nodes = names_text(keys(found.nodes))
-    r[#r + 1] = { kind = "image", tasks = found.tasks,
-                  what = nodes .. (count(found.nodes) == 1 and " does" or " do") .. " not have the image " .. image .. ", and cannot pull it",
-                  next = "Load the image there (docker load), or choose another image: docker service update --image IMAGE " .. name }
+  for _, verdict in ipairs(take(unwanted, math.max(open, 0))) do
+    open = open - 1
+    if verdict == "finished" then r.completed = r.completed + 1 else problems[#problems + 1] = verdict end
   end
-  if update then
-    local what, command = update(name)
-    r[#r + 1] = { kind = "update", tasks = 0, what = what, next = command }
+  if open > 0 and not is_job and is_new(view, service, nodes) then
+    local p = starting_problem(nil)
+    p.tasks, problems[#problems + 1] = open, p
   end
+  return summarize(view, problems)
+end
+
+-- Examines a service. → { desired, running, completed, spread, problems }. For a job, `desired` is the number of completions.
+-- `problems` is a list of { kind, tasks, what, next, since, nodes }, in which `tasks` is the number of tasks that are missing.
+function lib.examine(view, id)
+  local service = view.services[id]
+  local mode = service.Spec.Mode or { Replicated = {} }
+  local is_job = not mode.Replicated and not mode.Global
+  local desired, nodes = count_wanted(view, service, mode)
+  local r, waiting, endings = { desired = desired, running = 0, completed = 0, spread = {} }, 0, 0
+  for _, t in ipairs(view.tasks[id]) do
+    if runs(view, t) then
+      r.running, r.spread[t.NodeID] = r.running + 1, (r.spread[t.NodeID] or 0) + 1
+    elseif is_wanted[t.DesiredState] then
+      waiting = waiting + 1
+    elseif has_ended[t.Status.State] then
+      endings = endings + 1
+    end
+  end
+  local is_calm = r.running >= desired and waiting == 0 and endings < loop_length -- most services need no look at their slots
+  r.problems = is_calm and list{} or judge_slots(view, service, r, nodes, is_job)
+  r.problems[#r.problems + 1] = update_problem(view, service)
   return r
 end
+
+function lib.problems(view, id) return lib.examine(view, id).problems end
 
 return lib

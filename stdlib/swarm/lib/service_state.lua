@@ -1,0 +1,143 @@
+-- Builds state.swarm.services from the answers of a manager, for the probe swarm.cluster.
+
+local swarm_lib, tasks_of = library "swarm", library "swarm/tasks"
+local scheduler, subnets = library "swarm/scheduler", library "swarm/subnets"
+local lib = {}
+
+local apart = 3 -- seconds between two attempts to list the services
+local most_asked = 3 -- nodes that are asked for their networks. A fault of many nodes needs only a few examples
+
+-- Why a task does not run, or nil if it runs or ended normally.
+local function why_waiting(task)
+  local status = task.Status
+  local text = status.Err ~= "" and status.Err or nil
+  if task.DesiredState ~= "running" then return (status.State == "failed" or status.State == "rejected") and text or nil end
+  if status.State == "running" then return nil end
+  return text or status.State == "new" and "waiting for resources such as a network address" or "in the state " .. tostring(status.State)
+end
+
+-- The engine's own words for the tasks that should run, but do not. If these tasks give no reason, the list has the newest error.
+local function reasons(tasks)
+  local counts, newest = {}, nil
+  for _, t in ipairs(tasks) do
+    local why = why_waiting(t)
+    if why and t.DesiredState == "running" then
+      counts[why] = (counts[why] or 0) + 1
+    elseif why and (not newest or tostring(t.Status.Timestamp) > tostring(newest.Status.Timestamp)) then
+      newest = t
+    end
+  end
+  local r = map(keys(counts), function(why) return counts[why] .. (counts[why] == 1 and " task: " or " tasks: ") .. why end)
+  return #r == 0 and newest and list{ "the last failed task: " .. newest.Status.Err } or take(sorted(r), 3)
+end
+
+-- Adds a service to `last_services` in the records of nodes that are down. The last reported state of a task on a lost node stays
+-- "running" (seen on Docker Engine 20.10.24).
+local function add_last_service(nodes, name, tasks)
+  for _, t in ipairs(tasks) do
+    local n = t.NodeID and nodes[t.NodeID]
+    if n and n.state == "down" and t.Status.State == "running" then
+      n.last_services = n.last_services or list{}
+      if n.last_services[#n.last_services] ~= name then n.last_services[#n.last_services + 1] = name end
+    end
+  end
+end
+
+-- The engine's ServiceStatus is not used, because it also counts tasks on nodes that are down (seen on Docker Engine 20.10.24).
+local function describe(view, service)
+  local mode, template = service.Spec.Mode or {}, service.Spec.TaskTemplate or {}
+  local placement, found = template.Placement or {}, tasks_of.examine(view, service.ID)
+  local r = { id = service.ID, mode = mode.Replicated and "replicated" or mode.Global and "global" or "job", desired = found.desired,
+              running = found.running, completed = found.completed > 0 and found.completed or nil, spread = found.spread,
+              problems = #found.problems > 0 and found.problems or nil, local_volume = #scheduler.local_volumes(service) > 0,
+              constrained = #(placement.Constraints or {}) + #(placement.Preferences or {}) > 0,
+              constraints = #(placement.Constraints or {}) > 0 and copy(placement.Constraints) or nil,
+              overlay = #(template.Networks or service.Spec.Networks or {}) > 0 or subnets.uses_ingress(service),
+              force_update = template.ForceUpdate or 0, update = service.UpdateStatus and service.UpdateStatus.State or nil }
+  if r.mode == "job" then -- expressions such as `running >= desired` must stay true for a job that has completed
+    r.completions, r.desired, r.running, r.spread = r.desired, 0, 0, {}
+  elseif r.running + found.completed < r.desired then
+    r.waiting = reasons(view.tasks[service.ID])
+  end
+  if r.mode == "replicated" and count(r.spread) < r.running then -- a service can only be uneven if a node has two of its tasks
+    local n = scheduler.count_unsuitable(view, service, r.spread)
+    r.unsuitable_nodes = n > 0 and n or nil
+  end
+  return r
+end
+
+-- A function for `list_networks` in tasks.view.
+local function network_reader(ctx, manager, engines, nodes)
+  local answers = {}
+  return function(node_id)
+    local name = not node_id and manager or nodes[node_id] and nodes[node_id].name
+    if not name or not engines[name].answers or node_id and engines[name].node_id ~= node_id then return nil end
+    if not answers[name] and (name == manager or count(answers) < most_asked) then
+      answers[name] = ctx.docker(name):get("/networks", { timeout = 20 })
+    end
+    return answers[name] and answers[name].ok and answers[name].body or nil
+  end
+end
+
+-- Reads the services through the engine `manager`, and sets `last_services` in `nodes`. `raw_nodes`: the answer to GET /nodes.
+function lib.read(ctx, manager, engines, nodes, raw_nodes)
+  local d, got = ctx.docker(manager), nil
+  for attempt = 1, 3 do
+    got = ctx.all{ services = function() return d:get("/services", { timeout = 20 }) end,
+                   tasks = function() return d:get("/tasks", { timeout = 20 }) end }
+    if got.services.ok and got.tasks.ok then break end
+    local which = got.services.ok and "tasks" or "services"
+    local why = manager .. ": " .. swarm_lib.request_text("GET /" .. which, got[which])
+    if attempt == 3 then return unobserved(why) end
+    ctx.log(swarm_lib.sentences{ why, "quorate asks again" })
+    ctx.sleep(apart)
+  end
+  local more = { now = ctx.now() + (seen(engines[manager], "clock_offset_ms") or 0),
+                 list_networks = network_reader(ctx, manager, engines, nodes) }
+  local view, services = tasks_of.view(got.services.body, got.tasks.body, raw_nodes, map(nodes, swarm_lib.label), more), {}
+  for _, service in ipairs(sorted(got.services.body, function(s) return s.Spec.Name end)) do
+    services[service.Spec.Name] = describe(view, service)
+    add_last_service(nodes, service.Spec.Name, view.tasks[service.ID])
+  end
+  return services
+end
+
+-- ---- the schema ----------------------------------------------------------------------------------------------------------------
+
+local function field(type, description, more)
+  local r = more or {}
+  r.type, r.description = type, description
+  return r
+end
+
+local kinds = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop", "mount",
+                "overlap", "rejected" }
+
+local problem = { type = "map", keys = {
+  kind = field("string", "stuck: the tasks wait although nothing is missing, so a restart can help", { enum = kinds }),
+  tasks = field("integer", "number of tasks that do not run because of this cause"),
+  what = field("string", "the cause"),
+  next = field("string", "what a person can do"),
+  since = field("string", "time of the oldest evidence"),
+  nodes = field("list", "the nodes of the tasks with this problem", { of = field("string", "name") }) } }
+
+lib.schema = field("map", "by name; empty without a quorum. swarm.service_health judges a service", { of = { type = "map", keys = {
+  id = field("string", "service ID"),
+  mode = field("string", "replicated, global or job"),
+  desired = field("integer", "number of tasks that should run; 0 for a job"),
+  running = field("integer", "number of tasks that run on ready nodes; 0 for a job", { moves = true }),
+  completed = field("integer", "number of tasks that have finished their work; absent if there are none", { moves = true }),
+  completions = field("integer", "number of tasks that a job must complete", { moves = true }),
+  local_volume = field("boolean", "the tasks keep data on their node"),
+  constrained = field("boolean", "the service has placement constraints or preferences"),
+  constraints = field("list", "the placement constraints; absent if there are none", { of = field("string", "constraint") }),
+  overlay = field("boolean", "the tasks use a network of the swarm, or the routing mesh"),
+  unsuitable_nodes = field("integer", "number of ready, active nodes that cannot take a task; only set if a node has several tasks",
+                           { moves = true }),
+  waiting = field("list", "why tasks do not run, if the service lacks tasks", { evidence = true, of = field("string", "reason") }),
+  problems = field("list", "why tasks are missing or fail, and the state of an update", { evidence = true, of = problem }),
+  force_update = field("integer", "counter ForceUpdate of the service"),
+  update = field("string", "state of the last update", { moves = true }),
+  spread = field("map", "by node ID", { moves = true, of = field("integer", "running tasks") }) } } })
+
+return lib

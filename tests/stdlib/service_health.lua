@@ -1,0 +1,205 @@
+-- Tests the judgement of services, from the lists of a manager to the findings. The desired states of the tasks follow the
+-- orchestrators (https://github.com/moby/swarmkit/tree/3e72cb64da35/manager/orchestrator).
+
+package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
+local H = require "harness"
+local E, test, same = H.env, H.test, H.same
+local swarm, reader, list = H.family("swarm"), E.library "swarm/service_state", E.list
+
+local function has(text, words) assert(tostring(text):find(words, 1, true), tostring(text)) end
+
+local now = 1772366400
+local function ago(seconds) return os.date("!%Y-%m-%dT%H:%M:%SZ", now - seconds) end
+
+-- A task on node `n` (or nil) that was created `age` seconds ago. o: life (seconds until its last state), err, slot, more fields.
+local function task(n, state, desired, age, o)
+  o = o or {}
+  return { ServiceID = "s1", NodeID = n and "id" .. n, Slot = o.slot or 1, DesiredState = desired, CreatedAt = ago(age),
+           JobIteration = o.iteration and { Index = o.iteration },
+           Status = { State = state, Err = o.err, Timestamp = ago(age - (o.life or 0)) } }
+end
+local function running(n, slot, age) return task(n, "running", "running", age or 9000, { slot = slot }) end
+local function crashed(age, life) return task(1, "failed", "shutdown", age, { life = life or 8, err = "task: non-zero exit (1)" }) end
+
+-- The state of a swarm with three nodes and the service `web`. o: mode, template, ports, update, job, networks, node(i, node).
+local function observe(tasks, o)
+  o = o or {}
+  local template, raw, s = o.template or {}, list{}, { quorum = { held = true }, engines = {}, nodes = {} }
+  template.ContainerSpec = template.ContainerSpec or { Image = "web:2" }
+  for _, t in ipairs(tasks) do t.Spec = template end
+  for i = 1, 3 do
+    local n = { ID = "id" .. i, Status = { State = "ready", Addr = "10.0.0." .. i }, Spec = { Role = "manager", Availability = "active" },
+                Description = { Hostname = "node" .. i, Platform = { OS = "linux", Architecture = "x86_64" }, Resources = {} } }
+    if o.node then o.node(i, n) end
+    raw[i], s.nodes[n.ID] = n, { name = "node" .. i, state = n.Status.State, availability = n.Spec.Availability }
+    s.engines["node" .. i] = { answers = true, node_id = n.ID }
+  end
+  local service = { ID = "s1", UpdatedAt = ago(o.changed or 9000), UpdateStatus = o.update, JobStatus = o.job,
+                    Spec = { Name = "web", Mode = o.mode or { Replicated = { Replicas = 1 } }, TaskTemplate = template,
+                             EndpointSpec = { Ports = o.ports } } }
+  local answers = { ["/services"] = list{ service }, ["/tasks"] = list(tasks), ["/networks"] = o.networks or list{} }
+  local ctx = { now = function() return now * 1000 end, all = function(calls) return E.map(calls, function(f) return f() end) end }
+  function ctx.docker() return { get = function(_, path) return { ok = true, body = answers[path] } end } end
+  s.services = reader.read(ctx, "node1", s.engines, s.nodes, raw)
+  same(nil, H.misfit(reader.schema, s.services))
+  return s
+end
+
+local function judged(tasks, o)
+  local r = swarm.service_health(observe(tasks, o), "web")
+  return r.judgement .. (r.fault and " fault" or "")
+end
+
+-- All texts of the first fault.
+local function told(tasks, o)
+  local found = swarm.tasks_missing.when({ swarm = observe(tasks, o) }, ago(0))[1]
+  return found.what .. " | " .. table.concat(found.evidence, " | ") .. " | " .. tostring(found.advice)
+end
+
+local function crashes() return crashed(45), crashed(35), crashed(25) end
+local function replicas(n) return { Replicated = { Replicas = n } } end
+local function restart(condition, delay) return { RestartPolicy = { Condition = condition, Delay = delay } } end
+
+test("a crash loop is a fault while a task runs, until a task has lived clearly longer", function()
+  same("restarting fault", judged{ running(1, 1, 5), crashes() })
+  same("restarting fault", judged{ task(1, "ready", "ready", 1), crashes() })
+  same("healthy", judged{ running(1, 1, 100), crashed(135), crashed(125), crashed(115) })
+  same("restarting fault", judged{ running(1, 1, 100), crashed(700, 200), crashed(500, 200), crashed(300, 200) })
+  same("healthy", judged{ running(1, 1, 5), crashed(35), crashed(25) }, "two failures can come from a restart of the node")
+  same("healthy", judged{ running(1, 1, 5), crashed(90000, 30000), crashed(60000, 30000), crashed(30000, 29990) })
+  local s = observe{ running(1, 1, 5), crashes() }
+  same("web 1/1 (restarting)", swarm.underreplicated_services(s)[1])
+  same(ago(37), swarm.service_health(s, "web").since)
+  same("node1", swarm.service_health(s, "web").nodes[1])
+end)
+
+test("failures from before an update do not count", function()
+  same("healthy", judged({ running(1, 1, 5), crashes() }, { update = { State = "completed", StartedAt = ago(6) } }))
+end)
+
+test("a task that has done its work is finished, but a server that has ended is not", function()
+  local function done(life) return { task(1, "complete", "shutdown", 90000, { life = life }) } end
+  same("finished", judged(done(80000), { template = restart("none") }))
+  same("finished", judged(done(40), { template = restart("on-failure") }))
+  same("failed fault", judged(done(80000), { template = restart("on-failure") }))
+  same("failed fault", judged(done(40), { template = restart("none"), ports = list{ { PublishedPort = 80 } } }))
+  same("finished", judged({ task(1, "ready", "ready", 900), done(40)[1] }, { template = restart("any", 3600 * 1000000000) }))
+  same(0, #swarm.underreplicated_services(observe(done(40), { template = restart("none") })))
+end)
+
+test("a healthy rolling update is no fault, even if the new task waits for the old one", function()
+  local o = { update = { State = "updating", StartedAt = ago(30) }, mode = replicas(2) }
+  local full = { err = "no suitable node (host-mode port already in use on 3 nodes)" }
+  same("updating", judged({ task(1, "running", "shutdown", 9000), task(nil, "pending", "ready", 20, full), running(2, 2) }, o))
+  same("updating", judged({ task(1, "shutdown", "shutdown", 9000), task(1, "preparing", "running", 20), running(2, 2) }, o))
+  same("updating", judged({ running(1, 1), task(nil, "new", "running", 1), running(2, 2) }, o))
+end)
+
+test("an update that finds no room is a fault although all old tasks run", function()
+  local full = task(nil, "pending", "running", 10800, { err = "no suitable node (max replicas per node limit exceed)" })
+  local text = told({ running(1, 1, 90000), running(2, 2), running(3, 3), full },
+    { mode = replicas(3), template = { Placement = { MaxReplicas = 1 } }, update = { State = "updating", StartedAt = ago(10800) } })
+  has(text, "(for 3 hours)") has(text, "--update-order stop-first web")
+end)
+
+test("a paused update is a fault only if tasks fail, and a rollback is reported for a day", function()
+  same("paused", judged({ running(1) }, { update = { State = "paused" } }))
+  same("paused fault", judged({ task(1, "ready", "ready", 1), crashed(9) }, { update = { State = "paused" } }))
+  same("rolled_back", judged({ running(1) }, { update = { State = "rollback_completed", CompletedAt = ago(600) } }))
+  same("healthy", judged({ running(1) }, { update = { State = "rollback_completed", CompletedAt = ago(90000) } }))
+end)
+
+test("a task is starting at first, and hangs after five minutes and the time of its health check", function()
+  same("starting", judged{ task(1, "preparing", "running", 200) })
+  has(told{ task(2, "preparing", "running", 2400) }, "its task on node2 hangs in the state preparing (for 40 min)")
+  local slow = { ContainerSpec = { Healthcheck = { StartPeriod = 900 * 1000000000 } } }
+  same("starting", judged({ task(1, "starting", "running", 600) }, { template = slow }))
+  same("starting", judged({}, { changed = 2 }))
+  same("unknown fault", judged{})
+end)
+
+test("a global service needs a task on each ready, active node that fits its constraints and its platform", function()
+  local function desired(change, placement)
+    local o = { mode = { Global = {} }, template = { Placement = placement }, node = function(i, n) if i == 3 then change(n) end end }
+    return observe({ running(1), task(3, "shutdown", "shutdown", 50) }, o).services.web.desired
+  end
+  same(3, desired(function() end))
+  same(2, desired(function(n) n.Status.State = "down" end))
+  same(2, desired(function(n) n.Spec.Availability = "pause" end))
+  same(2, desired(function(n) n.Spec.Role = "worker" end, { Constraints = list{ "node.role == manager" } }))
+  same(2, desired(function(n) n.Description.Platform.OS = "windows" end, { Platforms = list{ { OS = "linux" } } }))
+end)
+
+test("a global service that each node rejects is a fault", function()
+  local err, tasks = { err = 'invalid mount config for type "bind": bind source path does not exist: /srv/x' }, {}
+  for i = 1, 3 do tasks[i] = task(i, "rejected", "ready", 1, err) end
+  has(told(tasks, { mode = { Global = {} } }), "web 0/3 | web: the path /srv/x does not exist on node1, node2 and node3")
+end)
+
+test("only the last execution of a job counts, and no wait includes a job", function()
+  local o = { mode = { ReplicatedJob = { TotalCompletions = 1 } }, job = { JobIteration = { Index = 7 } }, template = restart("none") }
+  local function failed(iteration) return task(1, "failed", "shutdown", 900, { iteration = iteration, err = "task: non-zero exit (2)" }) end
+  same("finished", judged({ failed(3), task(1, "complete", "complete", 500, { iteration = 7 }) }, o))
+  same("healthy", judged({ task(1, "running", "complete", 5000, { iteration = 7 }) }, o))
+  same("failed fault", judged({ failed(7), task(1, "complete", "complete", 5000, { iteration = 3 }) }, o))
+  same(0, #swarm.underreplicated_services(observe({ failed(7) }, o)))
+end)
+
+test("generic resources are reserved like memory", function()
+  local gpu = { Resources = { Reservations = { GenericResources = list{ { DiscreteResourceSpec = { Kind = "GPU", Value = 1 } } } } } }
+  local function node(i, n) n.Description.Resources.GenericResources = i == 1 and list{ { NamedResourceSpec = { Kind = "GPU" } } } or nil end
+  local waits = task(nil, "pending", "running", 99, { slot = 2, err = "no suitable node (insufficient resources on 3 nodes)" })
+  has(told({ running(1), waits }, { mode = replicas(2), template = gpu, node = node }), "no node has 1 of the resource GPU free")
+end)
+
+test("a service with a volume is pinned again, and never loses its constraint", function()
+  local function advice(constraint, node)
+    local template = { Placement = { Constraints = list{ constraint } },
+                       ContainerSpec = { Mounts = list{ { Type = "volume", Source = "data" } } } }
+    local text = told({ task(nil, "pending", "running", 99, { err = "no suitable node" }) }, { template = template, node = node })
+    assert(not text:find("--constraint-rm", 1, true) or text:find("--constraint-add", 1, true), text)
+    has(text, "the volume data")
+    return text
+  end
+  local function rejoined(i, n)
+    if i == 2 then n.Status.State = "down" end
+    if i == 3 then n.Description.Hostname, n.Status.Addr = "node2", "10.0.0.2" end
+  end
+  has(advice("node.id==id2", rejoined), "--constraint-add node.id==id3")
+  has(advice("node.hostname==gone"), "--constraint-add node.id==NODE_ID")
+  has(advice("node.labels.db==yes"), "--label-add db=yes NODE")
+  has(advice("node.role==worker"), "starts without its data")
+end)
+
+test("the ingress network can be full, or overlap with a network of the node", function()
+  local function net(name, scope, subnet) return { Id = name, Name = name, Scope = scope, Ingress = name == "ingress",
+                                                   IPAM = { Config = list{ { Subnet = subnet } } } } end
+  local o = { ports = list{ { PublishMode = "ingress" } }, networks = list{ net("ingress", "swarm", "10.0.0.0/30") } }
+  has(told({ task(nil, "new", "running", 99) }, o), "the network ingress has no free address")
+  o.networks = list{ net("ingress", "swarm", "10.0.0.0/24"), net("lan", "local", "10.1.0.0/16"), net("bridge", "local", "10.0.0.0/16") }
+  has(told({ task(2, "rejected", "ready", 1, { err = "invalid pool request: Pool overlaps with other one on this address space" }) }, o),
+      "ingress (10.0.0.0/24) overlaps with the network bridge of node2 (10.0.0.0/16)")
+end)
+
+test("only suitable nodes make a service uneven, and a restart of a named service states its loss", function()
+  local function four() return { running(1, 1), running(1, 2), running(2, 3), running(2, 4) } end
+  local function windows(i, n) n.Description.Platform.OS = i == 3 and "windows" or "linux" end
+  same(1, #swarm.unbalanced_services(observe(four(), { mode = replicas(4) })))
+  same(0, #swarm.unbalanced_services(observe(four(), { mode = replicas(4), node = windows })))
+  local function small(i, n) n.Description.Resources.MemoryBytes = i == 3 and 5 or 100 end
+  local reserves = { Resources = { Reservations = { MemoryBytes = 10 } } }
+  same(0, #swarm.unbalanced_services(observe(four(), { mode = replicas(4), template = reserves, node = small })))
+  local s = observe(four(), { mode = replicas(4), template = { ContainerSpec = { Mounts = list{ { Type = "volume", Source = "d" } } } } })
+  same(0, #swarm.unbalanced_services(s))
+  has(swarm.restart_loss(s, "web"), "local volumes stay on node1 and node2")
+end)
+
+test("different major versions are a warning, also on a node outside the site", function()
+  local s = observe{ running(1) }
+  s.engines.node1.version, s.engines.node2.version, s.nodes.id3.name, s.nodes.id3.version = "28.5.2", "28.1.0", nil, "28.0.1"
+  same(nil, swarm.mixed_versions.when{ swarm = s })
+  s.nodes.id3.version = "20.10.24"
+  same("20.10.24: id3", swarm.mixed_versions.when{ swarm = s }[1].evidence[1])
+end)
+
+H.run()
