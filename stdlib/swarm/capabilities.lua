@@ -52,7 +52,7 @@ capabilities.healthy = capability {
     end
     r[#r + 1] = swarm.instability(s)
     -- If quorate could not read the services, it reports only the problems of the nodes. If the nodes have no problems in this case, the result is not known.
-    local short = (#r == 0 or seen(s, "services")) and swarm.underreplicated_services(s) or list{}
+    local short = (#r == 0 or seen(s, "services")) and swarm.faulty_services(s) or list{}
     if #short > 0 then r[#r + 1] = "services lack tasks: " .. table.concat(short, ", ") end
     return #r == 0, lib.sentences(r)
   end,

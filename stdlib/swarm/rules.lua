@@ -126,12 +126,8 @@ rules.services_at_count = rule {
   needs = { "swarm" },
   why = "a service that lacks tasks may answer slowly or not at all",
   finally = function(state)
-    for _, service in pairs(state.swarm.services) do
-      if service.mode ~= "job" and service.running < service.desired then
-        return "services lack tasks: " .. table.concat(swarm.underreplicated_services(state.swarm), ", ")
-      end
-    end
-    return nil
+    local short = swarm.underreplicated_services(state.swarm)
+    return #short > 0 and "services lack tasks: " .. table.concat(short, ", ") or nil
   end,
 }
 

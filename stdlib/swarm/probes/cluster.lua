@@ -2,9 +2,7 @@
 -- /swarm, /services, /tasks and /networks/bridge, and the files of the engines if quorate can read them.
 
 local address = library "common/address"
-local tasks_of = library "swarm/tasks"
-
-local apart = 3 -- seconds between two attempts to list the services
+local service_state = library "swarm/service_state"
 
 -- ---- engines ------------------------------------------------------------------------------------------------------
 
@@ -106,6 +104,7 @@ local function read_nodes(names, engines, raw)
     nodes[n.ID] = { name = name_of(names, engines, n.ID, addresses), host = host, role = spec.Role, in_raft = m ~= nil,
                     state = status.State or "unknown", availability = spec.Availability or "active", labels = copy(spec.Labels or {}),
                     addr = addresses[n.ID], message = status.Message ~= "" and status.Message or nil }
+    if not nodes[n.ID].name then nodes[n.ID].version = n.Description and n.Description.Engine and n.Description.Engine.EngineVersion end
   end
   mark_shared(nodes)
   for id, n in pairs(nodes) do
@@ -113,103 +112,6 @@ local function read_nodes(names, engines, raw)
     n.ghost = n.why ~= nil
   end
   return nodes
-end
-
-local function local_volume(spec)
-  for _, m in ipairs(spec.TaskTemplate and spec.TaskTemplate.ContainerSpec and spec.TaskTemplate.ContainerSpec.Mounts or {}) do
-    local driver = m.VolumeOptions and m.VolumeOptions.DriverConfig and m.VolumeOptions.DriverConfig.Name or ""
-    if (m.Type == "volume" or m.Type == "bind") and (driver == "" or driver == "local") then return true end
-  end
-  return false
-end
-
--- Why a task does not run, or nil if it runs or ended normally. The states are described in
--- https://docs.docker.com/engine/swarm/how-swarm-mode-works/swarm-task-states/.
-local function why_waiting(task)
-  local status = task.Status or {}
-  local text = status.Err ~= "" and status.Err or nil
-  if task.DesiredState ~= "running" then return (status.State == "failed" or status.State == "rejected") and text or nil end
-  if status.State == "running" then return nil end
-  return text or status.State == "new" and "waiting for resources such as a network address" or "in the state " .. tostring(status.State)
-end
-
--- Lists the reasons why the tasks with the desired state "running" do not run. If these tasks give no reason, the list has the error of the newest failed task.
-local function reasons(tasks)
-  local counts, newest = {}, nil
-  for _, t in ipairs(tasks) do
-    local why = why_waiting(t)
-    if why and t.DesiredState == "running" then
-      counts[why] = (counts[why] or 0) + 1
-    elseif why and (not newest or tostring(t.Status.Timestamp) > tostring(newest.Status.Timestamp)) then
-      newest = t
-    end
-  end
-  local r = map(keys(counts), function(why) return counts[why] .. (counts[why] == 1 and " task: " or " tasks: ") .. why end)
-  return #r == 0 and newest and list{ "the last failed task: " .. newest.Status.Err } or take(sorted(r), 3)
-end
-
--- Sets `last_services` in the records of nodes that are down. The last reported state of a task on a lost node stays "running" (seen on Docker Engine
--- 20.10.24).
-local function add_last_services(nodes, services, tasks)
-  for name, s in pairs(services) do
-    for _, t in ipairs(tasks[s.id] or list{}) do
-      local n = t.NodeID and nodes[t.NodeID]
-      if n and n.state == "down" and t.Status and t.Status.State == "running" then
-        n.last_services = n.last_services or list{}
-        if not contains(n.last_services, name) then n.last_services[#n.last_services + 1] = name end
-      end
-    end
-  end
-end
-
--- Counts only tasks on nodes that are ready. The function does not use the engine's ServiceStatus, because this field also counts tasks on nodes that are down
--- (seen on Docker Engine 20.10.24).
-local function read_services(ctx, name, nodes, raw_nodes)
-  local d, got = ctx.docker(name), nil
-  for attempt = 1, 3 do
-    got = ctx.all{ services = function() return d:get("/services", { timeout = 20 }) end,
-                   tasks = function() return d:get("/tasks", { timeout = 20 }) end }
-    if got.services.ok and got.tasks.ok then break end
-    local which = got.services.ok and "tasks" or "services"
-    local why = name .. ": " .. lib.request_text("GET /" .. which, got[which])
-    if attempt == 3 then return unobserved(why) end
-    ctx.log(lib.sentences{ why, "quorate asks again" })
-    ctx.sleep(apart)
-  end
-  local services, by_id = {}, {}
-  for _, s in ipairs(got.services.body) do
-    local mode = s.Spec.Mode or {}
-    local placement = s.Spec.TaskTemplate and s.Spec.TaskTemplate.Placement or {}
-    local entry = { id = s.ID, mode = mode.Replicated and "replicated" or mode.Global and "global" or "job", desired = 0, running = 0,
-                    local_volume = local_volume(s.Spec), constrained = #(placement.Constraints or {}) > 0, spread = {},
-                    force_update = s.Spec.TaskTemplate and s.Spec.TaskTemplate.ForceUpdate or 0,
-                    update = s.UpdateStatus and s.UpdateStatus.State or nil }
-    if mode.Replicated then entry.desired = mode.Replicated.Replicas or 0 end
-    services[s.Spec.Name], by_id[s.ID] = entry, entry
-  end
-  local tasks = {}
-  for _, t in ipairs(got.tasks.body) do
-    local s = by_id[t.ServiceID]
-    tasks[t.ServiceID] = tasks[t.ServiceID] or list{}
-    tasks[t.ServiceID][#tasks[t.ServiceID] + 1] = t
-    if s and t.DesiredState == "running" then
-      local node = t.NodeID and nodes[t.NodeID]
-      if s.mode == "global" and node and node.state == "ready" then s.desired = s.desired + 1 end
-      if t.Status and t.Status.State == "running" and node and node.state == "ready" then
-        s.running = s.running + 1
-        s.spread[t.NodeID] = (s.spread[t.NodeID] or 0) + 1
-      end
-    end
-  end
-  local view
-  for id, s in pairs(by_id) do
-    if s.running < s.desired then
-      view = view or tasks_of.view(got.services.body, got.tasks.body, raw_nodes, map(nodes, lib.label))
-      s.waiting, s.problems = reasons(tasks[id] or list{}), tasks_of.problems(view, id)
-    end
-  end
-  add_last_services(nodes, services, tasks)
-  return services
 end
 
 -- ---- the state -------------------------------------------------------------------------------------------------------
@@ -277,7 +179,7 @@ local function read_swarm(ctx, names, engines, id, l)
   local voice = find(l.named_by, function(name) return engines[name].node_id == id end) or l.named_by[1]
   local r = { cluster = { autolock = "unknown", id = engines[voice].cluster_id }, managers = read_managers(names, engines, l) }
   r.nodes = read_nodes(names, engines, l.nodes)
-  r.services = read_services(ctx, voice, r.nodes, l.nodes)
+  r.services = service_state.read(ctx, voice, engines, r.nodes, l.nodes)
   local got = ctx.docker(voice):get("/swarm", { timeout = 20 })
   if got.ok then
     local encryption = got.body.Spec and got.body.Spec.EncryptionConfig or {}
@@ -370,20 +272,11 @@ local one_swarm = {
     availability = text("active, pause, drain"),
     labels = { type = "map", of = text("value"), description = "node labels" }, addr = text("address"),
     message = evidence(text("the leader's message about the state of the node")),
+    version = evidence(text("engine version, if the node is not in the site")),
     last_services = evidence{ type = "list", of = text("service"), description = "services whose tasks ran on the node before it went down" },
     ghost = flag("the machine of this record has another node ID now, or is in no swarm"), why = evidence(text("why the record is a ghost")) },
     "the records, by ID; empty without a quorum"),
-  services = map_of({
-    id = text("service ID"), mode = text("replicated, global or job"), desired = number("number of tasks that should run"),
-    running = moving(number("number of tasks that run on ready nodes")),
-    local_volume = flag("the tasks keep data on their node"), constrained = flag("the service has placement constraints"),
-    waiting = evidence{ type = "list", of = text("reason"), description = "why tasks do not run, if the service lacks tasks" },
-    problems = evidence{ type = "list", description = "the causes of missing tasks", of = { type = "map", keys = {
-      kind = { type = "string", enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended" },
-               description = "stuck: the tasks wait although nothing is missing, so a restart can help" },
-      tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do") } } },
-    force_update = number("counter ForceUpdate of the service"), update = moving(text("state of the last update")),
-    spread = moving{ type = "map", of = number("running tasks"), description = "by node ID" } }, "by name; empty without a quorum"),
+  services = service_state.schema,
 }
 
 return probe {
