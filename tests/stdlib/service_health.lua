@@ -41,7 +41,7 @@ local function observe(tasks, o)
   local ctx = { now = function() return now * 1000 end, all = function(calls) return E.map(calls, function(f) return f() end) end }
   function ctx.docker() return { get = function(_, path) return { ok = true, body = answers[path] } end } end
   s.services = reader.read(ctx, "node1", s.engines, s.nodes, raw)
-  same(nil, H.misfit(reader.schema, s.services))
+  same(nil, H.misfit(swarm.cluster.schema.keys.services, s.services))
   return s
 end
 

@@ -102,42 +102,4 @@ function lib.read(ctx, manager, engines, nodes, raw_nodes)
   return services
 end
 
--- ---- the schema ----------------------------------------------------------------------------------------------------------------
-
-local function field(type, description, more)
-  local r = more or {}
-  r.type, r.description = type, description
-  return r
-end
-
-local kinds = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop", "mount",
-                "overlap", "rejected" }
-
-local problem = { type = "map", keys = {
-  kind = field("string", "stuck: the tasks wait although nothing is missing, so a restart can help", { enum = kinds }),
-  tasks = field("integer", "number of tasks that do not run because of this cause"),
-  what = field("string", "the cause"),
-  next = field("string", "what a person can do"),
-  since = field("string", "time of the oldest evidence"),
-  nodes = field("list", "the nodes of the tasks with this problem", { of = field("string", "name") }) } }
-
-lib.schema = field("map", "by name; empty without a quorum. swarm.service_health judges a service", { of = { type = "map", keys = {
-  id = field("string", "service ID"),
-  mode = field("string", "replicated, global or job"),
-  desired = field("integer", "number of tasks that should run; 0 for a job"),
-  running = field("integer", "number of tasks that run on ready nodes; 0 for a job", { moves = true }),
-  completed = field("integer", "number of tasks that have finished their work; absent if there are none", { moves = true }),
-  completions = field("integer", "number of tasks that a job must complete", { moves = true }),
-  local_volume = field("boolean", "the tasks keep data on their node"),
-  constrained = field("boolean", "the service has placement constraints or preferences"),
-  constraints = field("list", "the placement constraints; absent if there are none", { of = field("string", "constraint") }),
-  overlay = field("boolean", "the tasks use a network of the swarm, or the routing mesh"),
-  unsuitable_nodes = field("integer", "number of ready, active nodes that cannot take a task; only set if a node has several tasks",
-                           { moves = true }),
-  waiting = field("list", "why tasks do not run, if the service lacks tasks", { evidence = true, of = field("string", "reason") }),
-  problems = field("list", "why tasks are missing or fail, and the state of an update", { evidence = true, of = problem }),
-  force_update = field("integer", "counter ForceUpdate of the service"),
-  update = field("string", "state of the last update", { moves = true }),
-  spread = field("map", "by node ID", { moves = true, of = field("integer", "running tasks") }) } } })
-
 return lib

@@ -276,7 +276,25 @@ local one_swarm = {
     last_services = evidence{ type = "list", of = text("service"), description = "services whose tasks ran on the node before it went down" },
     ghost = flag("the machine of this record has another node ID now, or is in no swarm"), why = evidence(text("why the record is a ghost")) },
     "the records, by ID; empty without a quorum"),
-  services = service_state.schema,
+  services = map_of({
+    id = text("service ID"), mode = text("replicated, global or job"), desired = number("number of tasks that should run; 0 for a job"),
+    running = moving(number("number of tasks that run on ready nodes; 0 for a job")),
+    completed = moving(number("number of tasks that have finished their work; absent if there are none")),
+    completions = moving(number("number of tasks that a job must complete")),
+    local_volume = flag("the tasks keep data on their node"), constrained = flag("the service has placement constraints or preferences"),
+    constraints = { type = "list", of = text("constraint"), description = "the placement constraints; absent if there are none" },
+    overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
+    unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several tasks")),
+    waiting = evidence{ type = "list", of = text("reason"), description = "why tasks do not run, if the service lacks tasks" },
+    problems = evidence{ type = "list", description = "why tasks are missing or fail, and the state of an update", of = { type = "map", keys = {
+      kind = { type = "string", description = "stuck: the tasks wait although nothing is missing, so a restart can help",
+               enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop", "mount",
+                        "overlap", "rejected" } },
+      tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do"),
+      since = text("time of the oldest evidence"), nodes = { type = "list", of = text("name"), description = "the nodes of these tasks" } } } },
+    force_update = number("counter ForceUpdate of the service"), update = moving(text("state of the last update")),
+    spread = moving{ type = "map", of = number("running tasks"), description = "by node ID" } },
+    "by name; empty without a quorum. swarm.service_health judges a service"),
 }
 
 return probe {
