@@ -36,6 +36,7 @@ struct http_result {
     const char *certificate; /* with wants_certificate: the server's certificate as PEM; or NULL */
     int64_t elapsed_ms;
     bool sent;              /* false: no part of the request was sent, so the request has changed nothing */
+    bool is_port_closed;    /* with HTTP_CONNECT: nothing listens on the port */
     bool refused;           /* a server runs, but does not let quorate in: TLS has failed, or the answer is not HTTP */
 };
 

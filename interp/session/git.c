@@ -220,7 +220,8 @@ static bool is_file(struct app *c, const struct runbook *rb) {
     static const size_t max = 64 << 20;
     const struct source *src;
     char hex[65];
-    if (access(rb->src->name, R_OK) || !file_read(c->arena, rb->src->name, NULL, max, &src, err_new(c->arena)))
+    struct stat st; /* a second read of a named pipe would wait forever */
+    if (stat(rb->src->name, &st) || !S_ISREG(st.st_mode) || !file_read(c->arena, rb->src->name, NULL, max, &src, err_new(c->arena)))
         return false;
     sha256_hex(src->text, src->len, hex);
     return !strcmp(hex, rb->digest);

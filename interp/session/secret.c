@@ -89,12 +89,11 @@ static bool from_env(const struct looking *l, const char *name, const char **ret
 
 static bool from_file(const struct looking *l, const char *word, const char **ret) {
     const char *path = path_join(l->c->arena, l->c->site ? l->c->site->dir : ".", word);
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK); /* with O_NONBLOCK, open() does not wait for the writer of a FIFO (fifo(7)) */
+    const int fd = file_open_to_read(path);
     if (fd < 0)
         return errno == ENOENT ? absent(l, "the file does not exist") : unusable(l, strerror(errno));
     struct stat st;
     const bool kind = !fstat(fd, &st) && (S_ISREG(st.st_mode) || S_ISFIFO(st.st_mode));
-    fcntl(fd, F_SETFL, 0);
     char *text = mem_alloc(REDACT_MAX + 1);
     size_t len = 0;
     ssize_t n = 0;

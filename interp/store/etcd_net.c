@@ -116,7 +116,7 @@ enum verdict { GOOD, NEXT, FINAL, TOO_LARGE, SIGN_IN };
 
 /* Decides what to do after an answer that reports an error. The indexes of `codes` are the gRPC status codes DEADLINE_EXCEEDED, UNAVAILABLE and UNAUTHENTICATED
  * (https://grpc.io/docs/guides/status-codes). */
-static enum verdict refused(const struct val *v, long status, const char **ret_why) {
+static enum verdict refused(struct arena *a, const struct val *v, long status, const char *text, const char **ret_why) {
     static const struct {
         const char *part; /* part of the error message */
         enum verdict verdict;
@@ -132,6 +132,7 @@ static enum verdict refused(const struct val *v, long status, const char **ret_w
     const char *why = val_get_str(v, "message", val_get_str(v, "error", NULL));
     if (!why) {
         *ret_why = status == 404 ? "the server has no JSON gateway under /v3. Use etcd 3.4 or later, without --enable-grpc-gateway=false"
+                   : status >= 400 && *text ? arena_printf(a, "the server answered with status %ld: %s", status, text)
                                  : "the answer is not from etcd";
         return FINAL;
     }
@@ -168,6 +169,8 @@ static enum verdict one(struct etcd_net *n, struct arena *a, struct member *m, c
         if (end && !json_parse(a, m->name, an.body.data, (size_t)(end + 1 - an.body.data), &v, err_new(a)))
             v = NULL;
     }
+    /* some errors of etcd are plain text, for example for a client certificate with a CommonName (seen on etcd 3.4.23) */
+    const char *text = *an.body.data == '<' ? "" : arena_printf(a, "%.*s", (int)strcspn(arena_printf(a, "%.300s", an.body.data), "\r\n"), an.body.data);
     buf_done(&an.body);
     /* if a stream such as lease/keepalive fails, the gateway answers {"error": {"code" or "grpc_code", "message", …}}, sometimes with status 200
      * (handleForwardResponseStreamError in grpc-gateway's runtime/handler.go) */
@@ -178,7 +181,7 @@ static enum verdict one(struct etcd_net *n, struct arena *a, struct member *m, c
         return GOOD;
     }
     if (an.failure == HTTP_OK)
-        verdict = refused(failed ? failed : v, an.status, ret_why);
+        verdict = refused(a, failed ? failed : v, an.status, text, ret_why);
     snprintf(m->why, sizeof m->why, "%s", *ret_why);
     return verdict;
 }

@@ -54,6 +54,7 @@ static const struct task_help fields[] = {
     {"unknown", "", "true if a failed request may have changed something: its answer is missing or incomplete, or its status is not 4xx", TASK_READ},
     {"sent", "", "false if no part of the request was sent", TASK_READ},
     {"refused", "", "true if there is no status, but the server's machine has rejected quorate, for example in TLS or ssh", TASK_READ},
+    {"closed", "", "true if the connection has failed because nothing listens on the port", TASK_READ},
     {"date", "", "the Date header, or nil", TASK_READ},
     {"certificate", "", "the server's certificate as PEM, if the request asked for it", TASK_READ},
     {"elapsed", "", "seconds until the end of the answer, or until the error", TASK_READ},
@@ -107,6 +108,8 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op) {
     lua_setfield(L, -2, "sent");
     lua_pushboolean(L, r->refused);
     lua_setfield(L, -2, "refused");
+    lua_pushboolean(L, r->is_port_closed);
+    lua_setfield(L, -2, "closed");
     lua_pushboolean(L, !ok && op->changing && op->touched);
     lua_setfield(L, -2, "unknown");
     lua_pushnumber(L, (lua_Number)r->elapsed_ms / 1000);

@@ -1,3 +1,5 @@
+#define _GNU_SOURCE 1 /* ppoll */
+
 #include "value/file.h"
 
 #include "base/clock.h"
@@ -5,6 +7,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,9 +56,27 @@ const struct source *source_decoded(struct arena *a, const char *name, const cha
     return src;
 }
 
+/* Waits in ppoll, because a blocking open would restart after Ctrl-C (signal(7)). Linux reports no event before the first writer. */
+int file_open_to_read(const char *path) {
+    struct pollfd wait = {.fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK), .events = POLLIN};
+    struct stat st;
+    sigset_t blocked;
+    if (wait.fd < 0)
+        return -1;
+    pthread_sigmask(SIG_SETMASK, NULL, &blocked);
+    sigaddset(&blocked, SIGCHLD);
+    if (!fstat(wait.fd, &st) && S_ISFIFO(st.st_mode) && ppoll(&wait, 1, NULL, &blocked) < 0) {
+        close(wait.fd);
+        errno = EINTR;
+        return -1;
+    }
+    fcntl(wait.fd, F_SETFL, 0);
+    return wait.fd;
+}
+
 bool file_read(struct arena *a, const char *path, const char *name, size_t max, const struct source **ret, struct err *err) {
     const bool standard = !strcmp(path, "-");
-    const int fd = standard ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK); /* O_NONBLOCK: do not wait for the writer of a FIFO, see fifo(7) */
+    const int fd = standard ? STDIN_FILENO : file_open_to_read(path);
     if (fd < 0)
         return cannot(err, "read", path, errno);
     struct stat st;
@@ -63,8 +85,6 @@ bool file_read(struct arena *a, const char *path, const char *name, size_t max, 
         err_add(err, mark_none(), "file", "cannot read '%s': it is %s", path, S_ISDIR(st.st_mode) ? "a folder" : "not a regular file");
         return false;
     }
-    if (!standard)
-        fcntl(fd, F_SETFL, 0);
     struct buf b;
     buf_init(&b, max);
     char block[65536];

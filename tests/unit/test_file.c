@@ -141,10 +141,13 @@ static void a_pipe_is_read_to_its_end(void **state) {
     close(fds[0]);
 }
 
-static void a_fifo_without_a_writer_does_not_block(void **state) {
+static void a_fifo_is_read_after_its_writer_has_opened_it(void **state) {
     struct kit *k = *state;
     assert_int_equal(mkfifo(at(k, "fifo"), 0600), 0);
-    assert_int_equal(get(k, at(k, "fifo"))->len, 0);
+    char command[300];
+    snprintf(command, sizeof command, "(sleep 0.2; printf late >%s) &", at(k, "fifo"));
+    assert_int_equal(system(command), 0);
+    assert_string_equal(get(k, at(k, "fifo"))->text, "late");
 }
 
 static void a_dash_is_standard_input(void **state) {
@@ -282,7 +285,7 @@ int main(void) {
         TEST(a_file_can_be_as_large_as_the_limit_but_not_larger),
         TEST(an_unreadable_file_is_reported_with_the_reason),
         TEST(a_pipe_is_read_to_its_end),
-        TEST(a_fifo_without_a_writer_does_not_block),
+        TEST(a_fifo_is_read_after_its_writer_has_opened_it),
         TEST(a_dash_is_standard_input),
         TEST(a_write_replaces_the_file_and_leaves_no_temporary_file),
         TEST(the_mode_of_a_new_file_is_set),
