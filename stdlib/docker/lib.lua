@@ -3,6 +3,8 @@
 -- output must not contain a message of level fatal. quorate does not search standard output for messages if this output goes to a file or is longer than 1 MiB.
 -- If quorate loses the connection while the container still runs, the outcome is unknown.
 
+local with_engine = library "docker/nodes".with_engine
+
 local lib = {}
 
 local default_timeout = 3600
@@ -182,7 +184,7 @@ end
 -- have ended. It finds the containers by their labels, on each engine that answers. Then the action's `done` decides whether the action has succeeded.
 function lib.follow(ctx, timeout)
   local filters = json.encode{ label = list{ "com.quorate.run=" .. tostring(ctx.run.id), "com.quorate.step=" .. tostring(ctx.run.step) } }
-  for _, node in ipairs(keys(ctx.nodes)) do
+  for _, node in ipairs(keys(with_engine(ctx.nodes))) do
     local found = ctx.docker(node):get("/containers/json?all=1&filters=" .. lib.quoted(filters), { timeout = 20 })
     for _, c in ipairs(found.ok and found.body or list{}) do
       ctx.log(node .. ": an earlier attempt of this step has left the container " .. string.sub(c.Id, 1, 12) .. " (" .. tostring(c.State) .. "). quorate removes it when it has ended")

@@ -1,5 +1,6 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
+local with_engine = library "docker/nodes".with_engine
 local address, products, text = library "common/address", library "products", library "common/text"
 local functions = {}
 
@@ -339,7 +340,7 @@ functions.unreachable_nodes = func {
   call = function(d, nodes, attested)
     local r = list{}
     if lib.installed(d) or next(d.replicas) then return r end
-    for name in pairs(nodes) do
+    for name in pairs(with_engine(nodes)) do
       if not (d.nodes and d.nodes[name]) and not contains(attested or {}, name) then r[#r + 1] = name end
     end
     return r

@@ -1,5 +1,6 @@
 -- Sends requests to engines and replicas, and parses their answers.
 
+local with_engine = library "docker/nodes".with_engine
 local address, products = library "common/address", library "products"
 local observation = {}
 
@@ -137,11 +138,13 @@ local function get(ctx, base, path, login)
     for _, spec in ipairs{ { url = d.url .. path, connect = string.gsub(base, "^https://", "") }, { url = base .. path } } do
       spec.ca, spec.timeout, spec.certificate = d.ca, http_timeout, not login
       if login then spec.user, spec.password = login.username, login.password end
+      spec.cert, spec.key = d.cert, d.key
       local answer = ctx.http(spec)
       if answer.failure ~= "tls" then return answer, false end
     end
   end
-  local spec = { url = base .. path, timeout = http_timeout, insecure = true, certificate = not login }
+  local spec = { url = base .. path, timeout = http_timeout, insecure = true, certificate = not login,
+                 cert = d and d.cert, key = d and d.key }
   if login and not (d and d.insecure) then
     return { ok = false, message = "quorate cannot verify the replica's certificate, so it does not send the administrator's password. " ..
       "Add DTR's CA to the site: dtr: { ca: FILE }" }, true
@@ -208,7 +211,9 @@ local function ask_swarm(ctx, engines)
         local r = { outside = list{}, network = any(networks, function(n) return n.Name == products.value(products.dtr.network) end) }
         for _, n in ipairs(nodes) do
           local host, addr = n.Description and n.Description.Hostname or n.ID, n.Status and n.Status.Addr
-          local known = mine[n.ID] or ctx.nodes[host] or any(ctx.nodes, function(node) return node.address == addr end)
+          local known = mine[n.ID] or any(ctx.nodes, function(node, name)
+            return node.engine ~= false and (name == host or node.address == addr)
+          end)
           if not known then r.outside[#r.outside + 1] = host end
         end
         return r
@@ -264,7 +269,7 @@ observation.observe = func {
   call = function(ctx, soft)
     local ucp, asks = ctx.site.ucp, {}
     local login = ucp and ucp.username and ucp.password and ucp or nil
-    for name in pairs(ctx.nodes) do asks[name] = function() return ask_engine(ctx, name) end end
+    for name in pairs(with_engine(ctx.nodes)) do asks[name] = function() return ask_engine(ctx, name) end end
     local engines = ctx.all(asks)
     local found, busy = dtr.list_replicas(engines)
     asks = { [""] = function() return { corrupt = corrupt_ones(ctx, found) } end }
@@ -275,7 +280,7 @@ observation.observe = func {
       end
     end
     local asked = ctx.all(asks)
-    local seen = { engines = engines, found = found, nodes = ctx.nodes, corrupt = asked[""].corrupt, url = ctx.site.dtr and ctx.site.dtr.url,
+    local seen = { engines = engines, found = found, nodes = with_engine(ctx.nodes), corrupt = asked[""].corrupt, url = ctx.site.dtr and ctx.site.dtr.url,
                    credentials = login and "unproved" or "missing", unverified = false, asked = {}, busy = busy }
     for id, x in pairs(asked) do
       if id ~= "" then
@@ -293,11 +298,11 @@ observation.observe = func {
     -- If DTR has neither accepted nor refused the credentials, check them with UCP.
     if login and seen.credentials == "unproved" then
       local x = ctx.login{ url = login.url, username = login.username, password = login.password, ca = login.ca, insecure = login.insecure,
-        timeout = http_timeout }
+        cert = login.cert, key = login.key, timeout = http_timeout }
       seen.credentials = x.ok and "proved" or (x.status == 401 or x.status == 403) and "refused" or stranger(x) and "untrusted" or "unproved"
     elseif login and seen.credentials == "proved" and not login.insecure then
       -- A replica has accepted the credentials. DTR's tool also needs UCP, so check UCP's certificate.
-      local x = ctx.http{ url = login.url .. "/_ping", ca = login.ca, timeout = http_timeout }
+      local x = ctx.http{ url = login.url .. "/_ping", ca = login.ca, cert = login.cert, key = login.key, timeout = http_timeout }
       if stranger(x) then seen.credentials = "untrusted" end
     end
     if not seen.balancer and not any(engines, "answers") then

@@ -1,5 +1,6 @@
 -- Functions that only the library itself uses.
 
+local with_engine = library "docker/nodes".with_engine
 local address, leaderless = library "common/address", library "swarm/leaderless"
 local loss_watch = library "swarm/loss_watch"
 local internal = {}
@@ -130,7 +131,7 @@ internal.confirm_quorum_loss = func {
     local start = ctx.now()
     ctx.progress("making sure for " .. steady .. " s that the quorum is lost")
     while true do
-      local engines = ctx.all(map(ctx.nodes, function(_, name)
+      local engines = ctx.all(map(with_engine(ctx.nodes), function(_, name)
         return function() return (swarm.ask_engine(ctx, name)) end
       end))
       local views = swarm.ask_managers(ctx, engines)

@@ -3,6 +3,8 @@
 -- `s` is state.swarm. Only the functions for effects change this state. Functions with `ctx` are for probes and runs. Durations are in seconds, and points in
 -- time in milliseconds.
 
+local with_engine = library "docker/nodes".with_engine
+
 local lib = {}
 
 lib.host = library "common/address".host -- for hooks that use this older name
@@ -371,7 +373,7 @@ end
 function lib.spokesman(ctx, besides, soft, since)
   since = since or ctx.now()
   local asks = {}
-  for name in pairs(ctx.nodes) do
+  for name in pairs(with_engine(ctx.nodes)) do
     asks[name] = function()
       local d = ctx.docker(name)
       if name == besides or not d:get("/_ping", { timeout = 6 }).ok then return {} end

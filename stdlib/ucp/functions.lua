@@ -1,5 +1,6 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
+local with_engine = library "docker/nodes".with_engine
 local products, text = library "products", library "common/text"
 local functions = {}
 
@@ -281,7 +282,7 @@ functions.same_release = func {
 functions.silent_nodes = func {
   summary = "silent_nodes(ucp, nodes) → sorted list of the nodes of the site whose engines do not answer",
   call = function(u, nodes)
-    return filter(keys(nodes), function(node) return (u.leftovers or {})[node] == nil end)
+    return filter(keys(with_engine(nodes)), function(node) return (u.leftovers or {})[node] == nil end)
   end,
 }
 

@@ -1,5 +1,6 @@
 -- Asks the engines, the swarm and UCP's managers, and builds the state of UCP from their answers.
 
+local with_engine = library "docker/nodes".with_engine
 local address, products = library "common/address", library "products"
 local observation = {}
 
@@ -284,10 +285,10 @@ end
 local function ask(ctx, url)
   local ucp, answer = ctx.site.ucp, nil
   if ucp and ucp.ca and not ucp.insecure then
-    answer = ctx.http{ url = url, ca = ucp.ca, certificate = true, timeout = http_timeout }
+    answer = ctx.http{ url = url, ca = ucp.ca, cert = ucp.cert, key = ucp.key, certificate = true, timeout = http_timeout }
     if answer.status or answer.failure ~= "tls" then return answer end
   end
-  return ctx.http{ url = url, insecure = true, certificate = true, timeout = http_timeout }
+  return ctx.http{ url = url, insecure = true, cert = ucp and ucp.cert, key = ucp and ucp.key, certificate = true, timeout = http_timeout }
 end
 
 -- Web servers can answer each path with a web page and status 200. So a web page does not count as an answer of UCP's /_ping.
@@ -307,7 +308,8 @@ end
 local function log_in(ctx, ucp)
   if not ucp or not ucp.username or not ucp.password then return "missing" end
   if not ucp.url then return "unproved" end
-  local answer = ctx.login{ url = ucp.url, username = ucp.username, password = ucp.password, ca = ucp.ca, insecure = ucp.insecure, timeout = http_timeout }
+  local answer = ctx.login{ url = ucp.url, username = ucp.username, password = ucp.password, ca = ucp.ca, insecure = ucp.insecure,
+                            cert = ucp.cert, key = ucp.key, timeout = http_timeout }
   if answer.ok then return "proved" end
   return (answer.status == 401 or answer.status == 403) and "refused" or "unproved"
 end
@@ -320,7 +322,7 @@ observation.observe = func {
     "returns nil and the reason instead",
   call = function(ctx, soft)
     local site, asks = ctx.site.ucp, {}
-    for name in pairs(ctx.nodes) do asks[name] = function() return ask_engine(ctx, name) end end
+    for name in pairs(with_engine(ctx.nodes)) do asks[name] = function() return ask_engine(ctx, name) end end
     local engines = ctx.all(asks)
     if not any(engines, "answers") then
       local name, e = next(engines)
@@ -330,7 +332,7 @@ observation.observe = func {
       if soft then return nil, why end
       return ctx.fail(why)
     end
-    local seen = { nodes = ctx.nodes, engines = engines, told = ask_swarm(ctx, engines), url = site and site.url, pings = {} }
+    local seen = { nodes = with_engine(ctx.nodes), engines = engines, told = ask_swarm(ctx, engines), url = site and site.url, pings = {} }
     asks = {}
     for name, port in pairs(ucp.controller_ports(seen)) do
       local host = ctx.nodes[name] and ctx.nodes[name].address

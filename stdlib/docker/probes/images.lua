@@ -1,6 +1,8 @@
 -- Lists the images of each engine. A recovery pulls no images, because the registry may be down. So the engines must have the images already.
 -- The names are the RepoTags and RepoDigests in the answer of GET /images/json.
 
+local with_engine = library "docker/nodes".with_engine
+
 local function text(description) return { type = "string", description = description } end
 local function flag(description) return { type = "boolean", description = description } end
 
@@ -20,7 +22,7 @@ return probe {
         "The key is absent if the engine did not list its images" } } } } } },
   run = function(ctx)
     local asked = {}
-    for node in pairs(ctx.nodes) do
+    for node in pairs(with_engine(ctx.nodes)) do
       asked[node] = function() return ctx.docker(node):get("/images/json", { timeout = 20 }) end
     end
     local r = {}

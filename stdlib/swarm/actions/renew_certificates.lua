@@ -4,11 +4,13 @@
 -- to renew their certificates. The rotation ends when every node has a certificate of the new CA (rootRotationReconciler in
 -- https://github.com/moby/swarmkit/blob/master/ca/reconciler.go). quorate assumes that the join tokens then change.
 
+local with_engine = library "docker/nodes".with_engine
+
 local patience = 240 -- seconds
 
 -- Logs the new expiry time of each certificate that quorate can read. → the outputs of the action
 local function log_expiry(ctx)
-  ctx.all(map(ctx.nodes, function(_, name)
+  ctx.all(map(with_engine(ctx.nodes), function(_, name)
     return function()
       local answer = lib.info(ctx, name)
       local ends = answer.ok and seen(swarm.read_engine_files(ctx, name, answer.body), "cert_expires")

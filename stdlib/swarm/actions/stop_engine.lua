@@ -3,6 +3,7 @@
 -- engine again (systemd.socket(5)). Before the engine stops, quorate reads the values of the action's outputs, because the manifest of a backup needs them. A
 -- timer starts the engine again if quorate crashes (see lib/engine_control.lua).
 
+local with_engine = library "docker/nodes".with_engine
 local address = library "common/address"
 local control = library "swarm/engine_control"
 
@@ -21,7 +22,7 @@ local function risk(ctx, own, only_manager)
   if not own.ControlAvailable and own.LocalNodeState ~= "pending" then return nil end
   -- Managers forward GET /nodes to the leader (see swarm.ask_managers), so the answer is the leader's view. If a manager reports that the quorum is lost, this
   -- manager cannot reach the leader.
-  local engines = ctx.all(map(ctx.nodes, function(_, name)
+  local engines = ctx.all(map(with_engine(ctx.nodes), function(_, name)
     return function() return (swarm.ask_engine(ctx, name)) end
   end))
   local view, cut_off, why = nil, {}, nil

@@ -3,6 +3,7 @@
 -- about two minutes for every node, and fails if a node does not answer
 -- (https://github.com/Mirantis/launchpad/blob/0130e2786971/pkg/product/mke/phase/uninstall_mke.go). So first remove the records of nodes that are down.
 
+local with_engine = library "docker/nodes".with_engine
 local products = library "products"
 
 local function calm(s)
@@ -87,7 +88,7 @@ return action {
     end
     local id = with.id or ucp.instance_id(ctx, node, with.image, u)
     local asks = {}
-    for name in pairs(ctx.nodes) do asks[name] = function() return ctx.docker(name):get("/info", { timeout = 30 }) end end
+    for name in pairs(with_engine(ctx.nodes)) do asks[name] = function() return ctx.docker(name):get("/info", { timeout = 30 }) end end
     local reach = map(ctx.all(asks), function(info) return info.ok and info.body.Swarm ~= nil and members[info.body.Swarm.NodeID or ""] == true end)
     local bind = products.value(products.ucp.uninstall_binds, lib.image_version(with.image) or u.version)
     ucp.run_tool(ctx, { command = "uninstall-ucp", node = node, image = with.image, argv = list{ "--id", id }, with = with, timeout = 1800,
