@@ -34,6 +34,40 @@ cases:
     inputs: {}
     expect: { verdict: refused, message: "quorate plan swarm/merge --input keep=node2" }
 
+  - name: the swarm of old managers that have started again is not kept by mistake
+    inputs: { keep: node2 }
+    set: &restarted
+      swarm.engines.node1.started: 1000
+      swarm.engines.node2.started: 5000
+      swarm.engines.node3.started: 6000
+    expect:
+      verdict: refused
+      check: keeps-recovered
+      fix: { runbook: swarm/merge, inputs: { keep: node1 } }
+
+  - name: the old swarm can be kept on purpose
+    inputs: { keep: node2, discard_recovered: true }
+    set: *restarted
+    expect: { verdict: safe, order: ["last[node1].leave", "last[node1].join"] }
+
+  - name: a majority that kept running while the other swarm was forced can be kept
+    inputs: { keep: node2 }
+    set: { <<: *restarted, swarm.engines.node2.started: 500 }
+    expect: { verdict: safe }
+
+  - name: a task with a local volume that only the recovered swarm runs does not prevent the merge
+    set:
+      <<: *restarted
+      swarm.services.db: { id: db, mode: replicated, desired: 1, running: 0, local_volume: true, spread: {} }
+      swarm.others.aaaa1node1aaaaaaaaaaaaaaa.services.db:
+        id: db
+        mode: replicated
+        desired: 1
+        running: 1
+        local_volume: true
+        spread: { aaaa1node1aaaaaaaaaaaaaaa: 1 }
+    expect: { verdict: safe }
+
   - name: if only one swarm has services, it is kept by default
     inputs: {}
     set: { swarm.others.aaaa1node1aaaaaaaaaaaaaaa.services: {} }
@@ -88,7 +122,7 @@ cases:
 
   - name: if a manager leaves without being demoted, the other swarm loses its quorum, and its last machine keeps the state
     fail: { "move[node3].leave": ghost }
-    expect: { exit: 11, never: ["last[node2].leave"], message: "These machines are not in the swarm of node1: node2", state: state.swarm.quorum.held }
+    expect: { exit: 11, never: ["last[node2].leave"], message: "These machines are not in the swarm of node1: node2", fix: { runbook: swarm/reset-node, inputs: { nodes: [node2] } }, state: state.swarm.quorum.held }
 
   - name: if an old record stays in the swarm to keep, its machine does not join
     fail: { "move[node4].remove[node4]": failed }

@@ -1,9 +1,11 @@
 # yaml-language-server: $schema=runbook.schema.json
 runbook: swarm/merge
-version: 1.0.0
+version: 1.1.0
 title: Merge two swarms into one
 description: |
   The machines of the site are in two swarms. This happens if old managers still run, or return, after a new cluster was forced. You choose the swarm to keep.
+  Do not wait long. If two swarms with one ID reach each other, Docker can merge them by itself
+  within a minute. The changes of one swarm are then lost, and you cannot choose which.
   The machines of the other swarm leave it one by one and join the chosen swarm. They keep their role, labels and availability.
   Their tasks end, but their volumes stay. The leader of the other swarm leaves last, so you can read the state of that swarm until then. This leader joins as a
   worker if the chosen swarm already has an odd number of managers.
@@ -17,6 +19,12 @@ inputs:
     type: node
     default: ${{ merge.default_keep(state.swarm) }}
     description: A manager of the swarm to keep. You must set this input if both swarms may have services
+  discard_recovered:
+    type: boolean
+    default: false
+    description: >-
+      Keep the swarm of old managers that have started again, and lose all changes since the
+      recovery
   data_path_addr:
     type: map
     default: {}
@@ -26,14 +34,28 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: count(state.swarm.others or {}) > 0
+  - id: two-swarms
+    check: count(state.swarm.others or {}) > 0
     message: "quorate knows only one swarm, so there is nothing to merge."
-  - check: count(state.swarm.others or {}) < 2
+  - id: only-two
+    check: count(state.swarm.others or {}) < 2
     message: "quorate found ${{ 1 + count(state.swarm.others) }} swarms, but can merge only two at a time. Use a site file that has only the machines of two swarms."
-  - check: inputs.keep ~= nil
-    message: "You have to choose the swarm to keep, because both swarms may have services that you need. ${{ merge.choices(state.swarm) }}"
-  - check: merge.obstacle(state.swarm, inputs.keep) == ""
+  - id: chosen
+    check: inputs.keep ~= nil
+    message: >-
+      You have to choose the swarm to keep, because both swarms may have services that you
+      need.${{ state.swarm.split and " " .. merge.self_merge_warning() .. "." or "" }}
+    fix: ${{ merge.keep_fixes(state.swarm) }}
+  - id: possible
+    check: merge.obstacle(state.swarm, inputs.keep) == ""
     message: ${{ merge.obstacle(state.swarm, inputs.keep) }}.
+  - id: keeps-recovered
+    check: inputs.discard_recovered or not merge.discards_recovered(state.swarm, inputs.keep)
+    message: >-
+      ${{ inputs.keep }} is in the old swarm, whose managers have started again. The swarm of
+      ${{ merge.recovered(state.swarm) }} was recovered from it. If you keep the old swarm, all
+      changes since the recovery are lost.
+    fix: ${{ merge.keep_fixes(state.swarm) }}
 
 steps:
   - id: compare
@@ -125,9 +147,23 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: count(merge.apart(state.swarm, inputs.keep)) == 0
-    message: "These machines are not in the swarm of ${{ inputs.keep }}: ${{ table.concat(merge.apart(state.swarm, inputs.keep), ', ') }}. If you do not need the state of their old swarm, run docker swarm leave --force on each machine. Then join the machines to the swarm of ${{ inputs.keep }}."
-  - check: swarm.managers_agree(state.swarm)
+  - id: one-swarm
+    check: count(merge.apart(state.swarm, inputs.keep)) == 0
+    message: >-
+      These machines are not in the swarm of ${{ inputs.keep }}:
+      ${{ table.concat(merge.apart(state.swarm, inputs.keep), ", ") }}.
+    fix:
+      - if: state.swarm.others == nil
+        advice: To copy their old state, clear it, and join them
+        runbook: swarm/reset-node
+        inputs: { nodes: "${{ merge.apart(state.swarm, inputs.keep) }}" }
+      - if: state.swarm.others ~= nil
+        runbook: swarm/merge
+        inputs: { keep: "${{ inputs.keep }}" }
+  - id: managers-agree
+    check: swarm.managers_agree(state.swarm)
     message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
-  - check: count(swarm.underreplicated_services(state.swarm)) == 0
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}. Use swarm/repair-services to find the cause or restart the tasks."
+  - id: services
+    check: count(swarm.underreplicated_services(state.swarm)) == 0
+    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}."
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

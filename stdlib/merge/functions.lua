@@ -49,6 +49,8 @@ local function describe(s, id)
   if #groups.worker > 0 then r[1] = r[1] .. plural(#groups.worker, ", and the worker ", ", and the workers ") .. names_text(sorted(groups.worker)) end
   if #groups.absent > 0 then r[#r + 1] = "It has no connection to " .. names_text(sorted(groups.absent)) end
   r[#r + 1] = services_text(one)
+  local stale, recovered = lib.stale(s)
+  if id == stale then r[#r + 1] = "This is the OLD swarm" elseif id == recovered then r[#r + 1] = "This is the RECOVERED swarm" end
   return table.concat(r, ". ")
 end
 
@@ -85,13 +87,42 @@ functions.default_keep = func {
   end,
 }
 
+-- The fix that keeps the swarm of this manager.
+local function keeping(s, name)
+  return { runbook = "swarm/merge", inputs = { keep = name, discard_recovered = merge.discards_recovered(s, name) or nil } }
+end
+
+functions.keep_fixes = func {
+  summary = "keep_fixes(swarm) → a fix for each of the two swarms, which describes this swarm and keeps it",
+  call = function(s)
+    return map(lib.leaders(s), function(id)
+      local fix = keeping(s, chosen_by(s, id))
+      fix.advice = "The swarm of " .. chosen_by(s, id) .. " " .. describe(s, id) .. ". To keep this swarm"
+      return fix
+    end)
+  end,
+}
+
 functions.choices = func {
   summary = "choices(swarm) → a text that describes each swarm, with the command that keeps it",
   call = function(s)
-    return table.concat(map(lib.leaders(s), function(id)
-      local name = chosen_by(s, id)
-      return "The swarm of " .. name .. " " .. describe(s, id) .. ". To keep this swarm: quorate plan swarm/merge --input keep=" .. name
-    end), ". ")
+    return table.concat(map(merge.keep_fixes(s), function(fix) return fix.advice .. ": " .. suggest(fix) end), ". ")
+  end,
+}
+
+functions.recovered = func {
+  summary = "recovered(swarm) → a manager of the recovered swarm, if the other swarm consists of old managers that have started again; otherwise nil",
+  call = function(s)
+    local _, id = lib.stale(s)
+    return id and chosen_by(s, id)
+  end,
+}
+
+functions.discards_recovered = func {
+  summary = "discards_recovered(swarm, keep) → whether this engine is in the old swarm, so that the merge discards the recovered swarm",
+  call = function(s, keep)
+    local stale = lib.stale(s)
+    return stale ~= nil and lib.home(s, keep) == stale
   end,
 }
 
@@ -170,16 +201,17 @@ functions.self_merge_warning = func {
 }
 
 functions.suggestion = func {
-  summary = "suggestion(swarm) → the advice and the fix for a finding. The command in the advice keeps the swarm with fewer managers. The fix keeps the other swarm. If swarm/merge cannot be used, the advice says why, and the fix is nil",
+  summary = "suggestion(swarm) → the advice and the fix for a finding. The command in the advice keeps the old swarm, or else the swarm with fewer managers. The fix keeps the other swarm. If swarm/merge cannot be used, the advice says why, and the fix is nil",
   call = function(s)
     local ids = lib.leaders(s)
-    if #ids > 2 then return "quorate merges two swarms at a time. Make a site file with the machines of two swarms, and run: quorate plan swarm/merge" end
+    if #ids > 2 then return "quorate merges two swarms at a time. Make a site file with the machines of two swarms, and use it for swarm/merge" end
     if #ids < 2 then return "quorate could not read the other swarm. Add its managers to the site file, start them, and run quorate diagnose again" end
-    local keep, other = chosen_by(s, s.leader), chosen_by(s, opposite(s, s.leader))
+    local home = select(2, lib.stale(s)) or s.leader
+    local keep, other = chosen_by(s, home), chosen_by(s, opposite(s, home))
     if merge.obstacle(s, keep) ~= "" then return merge.obstacle(s, keep) end
     -- diagnose prints the advice after "FIRST", and the command of the fix after "ELSE".
-    return "Choose the swarm to keep. If this is the swarm of " .. other .. ": quorate plan swarm/merge --input keep=" .. other,
-      { runbook = "swarm/merge", inputs = { keep = keep } }
+    return "Choose the swarm to keep. If this is the " .. (lib.stale(s) and "OLD " or "") .. "swarm of " .. other .. ": " .. suggest(keeping(s, other)),
+      keeping(s, keep)
   end,
 }
 
@@ -253,6 +285,7 @@ functions.losses = func {
     local lost = #only > 0 and "You lose the services " .. table.concat(only, ", ") .. ", and the secrets, configs and networks that exist only in the other swarm" or
       (next(one.services) == nil and "The other swarm has no services" or "The services of the other swarm also exist in the swarm of " .. keep .. ", and keep the settings that they have there") ..
       ". Secrets, configs and networks that exist only in the other swarm are lost"
+    if merge.discards_recovered(s, keep) then lost = "All changes since the recovery are lost. " .. lost end
     return lost .. ". To keep these objects, first run swarm/export-objects with a site file that names only " .. chosen_by(s, id) ..
       ". After the merge, run swarm/recreate-objects"
   end,

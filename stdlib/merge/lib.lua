@@ -50,6 +50,43 @@ function lib.homes(s) return once(s, find_homes) end
 -- The ID of the leader of the swarm that an engine is in, or nil.
 function lib.home(s, name) return lib.homes(s)[name] end
 
+-- Pairs each swarm of the state `s` with the same swarm in the earlier state `old`. → a list of { old, new }. Rules need these pairs, because a step can put
+-- another swarm at the top of the state.
+function lib.counterparts(old, s)
+  if not old.others and not s.others then return list{ { old = old, new = s } } end
+  local r = list{}
+  for _, id in ipairs(lib.leaders(s)) do
+    local name = find(lib.named_by(s, id), function(x) return old.engines[x].control and lib.home(old, x) ~= nil end)
+    if name then r[#r + 1] = { old = lib.part(old, lib.home(old, name)), new = lib.part(s, id) } end
+  end
+  return r
+end
+
+-- Whether the swarm of the leader `id` still counts a manager of the swarm of `other` as its own member.
+local function misses_manager(s, id, other)
+  local theirs = lib.named_by(s, other)
+  return any(lib.part(s, id).managers, function(m) return not swarm.is_available(m) and contains(theirs, m.name) end)
+end
+
+-- The start times of the managers' engines in ascending order, or nil if a time is not known.
+local function start_times(s, id)
+  local names = lib.named_by(s, id)
+  if not all(names, function(name) return s.engines[name].started ~= nil end) then return nil end
+  return sorted(map(names, function(name) return s.engines[name].started end))
+end
+
+-- The leaders of the stale swarm and of the recovered swarm, or nil. A swarm is stale if the other swarm was forced from it, and all its managers have started
+-- later. In contrast, a majority that kept running behind a network partition can have the newest changes.
+function lib.stale(s)
+  local ids = lib.leaders(s)
+  for i, id in ipairs(s.split and #ids == 2 and ids or list{}) do
+    local other = ids[3 - i]
+    local own, theirs = start_times(s, id), start_times(s, other)
+    if own and theirs and own[1] > theirs[1] and misses_manager(s, id, other) and not misses_manager(s, other, id) then return id, other end
+  end
+  return nil
+end
+
 -- The swarm of this leader in the form of state.swarm, without the engines of other swarms. Managers without a leader are also left out.
 function lib.view(s, leader)
   local _, name = swarm.engine_of(s, leader)

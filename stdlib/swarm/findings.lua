@@ -32,6 +32,8 @@ findings.two_swarms = finding {
     for id, l in pairs(s.leaders) do
       sides[#sides + 1] = (l.name or id) .. " leads one swarm, according to " .. names_text(sorted(l.named_by))
     end
+    local recovered = merge.recovered(s)
+    sides[#sides + 1] = recovered and "The swarm of " .. recovered .. " was recovered. The managers of the other swarm have started again with their old state"
     sides[#sides + 1] = merge.self_merge_warning()
     local advice, fix = merge.suggestion(s)
     return list{ { what = "There are two swarms with the same ID", evidence = sides, advice = advice, fix = fix } }

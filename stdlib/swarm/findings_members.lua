@@ -83,7 +83,7 @@ local function describe_foreign(s, managers, workers)
   return { what = names_text(managers) .. plural(#managers, " is a manager", " are managers") .. " of another swarm, which has no quorum",
            evidence = evidence, fix = reset(sorted(all_names)),
            advice = "If you need that swarm, copy the site file, and remove the nodes of the swarm of " .. swarm.leader_name(s) .. " from the copy. " ..
-             "Recover that swarm: quorate diagnose --site COPY. Then merge both swarms: quorate plan swarm/merge" }
+             "Run quorate diagnose with the copy to recover that swarm. Then run it with the complete site file to merge both swarms" }
 end
 
 local function describe_unknown(s, names)

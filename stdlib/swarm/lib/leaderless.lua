@@ -134,8 +134,8 @@ function lib.restore_advice(state, now)
     first[#first + 1] = "Add the managers to the site file, if they still exist"
   end
   if not backup then
-    first[#first + 1] = (#first == 0 and "Start the engine of a manager. " or "") ..
-      "If no manager can start, restore a backup: quorate plan swarm/restore --input file=FILE. Without a backup, create a new swarm (docker swarm init)"
+    first[#first + 1] = "Without a manager and without a backup, you need a new swarm (docker swarm init). If you have a backup: " ..
+      suggest{ runbook = "swarm/restore", inputs = { file = "FILE" } }
     return table.concat(first, ". ")
   end
   if #off > 0 then
