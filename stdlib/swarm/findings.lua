@@ -89,8 +89,8 @@ findings.no_quorum = finding {
     if locked and swarm.obstacle_to_unlocking(s) == "" then
       found.advice, found.fix = obstacle, { runbook = "swarm/unlock" }
     elseif majority and not locked then
-      local advice, fix = leaderless.last_resort(s, majority)
-      found.advice, found.fix = lib.sentences{ leaderless.majority_advice(s, majority), advice }, fix
+      found.advice = leaderless.majority_advice(s, majority)
+      found.fix = not leaderless.have_moved(s, majority) and { runbook = "swarm/rebuild" } or nil -- swarm.wrong_address has the fix for new addresses
     elseif obstacle ~= "" and not locked then
       found.advice = obstacle
     elseif locked or s.cluster.autolock == "on" then

@@ -44,7 +44,9 @@ observation.obstacle_to_forcing = func {
     if #locked > 0 then return lib.unlock_advice(locked) end
     if swarm.has_quorum(s) then return "" end
     local majority, refusing = leaderless.majority(s), leaderless.refusing(s)
-    if majority then return leaderless.majority_advice(s, majority) .. ". If nothing helps, quorate diagnose shows the last resort" end
+    if majority then
+      return leaderless.majority_advice(s, majority) .. (leaderless.have_moved(s, majority) and "" or ". The last resort is swarm/rebuild")
+    end
     if #refusing > 0 then return refusing[1] .. " " .. lib.no_report(s.engines[refusing[1]]) .. ". " .. leaderless.access_advice(refusing) end
     return ""
   end,

@@ -251,6 +251,7 @@ return action {
           ". The manager's address has changed, or its state was restored from another machine. The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told)
       end
     end
+    library "swarm/old_networks".wait_for_removal(ctx, node, engine)
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end
     ctx.progress("joining through " .. via)

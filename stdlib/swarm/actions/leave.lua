@@ -5,13 +5,14 @@ local identity, merge = library "swarm/identity", library "merge"
 
 -- Whether the engine can leave in this state. The engine must answer, and must not be locked, unless the step allows this. If the engine is in a swarm, it must have the expected node ID.
 -- If the engine is a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must
--- instead be the only member.
+-- instead be the only member. With `survivor`, the swarm must have no quorum, and that other manager must answer.
 local function possible(s, e, with)
   if not e or not e.answers or e.local_state == "locked" and not with.locked then return false end
   if e.local_state == "inactive" then return true end
   if type(with.node_id) == "string" and (identity.node_id(e) or with.node_id) ~= with.node_id then return false end
   local hides_id = e.local_state == "locked" or with.node_id and not e.node_id and e.local_state == "error"
   if not e.control and not hides_id then return true end
+  if with.survivor then return with.survivor ~= with.node and not s.quorum.held and s.engines[with.survivor].control == true end
   if with.replaced_by then return e.node_id ~= nil and s.managers[e.node_id] ~= nil and count(s.managers) == 1 end
   local leader
   for name, other in pairs(s.engines) do
@@ -46,12 +47,20 @@ local leave = merge.effect_in_one(function(state, with)
   local id = e.node_id
   if e.local_state == "inactive" then return { node_id = with.node_id or "", addresses = {} } end
   local votes = id and s.managers[id] ~= nil
-  if votes then
+  if votes and with.survivor then
+    local m = s.managers[id]
+    m.answers, m.members = false, list{} -- without a leader, the others cannot remove the member
+  elseif votes then
     lib.drop_member(s, id)
     if s.nodes[id] then s.nodes[id].role = "worker" end
   end
   left(s, e)
-  if votes then lib.settle(s) end
+  if votes and with.survivor then
+    lib.recount(s)
+    s.quorum.held = false -- fewer managers do not elect a leader either
+  elseif votes then
+    lib.settle(s)
+  end
   return { node_id = id or "", addresses = {} }
 end)
 
@@ -67,6 +76,7 @@ return action {
                node_id = { type = "string", description = "expected node ID; an engine that reports another ID does not leave" },
                locked = { type = "boolean", description = "the engine also leaves if it is locked, provided that another manager has the state of the swarm" },
                replaced_by = { type = "node", description = "a manager of another swarm with a quorum; allows the last manager of a swarm to leave" },
+               survivor = { type = "node", description = "another manager that keeps its state; allows a manager to leave a swarm that has no leader" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "former node ID; if the engine was in no swarm, the input `node_id` or an empty text" },
                addresses = { type = "map", description = "former {listen_addr, data_path_addr} of the node, as far as quorate could read them" } },
@@ -88,7 +98,7 @@ return action {
       local s = state.swarm
       local e = s.engines[with.node]
       local m = e and e.node_id and s.managers[e.node_id]
-      if with.replaced_by or not m or not m.in_raft or not possible(s, e, with) then return false end
+      if with.replaced_by or with.survivor or not m or not m.in_raft or not possible(s, e, with) then return false end
       local n = s.nodes[e.node_id]
       left(s, e)
       m.answers, m.reachability, m.members = false, "unreachable", list{}
@@ -128,7 +138,15 @@ return action {
     if with.node_id and own ~= with.node_id then
       return ctx.fail(node .. ": its node ID is " .. (own == "" and "not known" or own) .. ", but the step expects " .. with.node_id .. ". So the node stays in its swarm")
     end
-    if its.ControlAvailable and with.replaced_by then
+    if with.survivor then
+      local manager = swarm.ask_engine(ctx, with.survivor)
+      if with.survivor == node or not manager.control then
+        return ctx.fail(node .. ": " .. with.survivor .. " does not answer as another manager, so " .. node .. " keeps its state")
+      end
+      for name, view in pairs(swarm.ask_managers(ctx, { [with.survivor] = manager, [node] = swarm.ask_engine(ctx, node) })) do
+        if not view.lost then return ctx.fail(node .. " keeps its state, because " .. (view.leader and name .. " names a leader now" or view.why)) end
+      end
+    elseif its.ControlAvailable and with.replaced_by then
       local nodes, theirs = ctx.docker(node):get("/nodes", { timeout = 20 }), ctx.docker(with.replaced_by):get("/nodes", { timeout = 25 })
       if not nodes.ok then return lib.fail(ctx, node, "GET /nodes", nodes) end
       if not theirs.ok then return lib.fail(ctx, with.replaced_by, "GET /nodes", theirs, node .. " does not leave, because it may have the last usable state") end

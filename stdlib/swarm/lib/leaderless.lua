@@ -87,16 +87,8 @@ function lib.majority_advice(s, names)
     (#causes > 0 and table.concat(causes, ". ") .. ". " or "") .. "Then restart the engines, one at a time"
 end
 
--- The last resort for these managers: the best one keeps its state, and the others lose theirs. → the advice, and the fix for a finding. Managers with new
--- addresses need no last resort, because swarm/change-address repairs them.
-function lib.last_resort(s, names)
-  local survivor = swarm.best_survivor(s)
-  if #moved(s, names) > 0 then return nil end
-  if swarm.autolock_state(s, survivor, "unknown") == "on" then return "quorate cannot force a new cluster, because the swarm is autolocked" end
-  local others = filter(names, function(name) return name ~= survivor end)
-  return "If they still elect no leader, reset " .. text.names(others) .. ", and then recover the swarm from " .. survivor,
-    { runbook = "swarm/reset-node", inputs = { nodes = others } }
-end
+-- Whether these managers only look for each other at old addresses.
+function lib.have_moved(s, names) return #moved(s, names) > 0 end
 
 -- ---- no manager is left ------------------------------------------------------------------------------------------------
 
