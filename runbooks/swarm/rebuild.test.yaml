@@ -4,6 +4,8 @@ world: worlds/no-election.yaml
 
 unreachable:
   "leave: ghost": without a leader, each manager that leaves stays a member
+  "copy: list empty": a majority without a leader has at least two managers
+  "leave: list empty": a majority without a leader has at least two managers
 
 cases:
   - name: the other managers are copied and cleared before a new cluster is forced

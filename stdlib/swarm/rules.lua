@@ -1,5 +1,6 @@
 -- Rules that steps, events and plans must not break.
 
+local merge = library "merge"
 local rules = {}
 
 -- The rule ignores events, because no plan can prevent the failure of managers.
@@ -51,10 +52,9 @@ rules.last_manager = rule {
 }
 
 -- Finds a node that may still run tasks, although it is not ready and does not answer. → its record and its ID, or nil
-local function hidden(state)
-  local s, attested = state.swarm, state.attested
-  local names = lib.engine_names(s)
-  for id, n in pairs(s.nodes) do
+local function hidden(state, nodes)
+  local names, attested = lib.engine_names(state.swarm), state.attested
+  for id, n in pairs(nodes) do
     if n.state ~= "ready" and not n.ghost and not names[id] and not (attested and attested[lib.label(n, id)]) then return n, id end
   end
   return nil
@@ -73,25 +73,35 @@ local function may_have_volumes(s)
   return false
 end
 
+-- Describes a task with a local volume that starts a second time, or returns nil. `old`, `new`: one swarm before and after a step.
+--
 -- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs on this node.
+local function second_start(before, old, new)
+  local node, lost
+  if may_have_volumes(new) then node, lost = hidden(before, old.nodes) end
+  for name, service in pairs(node and new.services or {}) do
+    local was = service.local_volume and old.services[name]
+    if was and was.running < was.desired then
+      for id, n in pairs(service.spread) do
+        if n > (was.spread[id] or 0) then
+          return "a task of " .. name .. ", which keeps data on its node, starts on " .. lib.label(new.nodes[id] or {}, id) .. " while " ..
+            lib.label(node, lost) .. " (" .. node.state .. ") may still run it"
+        end
+      end
+    end
+  end
+  return nil
+end
+
 rules.local_volume = rule {
   summary = "A task with a local volume never starts a second time while its old node may still run",
   needs = { "swarm" },
   why = "two copies of a task write to two volumes, and afterwards it is not known which volume has the right data",
   never = function(state, before, by)
-    if by == "event" or not before or not before.swarm or not may_have_volumes(state.swarm) then return nil end
-    local node, lost = hidden(before)
-    if not node then return nil end
-    for name, service in pairs(state.swarm.services) do
-      local old = service.local_volume and before.swarm.services[name]
-      if old and old.running < old.desired then
-        for id, n in pairs(service.spread) do
-          if n > (old.spread[id] or 0) then
-            return "a task of " .. name .. ", which keeps data on its node, starts on " .. lib.label(state.swarm.nodes[id] or {}, id) .. " while " ..
-              lib.label(node, lost) .. " (" .. node.state .. ") may still run it"
-          end
-        end
-      end
+    if by == "event" or not before or not before.swarm then return nil end
+    for _, pair in ipairs(merge.counterparts(before.swarm, state.swarm)) do
+      local why = second_start(before, pair.old, pair.new)
+      if why then return why end
     end
     return nil
   end,

@@ -3,7 +3,9 @@
 --
 -- A cluster has the lists `machines` and `swarms`. The first swarm is the original one.
 -- machine: name, address, state (the engine's LocalNodeState, or "off"), error, expires, through, swarm (as stored on its disk), id (the node ID on its disk)
--- swarm: id, records { [node ID] = { machine, address, manager, labels } }, services { [name] = { desired, stuck, spread } }
+-- swarm: id, records { [node ID] = { machine, address, manager, labels } }, services { [name] = { desired, stuck, spread } },
+--   no_election (its managers elect no leader, although they reach each other)
+-- `backup` of a cluster is nil, or has the machine and the address of a backup.
 
 local E = require "harness".env
 local pairs, keys, count, filter, map, list = E.pairs, E.keys, E.count, E.filter, E.map, E.list
@@ -32,7 +34,14 @@ function M.runs(swarm, id) return M.has_state(swarm, id) and swarm.records[id].m
 function M.leader(swarm)
   local members = M.members(swarm)
   local voters = keys(filter(members, function(r, id) return M.runs(swarm, id) and (r.address == r.machine.address or count(members) == 1) end))
-  return #voters > count(members) // 2 and voters[1] or nil
+  return not swarm.no_election and #voters > count(members) // 2 and voters[1] or nil
+end
+
+-- The numbers of the members that run, and of those that run or are only locked.
+function M.count_members(swarm)
+  local members = M.members(swarm)
+  local running = count(members, function(_, id) return M.runs(swarm, id) end)
+  return running, running + count(members, function(r, id) return M.has_state(swarm, id) and r.machine.state == "locked" end)
 end
 
 function M.is_ready(swarm, id)
@@ -114,6 +123,14 @@ local function describe_swarm(c, swarm)
   return s
 end
 
+-- → the parts backup_folder and backup. The backup is one day older than M.now.
+local function describe_backup(c)
+  local file, made = "/backups/swarm.tgz", 1795996800000
+  return { folder = "/backups", days = 7, doubts = list{}, files = list{ { file = file, kind = "swarm", made = made, readable = true } } },
+    { file = file, found = true, readable = true, why = "a backup of a swarm", kind = "swarm", format = "tar.gz", encrypted = false, engine = "20.10.24",
+      cluster_id = "first", node = c.backup.machine.name, address = c.backup.address, unlock_key = false, age = 86400, manifest = true }
+end
+
 function M.to_world(c)
   local nodes, engines, leaders = {}, {}, {}
   for _, m in ipairs(c.machines) do nodes[m.name], engines[m.name] = { address = m.address }, describe_engine(c, m) end
@@ -121,11 +138,14 @@ function M.to_world(c)
     local id = M.leader(swarm)
     if id then leaders[id] = { name = swarm.records[id].machine.name, named_by = keys(filter(engines, function(e) return e.leader == id end)) } end
   end
-  local first, second = c.swarms[1], c.swarms[2]
+  local led = filter(c.swarms, function(swarm) return M.leader(swarm) ~= nil end)
+  local first, second = led[1] or c.swarms[1], led[2]
   local s = describe_swarm(c, first)
   s.engines, s.leader, s.leaders, s.split = engines, M.leader(first), leaders, second ~= nil and second.id == first.id
   s.others = second and { [M.leader(second)] = describe_swarm(c, second) }
-  return { world = "random", at = M.now, nodes = nodes, state = { swarm = s } }
+  local state = { swarm = s }
+  if c.backup and select(2, M.count_members(first)) == 0 then state.backup_folder, state.backup = describe_backup(c) end
+  return { world = "random", at = M.now, nodes = nodes, state = state }
 end
 
 return M

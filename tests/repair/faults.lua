@@ -1,9 +1,13 @@
--- faults.lua SEED: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. The first line of the output lists the lost
--- machines. Each further line describes a fault.
+-- faults.lua SEED [ADVICE...]: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. The first line of the output lists the
+-- lost machines. The second line lists the kinds of states that can need the work of a person. Each further line describes a fault.
+--
+-- With ADVICE, a person first does the work that these texts name (person.lua). The exit status is 3 if the person gives up the swarm, and 1 if the last text
+-- names nothing that the person can do.
 
 local here = arg[0]:match("^(.*)/")
 package.path = here .. "/?.lua;" .. here .. "/../stdlib/?.lua;" .. package.path
 local E, M = require "harness".env, require "cluster"
+local person = require "person"
 local pairs, keys, count, filter, map = E.pairs, E.keys, E.count, E.filter, E.map
 
 local function pick(items) return items[math.random(#items)] end
@@ -71,25 +75,54 @@ end }
 
 faults.tasks_crowded = { leader = true, apply = function(_, s, m) s.services.web.spread = { [m.id] = s.services.web.running } end }
 
--- Whether runbooks can repair the cluster without manual work. If not, quorate refuses the repair and names the manual work that must come first.
-local function has_runbook(c)
-  local s = c.swarms[1]
-  local members = M.members(s)
-  local running = count(members, function(_, id) return M.runs(s, id) end)
-  local intact = running + count(members, function(r, id) return M.has_state(s, id) and r.machine.state == "locked" end)
-  local has_new_address = E.any(members, function(r) return r.address ~= r.machine.address end)
-  if intact == 0 then return false end -- only a backup can restore the swarm
-  if c.autolock and intact <= count(members) // 2 then return false end -- quorate never forces a new cluster in an autolocked swarm
-  if has_new_address then -- swarm/change-address needs all managers, and at least two running nodes
-    return #c.swarms == 1 and running == count(members) and count(s.records, function(_, id) return M.runs(s, id) end) > 1
+faults.managers_lost = { role = "manager", apply = function(_, s)
+  for id, r in pairs(M.members(s)) do
+    if M.has_state(s, id) then pick{ switch_off, wipe, wipe }(nil, nil, r.machine) end
   end
-  return #c.swarms == 1 or #c.swarms == 2 and M.leader(s) ~= nil -- swarm/merge needs exactly two swarms, each with a quorum
+end }
+
+faults.no_election = { role = "manager", leader = true, apply = function(_, s)
+  s.no_election = true
+  return M.count_members(s) > 1
+end }
+
+-- The swarm has removed a manager while it was off. The manager starts again with its old list of members.
+faults.old_manager_returns = { role = "manager", leader = true, apply = function(c, s, m)
+  m.swarm = { id = s.id, records = map(s.records, function(r) return { machine = r.machine, address = r.address, manager = r.manager } end), services = {} }
+  c.swarms[#c.swarms + 1], s.records[m.id] = m.swarm, nil
+  return M.leader(s) ~= nil
+end }
+
+-- All other managers are wiped, and form a new swarm.
+faults.others_set_up_anew = { role = "manager", leader = true, apply = function(c, s, m)
+  local new = { id = "second", records = {}, services = {} }
+  for id, r in pairs(M.members(s)) do
+    if r.machine ~= m and M.runs(s, id) then M.join(c, r.machine, new, true) end
+  end
+  c.swarms[#c.swarms + 1] = new
+  return next(new.records) ~= nil
+end }
+
+-- The kinds of states that can need the work of a person. In all other states, runbooks alone must repair the cluster.
+local function hard_kinds(c)
+  local s, r = c.swarms[1], E.list{}
+  local members, running, intact = M.members(s), M.count_members(s)
+  local has_new_address = E.any(members, function(x) return x.address ~= x.machine.address end)
+  if intact == 0 then r[#r + 1] = "no_intact_manager" end
+  if c.autolock and intact > 0 and (intact <= count(members) // 2 or s.no_election) then r[#r + 1] = "autolock_without_majority" end
+  if has_new_address and (#c.swarms > 1 or running < count(members) or count(s.records, function(_, id) return M.runs(s, id) end) < 2) then
+    r[#r + 1] = "new_addresses_and_missing_node"
+  end
+  if #c.swarms == 2 and not (M.leader(s) and M.leader(c.swarms[2])) then r[#r + 1] = "second_swarm_without_quorum" end
+  return r
 end
 
 -- Returns the cluster and a line for each fault, or nil if the sequence is not possible.
 local function try_sequence(length)
   local c, story = M.new(pick{ 3, 3, 3, 5, 5, 1 }, math.random(3), false), {}
   local s = c.swarms[1]
+  c.backup = math.random(4) > 1 and { machine = c.machines[1], address = c.machines[1].address } or nil
+  c.can_start = math.random(2) == 1 -- whether a person can start and repair the lost machines
   for i = 1, length do
     local name = pick(keys(faults))
     local fault = faults[name]
@@ -98,7 +131,7 @@ local function try_sequence(length)
     end)
     if #machines == 0 or fault.leader and not M.leader(s) then return nil end
     local m = pick(machines)
-    if fault.apply(c, s, m) == false or not has_runbook(c) then return nil end
+    if fault.apply(c, s, m) == false or #c.swarms > 2 then return nil end
     for _, swarm in ipairs(c.swarms) do M.schedule(swarm) end
     story[i] = name .. " " .. m.name
   end
@@ -116,8 +149,15 @@ local function write(path, v) assert(assert(io.open(path, "w")):write(to_json(v)
 math.randomseed((assert(math.tointeger(arg[1]), "usage: faults.lua SEED")))
 local length, c, story = math.random(4), nil, nil
 repeat c, story = try_sequence(length) until c
+local kinds = hard_kinds(c)
+for i = 2, #arg do
+  local result = person.follow(c, arg[i])
+  if result ~= "done" then os.exit(result == "gives up" and 3 or 1) end
+  for _, swarm in ipairs(c.swarms) do M.schedule(swarm) end
+end
 local world = M.to_world(c)
 write("now.yaml", world)
 write("site.yaml", { site = "random", nodes = world.nodes, inputs = { ["swarm/unlock"] = { key_file = "unlock-key" } } })
 print(table.concat(map(filter(c.machines, function(m) return m.state == "off" or m.state == "error" end), "name"), " "))
+print(table.concat(kinds, " "))
 print(table.concat(story, "\n"))

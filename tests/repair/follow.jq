@@ -21,6 +21,7 @@ def unnamed(tasks): plan as $plan | [tasks | select(is_named($plan) | not) | "\(
 def answer($question):
   if $question == "command" then findings | map(select(.command)) | sort_by(.severity != "fault") | .[0].command // ""
   elif $question == "faults" then findings | map(select(.severity == "fault") | "\(.what) (\(.advice))") | join("; ")
+  elif $question == "advice" then findings | map(select(.severity == "fault").advice) | if all then unique | join(" ") else "" end
   elif $question == "attests" then plan.attests // {} | keys | join(" ")
   elif $question == "lost in rehearsal" then unnamed(ended_tasks)
   elif $question == "lost containers" then unnamed(.[] | select(.container))
