@@ -44,6 +44,9 @@ struct advise_spec {
      * parts. NULL: probes are not compared. */
     const struct part *parts;
     size_t nparts;
+    /* Optional. Returns a copy of `state` with the parts whose probes need these inputs of the runbook, or NULL. The caller frees the copy. */
+    struct model *(*observe_with)(void *ud, const struct runbook *rb, const struct val *inputs);
+    void *ud;
 };
 
 /* Returns one advice for each runbook, sorted by layer, then by name. Only the list and its messages stay in the arena, so many calls need little

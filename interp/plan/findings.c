@@ -97,7 +97,15 @@ static const struct advice *advice_for(const struct look *k, const char *name, c
     for (size_t i = 0; i < k->nall && !val_len(inputs); i++)
         if (!strcmp(k->all[i].name, name))
             return &k->all[i];
-    return advise_one(k->arena, k->advisor, k->spec, name, inputs);
+    const struct advice *a = advise_one(k->arena, k->advisor, k->spec, name, inputs);
+    struct model *more = a && a->kind == ADVICE_UNTOLD && k->spec->observe_with ? k->spec->observe_with(k->spec->ud, a->rb, inputs) : NULL;
+    if (!more)
+        return a;
+    struct advise_spec spec = *k->spec;
+    spec.state = more;
+    a = advise_one(k->arena, k->advisor, &spec, name, inputs);
+    model_free(more);
+    return a;
 }
 
 static bool applies(const struct advice *a) {

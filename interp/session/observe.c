@@ -153,13 +153,15 @@ static void answer(struct app *c, struct model *state, struct seen *s, const str
     model_set(state, s->part.name, val_unobserved(c->arena, arena_printf(c->arena, "%s: %s", s->part.probe->name, s->why)));
 }
 
-/* Runs a probe with inputs. Computes the inputs in the same way as a run of the runbook. */
-static void ask_with(struct app *c, struct observed *o, struct seen *s, const struct runbook *rb) {
+/* Runs a probe with inputs. Computes the inputs in the same way as a run of the runbook. more: further inputs, or NULL. */
+static void ask_with(struct app *c, struct observed *o, struct seen *s, const struct runbook *rb, const struct val *more) {
     struct err *faults = err_new(c->arena), *outer = c->err;
     const struct val *given = NULL;
     c->err = faults; /* an error in the inputs does not fail the command. The error becomes the reason why this part has no value */
     (void)inputs_given(c, rb, &given);
     c->err = outer;
+    for (size_t i = 0; i < val_len(more); i++)
+        given = val_map_with(c->arena, given ? given : val_map_new(c->arena), more->map.pairs[i].key, more->map.pairs[i].val);
     struct model *scratch = model_clone(o->state); /* the inputs can depend on other parts. The results of their probes go into this copy of the state */
     const struct bind_spec spec = {.ld = &c->loader, .rb = rb, .given = given, .state = scratch, .site = c->site_val, .run = c->run_val, .lenient = true};
     struct bind *b = bind_new(c->arena, &spec);
@@ -179,12 +181,28 @@ static void ask_with(struct app *c, struct observed *o, struct seen *s, const st
     model_free(scratch);
 }
 
-/* Returns whether a layer has lost its quorum, or could have lost it. */
+struct model *observe_with_inputs(void *ud, const struct runbook *rb, const struct val *inputs) {
+    const struct observed *o = ud;
+    struct observed copy = {.state = NULL};
+    for (size_t i = 0; i < rb->nparts; i++) {
+        struct seen s = {.part = rb->parts[i]};
+        if (!s.part.with || !model_has(o->state, s.part.name))
+            continue;
+        copy.state = copy.state ? copy.state : model_clone(o->state);
+        ask_with(o->app, &copy, &s, rb, inputs);
+    }
+    return copy.state;
+}
+
+/* Returns whether a layer has lost its quorum, or could have lost it. The result is false if no member of the lowest layer answers, because the repair then
+ * needs a backup. */
 static bool is_emergency(const struct observed *o) {
+    bool is_lowest = true;
     for (size_t i = 0; i < o->n; i++) {
-        const struct val *v = o->parts[i].val, *quorum = val_get(v, "quorum");
+        const struct val *v = o->parts[i].val, *quorum = val_get(v, "quorum"), *answering = val_get(quorum, "answering");
         if (quorum && val_get_bool(v, "installed", true) && !val_get_bool(quorum, "held", false))
-            return true;
+            return !is_lowest || !val_is(answering, VAL_INT) || answering->integer > 0;
+        is_lowest &= !quorum;
     }
     return false;
 }
@@ -223,7 +241,7 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
         const char *why = absent(c, &choices[i], for_plans && (choices[i].is_read_by_site || !any_applies));
         all[i] = (struct seen){.part = choices[i].part, .why = why, .how = why ? SEEN_ABSENT : SEEN_UNASKED};
     }
-    struct observed o = {.state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
+    struct observed o = {.app = c, .state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
                          .decls = arena_array(c->arena, struct part, n + 1)};
     for (size_t i = 0; i < n; i++) {
         if (is_foreign(c, all, n, &all[i]))
@@ -237,7 +255,7 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
     }
     for (size_t i = 0; i < o.n; i++)
         if (o.parts[i].how != SEEN_ABSENT && o.parts[i].part.with)
-            ask_with(c, &o, &o.parts[i], choices[i].rb);
+            ask_with(c, &o, &o.parts[i], choices[i].rb, NULL);
     observe_backups(c, &o);
     return o;
 }

@@ -185,7 +185,7 @@ findings.engine_error = finding {
                       fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
         found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, found.evidence[1])
-        if contains(managers, name) then found.fix = replace_manager end
+        if contains(managers, name) then found.fix = #swarm.with_foreign_state(s, list{ name }) == 0 and replace_manager or found.fix end
       elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then
         found.what = name .. " is not connected to the swarm yet"
         found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"

@@ -27,7 +27,11 @@ findings.certificate = finding {
       if contains(refused, name) then
         local found = { what = "The certificate of " .. name .. " has expired", evidence = list{ lib.own_words(tostring(e.error)) },
                         fix = { runbook = "swarm/renew-certificates" } }
-        if leaderless.has_no_manager(s) then found.advice, found.fix = leaderless.restore_advice(state, now) end
+        if leaderless.has_no_manager(s) then
+          found.advice, found.fix = leaderless.restore_advice(state, now)
+        elseif swarm.has_quorum(s) and #swarm.node_records(s, list{ name }) ~= 1 then -- its certificate belongs to no record of this swarm
+          found.fix = { runbook = "swarm/reset-node", inputs = { nodes = list{ name } } }
+        end
         r[#r + 1] = found
       elseif ends and today and ends - today < soon then
         local over = ends <= today

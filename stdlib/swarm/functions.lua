@@ -48,12 +48,20 @@ functions.best_backup_node = func {
   end,
 }
 
+-- Whether this manager counts another manager as a member, but not the other way round. It was then removed from the swarm, and its state is older.
+local function is_dropped(s, e)
+  return e.control and any(s.engines, function(o)
+    return o.control and o.node_id and e.members[o.node_id] and o.members[o.node_id] and not o.members[e.node_id]
+  end)
+end
+
 -- The criteria for choosing a survivor, in the order of their importance. Lower numbers are better.
 local function rank(s, e)
   local disk, clock, locked = seen(e, "disk_free_percent"), seen(e, "clock_offset_ms") or 0, seen(e, "key_locked")
   if clock < 0 then clock = -clock end
   return {
     e.control and e.node_id and 0 or 1,
+    is_dropped(s, e) and 1 or 0,
     e.local_state == "active" and 0 or 1,
     locked == nil and 1 or locked and 2 or 0,
     disk and disk < 5 and 1 or 0,

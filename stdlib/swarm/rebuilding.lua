@@ -16,11 +16,11 @@ rebuilding.obstacle_to_rebuild = func {
 }
 
 rebuilding.other_managers = func {
-  summary = "other_managers(swarm, survivor) → the other members of Raft that answer, as a list of {name, node_id}",
+  summary = "other_managers(swarm, survivor) → the other managers that answer, as a list of {name, node_id}",
   call = function(s, survivor)
     local r, own = list{}, s.engines[survivor].node_id
     for id, name in pairs(lib.engine_names(s)) do
-      if id ~= own and s.engines[name].control and s.managers[id] then r[#r + 1] = { name = name, node_id = id } end
+      if id ~= own and s.engines[name].control then r[#r + 1] = { name = name, node_id = id } end
     end
     return sorted(r, "name")
   end,

@@ -1,7 +1,7 @@
 -- Functions for the runbook swarm/reset-node.
 
 local identity = library "swarm/identity"
-local text = library "common/text"
+local address, text = library "common/address", library "common/text"
 local resetting = {}
 
 -- The records of a machine, with its current record first. `left`: the record belongs to the state that the reset clears. `certain`: its node cannot return.
@@ -61,6 +61,11 @@ resetting.reset_items = func {
 resetting.obstacle_to_reset = func {
   summary = "obstacle_to_reset(swarm, names) → why quorate cannot reset these machines, and what to do; or \"\"",
   call = function(s, names)
+    local leader, advertised = lib.engine_of(s, s.leader or ""), address.host((s.managers[s.leader or ""] or {}).addr)
+    if leader and advertised and leader.address and not address.same_host(advertised, leader.address) and
+        not address.same_host(advertised, leader.site_address) then
+      return "No machine can join, because the swarm advertises its leader at " .. advertised .. ". Give " .. swarm.leader_name(s) .. " this old address"
+    end
     for _, name in ipairs(names) do
       local e = s.engines[name]
       if not e.answers then

@@ -31,7 +31,10 @@ faults.manager_wiped = { role = "manager", apply = wipe }
 faults.worker_wiped = { role = "worker", apply = wipe }
 faults.manager_rejoined = { role = "manager", apply = rejoin }
 faults.worker_rejoined = { role = "worker", apply = rejoin }
-faults.manager_demoted = { role = "manager", leader = true, apply = function(_, s, m) s.records[m.id].manager = false end }
+faults.manager_demoted = { role = "manager", leader = true, apply = function(_, s, m)
+  s.records[m.id].manager = false
+  return next(M.members(s)) ~= nil
+end }
 faults.manager_damaged = { role = "manager", apply = function(_, _, m) m.state, m.error = "error", "manager stopped: irreparable WAL error" end }
 faults.certificate_old = { apply = function(_, _, m) m.expires = "2026-12-05T00:00:00Z" end }
 

@@ -16,6 +16,11 @@ function E.unobserved(why) return setmetatable({ why }, opaque_mt) end
 function E.seen(t, k) local v = t[k] if getmetatable(v) == opaque_mt then return nil, rawget(v, 1) end return v end
 function E.type(v) return getmetatable(v) == opaque_mt and "unobserved" or raw_type(v) end
 function E.once(t, fn) return fn(t) end
+function E.suggest(fix)
+  local words = {}
+  for name, value in E.pairs(fix.inputs or {}) do words[#words + 1] = " --input " .. name .. "=" .. tostring(value) end
+  return "quorate plan " .. fix.runbook .. table.concat(words)
+end
 function E.list(t) return setmetatable(t or {}, list_mt) end
 
 local function ordered_keys(t)

@@ -47,6 +47,17 @@ local function read_clones(ctx, engines)
   return next(r) ~= nil and r or nil
 end
 
+-- Sets `started` for each manager. Each start of an engine creates the network `bridge` again, unless live-restore keeps containers running, which a swarm does
+-- not allow (seen on Docker Engine 28.5.2).
+local function read_start_times(ctx, engines)
+  ctx.all(map(filter(engines, "control"), function(e, name)
+    return function()
+      local bridge = ctx.docker(name):get("/networks/bridge", { timeout = 10 })
+      e.started = bridge.ok and swarm.parse_time(bridge.body.Created) or nil
+    end
+  end))
+end
+
 -- ---- records --------------------------------------------------------------------------------------------------------
 
 -- Returns two maps whose values are the names of nodes in the site:
@@ -222,6 +233,7 @@ local function run(ctx)
   if main then
     for key, value in pairs(read_swarm(ctx, names, engines, leader, main)) do s[key] = value end
     s.others = read_others(ctx, names, engines, found.leaders, leader)
+    if s.split then read_start_times(ctx, engines) end
     local name = names.ids[leader]
     if name then engines[name].snapshot_bytes = read_snapshot_size(ctx, name, engines[name]) end
   else
@@ -318,6 +330,7 @@ return probe {
       swarm_dir = { type = "string", enum = { "empty", "present", "unknown" }, description = "content of the swarm folder" },
       disk_free_percent = evidence(number("free disk space of the root folder, in percent")),
       clock_offset_ms = evidence(number("clock of the engine minus the clock of this machine, in ms")),
+      started = evidence(number("start of the engine, in ms since 1970; only set for the managers of two swarms with one ID")),
       snapshot_bytes = evidence(number("size of the newest Raft snapshot; only set for the leader")),
       cert_expires = evidence(text("time when the node certificate expires")),
       key_locked = flag("the key of the node is encrypted, because the swarm is autolocked"),
