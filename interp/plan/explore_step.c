@@ -58,13 +58,10 @@ const char *machine_path(struct machine *m, const char *owner, const struct step
     key_add_ptr(&k, owner);
     key_add_ptr(&k, st);
     key_add_ptr(&k, list);
-    key_add(&k, index);
     void **slot = table_slot(m->names, k);
-    if (!*slot) {
-        const char *path = st ? path_step(m->arena, owner, st) : path_item(m->arena, owner, list, index);
-        *slot = (void *)(uintptr_t)path;
-    }
-    return *slot;
+    if (!*slot)
+        *slot = st ? (void *)(uintptr_t)path_step(m->arena, owner, st) : path_items(m->arena, owner, list);
+    return st ? *slot : ((const char **)*slot)[index];
 }
 
 bool machine_reads(const struct machine *m, const struct step *st) {

@@ -22,7 +22,7 @@ const char *path_step(struct arena *a, const char *owner, const struct step *st)
     return *owner ? arena_printf(a, "%s.%s", owner, st->id) : st->id;
 }
 
-/* The KEY of an item (see path_item), or NULL if the item has no key. */
+/* The KEY of an item (see path_items), or NULL if the item has no key. */
 static const char *item_key(struct arena *a, const struct val *item) {
     static const char *const keys[] = {"node", "name", "id", "node_id"};
     if (val_is(item, VAL_INT))
@@ -41,14 +41,18 @@ static const char *usable_key(const char *key) {
     return strstr(key, "***") || redact_found(key, strlen(key)) ? NULL : key;
 }
 
-const char *path_item(struct arena *a, const char *path, const struct val *list, size_t index) {
-    const char *key = usable_key(item_key(a, val_at(list, index)));
-    for (size_t i = 0; key && i < index; i++) {
-        const char *other = item_key(a, val_at(list, i));
-        if (other && !strcmp(other, key))
-            key = NULL;
+const char **path_items(struct arena *a, const char *path, const struct val *list) {
+    const char **paths = arena_array(a, const char *, val_len(list));
+    struct arena *scratch = arena_new();
+    struct map *used = map_new(scratch);
+    for (size_t i = 0; i < val_len(list); i++) {
+        const char *key = usable_key(item_key(scratch, val_at(list, i)));
+        paths[i] = key && !map_get(used, key) ? arena_printf(a, "%s[%s]", path, key) : arena_printf(a, "%s[#%zu]", path, i + 1);
+        if (key)
+            map_put(used, key, used);
     }
-    return key ? arena_printf(a, "%s[%s]", path, key) : arena_printf(a, "%s[#%zu]", path, index + 1);
+    arena_free(scratch);
+    return paths;
 }
 
 bool plan_has_unknown(const struct val *v) {

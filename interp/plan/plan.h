@@ -170,9 +170,9 @@ bool plan_has_unknown(const struct val *v);
 bool plan_is_unpredictable(const struct err *errs, const struct val *with);
 /* The path of a step instance below its owner: "OWNER.ID". */
 const char *path_step(struct arena *a, const char *owner, const struct step *st);
-/* The path of an item of a list: "PATH[KEY]". KEY is the value of the item, or its field `node`, `name`, `id` or `node_id`. The path is "PATH[#N]" if the
+/* The paths of the items of a list: "PATH[KEY]". KEY is the value of the item, or its field `node`, `name`, `id` or `node_id`. The path is "PATH[#N]" if the
  * item has no usable KEY. A KEY is not usable if it is too long, contains a secret or a character such as [ or #, or belongs to an earlier item.
- * index counts from 0, N from 1. */
-const char *path_item(struct arena *a, const char *path, const struct val *list, size_t index);
+ * N counts from 1. */
+const char **path_items(struct arena *a, const char *path, const struct val *list);
 
 #endif

@@ -150,13 +150,14 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
     struct frame f = *outer;
     struct evaluated again = {.ok = true}; /* the result of `if` after the earlier items */
     enum known weakest = f.known;
+    const char **paths = path_items(w->arena, fan->path, fan->list_recorded);
     line_add(w, outer, WILL_EACH, f.known, NULL)->items = fan->count;
     f.item_known = f.known;
     f.depth++;
     for (size_t i = 0; i < fan->count && !predict_has_errors(w); i++) {
         struct item *it = &fan->items[fan->nitems++];
         struct result r = {OUT_SKIPPED, f.known};
-        *it = fan_make_item(fan, i, path_item(w->arena, fan->path, fan->list_recorded, i));
+        *it = fan_make_item(fan, i, paths[i]);
         f.at = origin_of_item(it);
         if (i && i % (size_t)st->parallel == 0 && step_checks_again(st)) /* the items of a parallel batch begin in the same state */
             again = known_expr(w, outer, st->cond) == KNOWN_UNKNOWN ? (struct evaluated){.status = CALL_UNKNOWN} : predict_quietly(w, &f, eval_if_again);

@@ -77,8 +77,9 @@ static bool on_opened(struct run *r, const struct event *e, struct err *err) {
     EXPECT(!f->step->for_each || (val_is(items, VAL_LIST) && val_len(items)), "the items are missing");
     fan_open(&r->agenda, f, items, SIZE_MAX);
     f->masked = e->masked;
+    const char *const *paths = f->step->for_each ? path_items(r->arena, f->path, items) : &f->path;
     for (size_t i = 0; i < f->count; i++) {
-        f->items[f->nitems++] = fan_make_item(f, i, f->step->for_each ? path_item(r->arena, f->path, items, i) : f->path);
+        f->items[f->nitems++] = fan_make_item(f, i, paths[i]);
         map_put(r->items, f->items[i].path, &f->items[i]);
     }
     return true;

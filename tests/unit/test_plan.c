@@ -334,15 +334,15 @@ static void the_key_of_an_item_cannot_look_like_another_path(void **state) {
     } cases[] = {{"\"a\"", "p[a]"}, {"\"a]b\"", "p[#3]"}, {"\"a#2\"", "p[#3]"}, {"\"a\\nb\"", "p[#3]"}, {"\"\"", "p[#3]"}, {"{\"node\":\"n\"}", "p[n]"},
                  {"{\"x\":1}", "p[#3]"}, {"42", "p[42]"}, {"true", "p[#3]"}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
-        assert_string_equal(path_item(k->a, "p", kit_json(k, arena_printf(k->a, "[0,1,%s]", cases[i].item)), 2), cases[i].path);
+        assert_string_equal(path_items(k->a, "p", kit_json(k, arena_printf(k->a, "[0,1,%s]", cases[i].item)))[2], cases[i].path);
 }
 
 static void two_items_with_the_same_name_have_different_paths(void **state) {
     struct kit *k = *state;
     const struct val *list = kit_json(k, "[{\"node\":\"n\",\"id\":\"x\"},{\"node\":\"m\"},{\"node\":\"n\",\"id\":\"y\"}]");
-    assert_string_equal(path_item(k->a, "p", list, 0), "p[n]");
-    assert_string_equal(path_item(k->a, "p", list, 1), "p[m]");
-    assert_string_equal(path_item(k->a, "p", list, 2), "p[#3]");
+    assert_string_equal(path_items(k->a, "p", list)[0], "p[n]");
+    assert_string_equal(path_items(k->a, "p", list)[1], "p[m]");
+    assert_string_equal(path_items(k->a, "p", list)[2], "p[#3]");
 }
 
 int main(void) {
