@@ -6,6 +6,7 @@
 #include "value/json.h"
 #include "value/redacted.h"
 
+#include <ctype.h>
 #include <string.h>
 
 void out_record(FILE *to, const char *json, size_t len) {
@@ -20,6 +21,41 @@ static size_t our_escape(const char *s, size_t len) {
             return n;
     }
     return 0;
+}
+
+/* The state of the current line of standard output and of standard error. */
+static struct log_line {
+    bool is_guarded, has_text;
+} log_lines[2] = {{.is_guarded = false}, {.is_guarded = true}};
+
+void out_guard_stdout(void) {
+    log_lines[0].is_guarded = true;
+}
+
+/* Whether the [ at s[at] begins the name of a command, as in ##[error] or ##vso[task.setvariable]. A pattern such as ${x##[a-z]} is not a command. */
+static bool is_bracket_command(const char *s, size_t at) {
+    size_t start = at;
+    while (start && isalpha((unsigned char)s[start - 1]))
+        start--;
+    return start >= 2 && s[start - 1] == '#' && s[start - 2] == '#' && isalpha((unsigned char)s[at + 1]) && isalpha((unsigned char)s[at + 2]) &&
+           isalpha((unsigned char)s[at + 3]);
+}
+
+/* Puts a backslash into each text that a CI runner would carry out as a command. GitHub's runner reads ::NAME after any white space at the beginning of
+ * a line, and ##[NAME anywhere in a line (src/Runner.Common/ActionCommand.cs in https://github.com/actions/runner). Each non-ASCII character could be
+ * white space. s must end with a NUL. */
+static void write_guarded(FILE *to, struct log_line *line, const char *s, size_t len) {
+    size_t start = 0;
+    for (size_t i = 0; i < len; i++) {
+        const bool begins_command = !line->has_text && s[i] == ':' && s[i + 1] == ':' && !isdigit((unsigned char)s[i + 2]); /* ::1 is an address */
+        if (begins_command || (s[i] == '[' && is_bracket_command(s, i))) {
+            out_record(to, s + start, i - start);
+            out_record(to, "\\", 1);
+            start = i;
+        }
+        line->has_text = s[i] != '\n' && (line->has_text || (s[i] != ' ' && (unsigned char)s[i] < 0x80));
+    }
+    out_record(to, s + start, len - start);
 }
 
 /* Makes all control characters visible, except quorate's own color codes. If `lines` is set, also keeps line ends. Callers already escape text from other
@@ -39,7 +75,11 @@ static void add(FILE *to, const char *text, size_t len, bool lines) {
         i += ours ? ours - 1 : 0;
         start = i + 1;
     }
-    out_record(to, b.data, b.len);
+    struct log_line *line = to == stdout ? &log_lines[0] : to == stderr ? &log_lines[1] : NULL;
+    if (line && line->is_guarded)
+        write_guarded(to, line, b.data, b.len);
+    else
+        out_record(to, b.data, b.len);
     buf_done(&masked);
     buf_done(&b);
 }
