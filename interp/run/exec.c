@@ -439,13 +439,3 @@ int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err) {
     exec_free(x);
     return status;
 }
-
-const char *exec_run_id(struct arena *a, struct clock *c) {
-    struct buf b = BUF_INIT;
-    time_print(&b, c->wall_ms(c)); /* 2026-03-01T12:00:00Z */
-    assert(b.len >= 19);
-    const char *id = arena_printf(a, "%.4s%.2s%.2s-%.2s%.2s%.2s-%04x", b.data, b.data + 5, b.data + 8, b.data + 11, b.data + 14,
-                                  b.data + 17, (unsigned)(c->random(c) & 0xffff));
-    buf_done(&b);
-    return id;
-}

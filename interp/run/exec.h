@@ -85,7 +85,7 @@ struct exec_spec {
  * cancels the running actions. */
 int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err);
 
-/* Returns a new run ID from the time and a random number: "20260301-120000-3f9a". The alphabetical order of run IDs is the order of their times. */
+/* Returns a run ID that no other run of this machine has: "20260301-120000-3f9a". The alphabetical order of run IDs is the order of their times. */
 const char *exec_run_id(struct arena *a, struct clock *c);
 
 #endif
