@@ -6,7 +6,8 @@
 #include <ctype.h>
 #include <string.h>
 
-const char *const right_word[right_words] = {"docker.read", "docker.write", "http:HOST[:PORT]", "exec:PROGRAM", "env:NAME", "file.read:DIR", "file.write:DIR"};
+const char *const right_word[right_words] = {"docker.read", "docker.write", "http:HOST[:PORT]", "exec:PROGRAM", "env:NAME", "file.read:DIR", "file.write:DIR",
+                                             "exec.read:PROGRAM", "become:USER"};
 
 /* ---- hosts ---- */
 
@@ -110,6 +111,8 @@ bool right_kind_in(const struct val *list, const char *word) {
     const size_t n = strcspn(word, ":");
     for (size_t i = 0; i < val_len(list); i++) {
         const char *s = val_cstr(val_at(list, i));
+        if (s && !strncmp(word, "exec:", 5) && !strncmp(s, "exec.read:", 10))
+            return true;
         if (s && (word[n] ? !strncmp(s, word, n + 1) : right_covers(s, word)))
             return true;
     }
@@ -139,6 +142,8 @@ static bool folder_covers(const char *granted, const char *wanted) {
 bool right_covers(const char *granted, const char *wanted) {
     if (!strcmp(granted, wanted) || (!strcmp(granted, "docker.write") && !strcmp(wanted, "docker.read")))
         return true;
+    if (!strncmp(granted, "exec:", 5) && !strncmp(wanted, "exec.read:", 10))
+        return !strcmp(granted + 5, wanted + 10);
     const size_t kind = strcspn(granted, ":") + 1;
     if (strncmp(granted, wanted, kind))
         return false;

@@ -1,5 +1,5 @@
 /* rights.h: checks the permissions of hooks. The permissions are "docker.read", "docker.write", "http:HOST[:PORT]", "exec:PROGRAM", "env:NAME",
- * "file.read:DIR" and "file.write:DIR".
+ * "file.read:DIR", "file.write:DIR", "exec.read:PROGRAM" and "become:USER".
  *
  * A hook is a Lua file of the site. A hook has a permission only if the runbook asks for the permission and the site grants the permission. See
  * task/rights.c. */
@@ -8,7 +8,7 @@
 
 #include "value/val.h"
 
-enum { right_words = 7 };
+enum { right_words = 9 };
 extern const char *const right_word[right_words]; /* as written in runbooks and site files */
 
 /* Returns the permission that a function of ctx or a method of an engine needs, such as "http:HOST[:PORT]" for "ctx.http". Returns NULL if the
@@ -21,7 +21,8 @@ size_t right_functions(struct arena *a, const char *text, size_t len, const char
 bool right_kind_in(const struct val *list, const char *word);
 
 bool right_is_one(const char *s);
-/* Whether the permission `granted` includes the permission `wanted`. docker.write includes docker.read. A host without a port includes all its ports. A folder
+/* Whether the permission `granted` includes the permission `wanted`. docker.write includes docker.read, and exec includes exec.read.
+ * A host without a port includes all its ports. A folder
  * includes everything in it. */
 bool right_covers(const char *granted, const char *wanted);
 /* Whether a permission of the list includes the permission `wanted`. */

@@ -54,8 +54,8 @@ static const char *of_node(const struct asked *q, const char *node) {
         return arena_printf(q->arena, "the command runs on the node '%s', which is not in the site", node);
     const char *shell = val_get_str(n, "shell", NULL);
     if (!shell)
-        return arena_printf(q->arena, "quorate cannot run commands on %s, because the site has no ssh:// URL for this node. "
-                                      "Add one, as in engine: [\"ssh://root@HOST\"]", node);
+        return arena_printf(q->arena, "quorate cannot run commands on %s, because the site has no ssh:// URL for this node, and no key 'ssh'. "
+                                      "Add this to the node: ssh: USER@HOST", node);
     return strcmp(shell, "ssh") || q->here->has_program("ssh")
                ? NULL
                : arena_printf(q->arena, "the command runs on %s over ssh, but ssh is missing or not executable on this machine", node);

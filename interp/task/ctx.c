@@ -24,19 +24,22 @@ static const struct host {
       "Returns {ok, status, stdout, stderr, bytes, sha256, message, failure}. For the container's exit status, use POST …/wait. "
       "A script cannot use `stdout` if it is longer than 1 MiB, because quorate then marks it as unobserved. `stderr` has at most the last 256 KiB",
       TASK_CHANGE}, host_engine_attach},
-    {{"ctx.http", "{url, method, headers, body, timeout, ca, cert, key, insecure, user, password, certificate, reads, connect = \"HOST:PORT\"}",
+    {{"ctx.http", "{url, method, headers, body, timeout, ca, cert, key, insecure, user, password, certificate, reads, raw, connect = \"HOST:PORT\"}",
       "sends a request and returns an answer. The default method is GET, and the default timeout is 30 seconds. If the body is a table, it is sent as JSON. "
       "Probes can only use GET, HEAD, and POST with `reads = true`, which promises that the request changes nothing. "
-      "`ca` is a file with CA certificates. `cert` and `key` are the files of a client certificate. `insecure` accepts any certificate. `user` and `password` are for basic "
+      "`ca` is a file with the only trusted certificates. `cert` and `key` are the files of a client certificate. `insecure` accepts any certificate. `user` and `password` are for basic "
       "authentication. `connect` replaces the host and port in the URL for the connection. "
-      "With `certificate = true`, the answer has the server's certificate",
+      "With `certificate = true`, the answer has the server's certificate. With `raw = true`, it also has `text`, the body before decoding",
       TASK_READ}, host_http},
-    {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, timeout, reads}",
+    {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, cwd, become, timeout, reads}",
       "runs a command on the operator's machine, or on the node `on`. The input is the text `stdin` or the file `stdin_file`. `env` adds variables to the "
-      "environment, but not over ssh. The default timeout is 600 seconds. Returns {ok, status, stdout, stderr, message, failure}. If stdout goes to a file, the "
-      "result has {bytes, sha256} instead of the text. A script cannot use an output of more than 4 MiB, because quorate marks it as unobserved. "
-      "`reads = true` declares that the command changes nothing, so Ctrl-C can still stop the action after it",
-      TASK_CHANGE}, host_exec},
+      "environment. Secrets may be in `stdin` and `env`. `become` is true or a user, for sudo. The default timeout is 600 seconds. "
+      "Returns {ok, status, stdout, stderr, message, failure, cause, sent}. `sent` is false if the command has certainly not started. "
+      "`failure` is connect, become, start, timeout, signal or file. After a failed ssh login, `cause` is resolve, unreachable, refused, host_key, login or "
+      "other. If stdout goes to a file, the result has {bytes, sha256} instead of the text. "
+      "A script cannot use an output of more than 4 MiB, because quorate marks it as unobserved. "
+      "`reads = true` promises that the command changes nothing. Probes can use only such commands, and Ctrl-C can still stop an action after them",
+      TASK_READ}, host_exec},
     {{"ctx.read", "(node, path[, max])",
       "returns the text of a file on a node, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_read},
     {{"ctx.list", "(node, path)", "returns the sorted names in a folder on a node, or nil and the reason", TASK_READ}, host_list},

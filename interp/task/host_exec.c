@@ -183,13 +183,15 @@ static const char *const *environment(lua_State *L, struct arena *a) {
         const char *s = m->kind == VAL_MAP ? val_cstr(m->map.pairs[i].val) : NULL;
         if (!s || !*m->map.pairs[i].key || strchr(m->map.pairs[i].key, '='))
             luaL_error(L, "ctx.exec: env must be a map from names to strings");
+        if (strlen(s) != m->map.pairs[i].val->string.len)
+            luaL_error(L, "ctx.exec: a value in env contains a NUL byte");
         env[i] = arena_printf(a, "%s=%s", m->map.pairs[i].key, s);
     }
     lua_settop(L, 1);
     return env;
 }
 
-/* Reads an option that names a file on the operator's machine. Returns the path, or NULL. */
+/* Reads an option that names a file or a folder. Returns the path, or NULL. */
 static const char *path_of(lua_State *L, struct arena *a, const char *option) {
     lua_settop(L, 1);
     lua_getfield(L, 1, option);
@@ -203,9 +205,23 @@ static const char *path_of(lua_State *L, struct arena *a, const char *option) {
     return t.s;
 }
 
+/* Reads the option become. Returns the name of a user, or NULL. */
+static const char *user_of(lua_State *L, struct arena *a) {
+    lua_settop(L, 1);
+    lua_getfield(L, 1, "become");
+    if (!lua_toboolean(L, 2))
+        return NULL;
+    const struct text t = lua_isboolean(L, 2) ? (struct text){.s = "root"} : arg_text(L, 2, a, "ctx.exec: become");
+    if (!*t.s || t.secret)
+        luaL_error(L, "ctx.exec: become must be true or the name of a user");
+    return t.s;
+}
+
 int host_exec(lua_State *L) {
-    static const char *const accepted[] = {"argv", "on", "stdin", "stdin_file", "stdout", "env", "timeout", "reads"};
-    co_may_change(L, "ctx.exec");
+    static const char *const accepted[] = {"argv", "on", "stdin", "stdin_file", "stdout", "env", "timeout", "reads", "cwd", "become"};
+    const bool reads = lua_istable(L, 1) && (lua_getfield(L, 1, "reads"), lua_toboolean(L, -1));
+    if (!reads)
+        co_may_change(L, "ctx.exec");
     struct command *c = op_new(L, &command_kind, sizeof *c);
     struct arena *a = c->op.arena;
     const struct task_world *w = c->op.co->task->spec.world;
@@ -219,11 +235,14 @@ int host_exec(lua_State *L) {
     const char *node = lua_isnil(L, -1) ? NULL : arg_node(L, lua_gettop(L), a, "ctx.exec: on");
     lua_settop(L, 1);
     if (node && shells_kind(engines_shells(w->engines), node) == SHELL_NONE)
-        return luaL_error(L, "ctx.exec: quorate cannot run commands on %s, because the site has no ssh:// or unix:// endpoint for this node", node);
+        return luaL_error(L, "ctx.exec: quorate cannot run commands on %s, because the site has no ssh:// or unix:// endpoint for this node, "
+                             "and no key 'ssh'", node);
     c->node = node;
     c->spec.argv = argv;
     c->spec.env = environment(L, a);
-    right_need_exec(L, "ctx.exec", c->program, c->spec.env);
+    c->spec.cwd = path_of(L, a, "cwd");
+    c->become = user_of(L, a);
+    right_need_exec(L, "ctx.exec", &c->spec, c->become, reads);
     lua_settop(L, 1);
     lua_getfield(L, 1, "stdin");
     const struct text input = arg_body(L, 2, a, "ctx.exec: stdin");
@@ -233,6 +252,8 @@ int host_exec(lua_State *L) {
     if (c->spec.in_path && input.s)
         return luaL_error(L, "ctx.exec: use only one of stdin and stdin_file");
     c->file = path_of(L, a, "stdout");
+    if (c->file)
+        co_may_change(L, "ctx.exec with stdout");
     if (c->spec.in_path)
         c->spec.in_path = right_file(L, "ctx.exec", &c->op, c->spec.in_path, RIGHT_READ);
     if (c->file)
@@ -240,9 +261,7 @@ int host_exec(lua_State *L) {
     lua_settop(L, 1);
     c->spec.timeout_ms = arg_timeout(L, 1, "ctx.exec", default_timeout_ms);
     c->spec.max_output = max_output;
-    lua_getfield(L, 1, "reads");
-    c->op.changing = !lua_toboolean(L, -1) || c->file;
-    lua_settop(L, 1);
+    c->op.changing = !reads || c->file;
     c->op.label = arena_printf(a, "%s%s%s", node ? node : "", node ? ": " : "", c->program);
     return op_wait(L, &c->op);
 }

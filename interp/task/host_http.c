@@ -10,6 +10,7 @@ struct request {
     struct http_spec spec;
     struct http_request *request;
     struct answer answer;
+    bool is_raw;
 };
 
 static void on_answer(void *ud, const struct http_result *result) {
@@ -31,7 +32,13 @@ static void request_cancel(struct op *op) {
 }
 
 static int request_push(lua_State *L, struct op *op) {
-    return answer_push(L, &((struct request *)op)->answer, op);
+    const struct request *r = (struct request *)op;
+    answer_push(L, &r->answer, op);
+    if (r->is_raw) {
+        lua_pushlstring(L, r->answer.r.body, r->answer.r.len);
+        lua_setfield(L, -2, "text");
+    }
+    return 1;
 }
 
 static const struct op_kind request_kind = {.start = request_start, .cancel = request_cancel, .push = request_push};
@@ -88,7 +95,7 @@ static void trust(lua_State *L, struct request *r, const char *what) {
 
 int host_http(lua_State *L) {
     static const char *const accepted[] = {"method", "url", "headers", "body", "timeout", "ca", "cert", "key", "insecure",
-                                           "user", "password", "connect", "certificate", "reads"};
+                                           "user", "password", "connect", "certificate", "reads", "raw"};
     struct request *r = op_new(L, &request_kind, sizeof *r);
     struct arena *a = r->op.arena;
     lua_settop(L, 1);
@@ -121,6 +128,8 @@ int host_http(lua_State *L) {
     r->spec.password = option(L, a, "password").s;
     lua_getfield(L, 1, "certificate");
     r->spec.wants_certificate = lua_toboolean(L, -1);
+    lua_getfield(L, 1, "raw");
+    r->is_raw = lua_toboolean(L, -1);
     trust(L, r, "ctx.http");
     right_need_http(L, "ctx.http", &r->spec);
     r->op.label = arena_printf(a, "%s %s", r->spec.method, url.secret ? "***" : url.s);

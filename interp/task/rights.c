@@ -50,11 +50,18 @@ void right_need(lua_State *L, const char *name, const char *word) {
         missing(L, t, name, word, runbook, site);
 }
 
-void right_need_exec(lua_State *L, const char *name, const char *program, const char *const *env) {
+void right_need_exec(lua_State *L, const char *name, const struct process_spec *spec, const char *become, bool reads) {
+    const char *program = spec->argv[0], *const *env = spec->env;
     if (!limited(co_of(L)->task))
         return;
-    right_need(L, name, lua_pushfstring(L, "exec:%s", program));
+    right_need(L, name, lua_pushfstring(L, reads ? "exec.read:%s" : "exec:%s", program));
     lua_pop(L, 1);
+    if (spec->cwd && *program != '/' && strchr(program, '/'))
+        luaL_error(L, "%s: a hook cannot use cwd with a relative path to the program, which could then be another program [right-not-granted]", name);
+    if (become) {
+        right_need(L, name, lua_pushfstring(L, "become:%s", become));
+        lua_pop(L, 1);
+    }
     for (; env && *env; env++) { /* each variable needs a permission, because variables such as LD_PRELOAD make a program run other code (ld.so(8)) */
         right_need(L, name, lua_pushfstring(L, "env:%s", lua_pushlstring(L, *env, strcspn(*env, "="))));
         lua_pop(L, 2);

@@ -13,8 +13,8 @@ void right_need(lua_State *L, const char *name, const char *word);
 /* Checks the hosts in the URL and in connect_to. Sets spec->may_connect, which checks each address before a connection. Replaces a path in spec->ca by
  * the result of right_path. */
 void right_need_http(lua_State *L, const char *name, struct http_spec *spec);
-/* Checks a program, and the variables that are added to its environment ("NAME=value", or NULL). */
-void right_need_exec(lua_State *L, const char *name, const char *program, const char *const *env);
+/* Checks a program, the variables that are added to its environment, and the user `become` (or NULL). reads: the command changes nothing. */
+void right_need_exec(lua_State *L, const char *name, const struct process_spec *spec, const char *become, bool reads);
 
 /* Checks that a file on this machine is in an allowed folder. Returns the path that must be opened instead of `path`. The returned path is valid as
  * long as op exists. This path always leads to the same file (for RIGHT_WRITE: the same folder), even if links or names change. For shipped Lua files, the
