@@ -24,7 +24,6 @@ struct diagnosis {
     bool anything;               /* quorate has tried to probe at least one part */
     const struct finding *first; /* see findings_first */
     struct unfinished run;       /* while run.is_midway is set, quorate gives no advice */
-    const char *how; /* options for suggested commands. They select the current site, library and world file */
 };
 
 /* ---- one line about a layer ---- */
@@ -55,49 +54,18 @@ static const char *picture_of(struct app *c, const struct model *state, const st
 
 /* ---- recommended commands ---- */
 
-static void add_word(struct app *c, struct buf *b, const char *option, const char *word) {
-    buf_printf(b, " %s %s", option, arena_shell_word(c->arena, word));
-}
-
-static const char *how_to_come_here(struct app *c) {
-    struct buf b = BUF_INIT;
-    if (c->opt.site)
-        add_word(c, &b, "--site", c->opt.site);
-    else if (c->site->src)
-        add_word(c, &b, "--site", c->site->src->name);
-    for (size_t i = 0; i < c->opt.library.n; i++)
-        add_word(c, &b, "--library", c->opt.library.items[i]);
-    if (c->opt.world)
-        add_word(c, &b, "--world", c->opt.world);
-    const char *s = arena_strdup(c->arena, b.data);
-    buf_done(&b);
-    return s;
-}
-
 /* inputs: the values of some inputs, or NULL. */
-static const char *command_for(struct app *c, const struct diagnosis *d, const struct advice *a, const struct val *inputs) {
-    struct buf b = BUF_INIT;
-    buf_printf(&b, "quorate plan %s", a->name);
-    for (size_t i = 0; i < val_len(inputs); i++) {
-        struct buf v = BUF_INIT;
-        buf_printf(&v, "%s=", inputs->map.pairs[i].key);
-        if (val_cstr(inputs->map.pairs[i].val))
-            buf_adds(&v, val_cstr(inputs->map.pairs[i].val));
-        else
-            json_print(inputs->map.pairs[i].val, JSON_COMPACT, &v);
-        add_word(c, &b, "--input", v.data);
-        buf_done(&v);
-    }
-    buf_adds(&b, d->how);
-    const char *s = arena_strdup(c->arena, b.data);
-    buf_done(&b);
-    return s;
+static const char *command_for(struct app *c, const struct advice *a, const struct val *inputs) {
+    struct val *fix = val_map_new(c->arena);
+    val_map_set(c->arena, fix, "runbook", val_str(c->arena, a->name));
+    val_map_set(c->arena, fix, "inputs", inputs ? inputs : val_null());
+    return fix_command(c->arena, fix);
 }
 
 /* Returns the command that repairs a finding. Returns NULL if no runbook applies, the runbook cannot be used now, or another layer must be repaired first. */
 static const char *repair_command(struct app *c, const struct diagnosis *d, const struct finding *f) {
     const bool can = !d->run.is_midway && f && f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
-    return can && (!d->first->fault || !strcmp(f->layer, d->first->layer)) ? command_for(c, d, f->repair, f->inputs) : NULL;
+    return can && (!d->first->fault || !strcmp(f->layer, d->first->layer)) ? command_for(c, f->repair, f->inputs) : NULL;
 }
 
 /* ---- text ---- */
@@ -133,7 +101,7 @@ static void print_advice(struct app *c, const struct diagnosis *d, const char *l
             text = arena_printf(c->arena, "cannot be checked: %s", a->message);
         line(c, b, kinds[a->kind].look, kinds[a->kind].word, a->name, text);
         if (a->kind == ADVICE_APPLIES && !d->run.is_midway)
-            line(c, b, LOOK_PLAIN, "", command_for(c, d, a, NULL), NULL);
+            line(c, b, LOOK_PLAIN, "", command_for(c, a, NULL), NULL);
     }
 }
 
@@ -298,7 +266,7 @@ static void print_json(struct app *c, const struct diagnosis *d) {
         set_text(a, m, "layer", ad->layer);
         set_text(a, m, "advice", advice_kind_name(ad->kind));
         set_text(a, m, "message", ad->message);
-        set_text(a, m, "command", ad->kind == ADVICE_APPLIES && !d->run.is_midway ? command_for(c, d, ad, NULL) : NULL);
+        set_text(a, m, "command", ad->kind == ADVICE_APPLIES && !d->run.is_midway ? command_for(c, ad, NULL) : NULL);
         record(m);
     }
     for (size_t i = 0; i < d->found.n; i++)
@@ -328,7 +296,9 @@ int cmd_diagnose(struct app *c) {
         return status ? status : EXIT_INVALID;
     }
     const struct advisor *ad = advise_load(&c->loader);
-    struct diagnosis d = {.seen = observe_all(c, ad, false), .how = how_to_come_here(c)};
+    if (!c->opt.site && c->site->src) /* monitoring can pass the commands to a shell without $QUORATE_SITE */
+        c->opt.site = c->site->src->name;
+    struct diagnosis d = {.seen = observe_all(c, ad, false)};
     const struct advise_spec spec = {.state = d.seen.state, .site = c->site_val, .run = c->run_val, .parts = d.seen.decls,
                                      .nparts = d.seen.n};
     d.advice = advise_on(c->arena, ad, &spec, &d.nadvice);

@@ -6,6 +6,7 @@
 #include "ui/out.h"
 #include "value/redacted.h"
 #include "value/file.h"
+#include "value/suggest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -44,12 +45,13 @@ static bool can_go_on(struct app *c, const struct taken *t) {
         return true;
     struct diag *d = err_add(c->err, mark_none(), "run-ended", "the run %s has ended with exit status %lld: %s", t->id, (long long)status,
                              val_get_str(last->data, "message", ""));
+    const char *undo = suggest(c->arena, "undo", t->id, NULL);
     if (status == EXIT_DONE)
         diag_hint(c->err, d, outcome_of(val_get_str(last->data, "outcome", NULL)) == OUT_UNDONE ? "the run was rolled back, so it has no more steps to do"
-                                 : "the run has no more steps to do. quorate undo %s rolls it back, if its runbook has 'undo' steps", t->id);
+                                 : "the run has no more steps to do. %s rolls it back, if its runbook has 'undo' steps", undo);
     else if (was_rolled_back(t))
-        diag_hint(c->err, d, "remove the cause, then continue the rollback: quorate undo %s. Or mark the failed step with --done STEP or --skip STEP --because "
-                             "WHY", t->id);
+        diag_hint(c->err, d, "remove the cause, then continue the rollback: %s. Or mark the failed step with --done STEP or --skip STEP --because "
+                             "WHY", undo);
     else if (status == EXIT_POSTCONDITION)
         diag_hint(c->err, d, "the run has no more steps to do, so make a new plan");
     else if (status == EXIT_MOVED)

@@ -5,6 +5,7 @@
 #include "ui/out.h"
 #include "ui/screens.h"
 #include "value/json.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -129,8 +130,8 @@ static void show_open(struct app *c, struct store *s, const char *id, const stru
     else if (by)
         out_printf(stdout, "\nThis run has not ended: it is in use by %s.\n", owner_text(c->arena, by));
     else
-        out_printf(stdout, "\nThis run ended abnormally: its process died%s. To continue it: quorate resume %s\n",
-                   s->shared ? " or cannot reach the journal" : "", id);
+        out_printf(stdout, "\nThis run ended abnormally: its process died%s. To continue it: %s\n",
+                   s->shared ? " or cannot reach the journal" : "", suggest(c->arena, "resume", id, NULL));
     for (struct map_iter it = map_iter(open); map_next(&it);)
         if (*(bool *)it.value)
             out_printf(stdout, "  the step %s started, but did not end%s\n", it.key, by ? "" : ", so its outcome is unknown");
@@ -226,9 +227,9 @@ bool read_records(struct app *c, struct store *s, const char *id, bool whole, st
         all[*ret_n + i] = (struct store_record){.seq = (int64_t)(*ret_n + i + 1), .json = kept[i], .len = strlen(kept[i])};
     *ret = all;
     *ret_n += n;
-    out_printf(stderr, "quorate: the last %zu record%s not in the journal yet, but in %s. quorate resume %s adds %s to the journal\n", n,
+    out_printf(stderr, "quorate: the last %zu record%s not in the journal yet, but in %s. %s adds %s to the journal\n", n,
                n == 1 ? " is" : "s are",
-               spool_path(c->arena, id), id, n == 1 ? "it" : "them");
+               spool_path(c->arena, id), suggest(c->arena, "resume", id, NULL), n == 1 ? "it" : "them");
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "value/redacted.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -205,8 +206,8 @@ static bool can_retry(struct exec *x) {
                                               : "this run has no failed step that can be tried again";
     struct diag *d = err_add(x->err, mark_none(), "usage", "--retry: %s", why);
     if (open || run_can_go_on(r->exit_status))
-        diag_hint(x->err, d, "first resume the run without --retry: quorate resume %s. "
-                             "If a step fails in the resumed run, use --retry to repeat the step", r->id);
+        diag_hint(x->err, d, "first resume the run without --retry: %s. "
+                             "If a step fails in the resumed run, use --retry to repeat the step", suggest(x->scratch, "resume", r->id, NULL));
     else
         diag_hint(x->err, d, "make a new plan");
     return false;

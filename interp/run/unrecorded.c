@@ -2,6 +2,7 @@
 
 #include "run/record.h"
 #include "store/spool.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -36,8 +37,8 @@ void keep_unrecorded(struct exec *x, const struct event *const *events, size_t n
         arena_free(a);
     }
     if (at && !x->spooled)
-        diag_note(x->err, x->err->last, "later records are kept in %s. To add them to the journal: quorate resume %s",
-                  spool_path(x->arena, x->run->id), x->run->id);
+        diag_note(x->err, x->err->last, "later records are kept in %s. To add them to the journal: %s",
+                  spool_path(x->arena, x->run->id), suggest(x->arena, "resume", x->run->id, NULL));
     x->spooled |= at > 0;
     x->nunkept -= at;
     if (at)

@@ -1,6 +1,7 @@
 #include "session/lock.h"
 
 #include "ui/out.h"
+#include "value/suggest.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -123,7 +124,7 @@ static void add_left(const struct engine_lock *k, struct buf *b) {
             first = false;
         }
     if (!first)
-        buf_printf(b, ". To remove it later: quorate unlock %s\n", engine_lock_holder(k)->run);
+        lock_suggest(b, ". To remove it later", "unlock", engine_lock_holder(k)->run);
 }
 
 static int refused(struct app *c, const struct engine_lock *k) {
@@ -229,8 +230,8 @@ static bool has_ended(struct app *c, const struct lock_holder *h, struct asker *
     ask(c, asker, &q, w);
     if (!w->yes)
         out_printf(stderr, "quorate: you did not confirm that the process has ended (%s). Because the command was refused, nothing was changed. "
-                           "If the process has ended, remove its lock: quorate unlock %s\n",
-                   w->how ? w->how : "interrupted", h->run);
+                           "If the process has ended, remove its lock: %s\n",
+                   w->how ? w->how : "interrupted", suggest(c->arena, "unlock", h->run, NULL));
     return w->yes;
 }
 
@@ -309,7 +310,7 @@ void lock_end(struct app *c, struct execution *e) {
     if (engine_lock_untouched(e->lock))
         engine_lock_keep(e->lock);
     if (engine_lock_kept(e->lock))
-        buf_printf(&b, "quorate: the run keeps its lock for a later resume. If you will never continue the run: quorate unlock %s\n", e->run_id);
+        lock_suggest(&b, "quorate: the run keeps its lock for a later resume. If you will never continue the run", "unlock", e->run_id);
     else
         give_back(c, e->lock, &b);
     if (b.len)

@@ -44,6 +44,8 @@ int unlock_confirm(struct app *c, const struct lock_holder *h, struct lock_waiti
 
 void lock_say(const struct buf *b); /* prints to standard error */
 void lock_visible(struct buf *b, const char *s);
+/* Appends the line "ADVICE: quorate VERB RUN". */
+void lock_suggest(struct buf *b, const char *advice, const char *verb, const char *run);
 void lock_add_name(struct buf *b, const char *name, bool first);
 const char *lock_own_host(struct arena *a);
 const char *lock_own_process(struct arena *a); /* returns the ID of this process for the labels of the lock, or "" on failure */

@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "ui/out.h"
+#include "value/suggest.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -22,6 +23,14 @@ void lock_wait(struct app *c, struct lock_waiting *w) {
 
 void lock_visible(struct buf *b, const char *s) {
     buf_add_visible(b, s, strlen(s));
+}
+
+void lock_suggest(struct buf *b, const char *advice, const char *verb, const char *run) {
+    struct arena *a = arena_new();
+    buf_printf(b, "%s: ", advice);
+    lock_visible(b, suggest(a, verb, run, NULL));
+    buf_addc(b, '\n');
+    arena_free(a);
 }
 
 void lock_say(const struct buf *b) {
@@ -126,12 +135,7 @@ void lock_show_way(const struct lock_answer *answers, size_t n, struct buf *b) {
         buf_adds(b, "quorate does not know who created this volume. If nothing needs it, remove it on these nodes: docker volume rm " LOCK_VOLUME "\n");
         return;
     }
-    static const char *const ways[] = {"To see what this run does, on the machine with its journal: quorate show ",
-                                       "\nTo continue the run there, if its process has died: quorate resume ",
-                                       "\nTo remove the lock, only if this run will never continue: quorate unlock "};
-    for (size_t i = 0; i < sizeof ways / sizeof *ways; i++) {
-        buf_adds(b, ways[i]);
-        lock_visible(b, run);
-    }
-    buf_addc(b, '\n');
+    lock_suggest(b, "To see what this run does, on the machine with its journal", "show", run);
+    lock_suggest(b, "To continue the run there, if its process has died", "resume", run);
+    lock_suggest(b, "To remove the lock, only if this run will never continue", "unlock", run);
 }

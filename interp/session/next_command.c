@@ -1,6 +1,7 @@
 #include "session/picture.h"
 
 #include "plan/attest.h"
+#include "value/suggest.h"
 
 const char *next_command(struct app *c, const struct plan *p, const char *word) {
     if (p->refused)
@@ -11,8 +12,7 @@ const char *next_command(struct app *c, const struct plan *p, const char *word) 
     const char *yes = c->world ? " --yes" : ""; /* a rehearsal changes nothing, so --yes is safe. With --yes, the rehearsal needs no terminal */
     if (!c->opt.out && !c->saved)
         return arena_printf(c->arena, "%s%s", typed_as(c, command, word, attest), yes);
-    /* a saved plan stores most options, so the command does not repeat them */
-    const char *world = c->world ? arena_printf(c->arena, " --world %s", arena_shell_word(c->arena, c->opt.world)) : "";
-    return arena_printf(c->arena, "quorate %s %s%s%s%s%s", command, arena_shell_word(c->arena, c->opt.out ? c->opt.out : word), world, *attest ? " --attest " : "",
-                        *attest ? arena_shell_word(c->arena, attest) : "", yes);
+    /* a saved plan stores its inputs and limits, so the command does not repeat them */
+    const char *attests = *attest ? arena_printf(c->arena, " --attest %s", arena_shell_word(c->arena, attest)) : "";
+    return arena_printf(c->arena, "%s%s%s", suggest(c->arena, command, c->opt.out ? c->opt.out : word, NULL), attests, yes);
 }

@@ -7,6 +7,7 @@
 #include "value/file.h"
 #include "value/json.h"
 #include "value/redacted.h"
+#include "value/suggest.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -102,14 +103,14 @@ static bool take_plan(struct app *c) {
     const char *path = c->argv[0];
     if (c->opt.inputs.n || c->opt.inputs_file) {
         struct diag *d = err_add(c->err, mark_none(), "usage", "a saved plan contains its inputs. Use --input and --inputs when you make the plan");
-        diag_hint(c->err, d, "quorate plan RUNBOOK --input NAME=VALUE --out %s", path);
+        diag_hint(c->err, d, "quorate plan RUNBOOK --input NAME=VALUE --out %s", arena_shell_word(c->arena, path));
         return false;
     }
     if (!read_plan(c, path, s))
         return false;
     if (s->world && !c->opt.world) {
         struct diag *d = err_add(c->err, mark_none(), "plan-world", "the plan %s was made for the world file %s, so it can only be rehearsed", s->id, s->world);
-        diag_hint(c->err, d, "quorate rehearse %s --world %s", path, s->world);
+        diag_hint(c->err, d, "%s --world %s", suggest(c->arena, "rehearse", path, NULL), arena_shell_word(c->arena, s->world));
         return false;
     }
     c->saved = s;

@@ -1,6 +1,7 @@
 #include "ui/findings_screen.h"
 
 #include "ui/para.h"
+#include "value/suggest.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -63,7 +64,8 @@ static void print_finding(const struct finding *f, const struct findings_words *
     if (w->first && w->first->fault && strcmp(f->layer, w->first->layer) != 0) {
         if (f->fault) {
             struct arena *a = arena_new();
-            entry(out, s, LOOK_PLAIN, "", arena_printf(a, "Repair %s first, then run quorate diagnose again.", layer_title(w->first->layer)), false);
+            entry(out, s, LOOK_PLAIN, "", arena_printf(a, "Repair %s first, then run %s again.", layer_title(w->first->layer),
+                                                       suggest(a, "diagnose", NULL, NULL)), false);
             arena_free(a);
         }
     } else if (f->advice && f != w->first) {

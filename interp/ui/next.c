@@ -1,12 +1,10 @@
-#include "ui/screens.h"
+#include "ui/next.h"
 
 #include "base/exits.h"
 #include "plan/fixes.h"
 #include "value/suggest.h"
 
 #include <string.h>
-
-/* Prints the commands that the user can run after a failed or interrupted run. */
 
 /* Whether quorate has asked the operator for the outcome of a step, and the outcome is still unknown. */
 static bool needs_answer(const struct run *r) {
@@ -18,39 +16,46 @@ static bool needs_answer(const struct run *r) {
     return false;
 }
 
-static void add_line(struct buf *out, const char *where, const char *advice, const char *command) {
-    buf_adds(out, where);
-    buf_add_visible(out, advice, strlen(advice));
-    buf_addc(out, ' ');
-    buf_add_visible(out, command, strlen(command));
-    buf_addc(out, '\n');
+void next_add(struct arena *a, struct val *commands, const char *advice, const char *command) {
+    struct val *next = val_map_new(a);
+    val_map_set(a, next, "advice", val_str(a, advice));
+    val_map_set(a, next, "command", val_str(a, command));
+    val_list_add(a, commands, next);
 }
 
-static void print_fixes(struct arena *a, const struct val *fixes, struct buf *out) {
+struct val *next_commands(struct arena *a, const struct run *r) {
+    const bool real = val_get_bool(r->started, "real", true);
+    const char *id = real ? r->id : "last", *where = real ? "" : "in a real run, ";
+    struct val *all = val_list_new(a);
+    if (!r->ended || r->outcome == OUT_OK || r->outcome == OUT_UNDONE)
+        return all;
+    const struct val *fixes = fixes_of_checks(a, r->checks);
     for (size_t i = 0; i < val_len(fixes); i++) {
         const char *advice = fix_advice(a, val_at(fixes, i));
-        add_line(out, "", advice ? advice : "to plan the remaining work:", fix_command(a, val_at(fixes, i)));
+        next_add(a, all, advice ? advice : "to plan the remaining work:", fix_command(a, val_at(fixes, i)));
     }
+    if (run_can_go_on(r->exit_status))
+        next_add(a, all, arena_printf(a, "%sto continue the %s%s:", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
+                 suggest(a, "resume", id, NULL));
+    else if (r->undo_bad)
+        next_add(a, all, arena_printf(a, "%sto continue the rollback, after you have removed the cause:", where), suggest(a, "undo", id, NULL));
+    else if (r->exit_status == EXIT_MOVED)
+        next_add(a, all, arena_printf(a, "%sto check the cluster before you make a new plan:", where), suggest(a, "diagnose", NULL, NULL));
+    else if (run_can_retry(r))
+        next_add(a, all, arena_printf(a, "%sto repeat the %s step%s, after you have removed the cause:", where, r->outcome == OUT_REFUSED ? "refused" : "failed",
+                                      run_rescue_failed(r) ? " of the rescue" : ""), suggest(a, "resume", id, "--retry"));
+    if (!r->undoing && run_undo_next(r))
+        next_add(a, all, arena_printf(a, "%sto roll back the run:", where), suggest(a, "undo", id, NULL));
+    return all;
 }
 
 void next_print(const struct run *r, struct buf *out) {
-    const bool real = val_get_bool(r->started, "real", true);
-    const char *id = real ? r->id : "last", *where = real ? "" : "in a real run, ";
-    if (!r->ended || r->outcome == OUT_OK || r->outcome == OUT_UNDONE)
-        return;
     struct arena *a = arena_new();
-    print_fixes(a, fixes_of_checks(a, r->checks), out);
-    if (run_can_go_on(r->exit_status))
-        add_line(out, where, arena_printf(a, "to continue the %s%s:", r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
-                 suggest(a, "resume", id, NULL));
-    else if (r->undo_bad)
-        add_line(out, where, "to continue the rollback, after you have removed the cause:", suggest(a, "undo", id, NULL));
-    else if (r->exit_status == EXIT_MOVED)
-        add_line(out, where, "to check the cluster before you make a new plan:", suggest(a, "diagnose", NULL, NULL));
-    else if (run_can_retry(r))
-        add_line(out, where, arena_printf(a, "to repeat the %s step%s, after you have removed the cause:", r->outcome == OUT_REFUSED ? "refused" : "failed",
-                                          run_rescue_failed(r) ? " of the rescue" : ""), suggest(a, "resume", id, "--retry"));
-    if (!r->undoing && run_undo_next(r))
-        add_line(out, where, "to roll back the run:", suggest(a, "undo", id, NULL));
+    const struct val *all = next_commands(a, r);
+    for (size_t i = 0; i < val_len(all); i++) {
+        const char *line = arena_printf(a, "%s %s", val_get_str(val_at(all, i), "advice", ""), val_get_str(val_at(all, i), "command", ""));
+        buf_add_visible(out, line, strlen(line));
+        buf_addc(out, '\n');
+    }
     arena_free(a);
 }

@@ -2,11 +2,13 @@
 
 #include "base/exits.h"
 #include "ui/block.h"
+#include "ui/next.h"
 #include "ui/out.h"
 #include "ui/para.h"
 #include "ui/plan_screen.h"
 #include "ui/plan_tree.h"
 #include "ui/screen_summary.h"
+#include "value/suggest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -98,7 +100,7 @@ static void add_hint(struct arena *a, const struct live_screen *v, bool acting, 
     para_line(out, s, 2, 2, LOOK_DIM,
               v->run->stopping ? "Stopping. A second Ctrl-C cancels the running steps. Their outcomes may then be unknown."
               : acting         ? "Ctrl-C lets the running steps end, then stops the run."
-              : real           ? arena_printf(a, "Ctrl-C stops the run. To continue it: quorate resume %s", v->run->id)
+              : real           ? arena_printf(a, "Ctrl-C stops the run. To continue it: %s", suggest(a, "resume", v->run->id, NULL))
                                : "Ctrl-C stops the run.");
 }
 
@@ -175,7 +177,7 @@ static void add_ended(struct arena *a, const struct live_screen *v, const struct
     const bool wait = is_wait(it), was_so = wait && o == OUT_OK && !map_get(v->messages, e->path);
     if (!w.word || o == OUT_SKIPPED || was_so || (it && it->nfans && o == OUT_OK))
         return;
-    if (w.text && wait_ran_out(it, w.text))
+    if (val_get_bool(e->data, "timed_out", false) && strcmp(w.word, "waited") != 0)
         w.text = "timed out";
     if (!strcmp(w.word, "waited"))
         w.word = "--";
@@ -225,7 +227,7 @@ static void add_event(struct arena *a, struct live_screen *v, const struct event
     case EV_RUN_ENDED:
         return;
     case EV_NOTE:
-        if (is_wait(it) || val_get(e->data, "check"))
+        if (is_wait(it) || !strcmp(val_get_str(e->data, "kind", ""), "postcondition")) /* print_verdict shows postconditions */
             return;
         break;
     case EV_RUN_STARTED:
@@ -279,30 +281,37 @@ static void print_verdict(struct arena *a, const struct live_screen *v, const st
     para_add_lines(&p, LOOK_PLAIN, arena_printf(a, " %s (%s%s)", r->exit_status == EXIT_DONE && r->outcome != OUT_UNDONE ? title : r->message ? r->message : "", took,
                                                 r->exit_status ? arena_printf(a, ", exit %d", r->exit_status) : ""));
     para_end(&p);
+    for (size_t k = 1; k < val_len(r->checks); k++) { /* the message of the run names only the first check */
+        para_begin(&p, out, v->spec.style, 2, 2);
+        para_add_lines(&p, LOOK_PLAIN, val_get_str(val_at(r->checks, k), "message", ""));
+        para_end(&p);
+    }
     buf_addc(out, '\n');
 }
 
 static void live_done(struct screen *s, const struct run *r) {
     struct live_screen *v = (struct live_screen *)s;
     struct arena *a = arena_new();
-    struct buf b = BUF_INIT, next = BUF_INIT;
+    struct buf b = BUF_INIT;
     const bool real = val_get_bool(r->started, "real", true);
     if (v->timer)
         loop_timer_stop(v->spec.loop, v->timer);
     v->timer = 0;
     print_verdict(a, v, r, &b);
     summary_print(&v->summary, r, v->spec.style, &b);
-    next_print(r, &next);
-    if (!next.len && real)
-        buf_printf(&next, "to print a report of the run: quorate report %s\n", r->id);
-    for (char *line = next.data, *end; (end = strchr(line, '\n')); line = end + 1) {
-        *end = 0;
-        para_line(&b, v->spec.style, 0, 5, LOOK_BOLD, arena_printf(a, "NEXT %s", line));
+    struct val *next = next_commands(a, r);
+    if (!val_len(next) && real)
+        next_add(a, next, "to print a report of the run:", suggest(a, "report", r->id, NULL));
+    for (size_t i = 0; i < val_len(next); i++) {
+        struct para p;
+        para_begin(&p, &b, v->spec.style, 0, 5);
+        para_add(&p, LOOK_BOLD, arena_printf(a, "NEXT %s ", val_get_str(val_at(next, i), "advice", "")));
+        para_keep(&p, LOOK_BOLD, val_get_str(val_at(next, i), "command", ""));
+        para_end(&p);
     }
     out_buf(v->spec.out, &b);
     fflush(v->spec.out);
     buf_done(&b);
-    buf_done(&next);
     arena_free(a);
 }
 

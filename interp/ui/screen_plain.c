@@ -55,11 +55,6 @@ static const char *took(struct arena *a, const struct event *e, const struct run
     return s;
 }
 
-bool wait_ran_out(const struct item *it, const char *message) {
-    const struct step *st = it && it->fan ? it->fan->step : NULL;
-    return st && st->kind == STEP_WAIT && !strncmp(message, "waited ", strlen("waited ")) && strstr(message, st->wait->text);
-}
-
 static struct event_words line_ended(struct arena *a, const struct event *e, const struct run *r, bool verbose) {
     static const struct {
         const char *word;
