@@ -1,6 +1,8 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/advise.h"
 
+#include "plan/fixes.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -166,7 +168,7 @@ static void judge(struct arena *a, const struct advisor *ad, const struct runboo
     for (size_t i = 0; i < n; i++) {
         if (!checks[i].held && !checks[i].untold) { /* one false check excludes the runbook, even if other checks lack a fact */
             ret->kind = ADVICE_NOT;
-            ret->message = checks[i].message;
+            ret->message = message_with_fixes(a, checks[i].message, checks[i].fixes);
             return;
         }
         if (checks[i].untold && ret->kind == ADVICE_APPLIES) {

@@ -11,7 +11,8 @@ enum { nroots = sizeof roots / sizeof *roots };
 static const char *const globals[] = {"count",  "take",  "sorted",   "any",      "all",      "quorum", "odd_at_most", "keys",
                                       "values", "map",   "filter",   "find",     "contains", "copy",   "math",        "string",
                                       "table",  "utf8",  "tostring", "tonumber", "type",     "select", "ipairs",      "pairs",
-                                      "next",   "error", "assert",   "json",     "base64",   "list",   "seen"};
+                                      "next",   "error", "assert",   "json",     "base64",   "list",   "seen",
+                                      "suggest"};
 enum { nglobals = sizeof globals / sizeof *globals };
 
 static bool is_one(const char *word, const char *const *names, size_t n) {

@@ -23,11 +23,9 @@ static void add_broken_off(const struct store_owner *by, struct buf *b) {
     lock_describe(&h, b);
     /* for a process on another machine, quorate only knows that the process has not renewed its lease in etcd */
     buf_adds(b, owner_life(by) == OWNER_GONE ? "\nIts process has ended, but" : "\nIts process has ended or cannot reach the journal, and");
-    buf_adds(b, " a step could be half done or still running.\nTo continue that run: quorate resume ");
-    lock_visible(b, by->run);
-    buf_adds(b, "\nTo abandon that run: quorate unlock ");
-    lock_visible(b, by->run);
-    buf_addc(b, '\n');
+    buf_adds(b, " a step could be half done or still running.\n");
+    lock_suggest(b, "To continue that run", "resume", by->run);
+    lock_suggest(b, "To abandon that run", "unlock", by->run);
 }
 
 static int refused(struct app *c, const struct store *s, const struct site_taker *by) {
@@ -40,9 +38,8 @@ static int refused(struct app *c, const struct store *s, const struct site_taker
         add_broken_off(by->owner, &b);
     } else {
         lock_show_holder(c, &h, &b);
-        buf_printf(&b, ". The lock is in the journal %s\nWait until this run has ended. To see what it does: quorate show ", s->url);
-        lock_visible(&b, h.run);
-        buf_addc(&b, '\n');
+        buf_printf(&b, ". The lock is in the journal %s\n", s->url);
+        lock_suggest(&b, "Wait until this run has ended. To see what it does", "show", h.run);
     }
     lock_say(&b);
     buf_done(&b);

@@ -88,7 +88,7 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
     if (!advice && !w->command)
         return;
     buf_addc(out, '\n');
-    const char *refusal = advice && w->first->refused && !strstr(w->first->refused->message, advice) ? w->first->refused->message : NULL;
+    const char *refusal = advice && w->first->refused && w->first->refused->message != advice ? w->first->refused->message : NULL;
     if (advice)
         entry(out, s, LOOK_BOLD, w->command || refusal ? "FIRST" : "NEXT", advice, false);
     if (refusal)

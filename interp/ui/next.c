@@ -32,7 +32,7 @@ struct val *next_commands(struct arena *a, const struct run *r) {
     const struct val *fixes = fixes_of_checks(a, r->checks);
     for (size_t i = 0; i < val_len(fixes); i++) {
         const char *advice = fix_advice(a, val_at(fixes, i));
-        next_add(a, all, advice ? advice : "to plan the remaining work:", fix_command(a, val_at(fixes, i)));
+        next_add(a, all, advice ? advice : "to do the remaining work:", fix_command_as(a, val_at(fixes, i), real ? "run" : "plan"));
     }
     if (run_can_go_on(r->exit_status))
         next_add(a, all, arena_printf(a, "%sto continue the %s%s:", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),

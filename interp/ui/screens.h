@@ -3,6 +3,7 @@
 #define UI_SCREENS_H
 
 #include "run/exec.h"
+#include "ui/next.h"
 #include "ui/style.h"
 
 #include <stdio.h>
@@ -41,13 +42,8 @@ struct event_words {
     const char *more; /* printed after `text` in brackets; or NULL */
 };
 struct event_words event_words(struct arena *a, const struct event *e, const struct run *r, bool verbose);
-/* Whether the step is a wait that timed out. The message of the step then contains the expression of the wait. This expression is useful only for the author of
- * the runbook. */
-bool wait_ran_out(const struct item *it, const char *message);
 /* Appends the line that screen_plain prints for an event. Appends nothing if the event is not shown. */
 void event_line(const struct event *e, const struct run *r, struct style style, bool verbose, struct buf *out);
-/* Appends the commands to continue or roll back a failed or interrupted run, one on each line. Appends nothing if no command applies. */
-void next_print(const struct run *r, struct buf *out);
 /* Returns one text for each action that has left data for the operator, such as a copy of a folder. */
 const struct val *kept_texts(struct arena *a, const struct run *r);
 /* Prints the version record, with which all JSON Lines output begins. */

@@ -114,7 +114,7 @@ void fix_add_risks(struct arena *a, const struct val *fix, struct val *words) {
         }
 }
 
-const char *fix_command(struct arena *a, const struct val *fix) {
+const char *fix_command_as(struct arena *a, const struct val *fix, const char *verb) {
     const char *attest = fix_attest(a, fix);
     struct val *more = val_list_new(a);
     fix_add_risks(a, fix, more);
@@ -122,7 +122,11 @@ const char *fix_command(struct arena *a, const struct val *fix) {
         val_list_add(a, more, val_str(a, "--attest"));
         val_list_add(a, more, val_str(a, attest));
     }
-    return suggestion_text(a, (struct suggestion){"plan", val_get_str(fix, "runbook", "RUNBOOK"), fix_inputs(a, fix), more});
+    return suggestion_text(a, (struct suggestion){verb, val_get_str(fix, "runbook", "RUNBOOK"), fix_inputs(a, fix), more});
+}
+
+const char *fix_command(struct arena *a, const struct val *fix) {
+    return fix_command_as(a, fix, "plan");
 }
 
 const char *fix_advice(struct arena *a, const struct val *fix) {

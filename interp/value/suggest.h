@@ -34,6 +34,8 @@ const char *fix_attest(struct arena *a, const struct val *fix);
 void fix_add_risks(struct arena *a, const struct val *fix, struct val *words);
 /* Returns the command that plans the runbook of a fix. */
 const char *fix_command(struct arena *a, const struct val *fix);
+/* Like fix_command, with another verb than plan. */
+const char *fix_command_as(struct arena *a, const struct val *fix, const char *verb);
 /* Returns the advice of a fix with a colon at its end, or NULL. */
 const char *fix_advice(struct arena *a, const struct val *fix);
 

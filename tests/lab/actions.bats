@@ -202,7 +202,7 @@ ended() {
 }
 
 # A run that ends while an engine is stopped cannot release its lock on this engine. The output names the run for `quorate unlock`.
-unlock_later() { left=$(said act | sed -n 's/.*To remove it later: quorate unlock //p'); }
+unlock_later() { left=$(said act | sed -n 's/.*To remove it later: quorate unlock \([^ ]*\).*/\1/p'); }
 unlock_now() {
 	quorate_as unlock unlock "$left" --yes
 	exits unlock 0
