@@ -1,6 +1,8 @@
 #include "base/clock.h"
 
+#include <ctype.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/random.h>
 #include <time.h>
 
@@ -86,6 +88,53 @@ bool duration_parse(const char *s, int64_t *ret_ms) {
     }
     *ret_ms = sum;
     return true;
+}
+
+/* Returns the milliseconds of the unit in the first n bytes of s, or 0. "M" is not accepted, because it often means months. */
+static int64_t typed_unit(const char *s, size_t n) {
+    static const struct {
+        const char *words;
+        int64_t ms;
+    } typed[] = {{" ms msec millisecond milliseconds ", 1},
+                 {" s sec secs second seconds ", 1000},
+                 {" m min mins minute minutes ", 60 * 1000},
+                 {" h hr hrs hour hours ", 3600 * 1000},
+                 {" d day days ", 24 * 3600 * 1000}};
+    char word[16];
+    if (!n || n > sizeof word - 3 || (n == 1 && *s == 'M'))
+        return 0;
+    snprintf(word, sizeof word, " %.*s ", (int)n, s);
+    for (char *p = word; *p; p++)
+        *p = (char)tolower((unsigned char)*p);
+    for (size_t i = 0; i < sizeof typed / sizeof *typed; i++)
+        if (strstr(typed[i].words, word))
+            return typed[i].ms;
+    return 0;
+}
+
+bool duration_parse_typed(const char *s, int64_t *ret_ms) {
+    static const char digits[] = "0123456789";
+    int64_t sum = 0, last = INT64_MAX;
+    for (s += strspn(s, " "); *s; s += strspn(s, " ")) {
+        const size_t whole = strspn(s, digits), decimals = s[whole] == '.' ? strspn(s + whole + 1, digits) : 0;
+        if (!whole || whole > 7 || decimals > 2) /* three decimals could be a group of thousands */
+            return false;
+        int64_t n = 0, scale = 1;
+        for (size_t i = 0; i < whole + (decimals ? decimals + 1 : 0); i++, s++) {
+            n = i == whole ? n : n * 10 + (*s - '0');
+            scale *= i > whole ? 10 : 1;
+        }
+        s += strspn(s, " ");
+        const size_t len = strcspn(s, " 0123456789");
+        const int64_t unit = typed_unit(s, len);
+        if (!unit || unit >= last || n * unit % scale)
+            return false;
+        sum += n * unit / scale;
+        last = unit;
+        s += len;
+    }
+    *ret_ms = sum;
+    return last != INT64_MAX;
 }
 
 int64_t duration_or(const char *s, int64_t otherwise) {

@@ -25,6 +25,8 @@ void clock_virtual_init(struct clock_virtual *c, int64_t wall_ms, uint64_t seed)
 
 /* Parses a duration in the format of runbooks, such as "500ms", "30s" or "1h30m". Returns false if s is not a duration. */
 bool duration_parse(const char *s, int64_t *ret_ms);
+/* Also accepts what people type: "2 min", "1.5 hours", "1h 30m", "2 days". A number without a unit is not a duration. */
+bool duration_parse_typed(const char *s, int64_t *ret_ms);
 int64_t duration_or(const char *s, int64_t otherwise); /* returns `otherwise` if s is NULL or not a duration */
 void duration_print(struct buf *b, int64_t ms); /* "1.5s" "2m" "1h5m" */
 void time_print(struct buf *b, int64_t wall_ms); /* "2026-03-01T12:00:00Z" */

@@ -52,4 +52,13 @@ int cmd_completion(struct app *c);
 int cmd_man(struct app *c);
 void version_print(void);
 
+/* ---- arguments.c ---- */
+
+/* Moves the command to argv[1], so that options can come before it. Returns false if there is no command. */
+bool arguments_move_command(int argc, char **argv);
+/* Makes one word of "--input grace=2 min", which the shell has split. */
+void arguments_join_units(struct arena *a, int *argc, char **argv);
+/* Prints the error for a wrong number of arguments. */
+void arguments_explain(const struct app *c, const struct command_info *cmd);
+
 #endif

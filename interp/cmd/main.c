@@ -19,7 +19,7 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose},
     {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
     {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
-     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL, 1, 1, cmd_run},
+     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN, 1, 1, cmd_run},
     {"resume", "RUN", "Continue a run that has not finished or has failed. RUN is the ID of the run, or 'last' for the newest run.",
      LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME, 1, 1, cmd_resume},
     {"report", "RUN", "Print a report of a run in Markdown or HTML. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
@@ -42,7 +42,8 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
     {"capture", "", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows.",
      LANGUAGE | OPT_OUTPUT | OPT_WORLD, 0, 0, cmd_capture},
-    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or the site file of a swarm. 'new site' asks an engine which machines the swarm has. "
+    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines the swarm has, "
+                                                "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
      OPT_FROM | OPT_SITE, 1, 2, cmd_new},
     {"export", "RUN", "Print a run as a file for quorate import. The file has a checksum. RUN is the ID of the run, or 'last' for the newest run.",
@@ -67,6 +68,7 @@ const struct option_info option_infos[] = {
      "confirm that these machines cannot come back with their old state. --yes does not confirm this. Name a machine twice if "
      "quorate has not tried to reach it"},
     {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (recorded in the journal)"},
+    {"dry-run", 0, NULL, OPT_DRY_RUN, KIND_FLAG, offsetof(struct options, dry_run), "only show the plan, like quorate plan"},
     {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (recorded in the journal)"},
     {"retry", 0, NULL, OPT_RESUME, KIND_FLAG, offsetof(struct options, retry), "repeat the steps that made the run fail"},
     {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. The observed state must confirm this"},
@@ -93,6 +95,8 @@ const struct option_info option_infos[] = {
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
      "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
+    {"inventory", 0, "FILE", OPT_FROM, KIND_TEXT, offsetof(struct options, inventory),
+     "for 'new site': take the machines from the output of ansible-inventory --list. '-' is standard input"},
     {"update", 0, NULL, OPT_FROM, KIND_FLAG, offsetof(struct options, update),
      "for 'new site': add the machines that the site file lacks, and keep everything else in the file"},
     {"ignore-run", 0, NULL, OPT_UNFINISHED, KIND_FLAG, offsetof(struct options, ignore_run),
@@ -301,12 +305,17 @@ int main(int argc, char **argv) {
         version_print();
         return told(EXIT_DONE);
     }
+    if (!arguments_move_command(argc, argv)) {
+        out_adds(stderr, "quorate: the command is missing. See quorate --help\n");
+        return EXIT_USAGE;
+    }
     const struct command_info *cmd = command_named(argv[1]);
     if (!cmd)
         return EXIT_USAGE;
     struct arena *a = arena_new();
     struct app c = {.arena = a, .err = err_new(a)};
     int status = EXIT_USAGE;
+    arguments_join_units(a, &argc, argv);
     static const char *const colors[] = {"auto", "always", "never", NULL};
     if (!read_options(&c, cmd, argc - 1, argv + 1) || !word_known("output", c.opt.output, output_words(cmd)) || !word_known("color", c.opt.color, colors)) {
         status = EXIT_USAGE;
@@ -314,8 +323,7 @@ int main(int argc, char **argv) {
         print_help(stdout, cmd);
         status = EXIT_DONE;
     } else if (c.argc < cmd->min_args || (cmd->max_args >= 0 && c.argc > cmd->max_args)) {
-        out_printf(stderr, "usage: quorate %s %s\n", cmd->name, cmd->args);
-        out_printf(stderr, "See quorate %s --help\n", cmd->name);
+        arguments_explain(&c, cmd);
     } else {
         c.style = style_for(stdout, c.opt.color);
         typed_remember(&c);

@@ -116,7 +116,7 @@ static int plan_and_execute(struct app *c) {
 }
 
 int cmd_run(struct app *c) {
-    return plan_and_execute(c);
+    return c->opt.dry_run ? cmd_plan(c) : plan_and_execute(c);
 }
 
 int cmd_rehearse(struct app *c) {

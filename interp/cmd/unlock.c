@@ -1,5 +1,6 @@
 #include "cmd/cmd.h"
 #include "session/lock.h"
+#include "session/unfinished.h"
 
 #include "ui/out.h"
 
@@ -121,5 +122,8 @@ int cmd_unlock(struct app *c) {
     if (!app_language(c) || !app_engines(c))
         return app_report(c);
     const char *run = c->argc ? c->argv[0] : NULL;
-    return lock_inventory(c)[0] ? unlock(c, run) : unlock_site(c, run);
+    const int status = lock_inventory(c)[0] ? unlock(c, run) : unlock_site(c, run);
+    if (run && status == EXIT_DONE)
+        unfinished_abandon(c, run);
+    return status;
 }

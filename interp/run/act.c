@@ -1,10 +1,5 @@
 #include "run/interrupt.h"
-
-#include "base/redact.h"
-
-#include <string.h>
-
-enum { max_lines = 2000, max_line = 4096 }; /* limits for the journal. max_lines: maximum number of lines of an attempt. max_line: maximum bytes of a line */
+#include "run/step_log.h"
 
 static void acted_handle(struct exec *x, struct pending_event *h) {
     struct live *l = h->live;
@@ -22,7 +17,9 @@ static void acted_handle(struct exec *x, struct pending_event *h) {
 }
 
 static void acted(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
-    struct live *l = ud;
+    struct step_log *log = ud;
+    struct live *l = log->live;
+    step_log_end(log);
     struct pending_event *h = pending_event_new(l->x, l, acted_handle);
     h->outcome = outcome;
     h->value = outputs ? val_copy(h->arena, outputs) : NULL;
@@ -39,28 +36,6 @@ static void probed(void *ud, bool ok, const struct val *value, const char *messa
     arena_free(a);
 }
 
-static void log_handle(struct exec *x, struct pending_event *h) {
-    struct val *d = event_data(x);
-    field_str(x, d, "line", h->text);
-    if (!x->run->ended)
-        record_event(x, EV_LOG, h->live->item->path, h->live->item->attempt, d);
-}
-
-/* quorate limits the number of lines, because a program that never stops printing must not fill the journal. */
-static void logged(void *ud, const char *line) {
-    struct live *l = ud;
-    if (l->lines > max_lines)
-        return;
-    struct pending_event *h = pending_event_new(l->x, l, log_handle);
-    if (l->lines++ < max_lines) {
-        const char *whole = redact_str(h->arena, line); /* mask secrets first, because masking cannot find a truncated secret */
-        h->text = arena_strndup(h->arena, whole, strnlen(whole, max_line));
-    } else {
-        h->text = arena_printf(h->arena, "(the journal keeps only the first %d lines of this attempt)", max_lines);
-    }
-    add_pending(l->x, h);
-}
-
 static void act_go(struct live *l, void *arg) {
     struct act_call *call = arg;
     struct runner *r = l->x->spec->runner;
@@ -69,7 +44,8 @@ static void act_go(struct live *l, void *arg) {
         r->ops->begun(r, call->path, call->step, call->attempt);
     if (call->step->kind == STEP_PROBE) {
         const struct val *hooks = val_get(call->step->in->doc, "hooks");
-        const struct probe_call probe = {.def = call->def, .hooks = hooks, .with = call->with, .timeout_ms = call->timeout_ms, .done = probed, .ud = l};
+        const struct probe_call probe = {.def = call->def, .hooks = hooks, .with = call->with, .timeout_ms = call->timeout_ms, .done = probed,
+                                         .ud = call->ud};
         r->ops->probe(r, &probe);
         return;
     }
@@ -93,12 +69,11 @@ void attempt(struct live *l, const struct val *with) {
         val_map_set(x->scratch, d, "before", before.value);
     const struct val *effects = val_copy(x->arena, live_eval(l, eval_effects).value);
     predict(l, with, effects);
-    l->lines = 0;
     record_event(x, EV_STARTED, it->path, it->attempt + 1, d);
     /* The call gets a copy of `with`, because `with` can be in the scratch arena. The executor frees this arena at the end of the turn. */
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt,
                               .with = with ? val_copy(x->arena, with) : NULL, .effect = x->spec->runner->real ? NULL : effects,
-                              .timeout_ms = timeout.value->integer, .log = logged, .done = acted, .ud = l};
+                              .timeout_ms = timeout.value->integer, .log = step_log_add, .done = acted, .ud = step_log_new(l)};
     after_commit(l, act_go, call);
 }
 
@@ -132,8 +107,7 @@ void follow_act(struct live *l) {
     const struct evaluated own = live_eval(l, eval_timeout);
     const int64_t timeout = own.ok ? own.value->integer : step_default_timeout(st);
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt, .follow = true,
-                              .with = with ? val_copy(x->arena, with) : NULL, .timeout_ms = timeout, .log = logged, .done = followed,
-                              .ud = l};
-    l->lines = 0;
+                              .with = with ? val_copy(x->arena, with) : NULL, .timeout_ms = timeout, .log = step_log_add, .done = followed,
+                              .ud = step_log_new(l)};
     after_commit(l, act_go, call);
 }

@@ -44,7 +44,6 @@ struct live {
     const char *membership;  /* the `membership` of the action while the item occupies a slot (slot.c), or NULL */
     size_t probes;           /* number of probes that have not answered yet */
     live_fn *next;           /* called after all probes have answered, or when the timer expires */
-    int lines;               /* number of lines that the attempt has printed. act.c stops counting after max_lines */
     uint64_t timer;
     int64_t deadline;        /* end of a wait, of settling, or of the wait for postconditions; monotonic ms */
     bool timed_out;          /* for a wait: its timeout has expired, and end_item has not recorded this yet */

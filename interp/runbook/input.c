@@ -102,9 +102,14 @@ static bool as_string(const struct conversion *c, const struct val *v, const str
 
 static bool as_duration(const struct conversion *c, const struct val *v, const struct val **ret) {
     int64_t ms;
-    if (!val_cstr(v) || !duration_parse(val_cstr(v), &ms))
-        return wrong(c, v, "a duration such as 30s or 5m");
     *ret = v;
+    if (val_cstr(v) && duration_parse(val_cstr(v), &ms))
+        return true;
+    if (!val_cstr(v) || !duration_parse_typed(val_cstr(v), &ms))
+        return wrong(c, v, "a duration such as 30s or 5m");
+    const int64_t unit = ms % 1000 ? 1 : ms % 60000 ? 1000 : ms % 3600000 || !ms ? 60000 : 3600000;
+    const char *name = unit == 1 ? "ms" : unit == 1000 ? "s" : unit == 60000 ? "m" : "h";
+    *ret = val_printf(c->a, "%lld%s", (long long)(ms / unit), name); /* steps and Lua read only the format of runbooks */
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include "value/yaml.h"
 
 #include <string.h>
+#include <unistd.h>
 
 static const size_t max_runbook = 4 << 20; /* bytes */
 
@@ -51,6 +52,11 @@ static const struct source *find_text(struct loading *ld, struct mark at) {
         struct diag *d = err_add(ld->err, at, "no-runbook", "quorate does not read '%s' as a runbook", ld->name);
         diag_hint(ld->err, d, "%s", beside(ld->name));
         return NULL;
+    }
+    if (runbook_is_path(ld->name) && !ld->outer && access(ld->name, F_OK)) { /* people type a library's runbook with its ending */
+        const char *in_library = strncmp(ld->name, "runbooks/", 9) ? arena_printf(ld->arena, "runbooks/%s", ld->name) : ld->name;
+        if (files_has(ld->ld->files, in_library))
+            return files_read(ld->ld->files, in_library, ld->err);
     }
     if (runbook_is_path(ld->name))
         return file_read(ld->arena, ld->name, NULL, max_runbook, &src, ld->err) ? src : NULL;

@@ -124,6 +124,8 @@ bool app_language(struct app *c) {
 /* ---- the cluster ---- */
 
 static bool world_load(struct app *c) {
+    if (!world_resolve_name(c))
+        return false;
     const char *name = c->opt.world;
     const struct source *src = NULL;
     const char *embedded = arena_printf(c->arena, "runbooks/%s", strncmp(name, "runbooks/", 9) ? name : name + 9);
@@ -132,6 +134,8 @@ static bool world_load(struct app *c) {
         if (!src)
             return false;
     } else if (!file_read(c->arena, name, NULL, max_world, &src, c->err)) {
+        if (access(name, F_OK) != 0)
+            diag_hint(c->err, c->err->last, "to list the world files of the library: quorate doc worlds");
         return false;
     }
     return world_parse(c->arena, src, &c->world, c->err);

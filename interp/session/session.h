@@ -20,8 +20,9 @@ struct words { /* the values of an option that users can give several times */
 
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *because, *from, *save_world;
+    const char *inventory;
     struct words inputs, attest, library, fail, event, accept_risk, approve, done, skip;
-    bool yes, verbose, help, detailed, retry, source, update, ignore_run;
+    bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run;
 };
 
 /* One bit for each group of options. command_infos uses these bits to list the options that a command accepts. */
@@ -46,6 +47,7 @@ enum {
     OPT_FROM = 131072,
     OPT_SOURCE = 262144,
     OPT_UNFINISHED = 524288,
+    OPT_DRY_RUN = 1048576,
 };
 
 /* One invocation of the program. app_language, app_world and app_engines initialize the fields that a command needs. app_close frees these fields. */
@@ -141,6 +143,11 @@ struct site *world_site(struct arena *a, const struct val *world, const struct s
 /* These functions return the values of `site` and `run` for expressions. */
 const struct val *site_seen(struct arena *a, const struct site *s, const struct val *nodes);
 const struct val *run_seen(struct arena *a, const struct val *attested, bool rehearsal);
+
+/* ---- world_name.c ---- */
+
+/* Adds a missing folder or ending to c->opt.world. Returns false with an error in c->err if the name fits several world files. */
+bool world_resolve_name(struct app *c);
 
 /* ---- secret.c ---- */
 

@@ -3,12 +3,31 @@
 #include "base/clock.h"
 #include "session/lock.h"
 #include "store/store.h"
+#include "value/file.h"
 #include "value/suggest.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 /* People abandon runs without telling quorate. So an old run is no longer the likely cause of a fault, and later it is not named. */
 static const int64_t day_ms = 24 * 3600 * 1000, midway_ms = day_ms, named_ms = 7 * day_ms;
+
+/* The journal cannot record that a run was abandoned, because `unlock` must also work without the journal. */
+static const char *abandoned_path(struct arena *a, const char *id) {
+    return arena_printf(a, "%s/abandoned/%s", store_state_dir(a), id);
+}
+
+void unfinished_abandon(struct app *c, const char *id) {
+    const char *path = abandoned_path(c->arena, id);
+    if (store_is_run_id(id) && !store_make_folders(c->arena, path))
+        (void)file_write_there(path, 0600, "", 0, err_new(c->arena)); /* without the file, diagnose only names the run again */
+}
+
+/* at: the time of the run's last record. A run can be resumed although it was abandoned. */
+static bool is_abandoned(struct arena *a, const char *id, int64_t at) {
+    struct stat st;
+    return !stat(abandoned_path(a, id), &st) && (int64_t)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000 >= at;
+}
 
 static struct event *parsed(struct arena *a, const char *json) {
     struct event *e;
@@ -49,7 +68,8 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
     const int64_t age = last ? clock_system()->wall_ms(clock_system()) - last->at : 0;
     const struct store_owner *by = NULL;
     (void)s->ops->owner(s, run->id, a, &by, err_new(a));
-    if (!last || status == EXIT_DONE || status == EXIT_POSTCONDITION || (!by && age > named_ms))
+    if (!last || status == EXIT_DONE || status == EXIT_POSTCONDITION ||
+        (!by && (age > named_ms || is_abandoned(a, run->id, last->at))))
         return (struct unfinished){0};
     const struct progress_made made = read_progress(c, s, run->id, first);
     struct unfinished u = {.id = run->id, .runbook = val_get_str(first->data, "runbook", "?")};

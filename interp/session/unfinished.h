@@ -19,4 +19,7 @@ struct unfinished unfinished_find(struct app *c);
 /* Call this after a plan of `rb` was refused. Prints the run and its command to standard error, if the run could be the reason. */
 void unfinished_print(struct app *c, const struct runbook *rb);
 
+/* Remembers on this machine that the run will never continue, so that unfinished_find ignores it. */
+void unfinished_abandon(struct app *c, const char *id);
+
 #endif

@@ -42,7 +42,7 @@ static const struct val *from_json(struct arena *a, const json_t *j, bool is_wid
         const json_t *wide = is_widened ? json_object_get(j, wide_key) : NULL;
         const char *digits = wide ? json_string_value(json_array_get(wide, 1)) : NULL;
         if (digits && !digits[strspn(digits, "-0123456789")])
-            return val_written(a, val_double(a, strtod(digits, NULL)), digits);
+            return val_str(a, digits); /* a double would round the number */
         struct val *map = val_map_new(a);
         const char *key;
         json_t *value;

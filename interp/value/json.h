@@ -1,4 +1,5 @@
-/* json.h: converts JSON text to val and back. Numbers without a fraction, such as 5, 5.0 and 5e3, become integers, unless they are too large. */
+/* json.h: converts JSON text to val and back. Numbers without a fraction, such as 5, 5.0 and 5e3, become integers.
+ * An integer that does not fit into 64 bits becomes a string with its digits, so that it is never rounded. */
 #ifndef VALUE_JSON_H
 #define VALUE_JSON_H
 

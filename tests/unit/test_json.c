@@ -75,16 +75,16 @@ static void numbers_without_a_fraction_are_integers(void **state) {
     assert_true(val_at(v, 4)->integer == INT64_C(9007199254740993));
 }
 
-static void integers_that_are_too_large_become_numbers(void **state) {
+static void integers_that_are_too_large_keep_their_digits(void **state) {
     struct kit *k = *state;
     const struct val *v = parse(k, "{\"limit\":18446744073709551615,\"low\":-9223372036854775809,\"exact\":9007199254740993,"
                                    "\"max\":9223372036854775807,\"d\":1.5,\"18446744073709551615\":\"\\\"18446744073709551615\"}");
-    assert_true(val_get(v, "limit")->kind == VAL_DOUBLE && val_get(v, "limit")->number == 0x1p64);
-    assert_true(val_get(v, "low")->kind == VAL_DOUBLE && val_get(v, "low")->number == -0x1p63);
+    assert_string_equal(val_get_str(v, "limit", ""), "18446744073709551615");
+    assert_string_equal(val_get_str(v, "low", ""), "-9223372036854775809");
     assert_true(val_get_int(v, "exact", 0) == INT64_C(9007199254740993));
     assert_true(val_get_int(v, "max", 0) == INT64_MAX);
     assert_string_equal(val_get_str(v, "18446744073709551615", ""), "\"18446744073709551615");
-    assert_true(parse(k, "100000000000000000000")->number == 1e20);
+    assert_string_equal(val_cstr(parse(k, "100000000000000000000")), "100000000000000000000");
 }
 
 static void the_last_of_two_equal_keys_is_used(void **state) {
@@ -235,7 +235,7 @@ int main(void) {
         TEST(parsed_json_is_printed_unchanged),
         TEST(spaces_and_escapes_are_parsed),
         TEST(numbers_without_a_fraction_are_integers),
-        TEST(integers_that_are_too_large_become_numbers),
+        TEST(integers_that_are_too_large_keep_their_digits),
         TEST(the_last_of_two_equal_keys_is_used),
         TEST(the_length_ends_the_text_and_not_a_zero_byte),
         TEST(invalid_json_is_refused_with_the_place_of_the_error),

@@ -161,7 +161,7 @@ static void the_new_file_is_always_a_valid_site(void **state) {
     const struct site_node *n = site_node(s, "VM-10.0.0.2");
     assert_string_equal(n->address, "10.0.0.2");
     assert_string_equal(n->engines[0], "tcp://10.0.0.2:2375");
-    assert_string_equal(n->ca, "/c/ca.pem");
+    assert_string_equal(n->tls.ca, "/c/ca.pem");
     assert_string_equal(val_get_str(n->labels, "zone", ""), "a: b #1");
     assert_non_null(strstr(b.data, "  # no answer: tcp://10.0.0.2:2375: refused"));
     assert_null(strstr(b.data, "# no answer: tcp://10.0.0.1:2375"));

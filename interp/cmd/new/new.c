@@ -1,5 +1,6 @@
 #include "cmd/cmd.h"
 
+#include "cmd/new/inventory.h"
 #include "docker/site/new_site.h"
 #include "session/embedded.h"
 #include "ui/out.h"
@@ -61,8 +62,9 @@ static bool write_from(struct app *c, const char *embedded, const char *name, co
 
 int cmd_new(struct app *c) {
     if (!strcmp(c->argv[0], "site"))
-        return new_site(c);
-    const char *option = c->opt.from ? "--from" : c->opt.update ? "--update" : c->opt.site ? "--site" : NULL;
+        return c->opt.inventory ? new_site_from_inventory(c) : new_site(c);
+    const char *option = c->opt.from ? "--from" : c->opt.update ? "--update" : c->opt.site ? "--site"
+                         : c->opt.inventory ? "--inventory" : NULL;
     if (option || c->argc > 1) {
         struct diag *d = option ? err_add(c->err, mark_none(), "usage", "%s only works with 'new site'", option)
                                 : err_add(c->err, mark_none(), "usage", "'new' creates only one runbook at a time");

@@ -7,27 +7,27 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Returns the name of the file or folder, up to its first dot. If this name is empty, "-" or "site", returns "swarm-of-" and the name of the first machine. */
-static const char *site_name(struct arena *a, const char *target, const struct machine *first) {
+const char *new_site_name(struct arena *a, const char *target, const char *otherwise) {
     const char *base = target;
     for (const char *p = target; *p; p++)
         if (*p == '/' && p[1] && p[1] != '/')
             base = p + 1;
     const char *name = arena_strndup(a, base, strcspn(base, "./"));
-    return *name && strcmp(name, "-") && strcmp(name, "site") ? name : arena_printf(a, "swarm-of-%s", first->name);
+    return *name && strcmp(name, "-") && strcmp(name, "site") ? name : otherwise;
 }
 
-static bool names_folder(const char *target) {
+bool new_site_is_folder(const char *target) {
     const char *dot = strrchr(target, '.');
     return strcmp(target, "-") && (!dot || (strcmp(dot, ".yaml") && strcmp(dot, ".yml")));
 }
 
 static int write_site(struct search *s, const char *target) {
     struct app *c = s->c;
-    const bool piped = !strcmp(target, "-"), is_folder = names_folder(target);
+    const bool piped = !strcmp(target, "-"), is_folder = new_site_is_folder(target);
     const char *missing = search_gap_text(s), *file = is_folder ? path_join(c->arena, target, "site.yaml") : target;
     struct buf text = BUF_INIT, table = BUF_INIT;
-    machines_print(&s->all, site_name(c->arena, target, s->all.items[0]), missing, &s->tls, &text);
+    const char *name = new_site_name(c->arena, target, arena_printf(c->arena, "swarm-of-%s", s->all.items[0]->name));
+    machines_print(&s->all, name, missing, &s->tls, &text);
     search_print_gap(s, &table);
     search_print_table(&s->all, &table);
     struct site *site;
@@ -67,13 +67,14 @@ static int write_example(struct app *c, const char *dir) {
     return app_report(c);
 }
 
-static bool check_target(struct app *c, const char *target) {
+bool new_site_check_target(struct app *c, const char *target) {
     struct stat st;
-    if (names_folder(target))
+    if (new_site_is_folder(target))
         return repository_check_folder(c, target);
     if (strcmp(target, "-") && !lstat(target, &st)) {
         struct diag *d = err_add(c->err, mark_none(), "file", "'%s' exists already", target);
-        diag_note(c->err, d, "to add missing machines to it: quorate new site --update %s", arena_shell_word(c->arena, target));
+        if (!c->opt.inventory)
+            diag_note(c->err, d, "to add missing machines to it: quorate new site --update %s", arena_shell_word(c->arena, target));
         diag_hint(c->err, d, "choose another file: quorate new site FILE.yaml");
     }
     return !c->err->nerrors;
@@ -89,9 +90,9 @@ int new_site(struct app *c) {
     }
     const char *target = c->argc > 1 ? c->argv[1] : path_yaml(c->arena, "site");
     struct search s = {.c = c, .all = {.arena = c->arena}};
-    if (!check_target(c, target))
+    if (!new_site_check_target(c, target))
         return app_report(c);
-    if (names_folder(target) && !c->opt.from)
+    if (new_site_is_folder(target) && !c->opt.from)
         return write_example(c, target);
     if (!search_choose(&s) || !search_first(&s))
         return app_report(c);

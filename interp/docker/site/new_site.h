@@ -10,6 +10,12 @@ enum { max_ways = 4 };
 struct app;
 /* Carries out `quorate new site`, and returns the exit status. */
 int new_site(struct app *c);
+/* Whether the argument of `new site` names a folder, and not a site file or standard output. */
+bool new_site_is_folder(const char *target);
+/* Checks that `new site` would replace no file. On failure, returns false with an error in c->err. */
+bool new_site_check_target(struct app *c, const char *target);
+/* Returns the name of the file or folder, up to its first dot. Returns `otherwise` if this name is empty, "-" or "site". */
+const char *new_site_name(struct arena *a, const char *target, const char *otherwise);
 /* Carries out `quorate new site --update`, and returns the exit status. */
 int site_update(struct app *c);
 
