@@ -300,7 +300,7 @@ int cmd_diagnose(struct app *c) {
         c->opt.site = c->site->src->name;
     struct diagnosis d = {.seen = observe_all(c, ad, false)};
     const struct advise_spec spec = {.state = d.seen.state, .site = c->site_val, .run = c->run_val, .parts = d.seen.decls,
-                                     .nparts = d.seen.n};
+                                     .nparts = d.seen.n, .observe_with = observe_with_inputs, .ud = &d.seen};
     d.advice = advise_on(c->arena, ad, &spec, &d.nadvice);
     d.found = findings_look(c->arena, &c->loader, ad, &spec, d.advice, d.nadvice, c->err);
     d.first = findings_first(&d.found);

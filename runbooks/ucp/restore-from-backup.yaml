@@ -174,7 +174,16 @@ preconditions:
         uninstall_image: IMAGE
   - id: leftovers-reachable
     check: count(ucp.unreachable_leftovers(state.ucp, state.swarm)) == 0
-    message: "These machines are not in a swarm, but have containers or volumes of UCP: ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ', ') }}. Uninstalling UCP does not reach these machines. Remove the containers and volumes ucp-* on them by hand (docker rm -f, docker volume rm). If there is a swarm, they can join it as workers instead. To do so, run docker swarm join-token worker on a manager, and then the printed command on each machine."
+    message: >-
+      These machines are not in a swarm, but have containers or volumes of UCP:
+      ${{ table.concat(ucp.unreachable_leftovers(state.ucp, state.swarm), ", ") }}. Uninstalling UCP
+      does not reach these machines.${{ swarm.has_quorum(state.swarm) and "" or " First create a swarm
+      on " .. inputs.node .. " (docker swarm init), and plan again." }}
+    fix:
+      if: swarm.has_quorum(state.swarm)
+      advice: Join them as workers
+      runbook: swarm/reset-node
+      inputs: { nodes: "${{ ucp.unreachable_leftovers(state.ucp, state.swarm) }}", join: worker }
   - id: options-valid
     check: products.options_problem(inputs.uninstall_options, inputs.restore_options) == ""
     message: "An input has a wrong option: ${{ products.options_problem(inputs.uninstall_options, inputs.restore_options) }}. Correct or remove this option."

@@ -120,9 +120,6 @@ findings.quorum_unknown = finding {
       found.advice = leaderless.access_advice(refusing)
     elseif any(s.engines, is_broken) then
       return nil -- swarm.engine_error and swarm.locked report broken engines
-    elseif not any(s.engines, "answers") then
-      found.advice = "Check the URLs in the site file. Start the engine of a manager, and run quorate diagnose again. If all machines are lost, " ..
-        "set up an empty machine for swarm/restore"
     elseif leaderless.has_no_manager(s) then
       return with_restore(found, state, now)
     else

@@ -7,7 +7,10 @@ capabilities.healthy = capability {
   needs = { "ucp" },
   holds = function(state)
     local ok, why = lib.well(state.ucp)
-    if ok then return true end
+    if ok then
+      local missing = ucp.missing_part(state.ucp)
+      return not missing, missing
+    end
     return false, why .. ". " .. lib.advice(state.ucp)
   end,
 }

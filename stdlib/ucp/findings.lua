@@ -48,6 +48,42 @@ findings.unhealthy = finding {
   end,
 }
 
+-- /_ping can be healthy while other managers answer for a database. UCP then tolerates fewer failures than its number of managers suggests.
+local function missing_parts(u)
+  local r, names, evidence = list{}, list{}, list{}
+  for name, m in pairs(has_quorum(u) and u.managers or {}) do
+    for key, container in pairs(m.ping == "healthy" and { kv = "ucp-kv", auth = "ucp-auth-store" } or {}) do
+      if m[key] == "stopped" or m[key] == "absent" then
+        evidence[#evidence + 1] = name .. ": " .. container .. " is " .. m[key]
+        if not contains(names, name) then names[#names + 1] = name end
+      end
+    end
+  end
+  if #names > 0 then
+    r[1] = { what = "A database of UCP does not run on " .. text.few_names(names), evidence = evidence,
+             advice = "Read the logs of these containers, and start them (docker start)",
+             fix = { runbook = "ucp/replace-manager", inputs = { managers = names } } }
+  end
+  if u.lacks_agent then
+    r[#r + 1] = { what = "The swarm has no service that sets up UCP on its managers",
+                  evidence = list{ "UCP still runs, but it does not set up new managers or replace its containers" },
+                  advice = "Back up UCP now (ucp/backup). Then create the service again, as the support of the vendor describes for your version" }
+  end
+  return r
+end
+
+findings.missing_part = func {
+  summary = "missing_part(ucp) → the first line of the finding ucp.incomplete, or nil",
+  call = function(u) return (missing_parts(u)[1] or {}).what end,
+}
+
+findings.incomplete = finding {
+  summary = "UCP answers, but one of its parts is missing",
+  severity = "fault",
+  needs = { "ucp" },
+  when = function(state) return missing_parts(state.ucp) end,
+}
+
 findings.login_refused = finding {
   summary = "UCP refuses the account of the site",
   severity = "warning",

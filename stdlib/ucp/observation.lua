@@ -20,6 +20,8 @@ local function agent_services(services)
   end)
 end
 
+local function serves_managers(service) return not string.find(service.Spec.Name, "worker", 1, true) and not string.find(service.Spec.Name, "-win", 1, true) end
+
 -- The first container or volume that only managers of UCP have, as a text; nil if the engine has none.
 local function manager_part(e)
   for _, row in ipairs(products.ucp.manager_containers) do
@@ -183,6 +185,7 @@ observation.build_state = func {
     if installed ~= false then
       u.version = version(services, u.managers, seen.engines)
       u.id = labelled(seen, services, "com.docker.ucp.InstanceID")
+      if installed and seen.told and not any(services, serves_managers) then u.lacks_agent = true end
       if seen.told and seen.told.tasks then u.agents = count_tasks(seen.told.tasks) end
     end
     local asked, healthy = 0, nil

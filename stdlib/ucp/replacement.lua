@@ -90,8 +90,8 @@ replacement.obstacle_to_replacing = func {
     end
     for name, m in pairs(u.managers) do
       if m.answers and not swarm_manager(s, name) then
-        return name .. " is not a manager of the swarm, but still has UCP's databases. If the databases remain after a few minutes, remove the " ..
-          "containers and volumes ucp-* on " .. name .. " (docker rm -f, docker volume rm)"
+        return name .. " is not a manager of the swarm, but still has UCP's databases. If the databases remain after a few minutes, restart the " ..
+          "engine of " .. name .. ". If they still remain, switch this machine off"
       end
     end
     local problem = ucp.other_managers_problem(u, s, names)

@@ -39,4 +39,16 @@ test("each layer needs its own backup", function()
   same(nil, ucp.backup_missing.when(state, now))
 end)
 
+test("UCP is not healthy while one of its parts is missing", function()
+  local function diagnose(kv, lacks_agent)
+    local u = { installed = true, quorum = { held = true }, auth = { held = true }, lacks_agent = lacks_agent,
+                managers = { a = { ping = "healthy", kv = "running", auth = "running" }, b = { ping = "healthy", kv = kv, auth = "running" } } }
+    return ucp.incomplete.when{ ucp = u }[1], (ucp.healthy.holds{ ucp = u })
+  end
+  same(true, select(2, diagnose("running")))
+  same(false, select(2, diagnose("absent")))
+  same("b: ucp-kv is stopped", diagnose("stopped").evidence[1])
+  same("The swarm has no service that sets up UCP on its managers", diagnose("running", true).what)
+end)
+
 H.run()

@@ -128,4 +128,80 @@ test("more managers are suggested if there are enough machines", function()
   same("Add two more machines as managers, or promote two workers", repair("even_managers", single(1)))
 end)
 
+test("the swarm is not healthy while nodes are unknown or the leader keeps changing", function()
+  local function unknown(s) s.nodes.id2.state = "unknown" end
+  same("unstable fault: The leader does not know the state of node2", only(unknown))
+  same(false, (swarm.healthy.holds(state(unknown))))
+  same("unstable fault: The leader keeps changing", only(function(s) s.quorum.elections = 3 end))
+  same("", only(function(s) s.quorum.elections = 1 end))
+end)
+
+test("each machine that quorate could not ask is named", function()
+  same("not_asked warning: quorate could not ask the engines of w1, w2, w3, w4, w5, w6 and w7", only(function(s)
+    for i = 1, 7 do
+      s.engines["w" .. i] = { answers = false, why = "timeout", members = {} }
+      s.nodes["w" .. i] = { name = "w" .. i, role = "worker", state = "ready" }
+    end
+  end))
+end)
+
+test("a manager that refuses quorate is not replaced", function()
+  local function refusing(s)
+    s.engines.node3 = { answers = false, refuses = true, why = "403", members = {} }
+    s.managers.id3.answers, s.managers.id3.reachability = false, "unreachable"
+  end
+  same("Give quorate access to the engine of node3, or switch it off", repair("manager_unavailable", refusing))
+end)
+
+test("a removed manager with its old disk is told from the last manager of another swarm", function()
+  local function returned(members)
+    return function(s)
+      s.engines.old = { answers = true, local_state = "pending", control = true, node_id = "x", members = members, cert_expires = "2026-05-01T00:00:00Z" }
+    end
+  end
+  same("other_swarm fault: old has the state of a manager, but does not know the leader", only(returned{ x = "a", id1 = "b" }))
+  same("other_swarm fault: old is a manager of another swarm, which has no quorum", only(returned{ x = "a", y = "b" }))
+  same("swarm/reset-node", repair("other_swarm", returned{ x = "a", id1 = "b" }))
+end)
+
+local function without_leader(s)
+  s.quorum.held, s.leader, s.nodes = false, nil, {}
+  for _, e in pairs(s.engines) do e.leader, e.members = nil, { id1 = "10.0.0.1:2377", id2 = "10.0.0.2:2377", id3 = "10.0.0.3:2377" } end
+end
+
+test("for a majority without a leader, the advice names the causes that quorate can see", function()
+  local f = swarm.no_quorum.when(state(function(s)
+    without_leader(s)
+    s.engines.node2.disk_free_percent, s.engines.node3.members.id1 = 0, nil
+  end), now)[1]
+  assert(f.advice:find("The disk of node2 is full", 1, true), f.advice)
+  assert(f.advice:find("node1 counts node1, node2 and node3; node3 counts node2 and node3", 1, true), f.advice)
+  same("swarm/rebuild", f.fix.runbook)
+end)
+
+test("a manager that another manager has removed is not the best survivor", function()
+  same("node2", swarm.best_survivor(state(function(s)
+    without_leader(s)
+    s.engines.node2.members.id1 = nil
+  end).swarm))
+end)
+
+test("without a manager, the newest backup of a swarm that has no defect is restored", function()
+  local lost = state(function(s)
+    s.quorum, s.managers = { held = false, voters = 0, needed = 1, answering = 0 }, {}
+    s.leader, s.nodes, s.engines = nil, {}, { node1 = { answers = true, local_state = "inactive", members = {} } }
+  end)
+  local made = swarm.parse_time(now)
+  lost.backup_folder = { files = list{ { file = "u", kind = "ucp", made = made }, { file = "bad", kind = "swarm", problem = "cut off", made = made },
+                                      { file = "good", kind = "swarm", made = made }, { file = "older", kind = "swarm", made = 0 } } }
+  same("good", swarm.no_quorum.when(lost, now)[1].fix.inputs.file)
+end)
+
+test("the CA is not rotated under UCP, or if it is a custom CA", function()
+  local function obstacle(change) return swarm.obstacle_to_renewal(state(change).swarm, list{}, true) end
+  same("", obstacle())
+  assert(obstacle(function(s) s.services["ucp-manager-agent"] = {} end):find("UCP or MKE", 1, true))
+  assert(obstacle(function(s) s.cluster.custom_ca = true end):find("custom CA", 1, true))
+end)
+
 H.run()

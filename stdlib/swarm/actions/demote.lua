@@ -58,7 +58,7 @@ return action {
     local record, got = lib.record(engine, with.node_id)
     if not record then return lib.fail(ctx, via, "GET /nodes/" .. with.node_id, got) end
     if not record.ManagerStatus and record.Spec.Role == "manager" then
-      return ctx.fail(via .. ": node " .. with.node_id .. " has the role of a manager, but is not a member of Raft, so it cannot be demoted. Make it leave the swarm, and remove its record.")
+      return ctx.fail(via .. ": node " .. with.node_id .. " has the role of a manager, but is not a member of Raft, so it cannot be demoted. Use swarm/reset-node for its machine.")
     end
     lib.demote(ctx, via, engine, with.node_id)
     return {}

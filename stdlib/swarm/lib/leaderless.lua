@@ -120,13 +120,14 @@ function lib.restore_advice(state, now)
   if #expired > 0 then return expired_advice(expired) end
   local off = managers(function(e) return not e.answers and not e.refuses end)
   local broken = managers(function(e) return e.answers and (e.local_state == "error" or e.local_state == "pending") end)
-  if #off > 0 then first[1] = "If you can, start " .. text.few_names(off) end
+  if not any(s.engines, "answers") then first[1] = "Check the URLs in the site file" end
+  if #off > 0 then first[#first + 1] = "If you can, start " .. text.few_names(off) end
   if #broken > 0 then first[#first + 1] = "If you can, repair the cause that the engine of " .. text.few_names(broken) .. " reports, and restart it" end
   if any(known, function(m) return not m.name end) then
     first[#first + 1] = "Add the managers to the site file, if they still exist"
   end
   if not backup then
-    first[#first + 1] = "Without a manager and without a backup, you need a new swarm (docker swarm init). If you have a backup: " ..
+    first[#first + 1] = "If no manager can start and you have no backup, you need a new swarm (docker swarm init). If you have a backup: " ..
       suggest{ runbook = "swarm/restore", inputs = { file = "FILE" } }
     return table.concat(first, ". ")
   end

@@ -102,7 +102,7 @@ return action {
     local left = ucp.leftovers(u)
     if left ~= "" then
       return ctx.fail("containers or volumes of UCP are left on " .. left .. ", so the backup cannot be restored. ucp.uninstall removes them from the nodes " ..
-        "of the swarm. On other machines, remove the containers and volumes ucp-* by hand (docker rm -f, docker volume rm)")
+        "of the swarm. Join other machines to the swarm first (swarm/reset-node)")
     end
     if u.doubt == "parts" or u.doubt == "product" then return ctx.fail("it is not known whether UCP is installed: " .. tostring(u.why)) end
     local archive = ctx.archive(with.file)

@@ -84,7 +84,7 @@ return action {
     end
     if with.only_ready and #not_ready > 0 then
       return ctx.fail("uninstalling UCP waits for every node of the swarm, but these nodes are not ready: " .. table.concat(not_ready, ", ") ..
-        ". Start their engines, or remove these nodes from the swarm (docker node rm NODE). Demote a manager before you remove it (docker node demote NODE).")
+        ". Start their engines, or remove these nodes with swarm/clean-nodes. For a manager, use swarm/replace-manager.")
     end
     local id = with.id or ucp.instance_id(ctx, node, with.image, u)
     local asks = {}

@@ -36,6 +36,7 @@ return probe {
       node = text("the manager whose files were read"), bytes = number("size of the database"), quota = number("quota in bytes, if an option of the container sets it") } },
     agents = moving{ type = "map", keys = { desired = number("number of desired tasks"), running = number("number of running tasks") },
       description = "tasks of the services that set up UCP; absent if the tasks cannot be read, or UCP is not installed" },
+    lacks_agent = evidence(flag("UCP is installed, but the swarm has no service that sets up UCP on managers")),
     leftovers = evidence{ type = "map", of = number("number of containers and volumes"), description = "containers and volumes of UCP, by inventory name" },
     busy = evidence{ type = "map", of = text("its state, such as running"), description = "containers with the name of UCP's tool, by inventory name" },
     nodes = evidence{ type = "map", of = text("Status.Message"), description = "the swarm's messages about its nodes, by host name" },
