@@ -49,11 +49,15 @@ preconditions:
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - id: node-answers
     check: (state.swarm.engines[inputs.node] or {}).answers ~= false
-    message: "The engine of ${{ inputs.node }} does not answer (quorate diagnose shows the reason). Start it, and try again."
+    message: >-
+      The engine of ${{ inputs.node }} does not answer (${{ suggest('diagnose') }} shows the
+      reason). Start it, and try again.
     fix: ${{ swarm.other_backup_node(state.swarm) }}
   - id: node-is-manager
     check: swarm.is_working_manager(state.swarm, inputs.node)
-    message: "${{ inputs.node }} is not a reachable manager. Name another one, or repair the swarm first (quorate diagnose)."
+    message: >-
+      ${{ inputs.node }} is not a reachable manager. Name another one, or repair the swarm first
+      (${{ suggest('diagnose') }}).
     fix: ${{ swarm.other_backup_node(state.swarm) }}
   - id: not-the-leader
     check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
@@ -134,9 +138,11 @@ steps:
     wait_for: state.swarm.engines[inputs.node].answers and steps.archive.ok and not steps.archive.skipped
     every: 1s
     timeout: 1s
-    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: quorate run swarm/backup --input file=${{ inputs.file }}"
+    message: "${{ steps.stop.skipped and 'No backup was made, because the swarm would have lost its quorum' or steps.archive.ok and 'The backup was made, but the engine of ' .. inputs.node .. ' does not answer' or 'The backup is not complete, because the archive step did not succeed' }}. Correct the cause, then run: ${{ suggest({ runbook = 'swarm/backup', inputs = { file = inputs.file } }) }}"
 
 postconditions:
   - id: result-swarm-healthy
     check: swarm.problem_summary(state.swarm) == ""
-    message: "The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}. To find the repair: quorate diagnose"
+    message: >-
+      The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}.
+      To find the repair: ${{ suggest('diagnose') }}

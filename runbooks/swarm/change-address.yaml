@@ -199,5 +199,8 @@ steps:
 postconditions:
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
-    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
+    message: >-
+      The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not
+      reach every manager, or an engine is pending or has an error. Run ${{ suggest('diagnose') }}
+      to find the cause.
     fix: ${{ swarm.repair_fix(state.swarm) }}

@@ -162,7 +162,10 @@ postconditions:
         inputs: { keep: "${{ inputs.keep }}" }
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
-    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
+    message: >-
+      The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not
+      reach every manager, or an engine is pending or has an error. Run ${{ suggest('diagnose') }}
+      to find the cause.
   - id: services
     check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}."

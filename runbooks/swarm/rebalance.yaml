@@ -28,13 +28,17 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
+  - id: services-exist
+    check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
-  - check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
+  - id: services-unbalanced
+    check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
     message: "quorate found no unbalanced services, so there is nothing to rebalance.${{ swarm.left_unbalanced(state.swarm) }}"
     fix:
       advice: To restart the tasks of a service anyway
@@ -77,7 +81,8 @@ steps:
         message: "quorate could not confirm that ${{ item.service }} has ${{ item.to }} replicas again. Run on a manager: docker service scale ${{ item.service }}=${{ item.to }}"
 
 postconditions:
-  - check: count(swarm.underreplicated_services(state.swarm)) == 0
+  - id: result-tasks-run
+    check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: |-
       Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}.
       ${{ swarm.missing_tasks(state.swarm) }}

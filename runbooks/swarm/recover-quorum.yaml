@@ -309,7 +309,10 @@ postconditions:
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
-    message: The swarm is not healthy yet. Not every manager that answers names the same leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
+    message: >-
+      The swarm is not healthy yet. Not every manager that answers names the same leader, or the
+      leader does not reach every manager, or an engine is pending or has an error. Run
+      ${{ suggest('diagnose') }} to find the cause.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: enough-managers
     check: state.swarm.quorum.voters >= inputs.managers

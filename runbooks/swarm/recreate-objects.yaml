@@ -31,9 +31,11 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not state.swarm.split
+  - id: one-swarm
+    check: not state.swarm.split
     message: ${{ swarm.problem_summary(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
 
 steps:
@@ -53,7 +55,8 @@ steps:
     on_failure: continue
 
 postconditions:
-  - check: count(swarm.underreplicated_services(state.swarm)) == 0
+  - id: result-tasks-run
+    check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: |-
       Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}.
       ${{ swarm.missing_tasks(state.swarm) }}

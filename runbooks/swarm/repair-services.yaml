@@ -26,13 +26,17 @@ state:
   swarm: { probe: swarm.cluster }
 
 preconditions:
-  - check: not swarm.two_swarms and state.swarm.others == nil
+  - id: one-swarm
+    check: not swarm.two_swarms and state.swarm.others == nil
     message: ${{ merge.why_first(state.swarm) }}
-  - check: state.swarm.quorum.held
+  - id: swarm-quorum
+    check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
-  - check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
+  - id: services-exist
+    check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
-  - check: not swarm.has_quorum(state.swarm) or swarm.missing_tasks(state.swarm) ~= ""
+  - id: tasks-missing
+    check: not swarm.has_quorum(state.swarm) or swarm.missing_tasks(state.swarm) ~= ""
     message: All services run all their tasks, so there is nothing to repair.
 
 steps:
@@ -67,6 +71,7 @@ steps:
         on_failure: continue
 
 postconditions:
-  - check: swarm.missing_tasks(state.swarm) == ""
+  - id: result-tasks-run
+    check: swarm.missing_tasks(state.swarm) == ""
     message: "Some services have too few running tasks.\n${{ swarm.missing_tasks(state.swarm) }}"
     fix: ${{ swarm.restart_fix(state.swarm, inputs.services) }}

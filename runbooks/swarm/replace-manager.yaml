@@ -42,7 +42,9 @@ preconditions:
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: nothing-to-replace
     check: count(inputs.managers) > 0
-    message: No manager is lost or broken, so there is nothing to replace. quorate diagnose lists all faults of the swarm.
+    message: >-
+      No manager is lost or broken, so there is nothing to replace. ${{ suggest('diagnose') }} lists
+      all faults of the swarm.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: not-a-manager
     check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
@@ -142,7 +144,10 @@ steps:
 postconditions:
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
-    message: The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not reach every manager, or an engine is pending or has an error. Run quorate diagnose to find the cause.
+    message: >-
+      The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not
+      reach every manager, or an engine is pending or has an error. Run ${{ suggest('diagnose') }}
+      to find the cause.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: odd-managers
     check: state.swarm.quorum.voters % 2 == 1

@@ -21,7 +21,7 @@ preconditions:
     message: ${{ merge.why_first(state.swarm) }}
   - id: engine-locked
     check: count(swarm.locked_engines(state.swarm)) > 0
-    message: No engine is locked. quorate diagnose lists all faults of the swarm.
+    message: "No engine is locked. ${{ suggest('diagnose') }} lists all faults of the swarm."
   - id: can-unlock
     check: swarm.obstacle_to_unlocking(state.swarm) == ""
     message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.

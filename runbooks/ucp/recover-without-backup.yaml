@@ -298,8 +298,8 @@ postconditions:
   - id: result-ucp-healthy
     check: ucp.problem_summary(state.ucp) == "" and ucp.is_on_all_managers(state.ucp, state.swarm)
     message: >-
-      UCP is not healthy on every manager yet. ${{ ucp.problem_summary(state.ucp) }}
-      (a new manager can need some minutes). To check again: quorate diagnose
+      UCP is not healthy on every manager yet. ${{ ucp.problem_summary(state.ucp) }} (a new manager
+      can need some minutes). To check again: ${{ suggest('diagnose') }}
   - id: result-enough-managers
     check: state.swarm.quorum.voters > count(inputs.managers)
     message: "The swarm has only ${{ state.swarm.quorum.voters }} of ${{ count(inputs.managers) + 1 }} managers. Make a new backup after you have added managers."

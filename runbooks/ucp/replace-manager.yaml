@@ -155,4 +155,6 @@ steps:
 postconditions:
   - id: result-ucp-healthy
     check: ucp.other_managers_problem(state.ucp, state.swarm, {}) == ""
-    message: "The cluster is not healthy yet, because ${{ ucp.other_managers_problem(state.ucp, state.swarm, {}) }}. To see all faults: quorate diagnose"
+    message: >-
+      The cluster is not healthy yet, because ${{ ucp.other_managers_problem(state.ucp, state.swarm,
+      {}) }}. To see all faults: ${{ suggest('diagnose') }}

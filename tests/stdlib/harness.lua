@@ -81,6 +81,14 @@ function E.copy(t)
   for k, v in raw_pairs(t) do r[k] = E.copy(v) end
   return r
 end
+-- Unlike the program, this function quotes nothing and knows no options of a user.
+function E.suggest(fix, ...)
+  if raw_type(fix) == "string" then return table.concat({ "quorate", fix, ... }, " ") end
+  local words = { "quorate plan", fix.runbook }
+  for name, value in pairs(fix.inputs or {}) do words[#words + 1] = "--input " .. name .. "=" .. tostring(value) end
+  if fix.attest then words[#words + 1] = "--attest " .. table.concat(fix.attest, ",") end
+  return table.concat(words, " ")
+end
 function E.quorum(n) return n // 2 + 1 end
 function E.odd_at_most(n) if n < 1 then return 0 end return n % 2 == 1 and n or n - 1 end
 

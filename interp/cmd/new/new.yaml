@@ -14,8 +14,10 @@ state:                         # the results of probes; state.swarm reads them
   swarm: { probe: swarm.cluster }
 
 preconditions:                 # quorate starts the first step only if all of these are true
-  - check: state.swarm.quorum.held
-    message: The swarm has no quorum (${{ state.swarm.quorum.why }}). Use swarm/recover-quorum.
+  - id: quorum
+    check: state.swarm.quorum.held
+    message: The swarm has no quorum (${{ state.swarm.quorum.why }}).
+    fix: { advice: Recover it first, runbook: swarm/recover-quorum }
   - check: state.swarm.services[inputs.service] ~= nil
     message: There is no service '${{ inputs.service }}'.
 
