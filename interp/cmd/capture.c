@@ -30,14 +30,19 @@ static const struct val *without_secrets(struct arena *a, const struct val *v) {
     return v;
 }
 
-/* Returns the nodes with only their addresses, groups and labels. */
+/* Returns the nodes with only their addresses, groups and labels. In a site with engines, marks the nodes without one. */
 static const struct val *nodes(struct app *c) {
+    bool has_engines = c->world != NULL;
+    for (size_t i = 0; i < c->site->nnodes; i++)
+        has_engines |= c->site->nodes[i].engines[0] != NULL;
     struct val *out = val_map_new(c->arena);
     for (size_t i = 0; i < c->site->nnodes; i++) {
         const struct site_node *n = &c->site->nodes[i];
         struct val *one = val_map_new(c->arena);
         if (n->address)
             val_map_set(c->arena, one, "address", val_str(c->arena, n->address));
+        if (has_engines && (c->world ? n->has_no_engine : c->site->src && !n->engines[0]))
+            val_map_set(c->arena, one, "engine", val_bool(c->arena, false));
         if (val_len(n->groups))
             val_map_set(c->arena, one, "groups", n->groups);
         if (val_len(n->labels))

@@ -9,7 +9,7 @@ bool attest_untried(const struct site *s, const char *member) {
     if (!s || s->is_world)
         return false;
     const struct site_node *n = site_node(s, member);
-    return !n || (s->src && !n->engines[0]); /* without a site file, the only node has no URL. quorate then tries the engine that the docker client would use */
+    return !n || (s->src && !n->engines[0] && !n->is_tried); /* without a site file, the only node has no URL. quorate then tries the engine that the docker client would use */
 }
 
 const char *attest_untried_text(struct arena *a, const struct site *s, const char *members) {

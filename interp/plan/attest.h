@@ -6,7 +6,7 @@
 #include "runbook/site.h"
 #include "value/val.h"
 
-/* Whether the site has no URL for the engine of this machine. In that case, quorate has never tried to reach the engine, and the operator must attest the
+/* Whether the site has no URL for the engine of this machine, and no probe has tried to reach it in another way. In that case, the operator must attest the
  * machine twice. Returns false for the nodes of a world file, and if s is NULL. */
 bool attest_untried(const struct site *s, const char *member);
 /* Returns a text for the operator: "quorate never tried to reach node3: site.yaml does not name the engine of this machine". members: one name,

@@ -236,8 +236,8 @@ const struct val *site_nodes_val(const struct site *s, struct arena *a) {
             val_map_set(a, n, "groups", s->nodes[i].groups);
         if (s->nodes[i].become)
             val_map_set(a, n, "become", val_str(a, s->nodes[i].become));
-        if (!s->is_world) /* without a site file, the only node is the engine that the docker client would use */
-            val_map_set(a, n, "engine", val_bool(a, !s->src || s->nodes[i].engines[0]));
+        if (!s->is_world || s->nodes[i].has_no_engine) /* without a site file, the node is the engine that docker would use */
+            val_map_set(a, n, "engine", val_bool(a, !s->is_world && (!s->src || s->nodes[i].engines[0])));
         val_map_set(a, n, "labels", s->nodes[i].labels);
         val_map_set(a, all, s->nodes[i].name, n);
     }

@@ -14,6 +14,8 @@ struct site_node {
     const char *ssh_config; /* the file for ssh -F with an ssh:// URL, or NULL */
     const char *become;     /* the user as whom commands run, through sudo. NULL: the user who logs in */
     const char *unreached;  /* "URL: reason" for each URL that failed when the state was observed. NULL: the engine answered, or was not asked */
+    bool is_tried;            /* a probe has tried to reach the node without an engine */
+    bool has_no_engine;       /* for a world file, whose nodes have no URLs */
     const struct val *labels; /* a map, which can be empty */
     const struct val *groups; /* a list of names, or NULL */
     struct val *hosts;        /* a list of the host names and addresses in `engines` and `ssh` */

@@ -225,6 +225,7 @@ bool app_world(struct app *c, bool may_change) {
     }
     c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .engines = c->engines, .sandbox = c->sandbox,
                                         .nodes = val_get(c->site_val, "nodes"), .site = c->site_val, .run = c->run_val, .lib = c->lib,
+                                        .arena = c->arena, .contacted = map_new(c->arena),
                                         .hooks = c->site->hooks, .site_dir = c->site->dir};
     credentials_add_tls(c);
     c->runner = runner_live(c->arena, &c->task_world, may_change);

@@ -39,10 +39,12 @@ static const char *without_port(struct arena *a, const char *addr) {
 
 /* Adds the names of the members that a part of the state lists. Each member has an ID. A member can also have a name in the site, a host name and an
  * address. */
-static void add_members(struct names *all, const struct val *part) {
-    static const char *const lists[] = {"managers", "nodes", "gone"};
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
-        const struct val *records = val_get(part, lists[i]);
+static void add_members(struct names *all, const struct val *part, const struct def *family) {
+    static const char *const defaults[] = {"managers", "nodes", "gone"};
+    const struct val *declared = family ? val_get(family->decl, "members") : NULL;
+    for (size_t i = 0; i < (declared ? val_len(declared) : sizeof defaults / sizeof *defaults); i++) {
+        const char *key = declared ? val_cstr(val_at(declared, i)) : defaults[i];
+        const struct val *records = key ? val_get(part, key) : NULL;
         for (size_t k = 0; val_is(records, VAL_MAP) && k < val_len(records); k++) {
             const struct val_pair *p = &records->map.pairs[k];
             const char *host = val_get_str(p->val, "host", NULL);
@@ -67,7 +69,7 @@ static bool known_names(struct app *c, const struct runbook *rb, const struct mo
         const struct val *part = NULL;
         if (!model_get(state, rb->parts[i].name, c->arena, &part, c->err))
             return false;
-        add_members(ret, part);
+        add_members(ret, part, family_get(c->lib, rb->parts[i].probe ? rb->parts[i].probe->family : NULL, NULL));
     }
     return true;
 }
@@ -134,14 +136,32 @@ const struct val *attest_given(struct app *c) {
     return counted(c, &all);
 }
 
+/* Finds out whether the probes have tried to reach a node, through its engine, ssh or HTTP, and why they failed. */
+static void note_attempts(struct app *c, struct site_node *n) {
+    const struct ssh_failure *login = shells_failure(engines_shells(c->engines), n->name);
+    const char *why = engines_unreached(c->engines, n->name);
+    if (!why && login)
+        why = login->text;
+    n->is_tried = login != NULL;
+    const char *own[] = {n->name, n->address};
+    for (size_t i = 0; i < 2 + val_len(n->hosts); i++) {
+        const char *host = i < 2 ? own[i] : val_cstr(val_at(n->hosts, i - 2));
+        for (struct map_iter it = map_iter(c->task_world.contacted); host && map_next(&it);) {
+            if (!attest_same_name(without_port(c->arena, it.key), without_port(c->arena, host)))
+                continue;
+            n->is_tried = true;
+            why = why || n->engines[0] || !*(const char *)it.value ? why : it.value;
+        }
+    }
+    n->unreached = why ? arena_strdup(c->arena, why) : NULL;
+}
+
 bool attest_observed(struct app *c, const struct runbook *rb, const struct model *state) {
     struct names all;
     if (!known_names(c, rb, state, &all))
         return false;
-    for (size_t i = 0; c->engines && i < c->site->nnodes; i++) {
-        const char *why = engines_unreached(c->engines, c->site->nodes[i].name);
-        c->site->nodes[i].unreached = why ? arena_strdup(c->arena, why) : NULL;
-    }
+    for (size_t i = 0; c->engines && i < c->site->nnodes; i++)
+        note_attempts(c, &c->site->nodes[i]);
     c->run_val = c->task_world.run = val_map_with(c->arena, c->run_val, "attested", counted(c, &all));
     return true;
 }

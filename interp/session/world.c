@@ -14,7 +14,7 @@ bool world_check(const struct val *world, bool named, struct err *err) {
     const struct field fields[] = {{"world", F_STRING, named, "the name of the world", NULL, NULL},
                                    {"description", F_STRING, false, "a description for people", NULL, NULL},
                                    {"at", F_STRING, false, "the time at which the state was observed, such as 2026-03-01T12:00:00Z (default: now)", NULL, NULL},
-                                   {"nodes", F_MAP, true, "the nodes: node name → {address, groups, labels}", NULL, NULL},
+                                   {"nodes", F_MAP, true, "the nodes: node name → {address, groups, labels, engine}", NULL, NULL},
                                    {"state", F_MAP, true, "the results of the probes, by part", NULL, NULL},
                                    {0}};
     const struct val *at = val_get(world, "at");
@@ -43,6 +43,7 @@ struct site *world_site(struct arena *a, const struct val *world, const struct s
         const struct val *labels = val_get(p->val, "labels");
         s->nodes[i] = (struct site_node){.name = p->key, .mark = p->mark, .engines = none, .address = val_get_str(p->val, "address", NULL),
                                          .groups = site_node_groups(a, p->val, NULL),
+                                         .has_no_engine = !val_get_bool(p->val, "engine", true),
                                          .labels = labels ? val_keep_texts(a, labels) : val_map_new(a)};
     }
     if (real) {

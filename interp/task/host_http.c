@@ -10,12 +10,29 @@ struct request {
     struct http_spec spec;
     struct http_request *request;
     struct answer answer;
+    bool is_url_secret;
     bool is_raw;
 };
+
+/* An attestation needs an attempt to reach the machine. A request that quorate itself has prevented is no attempt. */
+static void note_contact(const struct request *r, const struct http_result *result) {
+    const struct task_world *w = r->op.co->task->spec.world;
+    if (!w->contacted || r->is_url_secret || result->failure == HTTP_CANCELLED || result->failure == HTTP_UNAVAILABLE ||
+        result->failure == HTTP_FILE)
+        return;
+    const char *s = r->spec.connect_to ? r->spec.connect_to : strstr(r->spec.url, "://") + 3;
+    const char *host = arena_strndup(r->op.arena, s, strcspn(s, "/?#"));
+    host = strrchr(host, '@') ? strrchr(host, '@') + 1 : host;
+    const char *why = result->failure == HTTP_OK ? "" : arena_printf(r->op.arena, "%s: %s", host, result->message);
+    const char *before = map_get(w->contacted, host);
+    if (!before || !*before != !*why) /* a wait can repeat a request very often, so store only changes */
+        map_put(w->contacted, arena_strdup(w->arena, host), arena_strdup(w->arena, why));
+}
 
 static void on_answer(void *ud, const struct http_result *result) {
     struct request *r = ud;
     r->request = NULL;
+    note_contact(r, result);
     answer_take(&r->answer, &r->op, result);
     op_finished(&r->op);
 }
@@ -106,6 +123,7 @@ int host_http(lua_State *L) {
     if (!url.s || (strncmp(url.s, "http://", 7) && strncmp(url.s, "https://", 8)) || strpbrk(url.s, " \r\n\t"))
         return luaL_error(L, "ctx.http: url must begin with http:// or https:// and must not contain spaces");
     r->spec.url = url.s;
+    r->is_url_secret = url.secret;
     r->spec.method = method.s ? method.s : "GET";
     if (!*r->spec.method || r->spec.method[strspn(r->spec.method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")])
         return luaL_error(L, "ctx.http: method must be a word in capitals, such as GET, not '%s'", r->spec.method);

@@ -7,6 +7,7 @@
 #ifndef TASK_TASK_H
 #define TASK_TASK_H
 
+#include "base/map.h"
 #include "docker/engines.h"
 #include "io/http.h"
 #include "docker/engine_lock.h"
@@ -25,6 +26,8 @@ struct task_world {
     const struct val *run;
     const struct val *hooks; /* hook file → the permissions that the site grants to the hook. NULL: none */
     const char *site_dir;    /* folder for relative paths in permissions. NULL: the working directory */
+    struct arena *arena;     /* for the entries of `contacted` */
+    struct map *contacted;   /* HOST[:PORT] of each ctx.http → "HOST: reason" if it got no answer, or "". Can be NULL */
     struct engine_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
 };
 
