@@ -17,8 +17,9 @@ inputs:
     description: The number of managers of the swarm at the end, which must be odd
   grace:
     type: duration
-    default: 2m
-    description: How long to wait for the missing managers before a new cluster is forced
+    description: >-
+      How long to wait for the missing managers before a new cluster is forced. The default is 30s
+      if all of them are attested, otherwise 2m
   replacements:
     type: duration
     default: 1m
@@ -78,6 +79,7 @@ inputs:
     description: The number of DTR replicas at the end, which must be odd
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A new machine does not get the address of the lost node, so name its address here"
   outside:

@@ -313,7 +313,9 @@ internal.observe_leadership = func {
       elseif proved == 0 then
         named_since, reached_since, lost_since, losses = nil, nil, lost_since or ctx.now(), losses + 1
         local alive, members = lib.alive(engines)
-        if losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
+        local was_watched = #alive < quorum(count(members)) and
+          all(views, function(_, name) return (loss_watch.seconds(name) or 0) >= apart end) -- earlier probes count, too
+        if was_watched or losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
           local refusing = map(leaderless.refusing_managers(engines, members), function(name) return name .. " " .. lib.no_report(engines[name]) end)
           if #refusing > 0 then r.why = lib.sentences{ r.why, lib.sentences(refusing) } else r.held = false end
           return r

@@ -36,11 +36,14 @@ local function new_item(s, name)
   return item
 end
 
--- Former managers fill the swarm up to its current number of managers, or up to three. The others become workers, so that the number is odd.
+-- Former managers fill the swarm up to three managers, its current number, or the number in their old list of members. The others become workers, so
+-- that the number is odd.
 local function limit_managers(s, items)
   local others = s.quorum.voters - count(items, "is_member")
   local managers = sorted(filter(items, function(x) return x.role == "manager" end), function(x) return (x.is_member and "0 " or "1 ") .. x.name end)
-  local total = math.min(others + #managers, math.max(3, s.quorum.voters + 1 - s.quorum.voters % 2))
+  local wanted = math.max(3, s.quorum.voters + 1 - s.quorum.voters % 2)
+  for _, x in ipairs(managers) do wanted = math.max(wanted, count(s.engines[x.name].members or {})) end
+  local total = math.min(others + #managers, wanted)
   for i = math.max(0, odd_at_most(math.max(1, total)) - others) + 1, #managers do managers[i].role = "worker" end
 end
 

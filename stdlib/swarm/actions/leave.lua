@@ -44,7 +44,7 @@ local leave = merge.effect_in_one(function(state, with)
   local s = state.swarm
   local e = s.engines[with.node]
   if not possible(s, e, with) then return false end
-  local id = e.node_id
+  local id, addresses = e.node_id, copy(e.addresses or {})
   if e.local_state == "inactive" then return { node_id = with.node_id or "", addresses = {} } end
   local votes = id and s.managers[id] ~= nil
   if votes and with.survivor then
@@ -61,7 +61,7 @@ local leave = merge.effect_in_one(function(state, with)
   elseif votes then
     lib.settle(s)
   end
-  return { node_id = id or "", addresses = {} }
+  return { node_id = id or "", addresses = addresses }
 end)
 
 -- An engine waits 15 s for its swarm component to stop, and then answers "context deadline exceeded". After this error, the engine is still in the swarm, but
