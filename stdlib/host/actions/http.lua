@@ -1,0 +1,61 @@
+local function accepted_statuses(ctx, with)
+  local accepted = {}
+  for _, status in ipairs(type(with.status) == "table" and with.status or { with.status }) do
+    accepted[tonumber(status) or ctx.fail("'status' must be a number or a list of numbers, not " .. tostring(status))] = true
+  end
+  return accepted
+end
+
+local function headers_of(with)
+  local headers
+  for name, value in pairs(with.headers or {}) do
+    headers = headers or {}
+    headers[name] = (type(value) == "number" or type(value) == "boolean") and tostring(value) or value
+  end
+  return headers
+end
+
+return action {
+  summary = "Send an HTTP request from this machine. The short form is the step `http`",
+  describe = "${method} ${url}",
+  inputs = {
+    url = { type = "string", required = true, pattern = "https?://[^[:space:]]+", description = "the URL. quorate follows no redirects" },
+    method = { type = "string", default = "GET", pattern = "[A-Za-z]+", description = "the method" },
+    headers = { type = "map", description = "the headers, as NAME: VALUE" },
+    body = { description = "a text, or a list or map that is sent as JSON" },
+    status = { description = "a status or a list of statuses that are accepted in addition to 2xx" },
+    ca = { type = "path", exists = true, description = "file with the only certificates that are trusted (default: those of the system)" },
+    cert = { type = "path", exists = true, description = "file with the client certificate" },
+    key = { type = "path", exists = true, description = "file with the key of the client certificate" },
+    verify = { type = "boolean", description = "false: quorate does not check the server's certificate" },
+    timeout = { type = "duration", description = "how long the server may need for its answer (default: 30s)" },
+    any_status = { type = "boolean", description = "true: each status and a refused connection are results, not failures" },
+  },
+  outputs = {
+    ok = { type = "boolean", description = "whether the status is accepted" },
+    status = { type = "integer", description = "the status, or 0 after a refused connection" },
+    body = { type = "string", description = "the text of the answer" },
+    value = { description = "the answer, if it is JSON" },
+    error = { type = "string", description = "why the connection has failed" },
+  },
+
+  run = function(ctx, with)
+    local method, accepted = with.method:upper(), accepted_statuses(ctx, with)
+    local answer = ctx.http {
+      url = with.url, method = method, headers = headers_of(with), body = with.body, raw = true,
+      ca = with.ca, cert = with.cert, key = with.key, insecure = with.verify == false,
+      timeout = with.timeout and math.max(lib.seconds(with.timeout), 0.001),
+    }
+    local request = method .. " " .. tostring(with.url)
+    if answer.closed and with.any_status then return { ok = false, status = 0, body = "", error = answer.message } end
+    if not answer.status then ctx.fail(request .. " failed: " .. answer.message, { unknown = answer.unknown and not with.any_status }) end
+    local ok = answer.ok or accepted[answer.status] == true
+    if not ok and not with.any_status then
+      local said = answer.text == "" and "" or ": " .. answer.message:match("[^\r\n]*")
+      ctx.fail(request .. " was answered with status " .. answer.status .. said)
+    end
+    local value = answer.body
+    if value == answer.text then value = nil end
+    return { ok = ok, status = answer.status, body = answer.text, value = value }
+  end,
+}

@@ -1,0 +1,40 @@
+-- Arguments: the file and its stamp, the old file and its stamp, and the name for a file that was edited after the copy.
+local script = [[
+stamp() { stat -c '%i %s %y' -- "$1" 2>/dev/null; }
+if [ -n "$3" ] && [ ! -e "$3" ]; then
+  [ "$(stamp "$1")" = "$4" ] && exit
+  fail "the old file $3 no longer exists, so $1 stays as it is"
+fi
+[ -d "${1%/*}/" ] || fail "the folder of $1 does not exist, or cannot be entered"
+if [ -e "$1" ] && [ "$(stamp "$1")" != "$2" ]; then
+  ln -f -- "$1" "$5" 2>/dev/null || cp -p -- "$1" "$5" || exit
+  echo kept
+fi
+if [ -n "$3" ]; then mv -f -- "$3" "$1"; else rm -f -- "$1"; fi && sync "${1%/*}/"
+]]
+
+return action {
+  summary = "Put back the file that host.copy has replaced, or remove the file that it has created",
+  description = "`quorate undo` uses this action. If the file was edited after the copy, the edited file stays under another name.",
+  describe = "put back the old ${dest}",
+  inputs = {
+    dest = { type = "path", description = "the input of host.copy" },
+    path = { type = "string", description = "the output of host.copy" },
+    backup = { type = "string", description = "the output of host.copy" },
+    created = { type = "boolean", description = "the output of host.copy" },
+    stamp = { type = "string", description = "the output of host.copy" },
+    old_stamp = { type = "string", description = "the output of host.copy" },
+    on = { type = "node", description = "the node (default: this machine)" },
+    become = { type = "string", description = "the user as whom quorate accesses the file, through sudo" },
+  },
+  on_unknown = "again",
+
+  run = function(ctx, with)
+    if not with.path then ctx.fail("quorate does not know what the copy has changed, because the journal has no result of it") end
+    if not with.backup and not with.created then return ctx.log("the copy has kept no old file, so " .. with.path .. " stays as it is") end
+    local edited = with.path:match("^(.*/)") .. "." .. lib.base_name(with.path):sub(1, 160) .. "." .. lib.step_tag(ctx) .. ".edited~"
+    local result = lib.run_script(ctx, with, script, { with.path, with.stamp or "", with.backup or "", with.old_stamp or "", edited }, {})
+    lib.require_change(ctx, with, result)
+    if result.stdout:find("kept") then ctx.log(with.path .. " was edited after the copy. The edited file is kept as " .. edited) end
+  end,
+}

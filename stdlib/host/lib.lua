@@ -1,0 +1,50 @@
+-- Helpers of the actions that work on any machine.
+
+local m = {}
+
+-- The step's own timeout limits a transfer, so the limit of a single command must not end it earlier. In seconds.
+m.transfer_timeout = 7 * 86400
+
+-- Converts a valid duration, such as "1h30m", to seconds.
+function m.seconds(duration)
+  local factors, sum = { ms = 0.001, s = 1, m = 60, h = 3600, d = 86400 }, 0
+  for number, unit in duration:gmatch("([%d.]+)%s*(%a+)") do sum = sum + tonumber(number) * factors[unit] end
+  return sum
+end
+
+function m.base_name(path)
+  return path:match("([^/]+)/*$") or ""
+end
+
+-- Returns a word for file names that is the same in each attempt of a step, and differs between steps and runs.
+function m.step_tag(ctx)
+  local hash, step = 2166136261, ctx.run.step or ""
+  for i = 1, #step do hash = ((hash ~ step:byte(i)) * 16777619) & 0xffffffff end -- FNV-1a
+  return string.format("quorate-%s-%08x", ctx.run.id, hash)
+end
+
+-- Without the trap, a limit for the size of files would end a program without a message.
+local preamble = [[
+export LC_ALL=C; trap '' XFSZ
+fail() { printf '%s\n' "$*" >&2; exit 1; }
+]]
+
+-- Runs a script for sh at the place that the inputs name. `options` are options of ctx.exec. In the script, `fail TEXT` ends with a message.
+function m.run_script(ctx, with, script, words, options)
+  options.argv = { "sh", "-c", preamble .. script, "sh", table.unpack(words) }
+  options.on, options.become, options.cwd, options.timeout = with.on, with.become, with.cwd, m.transfer_timeout
+  return ctx.exec(options)
+end
+
+-- Returns the reason why a script has failed, and the name of its node.
+function m.reason(with, result)
+  local said = not result.failure and result.stderr:match("([^\n]+)\n*$") or result.message:gsub("^sh could not be started: ", "")
+  return (with.on and with.on .. ": " or "") .. said
+end
+
+-- Ends the action if a script that changes a file has failed. The scripts change nothing before they fail by themselves.
+function m.require_change(ctx, with, result)
+  if not result.ok then ctx.fail(m.reason(with, result), { unknown = result.sent and result.failure ~= nil }) end
+end
+
+return m
