@@ -95,7 +95,10 @@ steps:
           ${{ table.concat(swarm.services_behind(state.swarm, item.running), ", ") }}
       - id: leave
         if: item.way == "rejoin"
-        title: Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that is gone or unknown. ${{ swarm.task_loss(state.swarm, item.name) }}${{ item.risk and ". " .. item.risk or "" }}
+        title: >-
+          Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that
+          is gone or unknown.
+          ${{ swarm.task_loss(state.swarm, item.name) .. (item.risk and ". " .. item.risk or "") }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m

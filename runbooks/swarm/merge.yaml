@@ -27,6 +27,7 @@ inputs:
       recovery
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 

@@ -21,6 +21,7 @@ inputs:
     description: Renew the certificates of all nodes. The default is yes if no certificate has expired
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
 

@@ -30,6 +30,7 @@ inputs:
     description: Copy the swarm folder first, if the machine may have the state of a manager
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: >-
       The address or network interface that each node uses for container traffic, such as

@@ -61,6 +61,7 @@ inputs:
     description: Copy the survivor's swarm folder before a new cluster is forced, if quorate can run commands on that machine
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. A new machine does not get the address of the lost node, so name its address here"
   outside:

@@ -25,6 +25,7 @@ inputs:
     description: How long to wait for the machine that takes the place of a lost manager
   data_path_addr:
     type: map
+    keys: node
     default: {}
     description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
 
