@@ -101,8 +101,9 @@ $(OUT)/embedded.o: build/embedded.c $(EMBED) $(OUT)/flags
 	$(call say,CC,$@)
 	$(Q)$(compile)
 
-build/embedded.c: build/embedded.list interp/session/embed.awk
-	$(Q)LC_ALL=C awk -f interp/session/embed.awk $< >$@
+# A compiler cache may not see the files of .incbin (seen with ccache 4.7). The checksum of these files prevents an outdated object.
+build/embedded.c: build/embedded.list interp/session/embed.awk $(EMBED)
+	$(Q){ LC_ALL=C awk -f interp/session/embed.awk $<; echo "_Static_assert(1, \"$$(cat $(EMBED) | sha256sum)\");"; } >$@
 
 # Writes flags or a list of files to the target, but only if the text has changed. So make does not rebuild the files that depend on an unchanged target.
 define remember
