@@ -137,7 +137,17 @@ static bool has_words_or_alias(struct arena *a, const char *message, const char 
     return found;
 }
 
+/* Earlier messages could have the inputs of a command in another order. */
+static bool has_inputs(struct arena *a, const char *message, const char *words) {
+    if (!after_prefix(words, "--input "))
+        return false;
+    for (const char *end; (end = strstr(words, " --input ")); words = end + 1)
+        if (!strstr(message, arena_strndup(a, words, (size_t)(end - words))))
+            return false;
+    return strstr(message, words);
+}
+
 bool message_has_words(struct arena *a, const char *message, const struct val *fixes, const char *words) {
     message = message_with_fixes(a, message, fixes);
-    return has_words_or_alias(a, message, words) || has_words_or_alias(a, with_run(a, message), words);
+    return has_words_or_alias(a, message, words) || has_words_or_alias(a, with_run(a, message), words) || has_inputs(a, message, words);
 }

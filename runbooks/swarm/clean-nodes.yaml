@@ -31,7 +31,8 @@ preconditions:
     message: "The swarm has no old record of ${{ table.concat(swarm.without_old_record(state.swarm, inputs.nodes), ', ') }}. Name only nodes that are down and do not count for the quorum. To list the nodes, run docker node ls on a manager."
   - id: nothing-to-delete
     check: count(swarm.old_records(state.swarm, run.attested, inputs.nodes)) > 0
-    message: ${{ swarm.why_no_old_records(state.swarm) }}
+    message: ${{ swarm.why_no_old_records(state.swarm, true) }}
+    fix: ${{ swarm.old_records_fix(state.swarm) }}
 
 steps:
   - id: remove

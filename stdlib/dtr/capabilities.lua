@@ -19,7 +19,8 @@ capabilities.healthy = capability {
     if not d.quorum.held then return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. ")" end
     for id, r in pairs(d.replicas) do
       if r.health ~= "healthy" then
-        return false, "replica " .. id .. lib.where(r.node) .. " is not healthy. To replace it: quorate run dtr/repair-replicas"
+        return false, "replica " .. id .. lib.where(r.node) .. " is not healthy. To replace it: " ..
+          suggest{ runbook = "dtr/repair-replicas" }
       end
     end
     return true
@@ -37,7 +38,8 @@ capabilities.quorum = capability {
       if lib.rivals(d, lib.view(d)) then return false, "two groups of replicas each have a quorum (" .. dtr.picture(d) .. ")" end
       return true
     end
-    return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. "). To repair DTR: quorate run dtr/emergency-repair"
+    return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. "). To repair DTR: " ..
+      suggest{ runbook = "dtr/emergency-repair" }
   end,
 }
 

@@ -86,7 +86,7 @@ local words = {
   untrusted = "quorate cannot verify UCP's certificate, so DTR's tool would not connect to UCP. Save UCP's CA in a file, and add it to the site: ucp: { ca: " ..
     "FILE }. The command `curl -k https://UCP/ca` prints the CA. Compare it with the CA in the volume ucp-client-root-ca of a manager.",
   unproved = "quorate could not check the site's credentials for UCP, because neither UCP nor a replica accepted or refused them. DTR's tool needs UCP, so " ..
-    "check first whether UCP works and can be reached (quorate diagnose).",
+    "check first whether UCP works and can be reached (" .. suggest("diagnose") .. ").",
 }
 
 functions.credentials_problem = func {
@@ -189,13 +189,16 @@ functions.no_replica_reason = func {
   call = function(d, nodes)
     if d.doubt and d.doubt ~= "silence" then return "No replica of DTR was seen, but DTR may be installed: " .. select(2, seen(d, "installed")) .. "." end
     local silent = dtr.unreachable_nodes(d, nodes)
-    if #silent == 0 then return "No replica of DTR was seen on any node. To restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP" end
+    if #silent == 0 then
+      return "No replica of DTR was seen on any node. To restore a backup: " ..
+        suggest{ runbook = "dtr/restore-from-backup", inputs = { file = "BACKUP" } }
+    end
     local names = table.concat(take(silent, told), ", ") .. (#silent > told and " and " .. (#silent - told) .. " more" or "")
     local one = #silent == 1
     return "No replica of DTR was seen, but " .. names .. (one and " does" or " do") ..
       " not answer and may have DTR's data, so do not restore a backup yet. Start " .. (one and "that machine" or "those machines") ..
       ", or repair the connection to " .. (one and "its engine" or "their engines") ..
-      " (quorate diagnose shows the reason), and try again."
+      " (" .. suggest("diagnose") .. " shows the reason), and try again."
   end,
 }
 

@@ -69,7 +69,8 @@ rules.layer = rule {
     if by == "event" or not before or not before.swarm or not before.dtr or before.swarm.quorum.held then return nil end
     local id, how = changed(state.dtr.replicas, before.dtr.replicas)
     if not id then return nil end
-    return "DTR is changed (replica " .. id .. how .. ") while the swarm has no quorum. First recover the swarm: quorate run swarm/recover-quorum"
+    return "DTR is changed (replica " .. id .. how .. ") while the swarm has no quorum. First recover the swarm: " ..
+      suggest{ runbook = "swarm/recover-quorum" }
   end,
 }
 

@@ -51,11 +51,14 @@ storage.images_problem = func {
     local deleted = dtr.image_volumes(d, filter(dtr.leftovers(d), function(x) return not (is_kept and x.id == id) end))
     local other, at = next(volumes)
     if deleted == "" and (is_kept or not other) then return "" end
-    local command = "quorate run dtr/restore-from-backup --input file=BACKUP"
+    local function restore(inputs)
+      inputs.file = "BACKUP"
+      return suggest{ runbook = "dtr/restore-from-backup", inputs = inputs }
+    end
     local problem = deleted ~= "" and "The restore would delete these volumes, which can have the only copy of the images: " .. deleted or
       "The restored DTR would not use the images in the volume " .. describe(other, at)
-    local keep = (count(volumes) == 1 or deleted == "") and "To keep and use this volume: " .. command .. " --input replica=" .. other .. " --input node=" .. at or
-      "Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then run: " .. command .. " --input local_images=copied"
+    local keep = (count(volumes) == 1 or deleted == "") and "To keep and use this volume: " .. restore{ replica = other, node = at } or
+      "Copy the images first (docker volume inspect VOLUME shows their folder on the node), and then run: " .. restore{ local_images = "copied" }
     return problem .. ". " .. keep .. ". If the images are stored elsewhere, add --input local_images=elsewhere"
   end,
 }

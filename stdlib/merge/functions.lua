@@ -132,7 +132,7 @@ functions.why_first = func {
   call = function(s)
     if s.split then return swarm.problem_summary(s) end
     return "The machines of the site are in different swarms. These managers belong to different swarms: " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
-      ". Use a site file with the machines of one swarm, or merge the swarms: quorate plan swarm/merge"
+      ". Use a site file with the machines of one swarm, or merge the swarms: " .. suggest{ runbook = "swarm/merge" }
   end,
 }
 

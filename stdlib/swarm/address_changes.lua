@@ -68,12 +68,13 @@ local function find_obstacle(s, managers, addresses, substitute)
   end
   if #managers == 0 then
     return "The swarm already advertises the new addresses of all managers that answer. The new addresses come from the site file. If they are wrong there, " ..
-      "correct the file, or run: quorate run swarm/change-address --input addresses='{ NODE: ADDRESS }'"
+      "correct the file, or run: " ..
+      suggest{ runbook = "swarm/change-address", inputs = { addresses = "{ NODE: ADDRESS }" } }
   end
   for id, m in pairs(s.managers) do
     if not m.answers and m.reachability ~= "reachable" then
       return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". Start it first. If it is lost, give the other managers their old " ..
-        "addresses, and run: quorate run swarm/replace-manager"
+        "addresses, and run: " .. suggest{ runbook = "swarm/replace-manager" }
     end
   end
   for _, x in ipairs(managers) do

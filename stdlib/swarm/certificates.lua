@@ -65,7 +65,8 @@ certificates.obstacle_to_renewal = func {
       if n.state ~= "ready" and not again then off[#off + 1] = name end
     end
     if rotate and #off > 0 then
-      return "Certificates can only be renewed while every node is ready. Start these nodes, or run quorate diagnose to remove them: " .. table.concat(sorted(off), ", ")
+      return "Certificates can only be renewed while every node is ready. Start these nodes, or run " ..
+        suggest("diagnose") .. " to remove them: " .. table.concat(sorted(off), ", ")
     end
     return ""
   end,

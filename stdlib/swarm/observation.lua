@@ -107,7 +107,8 @@ observation.restored_address_problem = func {
     local in_site = not wanted or not e.site_address or address.same_host(wanted, e.site_address)
     if in_site and not missing then return "" end
     return "The backup was made at the address " .. wanted .. ". Give " .. name .. " this address" .. (in_site and "" or ", also in the site file") ..
-      (missing and ", and restart its engine" or "") .. ". Then continue the run: quorate resume last --retry"
+      (missing and ", and restart its engine" or "") .. ". Then continue the run: " ..
+      suggest("resume", "last", "--retry")
   end,
 }
 
@@ -162,7 +163,8 @@ observation.problem_summary = func {
     if s.split then
       local parts = list{}
       for id, l in pairs(s.leaders) do parts[#parts + 1] = text.names(sorted(l.named_by)) .. (#l.named_by == 1 and " names " or " name ") .. (l.name or id) .. " as the leader" end
-      r[#r + 1] = "two swarms with one ID have two leaders. " .. table.concat(parts, ". ") .. ". Merge the swarms: quorate plan swarm/merge"
+      r[#r + 1] = "two swarms with one ID have two leaders. " .. table.concat(parts, ". ") .. ". Merge the swarms: " ..
+        suggest{ runbook = "swarm/merge" }
     end
     if not held then r[#r + 1] = swarm.quorum_problem(s) end
     if held and not s.split then
@@ -208,18 +210,25 @@ observation.why_not_force = func {
     local held = "The swarm has its quorum (" .. q.answering .. " of " .. q.voters ..
                  (q.voters == 1 and " manager is available)" or " managers are available, " .. q.needed .. " are needed)")
     local harm = held .. ". Forcing a new cluster would remove managers. "
-    if #swarm.locked_engines(s) > 0 then return harm .. "Unlock the locked managers: quorate plan swarm/unlock" end
+    if #swarm.locked_engines(s) > 0 then return harm .. "Unlock the locked managers: " .. suggest{ runbook = "swarm/unlock" } end
     if #broken > 0 then return harm .. lib.sentences(broken) .. "." end
     if #lost > 0 then
       return harm .. "Bring " .. text.names(lost) .. " back." ..
-        (#swarm.broken_managers(s) > 0 and " If this is not possible: quorate plan swarm/replace-manager" or "")
+        (#swarm.broken_managers(s) > 0 and " If this is not possible: " .. suggest{ runbook = "swarm/replace-manager" } or "")
     end
     held = held .. ", so there is nothing to recover."
-    if #swarm.old_records(s) > 0 then return held .. " To delete old records of nodes: quorate plan swarm/clean-nodes" end
-    if q.voters == 1 or q.voters % 2 == 0 then return held .. " To add managers: quorate plan swarm/add-managers" end
+    if #swarm.old_records(s) > 0 then
+      return held .. " To delete old records of nodes: " .. suggest{ runbook = "swarm/clean-nodes" }
+    end
+    if q.voters == 1 or q.voters % 2 == 0 then
+      return held .. " To add managers: " .. suggest{ runbook = "swarm/add-managers" }
+    end
     if not seen(s, "services") then return held end
-    if #swarm.underreplicated_services(s) > 0 then return held .. " To start the missing tasks: quorate plan swarm/repair-services" end
-    return held .. (#swarm.unbalanced_services(s) > 0 and " To distribute the tasks evenly: quorate plan swarm/rebalance" or "")
+    if #swarm.underreplicated_services(s) > 0 then
+      return held .. " To start the missing tasks: " .. suggest{ runbook = "swarm/repair-services" }
+    end
+    return held .. (#swarm.unbalanced_services(s) > 0 and " To distribute the tasks evenly: " ..
+      suggest{ runbook = "swarm/rebalance" } or "")
   end,
 }
 

@@ -83,16 +83,26 @@ records.without_old_record = func {
   end,
 }
 
--- The message of swarm/clean-nodes if it has nothing to delete.
-records.why_no_old_records = func {
-  summary = "why_no_old_records(swarm) → one line that says why no record can be deleted, and which records need an attestation",
+records.old_records_fix = func {
+  summary = "old_records_fix(swarm) → the fix that attests the nodes with old records, or nothing if there are no such nodes",
   call = function(s)
     local names = {}
     for _, x in ipairs(swarm.old_records(s)) do names[x.name] = true end
-    names = keys(names)
-    if #names == 0 then return "There is no old record to delete. If a manager is lost, use swarm/replace-manager." end
-    return "These nodes are down, but could return: " .. table.concat(names, ", ") .. ". Start them if you can. If a machine can never start again with its " ..
-      "old data, delete its record: quorate run swarm/clean-nodes --attest " .. table.concat(names, ",")
+    if not next(names) then return nil end
+    return { advice = "If a machine can never start again with its old data, delete its record", runbook = "swarm/clean-nodes",
+             attest = keys(names) }
+  end,
+}
+
+-- The message of swarm/clean-nodes if it has nothing to delete.
+records.why_no_old_records = func {
+  summary = "why_no_old_records(swarm, has_fix) → one line that says why no record can be deleted, and which records need an " ..
+    "attestation. With has_fix, the line leaves out the command of old_records_fix",
+  call = function(s, has_fix)
+    local fix = swarm.old_records_fix(s)
+    if not fix then return "There is no old record to delete. If a manager is lost, use swarm/replace-manager." end
+    local text = "These nodes are down, but could return: " .. table.concat(fix.attest, ", ") .. ". Start them if you can."
+    return has_fix and text or text .. " " .. fix.advice .. ": " .. suggest(fix)
   end,
 }
 

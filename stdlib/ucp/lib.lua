@@ -145,13 +145,17 @@ end
 
 -- What to do if UCP is not healthy. quorate advises a restore only if it has confirmed that UCP is not installed, or that UCP has lost its quorum.
 function lib.advice(u)
-  if seen(u, "installed") == false then return "To restore a backup: quorate run ucp/restore-from-backup --input file=BACKUP" end
+  if seen(u, "installed") == false then
+    return "To restore a backup: " .. suggest{ runbook = "ucp/restore-from-backup", inputs = { file = "BACKUP" } }
+  end
   if not lib.installed(u) then return "Do not change UCP until you know whether it is installed" end
   if not (u.quorum.held and u.auth.held) then
-    return "If managers are off, start them. If UCP still has no quorum, restore a backup (quorate run ucp/restore-from-backup --input file=BACKUP). " ..
-      "If you have no backup: quorate run ucp/recover-without-backup --input file=FILE"
+    return "If managers are off, start them. If UCP still has no quorum, restore a backup (" ..
+      suggest{ runbook = "ucp/restore-from-backup", inputs = { file = "BACKUP" } } .. "). " ..
+      "If you have no backup: " .. suggest{ runbook = "ucp/recover-without-backup", inputs = { file = "FILE" } }
   end
-  return "UCP still has its quorum. If a manager is off, start it. To replace a faulty manager: quorate run ucp/replace-manager"
+  return "UCP still has its quorum. If a manager is off, start it. To replace a faulty manager: " ..
+    suggest{ runbook = "ucp/replace-manager" }
 end
 
 -- The swarm's records of nodes that are not ready, and whose engines do not answer. The list is sorted by name.

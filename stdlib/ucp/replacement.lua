@@ -57,10 +57,10 @@ replacement.other_managers_problem = func {
 -- Why this manager cannot be replaced, and what to do; nil if it can be replaced.
 local function manager_obstacle(u, s, name)
   local m, id = swarm_manager(s, name)
-  if not m then return name .. " is not a manager of the swarm. To list the managers: quorate diagnose" end
+  if not m then return name .. " is not a manager of the swarm. To list the managers: " .. suggest("diagnose") end
   local e, availability, is_broken = s.engines[name], (s.nodes[id] or {}).availability or "active", contains(swarm.broken_managers(s), name)
   if not e then return "The site does not contain " .. name .. ", so quorate cannot join this node to the swarm again. Add the node to the site" end
-  if e.local_state == "locked" then return name .. " is locked. Unlock it instead: quorate run swarm/unlock" end
+  if e.local_state == "locked" then return name .. " is locked. Unlock it instead: " .. suggest{ runbook = "swarm/unlock" } end
   if not is_broken and is_healthy(u.managers[name]) then return "UCP is healthy on " .. name .. ", so quorate does not replace this manager" end
   if not is_broken and not e.answers then
     return name .. " may still run, but quorate cannot use its engine (" .. tostring(e.why) .. "). Repair the connection to this engine"
@@ -69,7 +69,8 @@ local function manager_obstacle(u, s, name)
     return "The leader of the swarm does not reach " .. name .. ", although its engine answers quorate. Repair the network first"
   end
   if e.answers and e.node_id and count(s.managers, function(x) return x.name == name end) > 1 then
-    return "The swarm has several records of " .. name .. ". Remove the old record first: quorate run swarm/clean-nodes"
+    return "The swarm has several records of " .. name .. ". Remove the old record first: " ..
+      suggest{ runbook = "swarm/clean-nodes" }
   end
   if availability ~= "active" then
     return name .. " has the availability '" .. availability .. "', so the swarm does not start UCP's agent there. First run on a manager: " ..
@@ -97,7 +98,7 @@ replacement.obstacle_to_replacing = func {
     local problem = ucp.other_managers_problem(u, s, names)
     if problem ~= "" then
       return "quorate replaces no manager, because " .. problem .. ". Check the managers, and the network between them and this machine. To name the faulty " ..
-        "managers yourself: quorate run ucp/replace-manager --input managers=NODE"
+        "managers yourself: " .. suggest{ runbook = "ucp/replace-manager", inputs = { managers = "NODE" } }
     end
     return #names == 0 and "UCP is healthy on every manager, so there is nothing to replace" or ""
   end,

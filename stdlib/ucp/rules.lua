@@ -43,7 +43,8 @@ rules.layer = rule {
       if not where and not was[node] then where = "changed on " .. node end
     end
     if not where then return nil end
-    return "UCP is " .. where .. " while the swarm has no quorum. First recover the swarm: quorate run swarm/recover-quorum"
+    return "UCP is " .. where .. " while the swarm has no quorum. First recover the swarm: " ..
+      suggest{ runbook = "swarm/recover-quorum" }
   end,
 }
 

@@ -35,7 +35,7 @@ return action {
       local healthy = dtr.healthy_replicas(d)[1]
       return ctx.fail("the replica " .. id .. " is " .. (r and r.health .. (r.why and " (" .. r.why .. ")" or "") or "missing") ..
         (healthy and ". Use a healthy replica for the backup: " .. healthy.id or
-          ". No replica is healthy, so repair DTR first: quorate run dtr/emergency-repair"))
+          ". No replica is healthy, so repair DTR first: " .. suggest{ runbook = "dtr/emergency-repair" }))
     end
     local made = dtr.run_tool(ctx, { command = "backup", via = id, on = with.on, image = with.image, with = with, seen = d, stdout = part,
       quiet = true, timeout = 4 * 3600,

@@ -94,12 +94,12 @@ return action {
     if not r then return ctx.fail("there is no replica " .. id .. " on any engine that answers") end
     if r.volumes == "absent" then
       return ctx.fail("the volumes of replica " .. id .. " are gone, so DTR cannot be repaired from it. Try another replica, or " ..
-        "restore a backup: quorate run dtr/restore-from-backup --input file=BACKUP")
+        "restore a backup: " .. suggest{ runbook = "dtr/restore-from-backup", inputs = { file = "BACKUP" } })
     end
     local argv = lib.options(list{ "--existing-replica-id", id, "--yes" }, { ["overlay-subnet"] = with.overlay_subnet, prune = with.prune == true })
     dtr.run_tool(ctx, { command = "emergency-repair", via = id, on = with.on, image = with.image, with = with, seen = d, argv = argv,
-      advice = "Make sure that the tool has ended, and then try another replica. If no replica can be repaired, restore a backup: quorate run " ..
-        "dtr/restore-from-backup --input file=BACKUP",
+      advice = "Make sure that the tool has ended, and then try another replica. If no replica can be repaired, restore a backup: " ..
+        suggest{ runbook = "dtr/restore-from-backup", inputs = { file = "BACKUP" } },
       holds = function(now)
         local here = now.replicas[id]
         if not here then return false, "the replica " .. id .. " was not found" end

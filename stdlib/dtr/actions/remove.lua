@@ -96,11 +96,12 @@ return action {
     local volumes = with.protect_images and dtr.image_volumes(d, map(ids, function(id) return { id = id } end)) or ""
     if volumes ~= "" then
       return ctx.fail("quorate removed no replica, because these volumes can have the only copy of images: " .. volumes ..
-        ". To see the next steps: quorate plan dtr/repair-replicas")
+        ". To see the next steps: " .. suggest{ runbook = "dtr/repair-replicas" })
     end
     dtr.run_tool(ctx, { command = "remove", via = with.existing_replica, on = with.on, image = with.image, with = with, seen = d, within = 120,
       argv = list{ "--existing-replica-id", with.existing_replica, "--replica-ids", table.concat(ids, ",") },
-      advice = "Check which replicas are left (quorate diagnose). If there is no healthy majority: quorate run dtr/emergency-repair",
+      advice = "Check which replicas are left (" .. suggest("diagnose") .. "). If there is no healthy majority: " ..
+        suggest{ runbook = "dtr/emergency-repair" },
       holds = function(now)
         for _, id in ipairs(ids) do
           local still = now.replicas[id]

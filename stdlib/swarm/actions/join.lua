@@ -81,7 +81,8 @@ end
 -- the new node. So the join does not affect the quorum (seen on Docker Engine 20.10.24). → the advice for this error, otherwise nil
 local function advice_for_connection(message, leader_addr)
   return lib.says({ message = message }, "while dialing") and "The node cannot reach the leader at " .. leader_addr ..
-    ". Check the network. If the leader has a new address, write it into the site file, and run: quorate plan swarm/change-address" or nil
+    ". Check the network. If the leader has a new address, write it into the site file, and run: " ..
+    suggest{ runbook = "swarm/change-address" } or nil
 end
 
 return action {
@@ -224,7 +225,8 @@ return action {
     end
     if swarm.read_engine_files(ctx, node, answer.body).swarm_dir == "present" then
       return ctx.fail(node .. ": its engine is inactive, but there is swarm state in " .. answer.body.DockerRootDir ..
-        "/swarm. A join would delete it. To copy the state and clear it: quorate plan swarm/reset-node --input nodes=" .. node)
+        "/swarm. A join would delete it. To copy the state and clear it: " ..
+        suggest{ runbook = "swarm/reset-node", inputs = { nodes = node } })
     end
     local via, engine, nodes, leader = lib.spokesman(ctx, node)
     local addr = with.advertise_addr or ctx.nodes[node].address
@@ -270,7 +272,7 @@ return action {
       local advice = not id and now.LocalNodeState == "error" and advice_for_connection(now.Error, remotes[1])
       if advice then
         ctx.fail(node .. ": it could not join (" .. lib.own_words(now.Error) .. ").\n" .. advice ..
-          "\nThen clear its incomplete state: quorate plan swarm/reset-node --input nodes=" .. node)
+          "\nThen clear its incomplete state: " .. suggest{ runbook = "swarm/reset-node", inputs = { nodes = node } })
       end
       if (now.NodeID or "") == "" then return false end
       id = now.NodeID

@@ -76,6 +76,7 @@ return action {
     if ended then return log_expiry(ctx) end
     return ctx.fail(via .. ": the rotation of the CA has begun, but has not ended after " .. patience .. " s" ..
       (late and #late > 0 and ". These nodes have no new certificate: " .. table.concat(late, ", ") or "") ..
-      ". The rotation ends when every node is ready. Start the missing nodes, or run quorate diagnose to remove them", { unknown = true })
+      ". The rotation ends when every node is ready. Start the missing nodes, or run " ..
+      suggest("diagnose") .. " to remove them", { unknown = true })
   end,
 }

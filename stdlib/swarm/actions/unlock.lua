@@ -113,6 +113,7 @@ return action {
       reasons[#reasons + 1] = sent and lib.request_text("POST /swarm/unlock", sent) or why
     end
     return ctx.fail(lib.sentences{ node .. " is still locked", lib.sentences(reasons) } ..
-      ". If the key was changed while " .. node .. " was off, use the old key: quorate run swarm/unlock --input key_file=FILE")
+      ". If the key was changed while " .. node .. " was off, use the old key: " ..
+      suggest{ runbook = "swarm/unlock", inputs = { key_file = "FILE" } })
   end,
 }

@@ -164,7 +164,7 @@ function objects.list_all(ctx, via, engine)
     service = find_unlisted_network(listed)
     return not service and listed
   end) or ctx.fail(via .. ": the engine did not list all networks of the service " .. service .. ". This can happen while the " ..
-    "managers elect a leader. Nothing was changed. Check the swarm (quorate diagnose), and try again.")
+    "managers elect a leader. Nothing was changed. Check the swarm (" .. suggest("diagnose") .. "), and try again.")
 end
 
 -- Name patterns of the objects that UCP and DTR create for themselves, by kind. UCP's documentation lists some of these objects
