@@ -91,6 +91,7 @@ const struct option_info option_infos[] = {
      "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
     {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},
     {"out", 'O', "FILE", OPT_SAVE, KIND_TEXT, offsetof(struct options, out), "save the plan to a file, for quorate run FILE"},
+    {"compare", 0, "COMMIT", OPT_SAVE, KIND_TEXT, offsetof(struct options, compare), "show how the steps differ from those of this git commit, for the same state"},
     {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit with status 10 if the plan changes something"},
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
@@ -117,7 +118,7 @@ static const struct {
 } outputs[] = {
     {"check", {"text", "json", "github", "sarif", "junit", NULL}},
     {"test", {"text", "tap", "junit", NULL}},
-    {"plan", {"text", "json", "html", NULL}},
+    {"plan", {"text", "json", "html", "markdown", NULL}},
     {"rehearse", {"text", "json", "html", NULL}},
     {"report", {"markdown", "html", NULL}},
     {"capture", {"yaml", "json", NULL}},
@@ -292,6 +293,11 @@ static int told(int status) {
     return status ? status : EXIT_JOURNAL;
 }
 
+static bool prints_prose(const struct app *c, const struct command_info *cmd) {
+    const char *format = c->opt.output ? c->opt.output : output_words(cmd)[0];
+    return cmd->options & OPT_OUTPUT && (!strcmp(format, "text") || !strcmp(format, "markdown") || !strcmp(format, "tap"));
+}
+
 int main(int argc, char **argv) {
     streams_taken();
     if (argc < 2 || !strcmp(argv[1], "help") || !strcmp(argv[1], "--help") || !strcmp(argv[1], "-h")) {
@@ -326,6 +332,8 @@ int main(int argc, char **argv) {
         arguments_explain(&c, cmd);
     } else {
         c.style = style_for(stdout, c.opt.color);
+        if (prints_prose(&c, cmd))
+            out_guard_stdout();
         typed_remember(&c);
         status = cmd->run(&c);
     }

@@ -1,12 +1,16 @@
 #include "cmd/cmd.h"
 #include "docker/site/unlisted.h"
+#include "session/compare.h"
 #include "session/picture.h"
 #include "session/unfinished.h"
 
 #include "ui/out.h"
+#include "ui/plan_markdown.h"
 #include "ui/plan_print.h"
 #include "ui/screens.h"
 #include "value/json.h"
+
+#include <string.h>
 
 static bool save(struct app *c, const struct prepared *p, const char *word, bool refused) {
     const char *id, *out = c->opt.out;
@@ -21,6 +25,43 @@ static bool save(struct app *c, const struct prepared *p, const char *word, bool
     return true;
 }
 
+static void add_text(struct app *c, const struct prepared *p, const char *command, struct style style, struct buf *out) {
+    if (!c->opt.verbose) {
+        plan_show(c, p, command, style, out);
+        return;
+    }
+    plan_print_text(p->plan, c->site, style, out);
+    if (c->difference)
+        plan_difference_print(c->difference, style, out);
+}
+
+static void add_markdown(struct app *c, const struct prepared *p, const char *command, struct buf *out) {
+    static const struct style in_comment = {.width = 100};
+    const struct plan_difference *difference = c->difference;
+    struct buf screen = BUF_INIT;
+    c->difference = NULL; /* the difference gets its own block */
+    add_text(c, p, command, in_comment, &screen);
+    plan_markdown(p->plan, c->site, plan_refusal(c->arena, p->plan) != NULL, screen.data, difference, out);
+    buf_done(&screen);
+}
+
+static void print_plan(struct app *c, const struct prepared *p, const char *command) {
+    struct buf b = BUF_INIT;
+    if (prints_json(c)) {
+        const struct val *plan = plan_val(c->arena, p->plan, c->site);
+        json_version(stdout);
+        out_json(stdout, c->difference ? val_map_with(c->arena, plan, "compared", plan_difference_val(c->arena, c->difference)) : plan, JSON_COMPACT);
+    } else if (prints_html(c)) {
+        html_print_plan(c, p->plan, command);
+    } else if (c->opt.output && !strcmp(c->opt.output, "markdown")) {
+        add_markdown(c, p, command, &b);
+    } else {
+        add_text(c, p, command, c->style, &b);
+    }
+    out_buf(stdout, &b);
+    buf_done(&b);
+}
+
 int cmd_plan(struct app *c) {
     struct prepared p;
     const char *word = c->argv[0]; /* copy argv[0], because saved_begin replaces the name of a saved plan with the name of its runbook */
@@ -31,24 +72,14 @@ int cmd_plan(struct app *c) {
     app_report(c); /* warnings */
     c->err = err_new(c->arena);
     int status = saved_moved(c, &p);
+    if (!status && c->opt.compare && !compare_with_commit(c, c->argv[0], &p, &c->difference))
+        status = app_report(c);
     if (status) {
         prepared_free(&p);
         return status;
     }
-    struct buf b = BUF_INIT;
     unlisted_print(c, p.state);
-    if (prints_json(c)) {
-        json_version(stdout);
-        out_json(stdout, plan_val(c->arena, p.plan, c->site), JSON_COMPACT);
-    } else if (prints_html(c)) {
-        html_print_plan(c, p.plan, next_command(c, p.plan, word));
-    } else if (c->opt.verbose) {
-        plan_print_text(p.plan, c->site, c->style, &b);
-    } else {
-        plan_show(c, &p, next_command(c, p.plan, word), c->style, &b);
-    }
-    out_buf(stdout, &b);
-    buf_done(&b);
+    print_plan(c, &p, next_command(c, p.plan, word));
     status = plan_refusal(c->arena, p.plan) ? EXIT_REFUSED : c->opt.detailed && p.plan->changes ? EXIT_CHANGES : EXIT_DONE;
     if (status == EXIT_REFUSED)
         unfinished_print(c, p.rb);

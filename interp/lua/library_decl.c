@@ -67,6 +67,18 @@ const struct field schema_fields[] = {
     {"why", F_STRING, false, "the reasons for the design of this definition", NULL, NULL}, {"see", F_LIST | F_STRING, false, "related names", NULL, NULL}
 #define INPUTS {"inputs", F_MAP, false, "the inputs that `with` can set, as NAME = { type = …, … }. See quorate doc input", NULL, NULL}
 
+static const struct field loss_fields[] = {
+    {"text", F_STRING, true, "the data, such as \"the labels of ${node}\". ${NAME} becomes the value of the input NAME", NULL, NULL},
+    {"id", F_STRING, false, "the name by which `restores` refers to the data, such as \"labels ${node}\"", NULL, NULL},
+    {0},
+};
+
+static const struct field restore_fields[] = {
+    {"id", F_STRING, true, "the `id` of an entry in the `losses` of another action", NULL, NULL},
+    {"from", F_STRING, false, "the input that has the data. The action restores the data only if the step sets this input", NULL, NULL},
+    {0},
+};
+
 static const struct field action_fields[] = {
     COMMON,
     INPUTS,
@@ -77,6 +89,8 @@ static const struct field action_fields[] = {
     {"destroys", F_STRING, false, "the data that the action destroys. quorate asks for approval before the action", NULL, NULL},
     {"targets", F_LIST, false, "the inputs and outputs that name the machine, record or service that the action changes. See `unplanned` in quorate doc step",
      NULL, NULL},
+    {"losses", F_LIST, false, "the data in `destroys` in detail, as { text = …, id = … }. The short plan shows these texts instead", loss_fields, NULL},
+    {"restores", F_LIST, false, "the losses of earlier steps that the action brings back, as { id = …, from = … }. The plan does not call them lost", restore_fields, NULL},
     {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. To approve the action, the operator must type the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "

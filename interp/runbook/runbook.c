@@ -58,6 +58,8 @@ static const struct source *find_text(struct loading *ld, struct mark at) {
         if (files_has(ld->ld->files, in_library))
             return files_read(ld->ld->files, in_library, ld->err);
     }
+    if (runbook_is_path(ld->name) && ld->ld->read_file)
+        return ld->ld->read_file(ld->ld->ud, ld->name, ld->err);
     if (runbook_is_path(ld->name))
         return file_read(ld->arena, ld->name, NULL, max_runbook, &src, ld->err) ? src : NULL;
     const char *file = arena_printf(ld->arena, "runbooks/%s.yaml", ld->name);

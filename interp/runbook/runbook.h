@@ -149,6 +149,9 @@ struct loader {
     const struct site *site; /* NULL: node names and permissions of hooks are not checked */
     const struct here *here; /* NULL: programs and files are not checked, for example because the plan is for a world file */
     struct map *cache;       /* the loaded runbooks, by name; or NULL. A runbook in the cache is not checked again, even if `site` has changed */
+    /* reads a runbook that is named by its path, or adds an error and returns NULL. If read_file is NULL, the loader reads the disk */
+    const struct source *(*read_file)(void *ud, const char *path, struct err *err);
+    void *ud;
 };
 
 /* Loads a runbook and all runbooks that it uses, and checks everything that can be checked without a cluster. A name that ends in .yaml or .yml is the path of

@@ -170,11 +170,15 @@ static bool same_text(const struct source *src, const char *text, size_t len) {
     return text && src->len == len && !memcmp(src->text, text, len);
 }
 
+static struct answer read_blob(struct arena *a, const char *path, const char *commit) {
+    const char *slash = strrchr(path, '/');
+    const char *const cat[] = {"git", "-C", path_dir(a, path), "cat-file", "blob", arena_printf(a, "%s:./%s", commit, slash ? slash + 1 : path), NULL};
+    return ask_with(a, cat, NULL, 0);
+}
+
 /* Returns how a file differs from the commit, or NULL if the file is the same. */
 static const char *difference(struct arena *a, const struct source *src, const char *commit) {
-    const char *slash = strrchr(src->name, '/');
-    const char *const cat[] = {"git", "-C", path_dir(a, src->name), "cat-file", "blob", arena_printf(a, "%s:./%s", commit, slash ? slash + 1 : src->name), NULL};
-    const struct answer w = ask_with(a, cat, NULL, 0);
+    const struct answer w = read_blob(a, src->name, commit);
     if (!w.text)
         return strstr(w.said, "exists on disk, but not in") ? "is not a file of the commit" : arena_printf(a, "%s%s", git_failed, w.said);
     const struct source *then = source_decoded(a, src->name, w.text, w.len);
@@ -303,19 +307,24 @@ bool git_required(struct app *c, const struct runbook *rb) {
 
 /* ---- reading from a commit ---- */
 
+/* Whether the commit is the commit of --compare, for which compare.c sets `rev`. */
+static bool is_compared(const struct app *c) {
+    return c->opt.compare && c->opt.rev == c->opt.compare;
+}
+
 static struct diag *failed(struct app *c, struct mark at, const char *dir, const char *why) {
     return err_add(c->err, at, "git", "quorate cannot read the folder '%s' from the commit '%s': %s", dir, c->opt.rev, why && *why ? why : "git gave no reason");
 }
 
-/* Finds the commit of --rev in the repository of a folder. In all folders, --rev must resolve to the same commit. */
-static bool resolve(struct app *c, const char *dir, struct mark at) {
+bool git_resolve(struct app *c, const char *dir, struct mark at) {
     /* with --end-of-options, --rev cannot pass an option to git (gitcli(7)). With ^{commit}, git only accepts names that resolve to a commit
      * (gitrevisions(7)) */
     const char *const argv[] = {"git", "-C", dir, "rev-parse", "--verify", "--end-of-options", arena_printf(c->arena, "%s^{commit}", c->opt.rev), NULL};
     const struct answer w = ask_with(c->arena, argv, NULL, 0);
     if (!w.text) {
         const bool unknown = !strcmp(w.why, "fatal: Needed a single revision");
-        diag_hint(c->err, failed(c, at, dir, unknown ? "git cannot find this commit" : w.why), "--rev accepts a commit, a tag or a branch of git");
+        diag_hint(c->err, failed(c, at, dir, unknown ? "git cannot find this commit" : w.why), "%s accepts a commit, a tag or a branch of git",
+                  is_compared(c) ? "--compare" : "--rev");
         return false;
     }
     const char *commit = arena_strndup(c->arena, w.text, strcspn(w.text, "\n"));
@@ -332,11 +341,11 @@ static bool resolve(struct app *c, const char *dir, struct mark at) {
 }
 
 bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, struct mark at) {
-    if (!resolve(c, dir, at))
+    if (!git_resolve(c, dir, at))
         return false;
     const char *why;
     const struct map *files = files_at(c->arena, dir, c->commit, &why);
-    if (!files || !map_count(files)) {
+    if (!files || (!map_count(files) && !is_compared(c))) { /* the compared commit can be older than the folder */
         failed(c, at, dir, files ? "the folder has no runbooks and no library" : why);
         return false;
     }
@@ -346,4 +355,9 @@ bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, st
             map_put(sources, arena_printf(c->arena, "%s%s", *p, it.key), it.value);
     files_add_sources(c->files, sources);
     return true;
+}
+
+const struct source *git_read_file(struct app *c, const char *path) {
+    const struct answer w = read_blob(c->arena, path, c->commit);
+    return w.text ? source_decoded(c->arena, path, w.text, w.len) : NULL;
 }

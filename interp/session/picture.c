@@ -65,7 +65,7 @@ static const char *harms_text(struct app *c, const struct plan *p) {
 }
 
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command) {
-    struct plan_words w = {.refusal = refusal_text(c, p), .command = command, .harms = harms_text(c, p)};
+    struct plan_words w = {.refusal = refusal_text(c, p), .command = command, .harms = harms_text(c, p), .difference = c->difference};
     const struct plan_check *failed = p->refused ? first_failed_check(p->pre, p->npre) : NULL;
     struct next_step *fixes = arena_array(c->arena, struct next_step, failed ? val_len(failed->fixes) + 1 : 1);
     for (; failed && w.nfixes < val_len(failed->fixes); w.nfixes++) {

@@ -19,7 +19,7 @@ struct words { /* the values of an option that users can give several times */
 };
 
 struct options {
-    const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *because, *from, *save_world;
+    const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
     const char *inventory;
     struct words inputs, attest, library, fail, event, accept_risk, approve, done, skip;
     bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run;
@@ -81,6 +81,7 @@ struct app {
     const struct val *world; /* the content of the world file of --world, or NULL */
     const struct val *site_val, *run_val; /* the values of `site` and `run` in expressions */
     bool interrupted; /* a signal has stopped the command before its run began */
+    const struct plan_difference *difference; /* the result of plan --compare, or NULL */
     /* saved plans */
     const struct val *inputs_doc; /* for plan --out: the inputs in the format of a saved plan */
     const struct saved *saved;    /* the saved plan that the command line names, or NULL */
@@ -356,5 +357,10 @@ const char *git_init(struct arena *a, const char *dir);
 /* Reads the files of a folder from the commit of --rev. Adds each file to c->files once under each prefix. `prefixes` ends with NULL. Does not change the work
  * tree. */
 bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, struct mark at);
+/* Sets c->commit to the commit of --rev in the repository of a folder. In all folders, --rev must resolve to the same commit. On failure, returns false with
+ * an error in c->err. */
+bool git_resolve(struct app *c, const char *dir, struct mark at);
+/* Returns a file as it is in c->commit, or NULL if git cannot read it. */
+const struct source *git_read_file(struct app *c, const char *path);
 
 #endif

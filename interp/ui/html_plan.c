@@ -162,6 +162,13 @@ static void add_attestations(const struct plan_page *p, const struct site *site)
     }
 }
 
+static void add_difference(const struct plan_page *p, const struct plan_difference *d) {
+    struct arena *a = p->arena;
+    struct val *to = html_add(a, p->page, "difference", arena_printf(a, "%s (%.12s)", d->rev, d->commit), plan_difference_summary(a, d));
+    for (size_t i = 0; i < d->nlines; i++)
+        html_add(a, to, "lines", NULL, arena_printf(a, "%c %s", d->lines[i].sign, d->lines[i].text));
+}
+
 const struct val *html_plan(struct canvas *c, const struct plan *plan, const struct site *site, const struct plan_words *w, int64_t now) {
     struct arena *a = c->arena;
     struct plan_page p = {.arena = a, .canvas = c, .plan = plan, .page = val_map_new(a), .attested = val_map_new(a)};
@@ -194,6 +201,8 @@ const struct val *html_plan(struct canvas *c, const struct plan *plan, const str
     for (size_t i = 0; i < plan->rb->nparts; i++)
         add_part(&p, plan->rb->parts[i].name);
     add_rows(&p, p.tree->first, 0);
+    if (w->difference)
+        add_difference(&p, w->difference);
     figure_add_legend(c, p.page);
     return p.page;
 }

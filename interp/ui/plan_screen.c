@@ -332,6 +332,8 @@ void plan_screen(const struct plan *p, const struct site *site, const struct pla
         buf_addc(out, '\n');
         print_notes(a, p, tree, w, s, out);
     }
+    if (w->difference)
+        plan_difference_print(w->difference, s, out);
     if (val_len(p->attests) || val_len(p->attests_later))
         print_decision(a, p, site, w, s, out);
     if (w->command && (w->refusal || !(val_len(p->attests) || val_len(p->attests_later))))

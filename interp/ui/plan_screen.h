@@ -3,7 +3,7 @@
 #define UI_PLAN_SCREEN_H
 
 #include "plan/plan.h"
-#include "ui/style.h"
+#include "ui/plan_difference.h"
 
 /* Describes a part of the state. `before` is one line about the observed state before the run, and `after` is one line about the predicted state after
  * the run. Both can be NULL. */
@@ -23,6 +23,7 @@ struct plan_words {
     const char *refusal; /* why quorate refuses to run the plan, or NULL */
     const struct next_step *fixes; /* the fixes of the precondition that refuses the plan. They replace `command` */
     size_t nfixes;
+    const struct plan_difference *difference; /* or NULL */
     const char *command; /* the next command for the user, with all options that it needs; NULL: quorate starts the run next */
 };
 
