@@ -40,10 +40,13 @@ static void predict_else(struct prediction *w, const struct frame *f, const char
     for (size_t i = 0; cond && i < cond->nrefs; i++)
         reads_more |= strcmp(cond->refs[i].names[0], "inputs") != 0;
     const struct evaluated r = reads_more ? (struct evaluated){.ok = true} : predict_quietly(w, f, eval_if);
-    if (!r.ok && r.status == CALL_OK)
+    if (!r.ok && r.status == CALL_OK) {
         line_add(w, f, WILL_SKIP, KNOWN_PROVED, NULL)->why = r.why;
-    else
-        line_add(w, f, WILL_ELSE, KNOWN_ASSUMED, NULL)->why = arena_printf(w->arena, "only if '%s' fails", other);
+        return;
+    }
+    struct plan_line *l = line_add(w, f, WILL_ELSE, KNOWN_ASSUMED, NULL);
+    l->why = arena_printf(w->arena, "only if '%s' fails", other);
+    l->spare_inputs = predict_spare_inputs(w, *f);
 }
 
 /* Calls predict_else for each step inside the item, unless the step has begun. */
@@ -83,8 +86,7 @@ static struct result predict_rescue(struct prediction *w, struct frame f, struct
 
 static struct result predict_maybe(struct prediction *w, struct frame f, struct item it, const char *why);
 
-/* Adds the lines of an item with all its attempts and its rescue steps, but does not end the item. */
-static struct result predict_item(struct prediction *w, const struct frame *f, struct item *it) {
+struct result predict_item(struct prediction *w, const struct frame *f, struct item *it) {
     const struct step *st = it->fan->step;
     const struct evaluated needed = eval_unless(&w->ev, f->at);
     if (needed.status == CALL_ERROR)
@@ -97,13 +99,18 @@ static struct result predict_item(struct prediction *w, const struct frame *f, s
         return (struct result){OUT_SKIPPED, l->known};
     }
     const size_t at = w->nlines;
+    struct frame rescue = *f;
+    rescue.untried = st->nrescue ? model_clone(w->ev.state) : NULL;
     struct result r = predict_attempt(w, f, it);
     while (after_attempt(it, r.end, NULL) == AFTER_RETRY) {
         item_end(&w->agenda, it, r.end, AFTER_RETRY);
         w->nlines = at; /* the plan has only one line for all attempts */
         r = predict_attempt(w, f, it);
     }
-    return st->nrescue && !predict_has_errors(w) ? predict_rescue(w, *f, it, r) : r;
+    if (st->nrescue && !predict_has_errors(w))
+        r = predict_rescue(w, rescue, it, r);
+    model_free(rescue.untried);
+    return r;
 }
 
 /* Adds the lines of an item that may or may not be skipped during the run. The predicted state stays the same, but the parts that the item could
@@ -154,6 +161,7 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
     line_add(w, outer, WILL_EACH, f.known, NULL)->items = fan->count;
     f.item_known = f.known;
     f.depth++;
+    f.untried = st->try_each ? model_clone(w->ev.state) : NULL;
     for (size_t i = 0; i < fan->count && !predict_has_errors(w); i++) {
         struct item *it = &fan->items[fan->nitems++];
         struct result r = {OUT_SKIPPED, f.known};
@@ -178,6 +186,7 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
         if (fan->status == FAN_OPEN)
             end_item(w, it, r);
     }
+    model_free(f.untried);
     return fan->winner ? known_worst(f.known, KNOWN_ASSUMED) : fan->outcome == OUT_FAILED ? weakest : f.known;
 }
 
@@ -239,6 +248,7 @@ enum outcome predict_inside(struct prediction *w, struct frame f, struct item *i
         size_t need;
     } *stack = arena_array(w->arena, struct todo, it->nfans);
     f.depth += it->fan != NULL;
+    f.untried = item_has_alternatives(it) ? model_clone(w->ev.state) : NULL;
     for (size_t next = 0, top = 0; !it->inside_over && !predict_has_errors(w);) {
         if (!top)
             stack[top++] = (struct todo){.fan = &it->fans[next++]};
@@ -254,11 +264,10 @@ enum outcome predict_inside(struct prediction *w, struct frame f, struct item *i
             stack[top++] = (struct todo){.fan = item_fan_of(it, need)};
         }
     }
-    if (predict_has_errors(w))
-        return OUT_NONE;
-    if (item_has_alternatives(it) && item_chosen_alternative(it))
+    if (!predict_has_errors(w) && item_has_alternatives(it) && item_chosen_alternative(it))
         predict_else_inside(w, f, it, item_chosen_alternative(it)->step->id);
-    return inside_outcome(it);
+    model_free(f.untried);
+    return predict_has_errors(w) ? OUT_NONE : inside_outcome(it);
 }
 
 bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p) {

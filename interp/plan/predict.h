@@ -30,6 +30,7 @@ struct frame {
     const struct bind *bind; /* the inputs of the runbook */
     enum known known;        /* the mark of the prediction that the item runs */
     enum known item_known;   /* the mark of `item` and `index` */
+    struct model *untried;   /* for rescue steps and alternatives: the state before the step whose failure they answer */
     unsigned depth;
     bool maybe;              /* the plan cannot predict whether these steps run */
     bool unsure;             /* see plan_line.unsure */
@@ -65,6 +66,14 @@ struct evaluated predict_quietly(const struct prediction *w, const struct frame 
 struct plan_line *line_add(struct prediction *w, const struct frame *f, enum will will, enum known known, const struct val *with);
 /* Adds the lines of the steps inside an item, after item_enter. Returns the combined outcome of these steps. */
 enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it);
+
+/* Adds the lines of an item with all its attempts and its rescue steps, but does not end the item. */
+struct result predict_item(struct prediction *w, const struct frame *f, struct item *it);
+
+/* ---- predict_spare.c ---- */
+
+/* Returns plan_line.spare_inputs for the step or item f.at, in the state f.untried. Changes neither the prediction nor the tree. */
+const struct val *predict_spare_inputs(const struct prediction *w, struct frame f);
 
 /* ---- predict_step.c ---- */
 

@@ -45,6 +45,7 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {"title", F_STRING, false, "the title of the step", NULL, NULL},
                                        {"why", F_STRING, false, "an explanation", NULL, NULL},
                                        {"with", F_ANY, false, "the inputs of the step", NULL, NULL},
+                                       {"spare", F_MAP, false, "for a step that runs only after a failure: path → inputs", NULL, NULL},
                                        {"destroys", F_STRING, false, "the data that the step destroys", NULL, NULL},
                                        {"attests", F_MAP, false, "member → why the member needs an attestation", NULL, NULL},
                                        {0}};
@@ -113,9 +114,9 @@ bool saved_parse(const struct val *doc, struct saved *ret, struct err *err) {
         err_add(err, mark_none(), "bad-plan", "this is not a saved plan: the key 'quorate-plan' is missing");
         return false;
     }
-    if (strcmp(format, SAVED_FORMAT)) {
+    if (strcmp(format, "1.0") && strcmp(format, SAVED_FORMAT)) {
         struct diag *d = err_add(err, mark_none(), "bad-plan",
-                                 "the plan has the format '%s', but this version of quorate reads only " SAVED_FORMAT, format);
+                                 "the plan has the format '%s', but this version of quorate reads only 1.0 and " SAVED_FORMAT, format);
         diag_hint(err, d, "use the version of quorate that wrote the plan, or make a new plan");
         return false;
     }
@@ -124,6 +125,7 @@ bool saved_parse(const struct val *doc, struct saved *ret, struct err *err) {
     const struct saved s = {.doc = doc,
                             .id = val_get_str(doc, "id", ""),
                             .made = val_get_str(doc, "made", ""),
+                            .version = val_get_str(doc, "quorate", ""),
                             .folder = val_get_str(doc, "folder", ""),
                             .runbook = val_get(doc, "runbook"),
                             .library = val_get(doc, "library"),
@@ -187,6 +189,8 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         put(a, m, "why", l->why);
         if (l->with)
             val_map_set(a, m, "with", l->with);
+        if (l->spare_inputs)
+            val_map_set(a, m, "spare", l->spare_inputs);
         put(a, m, "destroys", l->destroys);
         if (val_len(l->attests))
             val_map_set(a, m, "attests", l->attests);
@@ -246,10 +250,22 @@ static bool same_inputs(const struct val *then, const struct val *now) {
     return true;
 }
 
+/* Returns the path of a step whose inputs differ, among the spare steps of two lines; or NULL. Format 1.0 lacks these inputs. */
+static const char *spare_difference(const struct val *then, const struct val *now) {
+    const struct val *old = val_get(then, "spare"), *new = val_get(now, "spare");
+    for (size_t i = 0; new && i < val_len(old); i++)
+        if (!same_inputs(old->map.pairs[i].val, val_get(new, old->map.pairs[i].key)))
+            return old->map.pairs[i].key;
+    for (size_t i = 0; old && i < val_len(new); i++)
+        if (!val_get(old, new->map.pairs[i].key))
+            return new->map.pairs[i].key;
+    return NULL;
+}
+
 static bool same_line(struct arena *a, const struct val *then, const struct val *now, const struct val *attested) {
     return same_text(text_at(then, "path"), text_at(now, "path")) && same_text(text_at(then, "will"), text_at(now, "will")) &&
            same_text(text_at(then, "destroys"), text_at(now, "destroys")) && same_inputs(val_get(then, "with"), val_get(now, "with")) &&
-           same_text(members(a, then, attested), members(a, now, attested));
+           same_text(members(a, then, attested), members(a, now, attested)) && !spare_difference(then, now);
 }
 
 static const char *shown(struct arena *a, const struct val *v) {
@@ -267,9 +283,8 @@ static const char *shown(struct arena *a, const struct val *v) {
     return s;
 }
 
-/* Lists the inputs that differ between the two lines. The values come from `line`. */
-static const char *with_text(struct arena *a, const struct val *line, const struct val *other) {
-    const struct val *with = val_get(line, "with"), *others = val_get(other, "with");
+/* Lists the inputs in `with` that differ from those in `others`. */
+static const char *with_text(struct arena *a, const struct val *with, const struct val *others) {
     const char *s = "";
     if (!val_is(with, VAL_MAP) || !val_is(others, VAL_MAP))
         return with ? arena_printf(a, "with %s", shown(a, with)) : "";
@@ -281,13 +296,22 @@ static const char *with_text(struct arena *a, const struct val *line, const stru
     return s;
 }
 
+static const char *spare_text(struct arena *a, const struct val *line, const struct val *other) {
+    const char *path = spare_difference(line, other);
+    const struct val *with = val_get(val_get(line, "spare"), path);
+    const char *text = with ? with_text(a, with, val_get(val_get(other, "spare"), path)) : "does not run";
+    return same_text(path, text_at(line, "path")) ? text : arena_printf(a, "%s: %s", path, text);
+}
+
 /* A line as text. If both plans have the line, the text shows how this line differs from the line in the other plan. */
 static const char *line_text(struct arena *a, const struct val *line, const struct val *other, const struct val *attested) {
     const char *will = val_get_str(line, "will", "?"), *why = text_at(line, "why"), *detail = why ? why : val_get_str(line, "title", "");
     if (other && same_text(text_at(line, "will"), text_at(other, "will"))) {
         const char *mine = members(a, line, attested);
         if (!same_with(val_get(line, "with"), val_get(other, "with")))
-            detail = with_text(a, line, other);
+            detail = with_text(a, val_get(line, "with"), val_get(other, "with"));
+        else if (spare_difference(line, other))
+            detail = spare_text(a, line, other);
         else if (!same_text(text_at(line, "destroys"), text_at(other, "destroys")))
             detail = arena_printf(a, "destroys %s", val_get_str(line, "destroys", "nothing"));
         else if (!same_text(mine, members(a, other, attested)))
@@ -343,6 +367,40 @@ size_t saved_changes(struct arena *a, const struct val *then, const struct val *
     }
     *ret = out;
     return n;
+}
+
+/* ---- plans of an earlier release ---- */
+
+static bool will_is(const struct val *line, enum will will) {
+    return same_text(text_at(line, "will"), will_name(will));
+}
+
+/* Returns a line without the details that releases can word or predict differently, or NULL if the step does nothing. */
+static const struct val *essence(struct arena *a, const struct val *line) {
+    if (will_is(line, WILL_SKIP) || will_is(line, WILL_ALREADY) || will_is(line, WILL_NOT) || will_is(line, WILL_EACH))
+        return NULL;
+    if (will_is(line, WILL_TIME_OUT))
+        line = val_map_with(a, line, "will", val_str(a, will_name(WILL_WAIT)));
+    return val_get(line, "destroys") ? val_map_with(a, line, "destroys", val_str(a, "data")) : line;
+}
+
+void saved_lines_across_releases(struct arena *a, const struct val **then, const struct val **now) {
+    struct val *old = val_list_new(a), *new = val_list_new(a);
+    struct map *paths = map_new(a);
+    for (size_t i = 0; i < val_len(*then); i++) {
+        const struct val *line = essence(a, val_at(*then, i));
+        if (line) {
+            val_list_add(a, old, line);
+            map_put(paths, val_get_str(line, "path", ""), old);
+        }
+    }
+    for (size_t i = 0; i < val_len(*now); i++) {
+        const struct val *line = essence(a, val_at(*now, i));
+        if (line && (map_get(paths, val_get_str(line, "path", "")) || val_get(line, "with") || !will_is(line, WILL_WAIT)))
+            val_list_add(a, new, line);
+    }
+    *then = old;
+    *now = new;
 }
 
 /* ---- facts ---- */

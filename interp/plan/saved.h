@@ -2,18 +2,19 @@
  * no I/O.
  *
  * A saved plan is one JSON document. The table `saved_in` in saved.c describes it. The comparison covers only the order of the lines, and `path`,
- * `will`, `with`, `destroys` and `attests` of each line. The comparison ignores titles, reasons and marks (`known`), because they can differ between two plans
+ * `will`, `with`, `spare`, `destroys` and `attests` of each line. The comparison ignores titles, reasons and marks (`known`), because they can differ between two plans
  * that perform the same actions. In both plans, *** replaces each secret. */
 #ifndef PLAN_SAVED_H
 #define PLAN_SAVED_H
 
 #include "plan/plan.h"
 
-#define SAVED_FORMAT "1.0"
+#define SAVED_FORMAT "1.1" /* 1.1 added `spare` to the lines */
 
 struct saved {
     const struct val *doc;      /* the whole document */
     const char *id, *made, *folder;
+    const char *version;        /* the version of quorate that made the plan */
     const struct val *runbook;  /* {name, asked, version, digest, subs: {name: digest}} */
     const struct val *library;  /* {folders, files: {file: digest}, digest} */
     const struct val *site;     /* {file, name, digest}. NULL: there was no site file */
@@ -45,6 +46,10 @@ struct saved_change {
  * members. */
 size_t saved_changes(struct arena *a, const struct val *then, const struct val *now, const struct val *attested,
                      const struct saved_change **ret);
+
+/* Prepares the lines of two releases for saved_changes. Removes the steps that do not run and the waits that only the new plan
+ * has, and ignores the wording of losses. */
+void saved_lines_across_releases(struct arena *a, const struct val **then, const struct val **now);
 
 /* A fact that differs between two states. */
 struct saved_fact {

@@ -46,7 +46,7 @@ static const char *line_key(struct arena *a, const struct plan_line *l, enum wil
     struct buf b = BUF_INIT;
     const bool known = l->step->def && l->with && !plan_has_unknown(l->with);
     buf_printf(&b, "%s %s ", will_name(will), known ? l->step->def->name : l->path);
-    json_print(l->with ? l->with : val_null(), JSON_COMPACT, &b);
+    json_print(l->with ? l->with : l->spare_inputs ? l->spare_inputs : val_null(), JSON_COMPACT, &b);
     const char *key = arena_strdup(a, b.data);
     buf_done(&b);
     return key;

@@ -18,6 +18,10 @@ int attest_ask(struct app *c, const char *word, struct prepared *p, struct asker
 
 /* ---- saved.c ---- */
 
+bool saved_is_of_earlier_release(const struct saved *s);
+
+/* ---- saved_compare.c ---- */
+
 /* Whether the runs of two plans would differ. If so, appends the observed facts that have changed. */
 bool plans_differ(struct app *c, const struct prepared *then, const struct prepared *now, struct buf *facts);
 

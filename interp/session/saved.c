@@ -2,8 +2,6 @@
 
 #include "base/sha256.h"
 #include "store/store.h"
-#include "ui/out.h"
-#include "ui/screens.h"
 #include "value/file.h"
 #include "value/json.h"
 #include "value/redacted.h"
@@ -17,7 +15,7 @@
 #include <unistd.h>
 
 static const size_t max_plan = 64 << 20; /* maximum size of a saved plan, in bytes */
-enum { max_values = 4 << 20, max_told = 10 };
+enum { max_values = 4 << 20, max_files_told = 3 };
 
 static bool ends_with(const char *s, const char *end) {
     const size_t n = strlen(s), k = strlen(end);
@@ -182,28 +180,52 @@ bool saved_begin(struct app *c) {
     return take_plan(c) && app_language(c) && site_same(c) && (c->opt.world || still_free(c));
 }
 
-static void subs_same(struct app *c, const struct runbook *rb) {
-    const struct val *then = val_get(c->saved->runbook, "subs"), *now = saved_subs(c->arena, rb);
-    for (size_t i = 0; i < val_len(now); i++) {
-        const struct val_pair *p = &now->map.pairs[i];
-        const char *old = val_get_str(then, p->key, NULL);
-        if (!old || strcmp(old, val_cstr(p->val)))
-            digests(c, stale(c, arena_printf(c->arena, "the runbook %s has changed", p->key)), old, val_cstr(p->val));
+bool saved_is_of_earlier_release(const struct saved *s) {
+    const char *then = s->version, *now = QUORATE_VERSION;
+    for (int i = 0; i < 3; i++) {
+        char *then_end, *now_end;
+        const unsigned long x = strtoul(then, &then_end, 10), y = strtoul(now, &now_end, 10);
+        if (then_end == then || x != y)
+            return then_end != then && x < y;
+        then = then_end + (*then_end == '.');
+        now = now_end + (*now_end == '.');
+    }
+    return false;
+}
+
+/* Whether an upgrade explains a change of this file of the library. saved_moved then compares the steps instead. */
+static bool is_upgraded(const struct app *c, const char *file) {
+    return saved_is_of_earlier_release(c->saved) && (!files_has(c->files, file) || files_is_embedded(c->files, file));
+}
+
+static void runbooks_same(struct app *c, const struct runbook *rb, const char *then, struct map *seen) {
+    const bool is_shipped = saved_is_of_earlier_release(c->saved) && files_has_embedded(c->files, rb->src);
+    if (!is_shipped && (!then || strcmp(then, rb->digest)))
+        digests(c, stale(c, arena_printf(c->arena, "the runbook %s has changed", rb->name)), then, rb->digest);
+    for (size_t i = 0; i < rb->nall; i++) {
+        const struct runbook *sub = rb->all[i]->sub;
+        if (!sub || map_get(seen, sub->name))
+            continue;
+        map_put(seen, sub->name, seen);
+        runbooks_same(c, sub, val_get_str(val_get(c->saved->runbook, "subs"), sub->name, NULL), seen);
     }
 }
 
 static void library_same(struct app *c) {
     const struct val *then = val_get(c->saved->library, "files");
+    size_t changed = 0;
     for (size_t i = 0; i < val_len(then); i++) {
         const struct val_pair *p = &then->map.pairs[i];
         char now[65] = "";
         const struct source *src = files_has(c->files, p->key) ? files_read(c->files, p->key, err_new(c->arena)) : NULL;
         if (src)
             sha256_hex(src->text, src->len, now);
-        if (strcmp(val_cstr(p->val), now))
+        if (strcmp(val_cstr(p->val), now) && !is_upgraded(c, p->key) && changed++ < max_files_told)
             digests(c, stale(c, arena_printf(c->arena, "the library file %s %s", p->key, src ? "has changed" : "was removed or became unreadable")),
                     val_cstr(p->val), *now ? now : NULL);
     }
+    if (changed > max_files_told)
+        diag_note(c->err, c->err->last, "in all, %zu files of the library have changed", changed);
 }
 
 bool saved_sources(struct app *c, const struct runbook *rb) {
@@ -214,162 +236,17 @@ bool saved_sources(struct app *c, const struct runbook *rb) {
         return false;
     }
     const size_t errors = c->err->nerrors;
-    const char *then = val_get_str(c->saved->runbook, "digest", "");
-    if (strcmp(then, rb->digest))
-        digests(c, stale(c, arena_printf(c->arena, "the runbook %s has changed", rb->name)), then, rb->digest);
-    subs_same(c, rb);
+    runbooks_same(c, rb, val_get_str(c->saved->runbook, "digest", ""), map_new(c->arena));
     library_same(c);
     return c->err->nerrors == errors;
 }
 
-/* ---- comparing the saved plan with a new plan ---- */
-
-static const struct val *schemas(struct app *c, const struct runbook *rb) {
-    struct val *m = val_map_new(c->arena);
-    for (size_t i = 0; i < rb->nparts; i++) {
-        const struct val *s = rb->parts[i].probe ? val_get(rb->parts[i].probe->decl, "schema") : NULL;
-        if (s)
-            val_map_set(c->arena, m, rb->parts[i].name, s);
-    }
-    return m;
-}
-
-static void visible(struct buf *b, const char *s) {
-    buf_add_visible(b, s, strlen(s));
-}
-
-static void tell_line(struct buf *b, char sign, const char *path, const char *text) {
-    if (!text)
-        return;
-    buf_printf(b, "  %c ", sign);
-    visible(b, path);
-    for (size_t n = strlen(path); n < 28; n++)
-        buf_addc(b, ' ');
-    buf_addc(b, ' ');
-    visible(b, text);
-    buf_addc(b, '\n');
-}
-
-static void tell_rest(struct buf *b, size_t n, size_t told) {
-    if (n > told)
-        buf_printf(b, "  and %zu more\n", n - told);
-}
-
-static void tell_facts(struct buf *b, const struct saved_fact *facts, size_t n) {
-    size_t weighty = 0;
-    while (weighty < n && !facts[weighty].evidence)
-        weighty++;
-    if (weighty) /* facts with `evidence` only inform the operator, so show them only if no other facts have changed */
-        n = weighty;
-    buf_adds(b, n ? "observed at planning time -> now:\n" : "no observed fact has changed\n");
-    for (size_t i = 0; i < n && i < max_told; i++) {
-        buf_adds(b, "  ");
-        visible(b, facts[i].path);
-        buf_adds(b, ": ");
-        visible(b, facts[i].then ? facts[i].then : "(absent)");
-        buf_adds(b, " -> ");
-        visible(b, facts[i].now ? facts[i].now : "(absent)");
-        buf_addc(b, '\n');
-    }
-    tell_rest(b, n, max_told);
-}
+/* ---- writing ---- */
 
 static void set_text(struct app *c, struct val *m, const char *key, const char *s) {
     if (s)
         val_map_set(c->arena, m, key, val_str(c->arena, s));
 }
-
-static void print_json(struct app *c, const char *id, const struct saved_change *changes, size_t nchanges, const struct saved_fact *facts, size_t nfacts) {
-    struct val *m = val_map_new(c->arena), *lines = val_list_new(c->arena), *list = val_list_new(c->arena);
-    for (size_t i = 0; i < nchanges; i++) {
-        struct val *one = val_map_new(c->arena);
-        set_text(c, one, "path", changes[i].path);
-        set_text(c, one, "then", changes[i].then);
-        set_text(c, one, "now", changes[i].now);
-        val_list_add(c->arena, lines, one);
-    }
-    for (size_t i = 0; i < nfacts; i++) {
-        struct val *one = val_map_new(c->arena);
-        set_text(c, one, "path", facts[i].path);
-        set_text(c, one, "then", facts[i].then);
-        set_text(c, one, "now", facts[i].now);
-        val_map_set(c->arena, one, "evidence", val_bool(c->arena, facts[i].evidence));
-        val_list_add(c->arena, list, one);
-    }
-    set_text(c, m, "type", "moved");
-    set_text(c, m, "plan", id);
-    val_map_set(c->arena, m, "lines", lines);
-    val_map_set(c->arena, m, "facts", list);
-    json_version(stdout);
-    out_json(stdout, m, JSON_COMPACT);
-}
-
-/* Stores in *ret the reasons why the new plan is refused, and returns their number. The caller shows these reasons instead of changed lines, because a refused
- * plan has no lines. */
-static size_t refusals(struct app *c, const struct plan *p, const struct saved_change **ret) {
-    struct saved_change *out = arena_array(c->arena, struct saved_change, p->npre + 1);
-    size_t n = 0;
-    for (size_t i = 0; i < p->npre; i++)
-        if (!p->pre[i].held)
-            out[n++] = (struct saved_change){"precondition", NULL, p->pre[i].message};
-    *ret = out;
-    return n;
-}
-
-static const struct val *normal(struct app *c, const struct val *v) {
-    return saved_normal(c->arena, v, val_get_str(c->run_val, "id", PLAN_RUN_ID));
-}
-
-static int moved(struct app *c, const struct saved *then, const struct prepared *p) {
-    const struct val *now = normal(c, saved_lines(c->arena, p->plan)), *attested = val_get(c->run_val, "attested");
-    const struct saved_change *changes;
-    const struct saved_fact *facts;
-    const size_t nchanges =
-        p->plan->refused ? refusals(c, p->plan, &changes) : saved_changes(c->arena, then->lines, now, attested, &changes);
-    if (!nchanges)
-        return 0;
-    const size_t nfacts = saved_facts(c->arena, then->before, normal(c, p->plan->before), schemas(c, p->rb), &facts);
-    if (prints_json(c))
-        print_json(c, then->id, changes, nchanges, facts, nfacts);
-    struct buf b = BUF_INIT;
-    buf_adds(&b, "quorate: the plan is refused, because a new plan would be different. Nothing was changed\ndifferences between the plan ");
-    visible(&b, then->id ? then->id : "from");
-    buf_adds(&b, then->id ? " of " : " ");
-    visible(&b, then->id ? then->made : "before the lock was taken");
-    buf_adds(&b, " (-) and a new plan (+):\n");
-    for (size_t i = 0; i < nchanges && i < max_told; i++) {
-        tell_line(&b, '-', changes[i].path, changes[i].then);
-        tell_line(&b, '+', changes[i].path, changes[i].now);
-    }
-    tell_rest(&b, nchanges, max_told);
-    tell_facts(&b, facts, nfacts);
-    fflush(stdout);
-    out_buf(stderr, &b);
-    buf_done(&b);
-    return EXIT_MOVED;
-}
-
-int saved_moved(struct app *c, const struct prepared *p) {
-    return c->saved ? moved(c, c->saved, p) : 0;
-}
-
-int saved_moved_since(struct app *c, const struct prepared *then, const struct prepared *now) {
-    const struct saved s = {.lines = normal(c, saved_lines(c->arena, then->plan)), .before = normal(c, then->plan->before)};
-    return moved(c, &s, now);
-}
-
-bool plans_differ(struct app *c, const struct prepared *then, const struct prepared *now, struct buf *facts) {
-    struct arena *a = c->arena;
-    const struct saved_change *changes;
-    const struct saved_fact *list;
-    if (!saved_changes(a, normal(c, saved_lines(a, then->plan)), normal(c, saved_lines(a, now->plan)), val_get(c->run_val, "attested"), &changes))
-        return false;
-    const size_t n = saved_facts(a, normal(c, then->plan->before), normal(c, now->plan->before), schemas(c, now->rb), &list);
-    tell_facts(facts, list, n);
-    return true;
-}
-
-/* ---- writing ---- */
 
 bool saved_writable(struct app *c) {
     if (!c->opt.out)

@@ -1,0 +1,45 @@
+#include "plan/predict.h"
+
+/* A spare step runs only if another step fails, so the plan has only one line for it. To compare two plans, quorate still needs
+ * the inputs of this step and of the steps inside it. So it predicts the step on the side, and keeps only the inputs. */
+
+static void predict_each(struct prediction *side, struct frame f) {
+    const struct fan *fan = f.at.fan;
+    if (f.at.item->fan == fan) { /* a later item of try_each */
+        struct item it = *f.at.item;
+        f.at = origin_of_item(&it);
+        (void)predict_item(side, &f, &it);
+        return;
+    }
+    const struct evaluated list = predict_quietly(side, &f, eval_items);
+    if (!list.ok)
+        return;
+    struct fan opened = *fan;
+    fan_open(&side->agenda, &opened, list.value, SIZE_MAX);
+    const char **paths = fan->step->for_each ? path_items(side->arena, fan->path, opened.list_recorded) : NULL;
+    for (size_t i = 0; i < opened.count; i++) {
+        struct item it = fan_make_item(&opened, i, paths ? paths[i] : fan->path);
+        f.at = origin_of_item(&it);
+        side->errors = side->ev.err->nerrors;
+        (void)predict_item(side, &f, &it);
+    }
+}
+
+const struct val *predict_spare_inputs(const struct prediction *w, struct frame f) {
+    struct arena *a = w->arena;
+    struct prediction side = {.arena = a, .ev = w->ev, .agenda.arena = a, .parts = map_new(a), .results = map_new(a)};
+    side.attests = side.attested = side.attests_later = side.disks = val_map_new(a);
+    side.ev.state = model_clone(f.untried);
+    side.ev.err = side.ev.invalid = err_new(a); /* the step may never run, and may need the outputs of the failure */
+    f.maybe = true;
+    predict_each(&side, f);
+    model_free(side.ev.state);
+    struct val *inputs = val_map_new(a);
+    for (const struct plan_line *l = side.lines; l && l < side.lines + side.nlines; l++) {
+        if (l->with)
+            val_map_set(a, inputs, l->path, l->with);
+        for (size_t i = 0; i < val_len(l->spare_inputs); i++)
+            val_map_set(a, inputs, l->spare_inputs->map.pairs[i].key, l->spare_inputs->map.pairs[i].val);
+    }
+    return inputs;
+}
