@@ -116,7 +116,10 @@ static int plan_and_execute(struct app *c) {
 }
 
 int cmd_run(struct app *c) {
-    return c->opt.dry_run ? cmd_plan(c) : plan_and_execute(c);
+    if (!c->opt.dry_run)
+        return plan_and_execute(c);
+    out_adds(stderr, "quorate: --dry-run only shows the plan, like quorate plan\n");
+    return cmd_plan(c);
 }
 
 int cmd_rehearse(struct app *c) {
