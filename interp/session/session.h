@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#define QUORATE_VERSION "0.1.0"
+#define QUORATE_VERSION "0.3.0"
 
 struct words { /* the values of an option that users can give several times */
     const char **items;
@@ -327,7 +327,8 @@ void words_from(struct app *c, struct words *w, const struct val *list);
  * has not changed since the plan was made. Without --world, also checks that no run has used the plan. A file is a saved plan if its name ends with .plan or
  * .json, or if it begins with the key "quorate-plan". */
 bool saved_begin(struct app *c);
-/* Checks that the runbooks and the library have not changed since the saved plan was made. If a file has changed, returns false with errors (code
+/* Checks that the runbooks and the library have not changed since the saved plan was made, except by an upgrade.
+ * If a file has changed, returns false with errors (code
  * plan-stale). Call this function before probing. rb: NULL if the runbook could not be read. For a missing runbook, the error also names the folder
  * where the plan was made. Without a saved plan, only checks that rb is not NULL. */
 bool saved_sources(struct app *c, const struct runbook *rb);
