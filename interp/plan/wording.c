@@ -41,7 +41,10 @@ const struct phrase *wording_input(const struct wording *w, const char *name) {
 void phrase_add_filled(struct arena *a, struct phrase *p, const char *text, const struct wording *w) {
     for (const char *open, *close; (open = strstr(text, "${")) && (close = strchr(open, '}')); text = close + 1) {
         phrase_add_text(a, p, arena_strndup(a, text, (size_t)(open - text)));
-        phrase_append(a, p, wording_input(w, arena_strndup(a, open + 2, (size_t)(close - open - 2))), false);
+        const struct phrase *input = NULL;
+        for (const char *name = open + 2; !input && name < close; name += strcspn(name, "|}") + 1)
+            input = wording_input(w, arena_strndup(a, name, strcspn(name, "|}")));
+        phrase_append(a, p, input, false);
     }
     phrase_add_text(a, p, text);
 }

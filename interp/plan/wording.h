@@ -53,7 +53,7 @@ void phrase_add_text(struct arena *a, struct phrase *p, const char *text);
 void phrase_add_value(struct arena *a, struct phrase *p, const char *name, const struct val *value);
 /* Appends `more`, which can be NULL. is_shell: as one word of a command. */
 void phrase_append(struct arena *a, struct phrase *p, const struct phrase *more, bool is_shell);
-/* Appends the text of a definition, in which each "${NAME}" stands for an input. */
+/* Appends the text of a definition, in which each "${NAME}" stands for an input. "${NAME|OTHER}" is the first input that has a value. */
 void phrase_add_filled(struct arena *a, struct phrase *p, const char *text, const struct wording *w);
 
 #endif

@@ -32,23 +32,13 @@ void out_guard_stdout(void) {
     log_lines[0].is_guarded = true;
 }
 
-/* Whether the [ at s[at] begins the name of a command, as in ##[error] or ##vso[task.setvariable]. A pattern such as ${x##[a-z]} is not a command. */
-static bool is_bracket_command(const char *s, size_t at) {
-    size_t start = at;
-    while (start && isalpha((unsigned char)s[start - 1]))
-        start--;
-    return start >= 2 && s[start - 1] == '#' && s[start - 2] == '#' && isalpha((unsigned char)s[at + 1]) && isalpha((unsigned char)s[at + 2]) &&
-           isalpha((unsigned char)s[at + 3]);
-}
-
-/* Puts a backslash into each text that a CI runner would carry out as a command. GitHub's runner reads ::NAME after any white space at the beginning of
- * a line, and ##[NAME anywhere in a line (src/Runner.Common/ActionCommand.cs in https://github.com/actions/runner). Each non-ASCII character could be
- * white space. s must end with a NUL. */
+/* Puts a backslash before each text that a CI runner would carry out as a command. GitHub's runner reads ::NAME after any white space at the beginning of
+ * a line (src/Runner.Common/ActionCommand.cs in https://github.com/actions/runner). Each non-ASCII character could be white space. buf_add_visible has
+ * already broken the commands that can stand anywhere in a line. s must end with a NUL. */
 static void write_guarded(FILE *to, struct log_line *line, const char *s, size_t len) {
     size_t start = 0;
     for (size_t i = 0; i < len; i++) {
-        const bool begins_command = !line->has_text && s[i] == ':' && s[i + 1] == ':' && !isdigit((unsigned char)s[i + 2]); /* ::1 is an address */
-        if (begins_command || (s[i] == '[' && is_bracket_command(s, i))) {
+        if (!line->has_text && s[i] == ':' && s[i + 1] == ':' && !isdigit((unsigned char)s[i + 2])) { /* ::1 is an address */
             out_record(to, s + start, i - start);
             out_record(to, "\\", 1);
             start = i;

@@ -9,6 +9,7 @@ return action {
   changes  = { "swarm" },
   targets  = { "node" },
   destroys = "the old swarm state on the node's disk",
+  losses   = { { text = "the old swarm state on the disk of ${node}" } },
   on_unknown = "check",
   membership = "swarm",
 

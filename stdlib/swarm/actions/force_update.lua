@@ -21,6 +21,7 @@ return action {
   changes  = { "swarm" },
   targets  = { "service" },
   destroys = "the running tasks of the service, which are replaced by new tasks: its clients may be disrupted",
+  losses   = { { text = "the running tasks of ${service}, which new tasks replace" } },
   on_unknown = "check",
 
   before = function(state, with)

@@ -100,6 +100,7 @@ return action {
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "new node ID" } },
   changes  = { "swarm" },
+  restores = { { id = "swarm.labels ${node}", from = "labels" } },
   targets  = { "node", "node_id" },
   on_unknown = "check",
   membership = "swarm",

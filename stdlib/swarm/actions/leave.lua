@@ -83,6 +83,7 @@ return action {
   changes  = { "swarm" },
   targets  = { "node", "node_id" },
   destroys = "the node's swarm state, labels and identity",
+  losses   = { { text = "the swarm state and the node ID of ${node}" } },
   on_unknown = "check",
   membership = "swarm",
 

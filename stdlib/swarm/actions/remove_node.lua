@@ -37,6 +37,7 @@ return action {
   changes  = { "swarm" },
   targets  = { "name", "node_id" },
   destroys = "the node's record with its labels",
+  losses   = { { text = "the record of ${name|node_id}" }, { text = "its labels", id = "swarm.labels ${name}" } },
   on_unknown = "check",
   membership = "swarm",
 

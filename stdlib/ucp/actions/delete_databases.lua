@@ -23,6 +23,7 @@ return action {
   changes  = { "ucp" },
   targets  = { "node" },
   destroys = "the node's volumes ucp-kv and ucp-auth-store-data",
+  losses   = { { text = "the volumes ucp-kv and ucp-auth-store-data of ${node}" } },
   on_unknown = "again",
   membership = "ucp",
 

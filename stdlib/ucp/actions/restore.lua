@@ -53,6 +53,7 @@ return action {
   outputs  = { id = { type = "string", description = "UCP's instance ID" }, node_id = { type = "string", description = "the node's ID in the swarm" },
                cluster_id = { type = "string", description = "ID of the swarm" } },
   changes  = { "ucp", "swarm" },
+  restores = { { id = "ucp.data" } },
   destroys = "all changes of UCP since the backup, and in a new swarm also the client bundles",
   no_return = true,
   on_unknown = "check",

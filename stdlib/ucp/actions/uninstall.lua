@@ -29,6 +29,7 @@ return action {
   needs    = { "swarm" },
   changes  = { "ucp" },
   destroys = "UCP with its users, teams, grants, certificates and settings on every node; only a backup brings them back",
+  losses   = { { text = "UCP with its users, teams, grants, certificates and settings", id = "ucp.data" } },
   no_return = true,
   on_unknown = "check",
   settle   = "3m",
