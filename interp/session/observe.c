@@ -183,13 +183,20 @@ static void ask_with(struct app *c, struct observed *o, struct seen *s, const st
 
 struct model *observe_with_inputs(void *ud, const struct runbook *rb, const struct val *inputs) {
     const struct observed *o = ud;
-    struct observed copy = {.state = NULL};
+    bool is_needed = false;
+    for (size_t i = 0; i < o->n; i++)
+        for (size_t k = 0; k < rb->nparts; k++)
+            is_needed |= o->parts[i].how == SEEN_UNASKED && !strcmp(o->parts[i].part.name, rb->parts[k].name);
+    if (!is_needed)
+        return NULL;
+    struct observed copy = {.state = model_new(o->app->sandbox)};
+    for (size_t i = 0; i < o->n; i++)
+        if (o->parts[i].val && !o->parts[i].part.with)
+            model_set(copy.state, o->parts[i].part.name, o->parts[i].val);
     for (size_t i = 0; i < rb->nparts; i++) {
         struct seen s = {.part = rb->parts[i]};
-        if (!s.part.with || !model_has(o->state, s.part.name))
-            continue;
-        copy.state = copy.state ? copy.state : model_clone(o->state);
-        ask_with(o->app, &copy, &s, rb, inputs);
+        if (s.part.with && model_has(o->state, s.part.name))
+            ask_with(o->app, &copy, &s, rb, inputs);
     }
     return copy.state;
 }

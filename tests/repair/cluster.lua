@@ -128,7 +128,7 @@ local function describe_backup(c)
   local file, made = "/backups/swarm.tgz", 1795996800000
   return { folder = "/backups", days = 7, doubts = list{}, files = list{ { file = file, kind = "swarm", made = made, readable = true } } },
     { file = file, found = true, readable = true, why = "a backup of a swarm", kind = "swarm", format = "tar.gz", encrypted = false, engine = "20.10.24",
-      cluster_id = "first", node = c.backup.machine.name, address = c.backup.address, unlock_key = false, age = 86400, manifest = true }
+      cluster_id = "first", node = c.backup.machine.name, address = c.backup.address, unlock_key = c.autolock, age = 86400, manifest = true }
 end
 
 function M.to_world(c)
@@ -144,7 +144,12 @@ function M.to_world(c)
   s.engines, s.leader, s.leaders, s.split = engines, M.leader(first), leaders, second ~= nil and second.id == first.id
   s.others = second and { [M.leader(second)] = describe_swarm(c, second) }
   local state = { swarm = s }
-  if c.backup and select(2, M.count_members(first)) == 0 then state.backup_folder, state.backup = describe_backup(c) end
+  if c.backup and select(2, M.count_members(first)) == 0 then
+    state.backup_folder, state.backup = describe_backup(c)
+    for id, n in pairs(s.nodes) do
+      if s.managers[id] and n.name == c.backup.machine.name then n.ghost, n.why = false, nil end -- the records become visible after the restore
+    end
+  end
   return { world = "random", at = M.now, nodes = nodes, state = state }
 end
 

@@ -1,7 +1,7 @@
 -- faults.lua SEED [ADVICE...]: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. The first line of the output lists the
 -- lost machines. The second line lists the kinds of states that can need the work of a person. Each further line describes a fault.
 --
--- With ADVICE, a person first does the work that these texts name (person.lua). The exit status is 3 if the person gives up the swarm, and 1 if the last text
+-- With ADVICE, a person first does the work that these texts name (person.lua). The exit status is 3 if only a repair by hand is left, and 1 if the last text
 -- names nothing that the person can do.
 
 local here = arg[0]:match("^(.*)/")
@@ -155,7 +155,7 @@ repeat c, story = try_sequence(length) until c
 local kinds = hard_kinds(c)
 for i = 2, #arg do
   local result = person.follow(c, arg[i])
-  if result ~= "done" then os.exit(result == "gives up" and 3 or 1) end
+  if result ~= "done" then os.exit(result == "by hand" and 3 or 1) end
   for _, swarm in ipairs(c.swarms) do M.schedule(swarm) end
 end
 local world = M.to_world(c)

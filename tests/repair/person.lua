@@ -47,7 +47,7 @@ local jobs = {
   end },
 }
 
--- → "done", "gives up" (the advice ends with a new swarm, and nothing else is possible), or nil
+-- → "done", "by hand" or nil. "by hand": the advice names a new swarm or a manual restore, and quorate has no other way. The model cannot do this work.
 function person.follow(c, advice)
   for _, job in ipairs(jobs) do
     local changed = false
@@ -55,7 +55,7 @@ function person.follow(c, advice)
     if changed then return "done" end
   end
   local has_way = c.backup and not c.autolock
-  return advice:find("docker swarm init", 1, true) and not has_way and "gives up" or nil
+  return (advice:find("docker swarm init", 1, true) or advice:find("Restore the backups of a majority", 1, true)) and not has_way and "by hand" or nil
 end
 
 return person
