@@ -1,7 +1,6 @@
 #include "session/picture.h"
 
 #include "plan/fixes.h"
-#include "session/suggestion.h"
 #include "ui/screens.h"
 #include "value/suggest.h"
 
@@ -71,11 +70,6 @@ struct plan_words plan_words_of(struct app *c, const struct plan *p, const char 
     for (; failed && w.nfixes < val_len(failed->fixes); w.nfixes++) {
         const struct val *fix = val_at(failed->fixes, w.nfixes);
         fixes[w.nfixes] = (struct next_step){fix_advice(c->arena, fix), typed_fix(c, p->rb, fix, "plan")};
-    }
-    struct cut_command s;
-    if (p->refused && !w.nfixes && suggestion_parse(c, p->rb, w.refusal, "plan", &s)) {
-        w.refusal = s.reason;
-        fixes[w.nfixes++] = (struct next_step){s.condition, s.command};
     }
     w.fixes = fixes;
     return w;

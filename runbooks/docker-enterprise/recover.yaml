@@ -234,9 +234,12 @@ postconditions:
   - id: result-swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: result-ucp-quorum
     check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
-    message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: >-
+      UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.remedy(state.ucp).text }}
+    fix: ${{ ucp.remedy(state.ucp).fix }}
   - id: result-dtr-quorum
     check: not state.dtr.installed or state.dtr.quorum.held
     message: "DTR has no quorum."

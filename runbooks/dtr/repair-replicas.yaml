@@ -43,7 +43,8 @@ state:
 preconditions:
   - id: dtr-installed
     check: dtr.is_installed(state.dtr)
-    message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
+    message: ${{ dtr.no_replica(state.dtr, site.nodes).text }}
+    fix: ${{ dtr.no_replica(state.dtr, site.nodes).fix }}
   - id: dtr-quorum
     check: state.dtr.quorum.held
     message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."

@@ -47,6 +47,7 @@ preconditions:
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: node-answers
     check: (state.swarm.engines[inputs.node] or {}).answers ~= false
     message: >-

@@ -44,7 +44,8 @@ state:
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
-    message: ${{ merge.why_first(state.swarm) }}
+    message: ${{ merge.needed_first(state.swarm).text }}
+    fix: ${{ merge.needed_first(state.swarm).fix }}
   - id: quorum-known
     check: seen(state.swarm.quorum, "held") ~= nil
     message: ${{ swarm.quorum_problem(state.swarm) }}.

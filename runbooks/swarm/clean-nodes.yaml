@@ -21,7 +21,8 @@ state:
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
-    message: ${{ merge.why_first(state.swarm) }}
+    message: ${{ merge.needed_first(state.swarm).text }}
+    fix: ${{ merge.needed_first(state.swarm).fix }}
   - id: quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
@@ -31,8 +32,8 @@ preconditions:
     message: "The swarm has no old record of ${{ table.concat(swarm.without_old_record(state.swarm, inputs.nodes), ', ') }}. Name only nodes that are down and do not count for the quorum. To list the nodes, run docker node ls on a manager."
   - id: nothing-to-delete
     check: count(swarm.old_records(state.swarm, run.attested, inputs.nodes)) > 0
-    message: ${{ swarm.why_no_old_records(state.swarm, true) }}
-    fix: ${{ swarm.old_records_fix(state.swarm) }}
+    message: ${{ swarm.kept_records(state.swarm).text }}
+    fix: ${{ swarm.kept_records(state.swarm).fix }}
 
 steps:
   - id: remove

@@ -34,6 +34,7 @@ preconditions:
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: services-exist
     check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."

@@ -71,7 +71,8 @@ preconditions:
     message: ${{ swarm.problem_summary(state.swarm) }}
   - id: no-quorum
     check: swarm.no_quorum
-    message: ${{ swarm.why_not_force(state.swarm) }}
+    message: ${{ swarm.instead_of_forcing(state.swarm).text }}
+    fix: ${{ swarm.instead_of_forcing(state.swarm).fix }}
   - id: obstacle
     check: swarm.obstacle_to_forcing(state.swarm) == ""
     message: ${{ swarm.obstacle_to_forcing(state.swarm) }}.

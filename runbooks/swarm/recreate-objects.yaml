@@ -37,6 +37,7 @@ preconditions:
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
 
 steps:
   - id: recreate

@@ -31,10 +31,12 @@ state:
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
-    message: ${{ merge.why_first(state.swarm) }}
+    message: ${{ merge.needed_first(state.swarm).text }}
+    fix: ${{ merge.needed_first(state.swarm).fix }}
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: one-record-each
     check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)
     message: "At least one of these nodes has no record in the swarm, or has several records: ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a manager."

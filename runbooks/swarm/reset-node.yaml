@@ -42,10 +42,12 @@ state:
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
-    message: ${{ merge.why_first(state.swarm) }}
+    message: ${{ merge.needed_first(state.swarm).text }}
+    fix: ${{ merge.needed_first(state.swarm).fix }}
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: can-reset
     check: swarm.obstacle_to_reset(state.swarm, inputs.nodes) == ""
     message: ${{ swarm.obstacle_to_reset(state.swarm, inputs.nodes) }}.

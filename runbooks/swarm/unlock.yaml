@@ -18,7 +18,8 @@ state:
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and (state.swarm.others == nil or inputs.key_file ~= nil)
-    message: ${{ merge.why_first(state.swarm) }}
+    message: ${{ merge.needed_first(state.swarm).text }}
+    fix: ${{ merge.needed_first(state.swarm).fix }}
   - id: engine-locked
     check: count(swarm.locked_engines(state.swarm)) > 0
     message: "No engine is locked. ${{ suggest('diagnose') }} lists all faults of the swarm."

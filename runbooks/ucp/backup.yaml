@@ -39,7 +39,10 @@ preconditions:
     message: ${{ swarm.problem_summary(state.swarm) }}
   - id: ucp-state-known
     check: state.ucp.doubt == nil
-    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
+    message: >-
+      quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}.
+      ${{ ucp.remedy(state.ucp).text }}.
+    fix: ${{ ucp.remedy(state.ucp).fix }}
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: "The swarm has no quorum (${{ state.swarm.quorum.why }})."
@@ -64,7 +67,10 @@ preconditions:
         file: BACKUP
   - id: ucp-quorum
     check: not ucp.has_lost_quorum(state.ucp)
-    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: >-
+      UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}.
+      ${{ ucp.remedy(state.ucp).text }}
+    fix: ${{ ucp.remedy(state.ucp).fix }}
   - id: node-has-ucp
     check: ucp.has_data(state.ucp, state.swarm, inputs.node)
     message: "${{ inputs.node }} is not a manager that answers and has UCP."
@@ -134,4 +140,7 @@ postconditions:
         file: ${{ inputs.file }}
   - id: result-ucp-healthy
     check: ucp.problem_summary(state.ucp) == ""
-    message: "The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: >-
+      The backup is complete, but UCP is unhealthy: ${{ ucp.problem_summary(state.ucp) }}.
+      ${{ ucp.remedy(state.ucp).text }}
+    fix: ${{ ucp.remedy(state.ucp).fix }}

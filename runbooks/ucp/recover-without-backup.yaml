@@ -82,7 +82,10 @@ preconditions:
     message: ${{ swarm.problem_summary(state.swarm) }}
   - id: ucp-state-known
     check: state.ucp.doubt == nil
-    message: "quorate cannot recover UCP, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}."
+    message: >-
+      quorate cannot recover UCP, because ${{ ucp.problem_summary(state.ucp) }}.
+      ${{ ucp.remedy(state.ucp).text }}.
+    fix: ${{ ucp.remedy(state.ucp).fix }}
   - id: ucp-installed
     check: state.ucp.installed
     message: "UCP is not installed (${{ state.ucp.why }}), so there is no data to recover."

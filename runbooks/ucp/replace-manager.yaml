@@ -40,9 +40,13 @@ preconditions:
   - id: swarm-quorum
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: ucp-quorum
     check: seen(state.ucp, "installed") == true and not ucp.has_lost_quorum(state.ucp)
-    message: "quorate cannot replace a manager, because ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: >-
+      quorate cannot replace a manager, because ${{ ucp.problem_summary(state.ucp) }}.
+      ${{ ucp.remedy(state.ucp).text }}
+    fix: ${{ ucp.remedy(state.ucp).fix }}
   - id: can-replace
     check: ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) == ""
     message: ${{ ucp.obstacle_to_replacing(state.ucp, state.swarm, inputs.managers) }}

@@ -91,6 +91,7 @@ preconditions:
   - id: swarm-quorum
     check: swarm.has_quorum(state.swarm) or not ucp.has_any_swarm(state.swarm)
     message: UCP can be restored only when the swarm has its quorum. ${{ swarm.quorum_problem(state.swarm) }}.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: product-supported
     check: state.ucp.doubt ~= "product"
     message: "quorate cannot restore a backup, because ${{ ucp.problem_summary(state.ucp) }}. Use the tools of that product."
@@ -242,7 +243,12 @@ steps:
 postconditions:
   - id: result-ucp-quorum
     check: state.ucp.installed and not ucp.has_lost_quorum(state.ucp)
-    message: "UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: >-
+      UCP does not work: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.remedy(state.ucp).text }}
+    fix: ${{ ucp.remedy(state.ucp).fix }}
   - id: result-ucp-healthy
     check: ucp.problem_summary(state.ucp) == ""
-    message: "UCP is restored, but not healthy yet: ${{ ucp.problem_summary(state.ucp) }}. ${{ ucp.advice(state.ucp) }}"
+    message: >-
+      UCP is restored, but not healthy yet: ${{ ucp.problem_summary(state.ucp) }}.
+      ${{ ucp.remedy(state.ucp).text }}
+    fix: ${{ ucp.remedy(state.ucp).fix }}

@@ -184,22 +184,29 @@ functions.leftovers = func {
 
 local told = 8 -- maximum number of names in the line
 
-functions.no_replica_reason = func {
-  summary = "no_replica_reason(dtr, nodes) → why no replica of DTR was seen, and what to do, in one line",
+functions.no_replica = func {
+  summary = "no_replica(dtr, nodes) → { text, fix }: why no replica of DTR was seen, and what to do",
   call = function(d, nodes)
-    if d.doubt and d.doubt ~= "silence" then return "No replica of DTR was seen, but DTR may be installed: " .. select(2, seen(d, "installed")) .. "." end
+    if d.doubt and d.doubt ~= "silence" then
+      return { text = "No replica of DTR was seen, but DTR may be installed: " .. select(2, seen(d, "installed")) .. ".", fix = list{} }
+    end
     local silent = dtr.unreachable_nodes(d, nodes)
     if #silent == 0 then
-      return "No replica of DTR was seen on any node. To restore a backup: " ..
-        suggest{ runbook = "dtr/restore-from-backup", inputs = { file = "BACKUP" } }
+      return { text = "No replica of DTR was seen on any node.",
+               fix = list{ { advice = "To restore a backup", runbook = "dtr/restore-from-backup", inputs = { file = "BACKUP" } } } }
     end
     local names = table.concat(take(silent, told), ", ") .. (#silent > told and " and " .. (#silent - told) .. " more" or "")
     local one = #silent == 1
-    return "No replica of DTR was seen, but " .. names .. (one and " does" or " do") ..
+    return { fix = list{}, text = "No replica of DTR was seen, but " .. names .. (one and " does" or " do") ..
       " not answer and may have DTR's data, so do not restore a backup yet. Start " .. (one and "that machine" or "those machines") ..
       ", or repair the connection to " .. (one and "its engine" or "their engines") ..
-      " (" .. suggest("diagnose") .. " shows the reason), and try again."
+      " (" .. suggest("diagnose") .. " shows the reason), and try again." }
   end,
+}
+
+functions.no_replica_reason = func {
+  summary = "no_replica_reason(dtr, nodes) → no_replica(dtr, nodes) as one text",
+  call = function(d, nodes) return text.with_commands(dtr.no_replica(d, nodes)) end,
 }
 
 functions.nodes_without_replica = func {

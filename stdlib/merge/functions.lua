@@ -127,13 +127,20 @@ functions.discards_recovered = func {
 }
 
 -- Actions without the input `via` fail if the site has several swarms (see swarm.lib.spokesman), so runbooks check this in a precondition.
-functions.why_first = func {
-  summary = "why_first(swarm) → the error message for runbooks that cannot work in a site with several swarms",
+functions.needed_first = func {
+  summary = "needed_first(swarm) → { text, fix } for runbooks that cannot work in a site with several swarms",
   call = function(s)
-    if s.split then return swarm.problem_summary(s) end
-    return "The machines of the site are in different swarms. These managers belong to different swarms: " .. names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) ..
-      ". Use a site file with the machines of one swarm, or merge the swarms: " .. suggest{ runbook = "swarm/merge" }
+    if s.split then return { text = swarm.problem_summary(s), fix = list{} } end
+    return { text = "The machines of the site are in different swarms. These managers belong to different swarms: " ..
+               names_text(map(lib.leaders(s), function(id) return chosen_by(s, id) end)) .. ".",
+             fix = list{ { advice = "Use a site file with the machines of one swarm, or merge the swarms",
+                           runbook = "swarm/merge" } } }
   end,
+}
+
+functions.why_first = func {
+  summary = "why_first(swarm) → needed_first(swarm) as one text",
+  call = function(s) return library "common/text".with_commands(merge.needed_first(s)) end,
 }
 
 -- Whether a broken engine belongs to the swarm of the leader `home`. An engine is broken if it is locked or has an error. The engine belongs to this swarm if

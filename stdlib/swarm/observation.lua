@@ -202,34 +202,37 @@ observation.quorum_problem = func {
   end,
 }
 
-observation.why_not_force = func {
-  summary = "why_not_force(swarm) → the message for a swarm that has its quorum. It says why quorate does not force a new cluster, and what to do instead",
+local function remedy(message, advice, runbook)
+  return { text = message, fix = list{ advice and { advice = advice, runbook = runbook } or nil } }
+end
+
+observation.instead_of_forcing = func {
+  summary = "instead_of_forcing(swarm) → { text, fix }: why quorate does not force a new cluster, and what to do instead",
   call = function(s)
-    if not swarm.has_quorum(s) then return swarm.quorum_problem(s) .. "." end
+    if not swarm.has_quorum(s) then return remedy(swarm.quorum_problem(s) .. ".") end
     local q, lost, broken = s.quorum, swarm.lost_managers(s), swarm.broken_links(s)
     local held = "The swarm has its quorum (" .. q.answering .. " of " .. q.voters ..
                  (q.voters == 1 and " manager is available)" or " managers are available, " .. q.needed .. " are needed)")
-    local harm = held .. ". Forcing a new cluster would remove managers. "
-    if #swarm.locked_engines(s) > 0 then return harm .. "Unlock the locked managers: " .. suggest{ runbook = "swarm/unlock" } end
-    if #broken > 0 then return harm .. lib.sentences(broken) .. "." end
+    local harm = held .. ". Forcing a new cluster would remove managers."
+    if #swarm.locked_engines(s) > 0 then return remedy(harm, "Unlock the locked managers", "swarm/unlock") end
+    if #broken > 0 then return remedy(harm .. " " .. lib.sentences(broken) .. ".") end
     if #lost > 0 then
-      return harm .. "Bring " .. text.names(lost) .. " back." ..
-        (#swarm.broken_managers(s) > 0 and " If this is not possible: " .. suggest{ runbook = "swarm/replace-manager" } or "")
+      local back = "Bring " .. text.names(lost) .. " back."
+      if #swarm.broken_managers(s) == 0 then return remedy(harm .. " " .. back) end
+      return remedy(harm, back .. " If this is not possible", "swarm/replace-manager")
     end
     held = held .. ", so there is nothing to recover."
-    if #swarm.old_records(s) > 0 then
-      return held .. " To delete old records of nodes: " .. suggest{ runbook = "swarm/clean-nodes" }
-    end
-    if q.voters == 1 or q.voters % 2 == 0 then
-      return held .. " To add managers: " .. suggest{ runbook = "swarm/add-managers" }
-    end
-    if not seen(s, "services") then return held end
-    if #swarm.underreplicated_services(s) > 0 then
-      return held .. " To start the missing tasks: " .. suggest{ runbook = "swarm/repair-services" }
-    end
-    return held .. (#swarm.unbalanced_services(s) > 0 and " To distribute the tasks evenly: " ..
-      suggest{ runbook = "swarm/rebalance" } or "")
+    if #swarm.old_records(s) > 0 then return remedy(held, "To delete old records of nodes", "swarm/clean-nodes") end
+    if q.voters == 1 or q.voters % 2 == 0 then return remedy(held, "To add managers", "swarm/add-managers") end
+    if not seen(s, "services") then return remedy(held) end
+    if #swarm.underreplicated_services(s) > 0 then return remedy(held, "To start the missing tasks", "swarm/repair-services") end
+    return remedy(held, #swarm.unbalanced_services(s) > 0 and "To distribute the tasks evenly", "swarm/rebalance")
   end,
+}
+
+observation.why_not_force = func {
+  summary = "why_not_force(swarm) → instead_of_forcing(swarm) as one text",
+  call = function(s) return text.with_commands(swarm.instead_of_forcing(s)) end,
 }
 
 return observation

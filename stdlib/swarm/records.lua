@@ -83,27 +83,25 @@ records.without_old_record = func {
   end,
 }
 
-records.old_records_fix = func {
-  summary = "old_records_fix(swarm) → the fix that attests the nodes with old records, or nothing if there are no such nodes",
+-- The message and the fix of swarm/clean-nodes if it has nothing to delete.
+records.kept_records = func {
+  summary = "kept_records(swarm) → { text, fix }: why no record can be deleted, and which records need an attestation",
   call = function(s)
     local names = {}
     for _, x in ipairs(swarm.old_records(s)) do names[x.name] = true end
-    if not next(names) then return nil end
-    return { advice = "If a machine can never start again with its old data, delete its record", runbook = "swarm/clean-nodes",
-             attest = keys(names) }
+    names = keys(names)
+    if #names == 0 then
+      return { text = "There is no old record to delete. If a manager is lost, use swarm/replace-manager.", fix = list{} }
+    end
+    return { text = "These nodes are down, but could return: " .. table.concat(names, ", ") .. ". Start them if you can.",
+             fix = list{ { advice = "If a machine can never start again with its old data, delete its record",
+                           runbook = "swarm/clean-nodes", attest = names } } }
   end,
 }
 
--- The message of swarm/clean-nodes if it has nothing to delete.
 records.why_no_old_records = func {
-  summary = "why_no_old_records(swarm, has_fix) → one line that says why no record can be deleted, and which records need an " ..
-    "attestation. With has_fix, the line leaves out the command of old_records_fix",
-  call = function(s, has_fix)
-    local fix = swarm.old_records_fix(s)
-    if not fix then return "There is no old record to delete. If a manager is lost, use swarm/replace-manager." end
-    local text = "These nodes are down, but could return: " .. table.concat(fix.attest, ", ") .. ". Start them if you can."
-    return has_fix and text or text .. " " .. fix.advice .. ": " .. suggest(fix)
-  end,
+  summary = "why_no_old_records(swarm) → kept_records(swarm) as one text",
+  call = function(s) return library "common/text".with_commands(swarm.kept_records(s)) end,
 }
 
 -- A manager that leaves by force and joins again has two records with one name (seen on Docker Engine 20.10.24). In this case, the function returns only the

@@ -4,6 +4,11 @@ local with_engine = library "docker/nodes".with_engine
 local products, text = library "products", library "common/text"
 local functions = {}
 
+functions.remedy = func {
+  summary = "remedy(ucp) → { text, fix }: what to do if UCP is not healthy",
+  call = function(u) return lib.remedy(u) end,
+}
+
 functions.advice = func {
   summary = "advice(ucp) → what to do if UCP is not healthy, in one line",
   call = function(u) return lib.advice(u) end,

@@ -144,19 +144,19 @@ function lib.well(u)
 end
 
 -- What to do if UCP is not healthy. quorate advises a restore only if it has confirmed that UCP is not installed, or that UCP has lost its quorum.
-function lib.advice(u)
-  if seen(u, "installed") == false then
-    return "To restore a backup: " .. suggest{ runbook = "ucp/restore-from-backup", inputs = { file = "BACKUP" } }
-  end
-  if not lib.installed(u) then return "Do not change UCP until you know whether it is installed" end
+function lib.remedy(u)
+  local function restore(advice) return { advice = advice, runbook = "ucp/restore-from-backup", inputs = { file = "BACKUP" } } end
+  if seen(u, "installed") == false then return { text = "", fix = list{ restore("To restore a backup") } } end
+  if not lib.installed(u) then return { text = "Do not change UCP until you know whether it is installed", fix = list{} } end
   if not (u.quorum.held and u.auth.held) then
-    return "If managers are off, start them. If UCP still has no quorum, restore a backup (" ..
-      suggest{ runbook = "ucp/restore-from-backup", inputs = { file = "BACKUP" } } .. "). " ..
-      "If you have no backup: " .. suggest{ runbook = "ucp/recover-without-backup", inputs = { file = "FILE" } }
+    local rebuild = { advice = "If you have no backup", runbook = "ucp/recover-without-backup", inputs = { file = "FILE" } }
+    return { text = "If managers are off, start them.", fix = list{ restore("If UCP still has no quorum, restore a backup"), rebuild } }
   end
-  return "UCP still has its quorum. If a manager is off, start it. To replace a faulty manager: " ..
-    suggest{ runbook = "ucp/replace-manager" }
+  return { text = "UCP still has its quorum. If a manager is off, start it.",
+           fix = list{ { advice = "To replace a faulty manager", runbook = "ucp/replace-manager" } } }
 end
+
+function lib.advice(u) return library "common/text".with_commands(lib.remedy(u)) end
 
 -- The swarm's records of nodes that are not ready, and whose engines do not answer. The list is sorted by name.
 function lib.dead_nodes(s)

@@ -31,4 +31,13 @@ function lib.shell_word(text)
   return string.find(text, "^[%w._:/=,@%%+-]+$") and text or "'" .. string.gsub(text, "'", "'\\''") .. "'"
 end
 
+-- Returns one text for { text, fix }, with the advice and the command of each fix. This is for places that cannot show fixes.
+function lib.with_commands(remedy)
+  local parts, fixes = { remedy.text ~= "" and remedy.text or nil }, remedy.fix or {}
+  for i, fix in ipairs(fixes) do
+    parts[#parts + 1] = i < #fixes and fix.advice .. " (" .. suggest(fix) .. ")." or fix.advice .. ": " .. suggest(fix)
+  end
+  return table.concat(parts, " ")
+end
+
 return lib
