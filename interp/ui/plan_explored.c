@@ -1,6 +1,9 @@
 #include "ui/plan_print.h"
 
 #include "plan/explore.h"
+#include "steps/rules.h"
+#include "ui/plan_screen.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -68,11 +71,11 @@ static void print_hows(const struct explored *e, size_t at, struct style s, stru
 }
 
 /* Prints the possible failures, grouped by the resulting state of the cluster. For each state, also prints the runbooks that apply. */
-static void print_fails(const struct explored *e, struct style s, struct buf *out) {
+static void print_fails(struct arena *a, const struct explored *e, struct style s, struct buf *out) {
     struct buf t = BUF_INIT;
     if (e->nfails) {
-        line(out, s, 2, LOOK_PLAIN, "If a step fails, remove the cause and run `quorate resume last --retry`. "
-                                    "If its outcome is unknown, run `quorate resume last`.");
+        line(out, s, 2, LOOK_PLAIN, arena_printf(a, "If a step fails, remove the cause and run `%s`. If its outcome is unknown, run `%s`.",
+                                                 suggest(a, "resume", "last", "--retry"), suggest(a, "resume", "last", NULL)));
         line(out, s, 2, LOOK_PLAIN, "A failure can leave the cluster like this:");
     }
     for (size_t at = 0; at < e->nfails; at++) {
@@ -101,7 +104,25 @@ static void print_number(struct buf *b, size_t n) {
     }
 }
 
-static void print_verdict(const struct explored *e, struct style s, struct buf *out) {
+bool line_has_unknown_effect(const struct plan_line *l) {
+    const bool is_act = l->step->kind == STEP_ACTION || l->step->kind == STEP_COMMAND;
+    const bool may_run = l->will != WILL_SKIP && l->will != WILL_ALREADY && !l->items;
+    return may_run && (l->unpredicted || ((is_act || l->will == WILL_ELSE || l->will == WILL_NOT) && !step_is_modelled(l->step)));
+}
+
+/* Returns the IDs of the steps whose effect is not known, or NULL. */
+static const char *name_unknown_effects(struct arena *a, const struct plan *p) {
+    struct val *ids = val_map_new(a);
+    for (size_t i = 0; i < p->nlines; i++)
+        if (line_has_unknown_effect(&p->lines[i]))
+            val_map_set(a, ids, p->lines[i].step->id, val_null());
+    return val_len(ids) ? names_text(a, ids) : NULL;
+}
+
+static void print_verdict(struct arena *a, const struct plan *p, struct style s, struct buf *out) {
+    const struct explored *e = p->explored;
+    const char *unknown = name_unknown_effects(a, p);
+    const bool is_partial = e->limit || unknown || e->nleft_out;
     struct buf t = BUF_INIT;
     if (e->limit) {
         buf_printf(&t, "incomplete: quorate reached the limit of %s, so it did not explore all possible failures", e->limit);
@@ -109,10 +130,12 @@ static void print_verdict(const struct explored *e, struct style s, struct buf *
         buf_clear(&t);
     }
     print_number(&t, e->states);
-    const char *safe = e->limit ? "no broken rule so far" : e->nbreaches ? "safe" : "all safe";
+    const char *safe = is_partial ? "no broken rule so far" : e->nbreaches ? "safe" : "all safe";
     buf_printf(&t, " states, %s for the declared outcomes and %d event%s%s", e->safe ? safe : "not safe", e->events, e->events == 1 ? "" : "s",
                e->safe && e->nbreaches ? ", except for the accepted risks" : "");
-    line(out, s, 2, e->safe ? e->limit ? LOOK_WARN : LOOK_GOOD : LOOK_BAD, t.data);
+    line(out, s, 2, e->safe ? is_partial ? LOOK_WARN : LOOK_GOOD : LOOK_BAD, t.data);
+    if (unknown)
+        line(out, s, 2, LOOK_WARN, arena_printf(a, "not checked: quorate does not know the effect of %s", unknown));
     if (e->bounded)
         line(out, s, 2, LOOK_WARN, "bounded: some lists are only known during the run. quorate explored them with 0, 1 and 2 items");
     for (size_t i = 0; i < e->nleft_out; i++) {
@@ -123,16 +146,19 @@ static void print_verdict(const struct explored *e, struct style s, struct buf *
     buf_done(&t);
 }
 
-void plan_explored_print(const struct explored *e, struct style s, struct buf *out) {
+void plan_explored_print(const struct plan *p, struct style s, struct buf *out) {
+    const struct explored *e = p->explored;
+    struct arena *a = arena_new();
     buf_addc(out, '\n');
     style_add(out, s, LOOK_BOLD, "What can go wrong", 0);
     buf_addc(out, '\n');
-    print_verdict(e, s, out);
+    print_verdict(a, p, s, out);
     for (size_t i = 0; i < e->nbreaches; i++)
         print_breach(&e->breaches[i], s, out);
     if (!e->safe) /* separate the broken rules from the failures */
         buf_addc(out, '\n');
-    print_fails(e, s, out);
+    print_fails(a, e, s, out);
+    arena_free(a);
 }
 
 /* ---- JSON ---- */

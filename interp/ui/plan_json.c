@@ -41,6 +41,8 @@ static const struct val *line_val(struct arena *a, const struct plan_line *l) {
         val_map_set(a, m, "with", l->with);
     if (val_len(l->attests))
         val_map_set(a, m, "attests", l->attests);
+    if (line_has_unknown_effect(l))
+        val_map_set(a, m, "unknown_effect", val_bool(a, true));
     if (l->no_return)
         val_map_set(a, m, "no_return", val_bool(a, true));
     if (l->will == WILL_EACH)

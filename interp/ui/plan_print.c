@@ -264,7 +264,7 @@ void plan_print_text(const struct plan *p, const struct site *site, struct style
     print_images(p, s, out);
     print_checks(p->post, p->npost, "Afterwards", s, out);
     if (p->explored)
-        plan_explored_print(p->explored, s, out);
+        plan_explored_print(p, s, out);
     buf_printf(out, "\n%zu step%s can change something.", p->changes, p->changes == 1 ? "" : "s");
     if (p->acts == 1)
         buf_printf(out, " quorate %s predict its effect.", p->modelled ? "can" : "cannot");
