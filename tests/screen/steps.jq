@@ -1,5 +1,5 @@
 # Prints the first attempt of each action and command of a rehearsal: start, end, path, title, node, and the words of the command. Start and end are positions
-# in the records. The fields are separated by U+001F, and each step ends with U+001E. Waits and probes change nothing, and have no `with` or are `probes`.
+# in the records. The fields are separated by U+001F, and each step ends with U+001E. Waits and groups have no `with`.
 . as $records
 | (reduce (to_entries[] | select(.value.type == "step.acted")) as $e ({}; .[$e.value.path] //= $e.key)) as $ends
 | to_entries[]
