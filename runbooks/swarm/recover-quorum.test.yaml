@@ -71,11 +71,14 @@ cases:
       calm:
         swarm.nodes.old1: { name: node1, host: node1, role: manager, in_raft: false, state: down,
           ghost: true, labels: {}, availability: active }
-    expect:
-      exit: 11
-      check: no-problem
-      fix: { runbook: swarm/clean-nodes }
-      never: ["replace[node1]"]
+    expect: { never: ["replace[node1]"], state: state.swarm.nodes.old1 ~= nil }
+
+  - name: a former manager that the plan does not name is reported, because it could return
+    happen:
+      calm:
+        swarm.nodes.old9: { host: node9, role: manager, in_raft: false, state: down, ghost: false,
+          labels: {}, availability: active }
+    expect: { exit: 11, check: no-problem, never: ["replace[node9]"] }
 
   - name: a record that the plan names by its ID is deleted under its host name
     set: { swarm.managers.cccc3node3ccccccccccccccc.name: null }

@@ -93,11 +93,11 @@ fixes.record_fixes = func {
   end,
 }
 
--- The old record of a worker does no harm, and a recovery that has left it alone lists it at the end.
+-- A ghost cannot return, so its record does no harm. A recovery that has left this record alone lists it at the end.
 fixes.recovery_problem = func {
-  summary = "recovery_problem(swarm) → like problem_summary, but without the old records of workers",
+  summary = "recovery_problem(swarm) → like problem_summary, but without the ghosts that do not count for the quorum",
   call = function(s)
-    local function is_old(n) return n.ghost and n.role == "worker" and not n.in_raft end
+    local function is_old(n) return n.ghost and not n.in_raft end
     if not any(s.nodes, is_old) then return swarm.problem_summary(s) end
     s = copy(s)
     s.nodes = filter(s.nodes, function(n) return not is_old(n) end)

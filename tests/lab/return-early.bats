@@ -52,9 +52,13 @@ answer() {
 	same "" eval '"$lab" changes | sed "/volumes/d"' # the lock is a volume
 }
 
-@test "the second manager and the cleared worker become workers, and the summary names the old disks and the copy" {
+@test "the second manager becomes a worker, the cleared worker is left alone, and the summary names the old disks and the copy" {
 	LIMIT=900 quorate_as run run swarm/recover-quorum --yes --attest node3,node4 --input survivor=node1 --input managers=1 "${quick[@]}"
 	exits run 0
+	same inactive swarm_of node5 .LocalNodeState
+	says run 'To join node5 again: quorate plan swarm/reset-node'
+	quorate_as reset run swarm/reset-node --yes --input nodes=node5
+	exits reset 0
 	same "node2 node5" eval "nodes_of node1 'select(.Spec.Role == \"worker\" and .Status.State == \"ready\") | .Description.Hostname' | sort | xargs"
 	same node5 nodes_of node1 'select(.Spec.Labels.zone == "b") | .Description.Hostname'
 	says run 'NEVER start the old disks of node3 and node4'

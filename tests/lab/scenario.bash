@@ -5,7 +5,7 @@ root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 lab=$root/tests/lab/lab
 : "${QUORATE:=$root/build/quorate}"
 
-# By default, a run waits two minutes for the lost managers before it forces a new cluster.
+# By default, a run waits at least 30 s for the lost managers before it forces a new cluster.
 # shellcheck disable=SC2034
 quick=(--input grace=5s)
 
