@@ -113,7 +113,7 @@ static void print_layer(struct app *c, const struct diagnosis *d, const struct s
     if (s->how == SEEN_UNASKED && !advice)
         return; /* only a runbook of another layer uses this part, and inputs for its probe are missing */
     buf_addc(b, '\n');
-    style_add(b, c->style, LOOK_BOLD, layer_title(s->part.name), 0);
+    style_add(b, c->style, LOOK_BOLD, layer_name(c->lib, s->part.name), 0);
     const char *text = s->val ? picture_of(c, d->seen.state, s) : s->why;
     if (s->how == SEEN_PROBED)
         style_add(b, c->style, LOOK_PLAIN, arena_printf(c->arena, "  %s", text), 0);
@@ -170,11 +170,11 @@ static bool is_healthy(const struct diagnosis *d, const char *layer) {
 static void print_screen(struct app *c, const struct diagnosis *d, struct buf *b) {
     struct layer_line *layers = arena_array(c->arena, struct layer_line, d->seen.n + 1);
     struct findings_words w = {.site = c->site->name, .probed = d->anything, .layers = layers, .first = d->first, .command = repair_command(c, d, d->first),
-                               .in_doubt = val_len(d->wrong) > 0};
+                               .first_title = d->first ? layer_name(c->lib, d->first->layer) : NULL, .in_doubt = val_len(d->wrong) > 0};
     for (size_t i = 0; i < d->seen.n; i++) {
         const struct seen *s = &d->seen.parts[i];
         if (s->how == SEEN_UNOBSERVED || (s->how == SEEN_PROBED && !is_unneeded(d, s->part.name) && (picture_text(c, d->seen.state, s->part.name) || val_get(s->val, "quorum"))))
-            layers[w.nlayers++] = (struct layer_line){.title = layer_title(s->part.name), .picture = s->val ? picture_of(c, d->seen.state, s) : NULL, .why = s->why,
+            layers[w.nlayers++] = (struct layer_line){.title = layer_name(c->lib, s->part.name), .picture = s->val ? picture_of(c, d->seen.state, s) : NULL, .why = s->why,
                                                       .healthy = is_healthy(d, s->part.name)};
     }
     if (d->run.id) {
@@ -290,6 +290,21 @@ static void print_json(struct app *c, const struct diagnosis *d) {
     record(m);
 }
 
+/* Omits the runbooks of the systems that observe_all has omitted. */
+static void omit_foreign_advice(struct app *c, struct diagnosis *d) {
+    struct advice *kept = arena_array(c->arena, struct advice, d->nadvice + 1);
+    size_t n = 0;
+    for (size_t i = 0; i < d->nadvice; i++) {
+        bool is_known = !d->advice[i].layer;
+        for (size_t k = 0; k < d->seen.n; k++)
+            is_known |= in_layer(&d->advice[i], d->seen.parts[k].part.name);
+        if (is_known)
+            kept[n++] = d->advice[i];
+    }
+    d->advice = kept;
+    d->nadvice = n;
+}
+
 int cmd_diagnose(struct app *c) {
     if (!app_language(c) || !app_world(c, false) || !credentials_for(c, NULL)) {
         const int status = app_report(c);
@@ -302,12 +317,16 @@ int cmd_diagnose(struct app *c) {
     const struct advise_spec spec = {.state = d.seen.state, .site = c->site_val, .run = c->run_val, .parts = d.seen.decls,
                                      .nparts = d.seen.n, .observe_with = observe_with_inputs, .ud = &d.seen};
     d.advice = advise_on(c->arena, ad, &spec, &d.nadvice);
+    omit_foreign_advice(c, &d);
     d.found = findings_look(c->arena, &c->loader, ad, &spec, d.advice, d.nadvice, c->err);
     d.first = findings_first(&d.found);
     list_wrong(c, &d);
     if (d.seen.skipped)
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, d.seen.skipped));
-    else if (c->site->src && !c->site->backups && !val_len(d.wrong) && model_has(d.seen.state, "swarm"))
+    else if (!d.anything)
+        val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "no family of the library applies here, and -v shows why. "
+                                                                    "To describe your own system, see: quorate doc family"));
+    else if (c->site->src && !c->site->backups && !val_len(d.wrong) && !family_absence(c, "docker"))
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "to check the backups, add 'backups: { folder: DIR }' to the site"));
     if (!c->opt.ignore_run)
         d.run = unfinished_find(c);

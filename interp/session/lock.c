@@ -17,10 +17,20 @@ static void interrupted(void *ud, int signo) {
         engine_lock_stop(w->lock);
 }
 
-static bool changes(const struct runbook *rb, bool only_actions) {
+/* Without a site file, the only lock is on the engine that the docker client would use. A runbook that cannot change this engine
+ * needs no lock, so it also works on a machine without Docker. quorate cannot know what a file of --library changes. */
+static bool needs_lock(struct app *c, const struct step *st) {
+    if (c->site->src || st->kind != STEP_ACTION)
+        return c->site->src && (st->kind == STEP_ACTION || st->kind == STEP_COMMAND);
+    const struct def *family = family_get(c->lib, st->def->family, NULL);
+    return family ? val_get_bool(family->decl, "engines", false)
+                  : !files_is_embedded(c->files, arena_printf(c->arena, "stdlib/%s", st->def->file));
+}
+
+static bool changes(struct app *c, const struct runbook *rb) {
     for (size_t i = 0; i < rb->nall; i++) {
         const struct step *st = rb->all[i];
-        if (st->kind == STEP_ACTION || (st->kind == STEP_COMMAND && !only_actions) || (st->sub && changes(st->sub, only_actions)))
+        if (needs_lock(c, st) || (st->sub && changes(c, st->sub)))
             return true;
     }
     return false;
@@ -284,8 +294,7 @@ static int take_engines(struct app *c, const char *const *nodes, const struct lo
 
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e) {
     const char *const *nodes = lock_inventory(c);
-    /* without a site file, `command` steps need no lock. A runbook without actions then also works on a machine that has no engine */
-    if (!c->runner->real || !changes(rb, !c->site->src))
+    if (!c->runner->real || !changes(c, rb))
         return 0;
     c->runner->stopped = &c->interrupted;
     struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting); /* allocated in the arena, because the signal handlers of the loop keep this pointer */

@@ -64,7 +64,7 @@ static void print_finding(const struct finding *f, const struct findings_words *
     if (w->first && w->first->fault && strcmp(f->layer, w->first->layer) != 0) {
         if (f->fault) {
             struct arena *a = arena_new();
-            entry(out, s, LOOK_PLAIN, "", arena_printf(a, "Repair %s first, then run %s again.", layer_title(w->first->layer),
+            entry(out, s, LOOK_PLAIN, "", arena_printf(a, "Repair %s first, then run %s again.", w->first_title,
                                                        suggest(a, "diagnose", NULL, NULL)), false);
             arena_free(a);
         }
@@ -97,7 +97,7 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
         entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
 }
 
-/* Returns a text such as "UCP 3.2.5 is healthy: …". l->picture can already begin with the name and the version of the product. */
+/* Returns a text such as "etcd 3.5.16 is healthy: …". l->picture can already begin with the name and the version of the product. */
 static const char *layer_text(struct arena *a, const struct layer_line *l) {
     const char *text = strncmp(l->picture, l->title, strlen(l->title)) ? arena_printf(a, "%s: %s", l->title, l->picture) : l->picture;
     const size_t name = strcspn(text, ":");

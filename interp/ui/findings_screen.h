@@ -7,7 +7,7 @@
 
 /* One line about a layer. */
 struct layer_line {
-    const char *title;   /* "Swarm" */
+    const char *title;
     const char *picture; /* the state of the layer in one line. NULL: quorate could not probe the layer */
     const char *why;     /* why quorate could not probe the layer */
     bool healthy; /* the capability LAYER.healthy holds */
@@ -20,6 +20,7 @@ struct findings_words {
     const struct layer_line *layers; /* the layers of this site, the lowest first */
     size_t nlayers;
     const struct finding *first;     /* see findings_first */
+    const char *first_title;         /* the title of the layer of `first` */
     const char *command; /* the command that plans the repair of `first`, or NULL */
     struct {
         const char *text, *command; /* a run that has not finished, and the command that continues it. NULL: there is none */

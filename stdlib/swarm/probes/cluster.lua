@@ -1,6 +1,7 @@
 -- Reads the engines, managers, nodes and services of a swarm, and finds out whether the swarm has its quorum. The sources are GET /version, /info, /nodes,
 -- /swarm, /services, /tasks and /networks/bridge, and the files of the engines if quorate can read them.
 
+local with_engine = library "docker/nodes".with_engine
 local address = library "common/address"
 local service_state = library "swarm/service_state"
 
@@ -83,6 +84,9 @@ local function name_of(names, engines, id, addresses)
   if names.ids[id] then return names.ids[id] end
   local host = address.host_key(addresses[id])
   local name = host and names.hosts[host]
+  if name and not engines[name] then -- the node has no `engine`, but the swarm says that it is a member
+    engines[name] = { answers = false, why = "the site has no URL for its engine", site_address = host }
+  end
   local e = name and engines[name]
   local theirs = e and e.answers and e.node_id and addresses[e.node_id]
   return (not theirs or address.same_host(theirs, addresses[id])) and name or nil
@@ -216,7 +220,7 @@ local function read_others(ctx, names, engines, leaders, main_id)
 end
 
 local function run(ctx)
-  local engines = ctx.all(map(ctx.nodes, function(_, name)
+  local engines = ctx.all(map(with_engine(ctx.nodes), function(_, name)
     return function() return read_engine(ctx, name) end
   end))
   local found = swarm.observe_leadership(ctx, engines)
