@@ -182,7 +182,7 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev
 # The tests start their own etcd, so they do not need the services of these packages.
 DEPS_ETCD := etcd-server etcd-client
-DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg shellcheck clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent
+DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg shellcheck clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent sudo
 
 DEPS_PACKAGE := dpkg-dev cmake libssl-dev libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
 DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base
@@ -306,6 +306,12 @@ test-store: $(BIN)
 BENCH := $(OUT)/tests/bench/explore
 bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
+	@$(if $(filter-out ssh,$(T)),:,$(MAKE) bench-ssh)
+
+.PHONY: bench-ssh
+bench-ssh: $(BIN)
+	@.ci/install --no-services 'To compare with Ansible' ansible-core openssh-client openssh-server
+	@tests/bench/ssh $(BIN)
 
 UNIT_OBJ := $(UNIT_ALL:%.c=$(OUT)/%.o)
 # `private` prevents $(OUT)/flags, a prerequisite of these objects, from inheriting this flag (see "Suppressing Inheritance" in the manual of GNU make).
@@ -413,7 +419,7 @@ define HELP
   make fuzz T=NAME     one fuzz target (tests/fuzz/fuzz_NAME.c) for SECONDS=N (600)
   make test-lab        real engines in namespaces, as root; T="recover ucp" selects files, T=recover@28 an engine
   make lint            layers, warnings, clang-tidy, shellcheck, luac, sizes
-  make bench           what planning costs: exploration, its growth, whole processes
+  make bench           what planning costs, and commands over ssh beside ansible-playbook (alone: make bench-ssh)
   make objs            compile all sources without linking; DIRS="base value" limits the folders
   make install         the program, manual pages, completions and schemas; PREFIX=/usr/local DESTDIR=; also: make uninstall
   make deb             build/quorate.deb, a Debian package with the same files
