@@ -95,10 +95,11 @@ bool engine_tls_from_env(struct arena *a, struct engine_spec *ret) {
     if (!verify && !env("DOCKER_TLS"))
         return false;
     const char *folder = env("DOCKER_CERT_PATH") ? env("DOCKER_CERT_PATH") : config_folder(a);
-    ret->insecure = !verify;
-    ret->ca = verify ? arena_printf(a, "%s/ca.pem", folder) : NULL; /* if the file is missing, the connection fails */
-    ret->cert = file_in(a, folder, "cert.pem");
-    ret->key = file_in(a, folder, "key.pem");
+    ret->tls.is_on = true;
+    ret->tls.insecure = !verify;
+    ret->tls.ca = verify ? arena_printf(a, "%s/ca.pem", folder) : NULL; /* if the file is missing, the connection fails */
+    ret->tls.cert = file_in(a, folder, "cert.pem");
+    ret->tls.key = file_in(a, folder, "key.pem");
     return true;
 }
 
@@ -131,10 +132,11 @@ static bool use_context(struct arena *a, const char *folder, const char *name, c
         return false;
     }
     ret->source = arena_printf(a, "from the docker context '%s'", name);
-    ret->ca = file_in(a, tls, "ca.pem");
-    ret->cert = file_in(a, tls, "cert.pem");
-    ret->key = file_in(a, tls, "key.pem");
-    ret->insecure = val_get_bool(engine, "SkipTLSVerify", false);
+    ret->tls.ca = file_in(a, tls, "ca.pem");
+    ret->tls.cert = file_in(a, tls, "cert.pem");
+    ret->tls.key = file_in(a, tls, "key.pem");
+    ret->tls.insecure = val_get_bool(engine, "SkipTLSVerify", false);
+    ret->tls.is_on = ret->tls.ca || ret->tls.cert || ret->tls.insecure;
     return use_host(a, val_get_str(engine, "Host", ""), arena_printf(a, "the docker context '%s'", name), ret, err);
 }
 

@@ -58,11 +58,8 @@ void connection_lost(struct connection *w, size_t i) {
 
 static void address(const struct connection *w, const struct endpoint *e, const char *path, struct arena *a, struct http_spec *spec) {
     if (e->kind == ENDPOINT_TCP) {
-        spec->ca = w->ca;
-        spec->cert = w->cert;
-        spec->key = w->key;
-        spec->insecure = w->insecure;
-        const bool tls = w->ca || w->cert || w->insecure, v6 = strchr(e->host, ':') != NULL;
+        spec->tls = w->tls;
+        const bool tls = w->tls.is_on, v6 = strchr(e->host, ':') != NULL;
         spec->url = arena_printf(a, "%s://%s%s%s:%s%s%s", tls ? "https" : "http", v6 ? "[" : "", e->host, v6 ? "]" : "", e->port, e->path, path);
     } else {
         spec->unix_socket = e->kind == ENDPOINT_UNIX ? e->path : e->tunnel.local;

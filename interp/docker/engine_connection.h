@@ -20,9 +20,9 @@ struct connection {
     struct shells *shells;
     struct endpoint *endpoints;
     size_t n;
-    const char *ca, *cert, *key, *ssh_config; /* may be NULL */
+    struct tls tls;
+    const char *ssh_config; /* may be NULL */
     const char *source; /* as in struct engine_spec */
-    bool insecure;
     void (*settled)(void *ud); /* called after each search, but never during connection_find. connection_ready returns the result */
     void *ud;
     /* the next fields are private */

@@ -45,10 +45,10 @@ static void on_settled(void *ud);
 
 /* ---- the nodes of the site ---- */
 
-struct engines *engines_new(struct loop *l, struct http *h, const char *runtime_dir) {
+struct engines *engines_new(struct loop *l, struct http *h, struct shells *shells) {
     struct arena *a = arena_new();
     struct engines *e = arena_new_of(a, struct engines);
-    *e = (struct engines){.loop = l, .http = h, .arena = a, .shells = shells_new(l, runtime_dir), .nodes = map_new(a)};
+    *e = (struct engines){.loop = l, .http = h, .arena = a, .shells = shells, .nodes = map_new(a)};
     e->nowhere.engines = e;
     return e;
 }
@@ -61,9 +61,8 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
     struct node *n = arena_new_of(e->arena, struct node);
     *n = (struct node){.engines = e, .name = arena_strdup(e->arena, spec->name)};
     struct connection *w = &n->way;
-    *w = (struct connection){.loop = e->loop, .http = e->http, .arena = e->arena, .shells = e->shells, .ca = kept(e, spec->ca),
-                      .cert = kept(e, spec->cert), .key = kept(e, spec->key), .ssh_config = kept(e, spec->ssh_config), .source = kept(e, spec->source),
-                      .insecure = spec->insecure, .settled = on_settled, .ud = n};
+    *w = (struct connection){.loop = e->loop, .http = e->http, .arena = e->arena, .shells = e->shells, .tls = tls_copy(e->arena, &spec->tls),
+                             .ssh_config = kept(e, spec->ssh_config), .source = kept(e, spec->source), .settled = on_settled, .ud = n};
     size_t count = 0;
     while (spec->endpoints && spec->endpoints[count])
         count++;
@@ -74,7 +73,7 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
             w->n++;
     }
     connection_init(w);
-    for (size_t i = 0; i < w->n; i++) /* the first URL that is not tcp:// also serves commands */
+    for (size_t i = 0; e->shells && i < w->n; i++) /* the first URL that is not tcp:// also serves commands */
         if (w->endpoints[i].kind != ENDPOINT_TCP)
             shells_add(e->shells, n->name, w->endpoints[i].tunnel.host);
     map_put(e->nodes, n->name, n);
@@ -83,10 +82,6 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
 const char *engines_unreached(const struct engines *e, const char *node) {
     const struct node *n = map_get(e->nodes, node);
     return n && !connection_ready(&n->way) && n->way.why.len ? n->way.why.data : NULL;
-}
-
-struct shells *engines_shells(const struct engines *e) {
-    return e->shells;
 }
 
 bool engines_has(const struct engines *e, const char *name) {
@@ -273,6 +268,5 @@ void engines_free(struct engines *e) {
         connection_close(&n->way);
     }
     drop_requests(&e->nowhere);
-    shells_free(e->shells);
     arena_free(e->arena);
 }

@@ -1,6 +1,6 @@
 /* engines.h: the Docker engines of a site, and how to connect to them.
  *
- * A node has one or more endpoints: unix://PATH, tcp://HOST:PORT (with TLS if `ca`, `cert` or `insecure` is set) or ssh://[USER@]HOST[:PORT][/PATH]. quorate
+ * A node has one or more endpoints: unix://PATH, tcp://HOST:PORT (with TLS if tls.is_on) or ssh://[USER@]HOST[:PORT][/PATH]. quorate
  * tries the endpoints in order. It uses the first endpoint that answers, until a connection to this endpoint fails (see engine_connection.h). Requests use
  * the newest API version that both quorate and the engine support. There are two exceptions. With `newest_api`, a request uses the engine's newest version.
  * Requests for volumes use an older version if possible.
@@ -17,17 +17,15 @@ struct engine_spec {
     const char *name;               /* name of the node in the site */
     const char *const *endpoints;   /* URLs, ended by NULL */
     const char *source;             /* the origin of the URLs, for messages, such as "from DOCKER_HOST". NULL: the site file */
-    const char *ca, *cert, *key;    /* files for TLS, or NULL */
-    bool insecure;                  /* do not verify the engine's certificate. Set only by `verify: false` in the site, or by docker's settings */
+    struct tls tls;                 /* for tcp:// */
     const char *ssh_config;         /* file for ssh -F, or NULL */
 };
 
 struct engines;
 
-/* runtime_dir is the path of a new private folder (0700) for forwarded sockets. If the path exists already, quorate appends a random suffix. quorate creates
- * the folder for the first socket, and engines_free removes the folder. */
-struct engines *engines_new(struct loop *l, struct http *h, const char *runtime_dir);
-void engines_free(struct engines *e); /* ends the ssh processes */
+/* engines_add also registers a node's unix:// or ssh:// URL in `shells`, as its way for commands. shells may be NULL if no URL begins with ssh://. */
+struct engines *engines_new(struct loop *l, struct http *h, struct shells *shells);
+void engines_free(struct engines *e); /* call this before shells_free */
 void engines_add(struct engines *e, const struct engine_spec *spec); /* copies everything in spec */
 /* If quorate has no working endpoint for the node, returns "URL: reason" for each endpoint that failed in the last search. Returns NULL if an endpoint works,
  * or if no endpoint has failed. The text is valid until the next request to this node. */
@@ -51,9 +49,6 @@ struct engine_call {
 struct engine_request;
 struct engine_request *engines_call(struct engines *e, const struct engine_call *call);
 void engines_cancel(struct engine_request *r);
-
-struct shells *engines_shells(const struct engines *e);
-#define engines_shell(e, node) shells_kind(engines_shells(e), node)
 
 /* Checks the form of an engine's URL, without connecting. Returns false with the reason in *why if the URL is invalid. */
 bool engines_check_url(const char *url, const char **why);

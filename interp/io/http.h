@@ -1,10 +1,11 @@
 /* http.h: HTTP over TCP, TLS and unix sockets, with many requests at the same time. quorate loads libcurl for the first request. quorate never follows
- * redirects and ignores proxies from the environment. quorate verifies TLS certificates unless the request sets `insecure`. */
+ * redirects and ignores proxies from the environment. quorate verifies TLS certificates unless the request sets tls.insecure. */
 #ifndef IO_HTTP_H
 #define IO_HTTP_H
 
 #include "base/buf.h"
 #include "io/loop.h"
+#include "value/tls.h"
 
 #include <sys/socket.h>
 
@@ -50,8 +51,7 @@ struct http_spec {
     size_t len;
     const char *body_file;       /* a regular file to stream as the body instead of `body`, or NULL */
     const char *to_file;         /* a new file (0600) for the body of a 2xx response, synced at the end. NULL: keep the body in memory */
-    const char *ca, *cert, *key; /* files, or NULL */
-    bool insecure;               /* do not verify the server's certificate */
+    struct tls tls;              /* for https:// */
     bool wants_certificate;      /* return the server's certificate. The request then needs a new connection */
     const char *user, *password; /* basic authentication, or NULL */
     int64_t timeout_ms;          /* timeout of the complete request. Default: 30 s */

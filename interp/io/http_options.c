@@ -65,22 +65,22 @@ static void set_body(struct http_request *r, const struct http_spec *spec) {
 
 static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec) {
     const struct ca_paths machine = linkage_find_ca();
-    if (spec->ca || machine.file)
-        SET(CURLOPT_CAINFO, spec->ca ? spec->ca : machine.file);
-    if (spec->ca || machine.folder) /* NULL also removes the folder that was chosen when libcurl was built (CURLOPT_CAPATH(3)) */
-        SET(CURLOPT_CAPATH, spec->ca ? NULL : machine.folder);
-    if (spec->cert)
-        SET(CURLOPT_SSLCERT, spec->cert);
-    if (spec->key)
-        SET(CURLOPT_SSLKEY, spec->key);
+    if (spec->tls.ca || machine.file)
+        SET(CURLOPT_CAINFO, spec->tls.ca ? spec->tls.ca : machine.file);
+    if (spec->tls.ca || machine.folder) /* NULL also removes the folder that was chosen when libcurl was built (CURLOPT_CAPATH(3)) */
+        SET(CURLOPT_CAPATH, spec->tls.ca ? NULL : machine.folder);
+    if (spec->tls.cert)
+        SET(CURLOPT_SSLCERT, spec->tls.cert);
+    if (spec->tls.key)
+        SET(CURLOPT_SSLKEY, spec->tls.key);
     if (spec->wants_certificate) { /* a server sends its certificate only in a full handshake (RFC 5246, section 7.3) */
         SET(CURLOPT_CERTINFO, 1L);
         SET(CURLOPT_FRESH_CONNECT, 1L);
         SET(CURLOPT_FORBID_REUSE, 1L);
         SET(CURLOPT_SSL_SESSIONID_CACHE, 0L);
     }
-    SET(CURLOPT_SSL_VERIFYPEER, spec->insecure ? 0L : 1L);
-    SET(CURLOPT_SSL_VERIFYHOST, spec->insecure ? 0L : 2L);
+    SET(CURLOPT_SSL_VERIFYPEER, spec->tls.insecure ? 0L : 1L);
+    SET(CURLOPT_SSL_VERIFYHOST, spec->tls.insecure ? 0L : 2L);
 }
 
 void http_set_options(struct http_request *r, const struct http_spec *spec) {

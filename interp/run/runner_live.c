@@ -109,7 +109,7 @@ static void start_command(struct act *act) {
     if (act->refusal)
         loop_timer(act->runner->runner.loop, 0, refuse, act);
     else
-        act->job = shell_start(engines_shells(act->runner->world->engines), &spec);
+        act->job = shell_start(act->runner->world->shells, &spec);
     arena_free(a);
 }
 

@@ -11,9 +11,7 @@ static const size_t max_site = 4 << 20; /* bytes */
 
 static const struct field store_fields[] = {
     {"url", F_STRING, true, "sqlite:PATH or etcd://HOST:PORT[,HOST:PORT...][/PREFIX]", NULL, NULL},
-    {"ca", F_STRING, false, "file with the certificates that are trusted. With this file or with 'cert', quorate connects over TLS", NULL, NULL},
-    {"cert", F_STRING, false, "file with the client certificate", NULL, NULL},
-    {"key", F_STRING, false, "file with the key of the client certificate", NULL, NULL},
+    TLS_FIELDS,
     {"username", F_STRING, false, "the account in etcd", NULL, NULL},
     {"password", F_MAP, false, "where to look for the password", secret_fields, NULL},
     {0},
@@ -34,7 +32,7 @@ static const struct field backups_fields[] = {
 const struct field site_fields[] = {
     {"site", F_STRING, true, "the name of the site", NULL, NULL},
     {"nodes", F_MAP, true, "the machines, by name", NULL, NULL},
-    {"store", F_STRING | F_MAP, false, "the journal, as sqlite:PATH or etcd://HOST:PORT,... For TLS or a password, use a map", store_fields,
+    {"store", F_STRING | F_MAP, false, "the journal, as sqlite:PATH or etcd://HOST:PORT,... For TLS or a password, use a map. Each key of TLS turns TLS on", store_fields,
      NULL},
     {"library", F_LIST, false, "folders with the site's own runbooks and Lua files", NULL, NULL},
     {"inputs", F_MAP, false, "values for the inputs of runbooks, as RUNBOOK: {INPUT: VALUE}", NULL, NULL},
@@ -116,13 +114,10 @@ static void read_store(struct reading *r, const struct val *v) {
     if (!val_is(v, VAL_MAP))
         return;
     struct site_store *a = arena_new_of(r->arena, struct site_store);
-    *a = (struct site_store){.ca = path_in(r, v, "ca"),
-                             .cert = path_in(r, v, "cert"),
-                             .key = path_in(r, v, "key"),
+    *a = (struct site_store){.tls = tls_read(r->arena, v, r->site->dir),
                              .username = val_get_str(v, "username", NULL),
                              .password_from = settings_sources(r->arena, val_get(v, "password"), r->err)};
-    if (!a->cert != !a->key)
-        err_add(r->err, v->mark, "missing-key", "the store has only one of 'cert' and 'key', but needs both");
+    (void)tls_check(&a->tls, "the store", v->mark, r->err);
     if (!a->username != !*a->password_from)
         err_add(r->err, v->mark, "missing-key", "the store has only one of 'username' and 'password', but needs both");
     s->store_access = a;

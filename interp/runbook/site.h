@@ -8,7 +8,7 @@
 
 /* The credentials with which quorate connects to a journal in etcd. */
 struct site_store {
-    const char *ca, *cert, *key;  /* files, or NULL */
+    struct tls tls;
     const char *username;         /* or NULL */
     const char **password_from;   /* as in struct site_secret; can be empty */
 };

@@ -147,7 +147,7 @@ static const struct val *nodes_with_shells(struct app *c) {
     for (size_t i = 0; i < val_len(nodes); i++) {
         const struct val_pair *p = &nodes->map.pairs[i];
         static const char *const shells[] = {[SHELL_NONE] = NULL, [SHELL_LOCAL] = "local", [SHELL_SSH] = "ssh"};
-        const char *shell = c->engines ? shells[engines_shell(c->engines, p->key)] : NULL;
+        const char *shell = c->engines ? shells[shells_kind(c->task_world.shells, p->key)] : NULL;
         val_map_set(c->arena, out, p->key, shell ? val_map_with(c->arena, p->val, "shell", val_str(c->arena, shell)) : p->val);
     }
     return out;
@@ -169,16 +169,17 @@ static bool choose_engine(struct app *c) {
 
 static void add_engines(struct app *c) {
     c->http = http_new(c->loop);
-    c->engines = engines_new(c->loop, c->http, runtime_dir(c));
+    struct shells *shells = c->task_world.shells = shells_new(c->loop, runtime_dir(c));
+    c->engines = engines_new(c->loop, c->http, shells);
     if (!c->site->src) {
         engines_add(c->engines, &c->choice);
         return;
     }
     for (size_t i = 0; i < c->site->nnodes; i++) {
         const struct site_node *n = &c->site->nodes[i];
-        const struct engine_spec spec = {.name = n->name, .endpoints = n->engines, .ca = n->tls.ca, .cert = n->tls.cert, .key = n->tls.key,
-                                         .insecure = n->tls.insecure, .ssh_config = n->ssh_config};
-        engines_add(c->engines, &spec);
+        if (n->ssh) /* commands prefer the key `ssh` to the URLs of the engine */
+            shells_add(shells, n->name, ssh_host(shells_ssh(shells), n->ssh, false));
+        engines_add(c->engines, &(struct engine_spec){.name = n->name, .endpoints = n->engines, .tls = n->tls, .ssh_config = n->ssh_config});
     }
 }
 
@@ -223,7 +224,7 @@ bool app_world(struct app *c, bool may_change) {
         c->runner = runner_world(c->arena, c->loop, c->sandbox, val_get(c->world, "state"));
         return true;
     }
-    c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .engines = c->engines, .sandbox = c->sandbox,
+    c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .shells = c->task_world.shells, .engines = c->engines, .sandbox = c->sandbox,
                                         .nodes = val_get(c->site_val, "nodes"), .site = c->site_val, .run = c->run_val, .lib = c->lib,
                                         .arena = c->arena, .contacted = map_new(c->arena),
                                         .hooks = c->site->hooks, .site_dir = c->site->dir};
@@ -258,6 +259,8 @@ void app_close(struct app *c) {
         c->runner->ops->close(c->runner);
     if (c->engines)
         engines_free(c->engines);
+    if (c->task_world.shells)
+        shells_free(c->task_world.shells);
     if (c->http)
         http_free(c->http);
     if (c->loop)

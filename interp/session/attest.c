@@ -138,7 +138,7 @@ const struct val *attest_given(struct app *c) {
 
 /* Finds out whether the probes have tried to reach a node, through its engine, ssh or HTTP, and why they failed. */
 static void note_attempts(struct app *c, struct site_node *n) {
-    const struct ssh_failure *login = shells_failure(engines_shells(c->engines), n->name);
+    const struct ssh_failure *login = shells_failure(c->task_world.shells, n->name);
     const char *why = engines_unreached(c->engines, n->name);
     if (!why && login)
         why = login->text;

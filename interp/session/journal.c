@@ -18,9 +18,7 @@ static bool access_of(struct app *c, struct store_spec *spec) {
     const struct site_store *a = c->opt.store || !c->site ? NULL : c->site->store_access;
     if (!a)
         return true;
-    spec->ca = a->ca;
-    spec->cert = a->cert;
-    spec->key = a->key;
+    spec->tls = a->tls;
     spec->username = a->username;
     if (!a->username)
         return true;

@@ -226,7 +226,7 @@ static bool read_url(struct arena *a, const struct store_spec *spec, const char 
             return bad_url(spec, err, "the URL has more than 16 members");
         if (!is_member(m))
             return bad_url(spec, err, arena_printf(a, "'%s' is not of the form HOST:PORT", m));
-        if (spec->password && !spec->ca && !spec->cert && !is_loopback(m))
+        if (spec->password && !spec->tls.is_on && !is_loopback(m))
             return bad_url(spec, err, "the password would be sent unencrypted. To use TLS, set `ca` for the store");
         members[k++] = m;
         s += len + 1;
@@ -237,9 +237,10 @@ static bool read_url(struct arena *a, const struct store_spec *spec, const char 
         end--;
     *ret_prefix = end ? arena_strndup(a, prefix, end) : "quorate";
 #define COPY(field) .field = spec->field ? arena_strdup(a, spec->field) : NULL
-    *ret = (struct etcd_spec){.members = members, COPY(ca), COPY(cert), COPY(key), COPY(username), COPY(password), .first_ms = first_ms, .request_ms = request_ms, .patience_ms = spec->patience_ms ? spec->patience_ms : default_patience_ms};
+    *ret = (struct etcd_spec){.members = members, .tls = tls_copy(a, &spec->tls), COPY(username), COPY(password),
+                              .first_ms = first_ms, .request_ms = request_ms, .patience_ms = spec->patience_ms ? spec->patience_ms : default_patience_ms};
 #undef COPY
-    if (!spec->cert != !spec->key)
+    if (!spec->tls.cert != !spec->tls.key)
         return bad_url(spec, err, "the store has only one of `cert` and `key`, but needs both");
     if (!spec->username && spec->password)
         return bad_url(spec, err, "the store has a `password`, but no `username`");

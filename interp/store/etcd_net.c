@@ -41,7 +41,7 @@ struct etcd_net *etcd_net_new(const struct etcd_spec *spec) {
     n->loop = loop_new(clock_system());
     n->http = http_new(n->loop);
 #define COPY(field) .field = spec->field ? arena_strdup(a, spec->field) : NULL
-    n->spec = (struct etcd_spec){COPY(ca), COPY(cert), COPY(key), COPY(username), COPY(password), .first_ms = spec->first_ms,
+    n->spec = (struct etcd_spec){.tls = tls_copy(a, &spec->tls), COPY(username), COPY(password), .first_ms = spec->first_ms,
                                 .request_ms = spec->request_ms, .patience_ms = spec->patience_ms};
 #undef COPY
     for (; spec->members[n->n] && n->n < max_members; n->n++)
@@ -100,10 +100,10 @@ static void answered(void *ud, const struct http_result *r) {
 
 static void post(struct etcd_net *n, const struct member *m, const char *path, const char *body, size_t len, int64_t ms, struct answer *an) {
     struct arena *a = arena_new();
-    const bool tls = n->spec.ca || n->spec.cert;
+    const bool tls = n->spec.tls.is_on;
     const char *headers[] = {"Content-Type: application/json", n->token ? arena_printf(a, "Authorization: %s", n->token) : NULL, NULL};
     const struct http_spec spec = {.method = "POST", .url = arena_printf(a, "%s://%s/v3/%s", tls ? "https" : "http", m->name, path), .headers = headers, .body = body,
-                                   .len = len, .ca = n->spec.ca, .cert = n->spec.cert, .key = n->spec.key, .timeout_ms = ms,
+                                   .len = len, .tls = n->spec.tls, .timeout_ms = ms,
                                    .connect_ms = connect_ms, .max_body = max_answer, .done = answered, .ud = an};
     *an = (struct answer){.body = BUF_INIT};
     http_start(n->http, &spec);

@@ -7,11 +7,11 @@
 #define STORE_ETCD_NET_H
 
 #include "base/arena.h"
-#include "value/val.h"
+#include "value/tls.h"
 
 struct etcd_spec {
     const char *const *members; /* "HOST:PORT" texts, ended by NULL */
-    const char *ca, *cert, *key; /* files, or NULL. If `ca` or `cert` is set, requests use https */
+    struct tls tls;
     const char *username, *password; /* may be NULL */
     int64_t first_ms;    /* timeout for each member in the first round. Use a short timeout, so that quorate soon asks the next member */
     /* timeout for each member in later rounds. Use more than etcd's own timeout, so that etcd can report why a request failed. etcd's default is 7 s

@@ -16,6 +16,7 @@
 #include "base/err.h"
 #include "io/loop.h"
 #include "store/owner.h"
+#include "value/tls.h"
 
 struct store;
 
@@ -87,7 +88,7 @@ struct store_spec {
     struct loop *loop; /* NULL: the store cannot append records */
     bool read_only;    /* create nothing. If the file does not exist or is empty, opening the store returns true with *ret = NULL */
     /* The next fields are only for stores on the network. */
-    const char *ca, *cert, *key;     /* files, or NULL */
+    struct tls tls;
     const char *username, *password; /* may be NULL */
     int64_t patience_ms;             /* how long quorate retries a failed append. Default: 20 s. For other requests: at most 6 s */
     int64_t lease_ms;                /* how long a run stays held after the last contact with its holder. Default: 30 s */

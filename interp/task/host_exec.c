@@ -85,7 +85,7 @@ static void on_end(void *ud, const struct shell_result *result) {
 static void command_start(struct op *op) {
     struct command *c = (struct command *)op;
     c->spec.ud = c;
-    c->job = shell_start(engines_shells(op->co->task->spec.world->engines),
+    c->job = shell_start(op->co->task->spec.world->shells,
                          &(struct shell_spec){.node = c->node, .become = c->become, .process = c->spec, .done = on_end});
 }
 
@@ -234,7 +234,7 @@ int host_exec(lua_State *L) {
     lua_getfield(L, 1, "on");
     const char *node = lua_isnil(L, -1) ? NULL : arg_node(L, lua_gettop(L), a, "ctx.exec: on");
     lua_settop(L, 1);
-    if (node && shells_kind(engines_shells(w->engines), node) == SHELL_NONE)
+    if (node && shells_kind(w->shells, node) == SHELL_NONE)
         return luaL_error(L, "ctx.exec: quorate cannot run commands on %s, because the site has no ssh:// or unix:// endpoint for this node, "
                              "and no key 'ssh'", node);
     c->node = node;

@@ -125,7 +125,7 @@ static void file_start(struct op *op) {
     struct file *f = (struct file *)op;
     f->spec.ud = f;
     f->spec.timeout_ms = ssh_timeout_ms;
-    f->job = shell_start(engines_shells(op->co->task->spec.world->engines), &(struct shell_spec){.node = f->node, .process = f->spec, .done = on_end});
+    f->job = shell_start(op->co->task->spec.world->shells, &(struct shell_spec){.node = f->node, .process = f->spec, .done = on_end});
 }
 
 static void file_cancel(struct op *op) {
@@ -153,7 +153,7 @@ static struct file *file_new(lua_State *L, const char *name, enum shell_kind *re
         luaL_error(L, "%s: the path '%s' must begin with '/'", name, path.s);
     f->op.label = arena_printf(a, "%s: %s", f->node, f->path);
     f->name = name;
-    *ret_shell = shells_kind(engines_shells(w->engines), f->node);
+    *ret_shell = shells_kind(w->shells, f->node);
     if (*ret_shell == SHELL_LOCAL)
         f->real = right_path(L, name, &f->op, f->path, use, &f->why);
     return f;

@@ -99,13 +99,13 @@ static void header_lines(lua_State *L, struct request *r) {
 
 /* Reads the options for TLS and the timeout. */
 static void trust(lua_State *L, struct request *r, const char *what) {
-    r->spec.ca = option(L, r->op.arena, "ca").s;
-    r->spec.cert = option(L, r->op.arena, "cert").s;
-    r->spec.key = option(L, r->op.arena, "key").s;
-    if (!r->spec.cert != !r->spec.key)
+    r->spec.tls.ca = option(L, r->op.arena, "ca").s;
+    r->spec.tls.cert = option(L, r->op.arena, "cert").s;
+    r->spec.tls.key = option(L, r->op.arena, "key").s;
+    if (!r->spec.tls.cert != !r->spec.tls.key)
         luaL_error(L, "%s: the options cert and key must be used together", what);
     lua_getfield(L, 1, "insecure");
-    r->spec.insecure = lua_toboolean(L, -1);
+    r->spec.tls.insecure = lua_toboolean(L, -1);
     lua_settop(L, 1);
     r->spec.timeout_ms = arg_timeout(L, 1, what, default_timeout_ms);
 }

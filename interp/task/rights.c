@@ -185,9 +185,9 @@ void right_need_http(lua_State *L, const char *name, struct http_spec *spec) {
     *g = (struct guard){.site = lists_of(t).of[of_site], .host = arena_strdup(co->op->arena, host)};
     spec->may_connect = may_connect;
     spec->connect_ud = g;
-    check_tls_file(L, name, "ca", &spec->ca);
-    check_tls_file(L, name, "cert", &spec->cert);
-    check_tls_file(L, name, "key", &spec->key);
+    check_tls_file(L, name, "ca", &spec->tls.ca);
+    check_tls_file(L, name, "cert", &spec->tls.cert);
+    check_tls_file(L, name, "key", &spec->tls.key);
 }
 
 const struct val *right_site(const struct task *t) {

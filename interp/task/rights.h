@@ -10,7 +10,7 @@
 
 /* These functions raise an error if the permission is missing. name is the function of ctx, for the message. */
 void right_need(lua_State *L, const char *name, const char *word);
-/* Checks the hosts in the URL and in connect_to. Sets spec->may_connect, which checks each address before a connection. Replaces a path in spec->ca by
+/* Checks the hosts in the URL and in connect_to. Sets spec->may_connect, which checks each address before a connection. Replaces a path in spec->tls by
  * the result of right_path. */
 void right_need_http(lua_State *L, const char *name, struct http_spec *spec);
 /* Checks a program, the variables that are added to its environment, and the user `become` (or NULL). reads: the command changes nothing. */

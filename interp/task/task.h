@@ -18,6 +18,7 @@
 struct task_world {
     struct loop *loop;
     struct http *http;
+    struct shells *shells;
     struct engines *engines;
     struct sandbox *sandbox;
     struct library *lib; /* can be NULL if `site` has no settings of families */

@@ -206,7 +206,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     e.len = src->len;
     engine_open(&e);
     struct http *http = http_new(e.loop);
-    struct engines *engines = engines_new(e.loop, http, dir);
+    struct engines *engines = engines_new(e.loop, http, NULL);
     const char *url = arena_printf(d.arena, "unix://%s", at);
     engines_add(engines, &(struct engine_spec){.name = "node1", .endpoints = (const char *[]){url, NULL}});
     if (e.way & ATTACHES) {

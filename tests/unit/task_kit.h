@@ -41,7 +41,8 @@ static inline int setup_with(void **state, bool is_virtual) {
     struct task_world *w = &lab->world;
     w->loop = loop_new(is_virtual ? &lab->virtual.base : clock_system());
     w->http = http_new(w->loop);
-    w->engines = engines_new(w->loop, w->http, lab->runtime);
+    w->shells = shells_new(w->loop, lab->runtime);
+    w->engines = engines_new(w->loop, w->http, w->shells);
     w->sandbox = lab->k->sandbox;
     const char *way[] = {arena_printf(a, "unix://%s", lab->socket), NULL}, *far[] = {"tcp://127.0.0.1:1", NULL};
     engines_add(w->engines, &(struct engine_spec){.name = "node1", .endpoints = way});
@@ -63,6 +64,7 @@ static inline int rehearsed(void **state) {
 static inline int teardown(void **state) {
     struct lab *lab = *state;
     engines_free(lab->world.engines);
+    shells_free(lab->world.shells);
     http_free(lab->world.http);
     loop_free(lab->world.loop);
     peer_stop(lab->peer);

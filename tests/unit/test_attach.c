@@ -218,7 +218,7 @@ static int setup(void **state) {
     pthread_create(&b->server->thread, NULL, accept_all, b->server);
     b->loop = loop_new(clock_system());
     b->http = http_new(b->loop);
-    b->engines = engines_new(b->loop, b->http, b->dir);
+    b->engines = engines_new(b->loop, b->http, NULL);
     snprintf(url, sizeof url, "unix://%s", at.sun_path);
     engines_add(b->engines, &(struct engine_spec){.name = "node1", .endpoints = (const char *[]){url, NULL}});
     *state = b;

@@ -150,13 +150,13 @@ static void a_context_has_its_own_settings_for_tls(void **state) {
     setenv("DOCKER_TLS_VERIFY", "1", 1);
     put(k, "contexts/meta/" PROD "/meta.json", "{\"Endpoints\":{\"docker\":{\"Host\":\"tcp://node1:2376\",\"SkipTLSVerify\":true}}}");
     struct engine_spec s = chosen(k, "tcp://node1:2376", "from the docker context 'prod'");
-    assert_true(s.insecure);
-    assert_null(s.ca);
+    assert_true(s.tls.insecure);
+    assert_null(s.tls.ca);
     const char *ca = put(k, "contexts/tls/" PROD "/docker/ca.pem", "x"), *cert = put(k, "contexts/tls/" PROD "/docker/cert.pem", "x");
     s = chosen(k, "tcp://node1:2376", "from the docker context 'prod'");
-    assert_string_equal(s.ca, ca);
-    assert_string_equal(s.cert, cert);
-    assert_null(s.key);
+    assert_string_equal(s.tls.ca, ca);
+    assert_string_equal(s.tls.cert, cert);
+    assert_null(s.tls.key);
 }
 
 static void a_context_without_an_engine_is_refused(void **state) {
@@ -183,21 +183,21 @@ static void the_environment_selects_tls(void **state) {
     struct kit *k = *state;
     setenv("DOCKER_HOST", "tcp://node1", 1);
     struct engine_spec s = chosen(k, "tcp://node1:2375", "from DOCKER_HOST");
-    assert_true(!s.ca && !s.cert && !s.insecure);
+    assert_true(!s.tls.ca && !s.tls.cert && !s.tls.insecure);
     setenv("DOCKER_TLS", "1", 1);
     s = chosen(k, "tcp://node1:2375", "from DOCKER_HOST");
-    assert_true(!s.ca && s.insecure);
+    assert_true(!s.tls.ca && s.tls.insecure);
     setenv("DOCKER_TLS_VERIFY", "1", 1);
     const char *key = put(k, "key.pem", "x");
     s = chosen(k, "tcp://node1:2375", "from DOCKER_HOST");
-    assert_string_equal(s.ca, path_join(k->a, k->dir, "ca.pem"));
-    assert_string_equal(s.key, key);
-    assert_true(!s.cert && !s.insecure);
+    assert_string_equal(s.tls.ca, path_join(k->a, k->dir, "ca.pem"));
+    assert_string_equal(s.tls.key, key);
+    assert_true(!s.tls.cert && !s.tls.insecure);
     setenv("DOCKER_CERT_PATH", "/no/such", 1);
     unsetenv("DOCKER_HOST");
     s = chosen(k, "tcp://localhost:2376", "docker's default");
-    assert_string_equal(s.ca, "/no/such/ca.pem");
-    assert_null(s.key);
+    assert_string_equal(s.tls.ca, "/no/such/ca.pem");
+    assert_null(s.tls.key);
 }
 
 #define test(f) cmocka_unit_test_setup_teardown(f, setup, teardown)

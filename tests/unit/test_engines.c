@@ -29,6 +29,7 @@ struct call {
 struct bench {
     struct loop *loop;
     struct http *http;
+    struct shells *shells;
     struct engines *engines;
     struct wire *tcp, *unix_socket, *mute;
     char dir[64], runtime[80], socket[80];
@@ -52,7 +53,8 @@ static int setup(void **state) {
     snprintf(b->to_socket, sizeof b->to_socket, "unix://%s", b->socket);
     b->loop = loop_new(clock_system());
     b->http = http_new(b->loop);
-    b->engines = engines_new(b->loop, b->http, b->runtime);
+    b->shells = shells_new(b->loop, b->runtime);
+    b->engines = engines_new(b->loop, b->http, b->shells);
     *state = b;
     return 0;
 }
@@ -67,6 +69,8 @@ static int teardown(void **state) {
     struct bench *b = *state;
     if (b->engines)
         engines_free(b->engines);
+    if (b->shells)
+        shells_free(b->shells);
     assert_int_not_equal(access(b->runtime, F_OK), 0); /* the folder was removed */
     sshd_stop(&b->sshd);
     http_free(b->http);
@@ -508,10 +512,10 @@ static void commands_run_where_a_shell_is_available(void **state) {
     add(b, "tcp", b->to_tcp, NULL);
     add(b, "unix", b->to_tcp, b->to_socket);
     add(b, "ssh", b->to_tcp, "ssh://me@host:2222");
-    assert_int_equal(shells_kind(engines_shells(b->engines), "tcp"), SHELL_NONE);
-    assert_int_equal(shells_kind(engines_shells(b->engines), "nobody"), SHELL_NONE);
-    assert_int_equal(shells_kind(engines_shells(b->engines), "unix"), SHELL_LOCAL);
-    assert_int_equal(shells_kind(engines_shells(b->engines), "ssh"), SHELL_SSH);
+    assert_int_equal(shells_kind(b->shells, "tcp"), SHELL_NONE);
+    assert_int_equal(shells_kind(b->shells, "nobody"), SHELL_NONE);
+    assert_int_equal(shells_kind(b->shells, "unix"), SHELL_LOCAL);
+    assert_int_equal(shells_kind(b->shells, "ssh"), SHELL_SSH);
 }
 
 static void an_answer_that_rejects_quorate_proves_that_the_machine_runs(void **state) {
@@ -534,6 +538,12 @@ static void an_answer_that_rejects_quorate_proves_that_the_machine_runs(void **s
         assert_int_equal(c.r.refused, cases[i].is_refused);
         wire_stop(w);
     }
+    struct wire *plain = wire_start(&(struct wire_spec){.greeting = "HTTP/1.1 400 Bad Request\r\n\r\n"});
+    snprintf(url, sizeof url, "tcp://127.0.0.1:%d", wire_port(plain));
+    engines_add(b->engines, &(struct engine_spec){.name = "tls", .endpoints = (const char *[]){url, NULL}, .tls.is_on = true});
+    call(b, &c, "tls", "/hello", 0);
+    assert_true(c.r.failure == HTTP_TLS && c.r.refused);
+    wire_stop(plain);
     forget(&c);
 }
 
@@ -551,7 +561,7 @@ static void on_command_end(void *ud, const struct shell_result *r) {
 static void assert_script(struct bench *b, const char *script, const char *expected) {
     struct buf said = BUF_INIT;
     const char *const argv[] = {"sh", "-c", script, NULL};
-    shell_start(engines_shells(b->engines), &(struct shell_spec){.node = "n", .process = {.argv = argv, .ud = &said}, .done = on_command_end});
+    shell_start(b->shells, &(struct shell_spec){.node = "n", .process = {.argv = argv, .ud = &said}, .done = on_command_end});
     while (!said.len)
         assert_true(loop_once(b->loop));
     assert_string_equal(said.data, expected);
@@ -584,7 +594,7 @@ static void an_ssh_connection_that_has_ended_is_replaced_during_the_call(void **
     add(b, "n", b->to_ssh, NULL);
     call(b, &c, "n", "/hello", 20000);
     assert_ok(&c, "hello");
-    assert_script(b, "kill -9 $(cut -d' ' -f4 /proc/$PPID/stat)", "-1 "); /* ends the sshd of this connection */
+    assert_script(b, "kill -9 $(cut -d' ' -f4 /proc/$PPID/stat)", "255 "); /* ends the sshd of this connection */
     for (int i = 0; i < 3 && (!i || c.r.failure != HTTP_OK); i++) /* a call can fail if quorate sends the request before it detects the lost connection */
         call(b, &c, "n", "/hello", 20000);
     assert_ok(&c, "hello");
@@ -672,7 +682,9 @@ static void a_runtime_folder_of_another_user_is_not_used(void **state) {
     snprintf(file, sizeof file, "%s/0.sock", b->runtime);
     assert_int_not_equal(access(file, F_OK), 0);
     engines_free(b->engines);
+    shells_free(b->shells);
     b->engines = NULL;
+    b->shells = NULL;
     assert_int_equal(rmdir(b->runtime), 0);
     int left = 0;
     DIR *d = opendir(b->dir);

@@ -476,13 +476,13 @@ static void a_peer_with_an_invalid_certificate_gets_no_request(void **state) {
     assert_int_equal(b->r.failure, HTTP_TLS);
     assert_non_null(strstr(b->message, "certificate"));
     assert_false(b->r.sent);
-    run(b, (struct http_spec){.url = b->url, .ca = ca});
+    run(b, (struct http_spec){.url = b->url, .tls.ca = ca});
     assert_int_equal(b->r.failure, HTTP_OK);
     assert_true(b->r.sent);
-    run(b, (struct http_spec){.url = b->url, .insecure = true});
+    run(b, (struct http_spec){.url = b->url, .tls.insecure = true});
     assert_int_equal(b->r.failure, HTTP_OK);
     snprintf(b->url, sizeof b->url, "https://localhost:%d/", b->tls_port); /* the certificate does not have this name */
-    run(b, (struct http_spec){.url = b->url, .ca = ca});
+    run(b, (struct http_spec){.url = b->url, .tls.ca = ca});
     assert_int_equal(b->r.failure, HTTP_TLS);
     assert_false(b->r.sent);
 }
@@ -495,11 +495,11 @@ static void the_client_certificate_is_sent(void **state) {
     snprintf(ca, sizeof ca, "%s/ca.pem", b->dir);
     snprintf(cert, sizeof cert, "%s/client.pem", b->dir);
     snprintf(key, sizeof key, "%s/client.key", b->dir);
-    run(b, (struct http_spec){.url = b->url, .ca = ca, .cert = cert, .key = key});
+    run(b, (struct http_spec){.url = b->url, .tls.ca = ca, .tls.cert = cert, .tls.key = key});
     assert_int_equal(b->r.failure, HTTP_OK);
-    run(b, (struct http_spec){.url = b->url, .ca = ca});
+    run(b, (struct http_spec){.url = b->url, .tls.ca = ca});
     assert_int_not_equal(b->r.failure, HTTP_OK);
-    run(b, (struct http_spec){.url = b->url, .ca = ca, .cert = "/no/such/file", .key = key});
+    run(b, (struct http_spec){.url = b->url, .tls.ca = ca, .tls.cert = "/no/such/file", .tls.key = key});
     assert_int_equal(b->r.failure, HTTP_TLS);
     assert_false(b->r.sent);
 }

@@ -358,7 +358,7 @@ static void over_http_one_of_two_runs_gets_the_lock_and_releases_it(void **state
     struct loop *l = loop_new(clock_system());
     struct http *h = http_new(l);
     assert_non_null(mkdtemp(dir));
-    struct engines *e = engines_new(l, h, arena_printf(a, "%s/run", dir));
+    struct engines *e = engines_new(l, h, NULL);
     for (int i = 0; i < over_http; i++) {
         snprintf(path[i], sizeof path[i], "%s/%d.sock", dir, i);
         snprintf(url[i], sizeof url[i], "unix://%s", path[i]);
@@ -413,7 +413,7 @@ static void over_http_an_engine_with_two_addresses_has_one_vote(void **state) {
     struct loop *l = loop_new(clock_system());
     struct http *h = http_new(l);
     assert_non_null(mkdtemp(dir));
-    struct engines *e = engines_new(l, h, arena_printf(a, "%s/run", dir));
+    struct engines *e = engines_new(l, h, NULL);
     const char *paths[over_http];
     for (int i = 0; i < over_http; i++) {
         paths[i] = arena_printf(a, "%s/%d.sock", dir, i);

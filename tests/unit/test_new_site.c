@@ -144,7 +144,7 @@ static bool any_url(const char *url, const char **why) {
 static void the_new_file_is_always_a_valid_site(void **state) {
     struct kit *k = *state;
     const struct machines *all = named(k);
-    const struct tls_files tls = {"/c/ca.pem", "/c/cert.pem", "/c/key.pem", .insecure = true};
+    const struct tls tls = {true, "/c/ca.pem", "/c/cert.pem", "/c/key.pem", .insecure = true};
     struct buf b = BUF_INIT;
     char path[] = "/tmp/quorate-test-XXXXXX";
     machines_print(all, "yes", "it said: \"no\n leader\"", &tls, &b);

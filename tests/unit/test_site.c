@@ -107,6 +107,12 @@ static void the_key_ssh_becomes_arguments_of_ssh(void **state) {
     }
 }
 
+static void each_setting_of_tls_turns_tls_on(void **state) {
+    const struct site *s = load(*state, "site: s\nnodes: { a: { tls: {} }, b: { tls: { verify: true } }, c: {} }\n"
+                                        "store: { url: 'etcd://e:2379', verify: true }\n", NULL);
+    assert_true(s->nodes[0].tls.is_on && s->nodes[1].tls.is_on && !s->nodes[2].tls.is_on && s->store_access->tls.is_on);
+}
+
 static void a_group_is_the_sorted_list_of_its_nodes(void **state) {
     struct kit *k = *state;
     const struct site *s = load(k, "site: s\nnodes: { b: { groups: [app, db, app] }, c: {}, a: { groups: app } }\n", NULL);
@@ -135,7 +141,7 @@ static void scripts_see_no_endpoints_and_no_secrets(void **state) {
     struct kit *k = *state;
     const struct site *s = load(k, "site: s\nnodes: { n1: { engine: 'tcp://user:pw@n1:1', address: a, tls: { key: k, cert: c } } }\n", NULL);
     assert_non_null(s);
-    assert_string_equal(kit_text(k, site_nodes_val(s, k->a)), "{\"n1\":{\"address\":\"a\",\"hosts\":[\"n1\"],\"labels\":{},\"name\":\"n1\"}}");
+    assert_string_equal(kit_text(k, site_nodes_val(s, k->a)), "{\"n1\":{\"address\":\"a\",\"engine\":true,\"hosts\":[\"n1\"],\"labels\":{},\"name\":\"n1\"}}");
 }
 
 static void the_url_of_a_store_is_not_changed(void **state) {
@@ -212,6 +218,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         KIT_TEST(all_keys_are_read_and_paths_are_relative_to_the_file),
         KIT_TEST(the_key_ssh_becomes_arguments_of_ssh),
+        KIT_TEST(each_setting_of_tls_turns_tls_on),
         KIT_TEST(a_group_is_the_sorted_list_of_its_nodes),
         KIT_TEST(certificates_are_verified_unless_the_site_disables_this),
         KIT_TEST(scripts_see_no_endpoints_and_no_secrets),

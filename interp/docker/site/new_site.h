@@ -63,15 +63,10 @@ void machines_leave_out_old(struct machines *all);
  * or the ID becomes the name. */
 void machines_name(struct machines *all);
 
-struct tls_files {
-    const char *ca, *cert, *key; /* can be NULL */
-    bool insecure;               /* do not check certificates */
-};
-bool tls_is_used(const struct tls_files *tls);
 /* Returns the keys of the machine's node in a site file. */
-const struct val *machine_val(struct arena *a, const struct machine *m, const struct tls_files *tls);
+const struct val *machine_val(struct arena *a, const struct machine *m, const struct tls *tls);
 /* Appends the text of the site file. If an engine did not answer, a comment above its node gives the reason. missing: a sentence that explains why machines
  * could be missing, or NULL. */
-void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out);
+void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls *tls, struct buf *out);
 
 #endif

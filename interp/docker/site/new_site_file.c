@@ -236,18 +236,14 @@ void machines_name(struct machines *all) {
     }
 }
 
-bool tls_is_used(const struct tls_files *tls) {
-    return tls->ca || tls->cert || tls->insecure;
-}
-
-const struct val *machine_val(struct arena *a, const struct machine *m, const struct tls_files *tls) {
+const struct val *machine_val(struct arena *a, const struct machine *m, const struct tls *tls) {
     struct val *v = val_map_new(a);
     const char *way = m->way ? m->way : m->nways ? m->ways[0] : NULL;
     if (way)
         val_map_set(a, v, "engine", val_str(a, way));
     if (m->address)
         val_map_set(a, v, "address", val_str(a, m->address));
-    if (way && tls_is_used(tls) && !strncmp(way, "tcp://", 6)) {
+    if (way && tls->is_on && !strncmp(way, "tcp://", 6)) {
         struct val *files = val_map_new(a);
         if (tls->ca)
             val_map_set(a, files, "ca", val_str(a, tls->ca));
@@ -273,7 +269,7 @@ static void add_comment(struct buf *out, const char *indent, const char *text) {
     }
 }
 
-void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls_files *tls, struct buf *out) {
+void machines_print(const struct machines *all, const char *site, const char *missing, const struct tls *tls, struct buf *out) {
     struct arena *a = all->arena;
     add_comment(out, "", "Written by quorate new site. If a machine has \"no answer\", correct its URL. Remove machines that no longer exist.");
     yaml_print(val_map_with(a, val_map_new(a), "site", val_str(a, site)), out);

@@ -67,8 +67,7 @@ static const char *engine_of(struct search *s, const struct machine *m, size_t w
     const char *name = arena_printf(s->c->arena, "%s#%zu", m->id, way);
     if (!engines_has(s->c->engines, name)) {
         const char *const urls[] = {m->ways[way], NULL};
-        engines_add(s->c->engines, &(struct engine_spec){.name = name, .endpoints = urls, .ca = s->tls.ca, .cert = s->tls.cert, .key = s->tls.key,
-                                                         .insecure = s->tls.insecure, .ssh_config = s->ssh_config});
+        engines_add(s->c->engines, &(struct engine_spec){.name = name, .endpoints = urls, .tls = s->tls, .ssh_config = s->ssh_config});
     }
     return name;
 }
@@ -145,7 +144,7 @@ static bool try_new(struct search *s) {
             continue;
         m->asked = true;
         tried++;
-        machine_find_ways(&s->all, m, &s->from, tls_is_used(&s->tls));
+        machine_find_ways(&s->all, m, &s->from, s->tls.is_on);
         for (size_t k = 0; k < m->nways; k++)
             answers[i][k] = ask(s, engine_of(s, m, k), "/info", info_ms);
     }
@@ -195,8 +194,8 @@ bool search_choose(struct search *s) {
     }
     if (!app_engines(c) || (first->endpoints && !endpoint_parse(c->arena, first->endpoints[0], &s->from, &why)))
         return false;
-    s->tls = (struct tls_files){absolute(c->arena, first->ca), absolute(c->arena, first->cert), absolute(c->arena, first->key),
-                                first->insecure};
+    s->tls = (struct tls){.is_on = first->tls.is_on, .ca = absolute(c->arena, first->tls.ca), .cert = absolute(c->arena, first->tls.cert),
+                          .key = absolute(c->arena, first->tls.key), .insecure = first->tls.insecure};
     if (first->endpoints && c->site->src) { /* app_engines has added only the engines of the site */
         first->name = "--from";
         engines_add(c->engines, first);
@@ -240,7 +239,7 @@ static void choose_model(struct search *s, const struct site_node *n) {
             continue;
         s->from = e;
         s->model = n;
-        s->tls = (struct tls_files){n->tls.ca, n->tls.cert, n->tls.key, n->tls.insecure};
+        s->tls = n->tls;
         s->ssh_config = n->ssh_config;
     }
 }

@@ -10,7 +10,7 @@ struct search {
     struct machines all;
     /* quorate tries to reach new machines in the same way as a known engine */
     struct endpoint from;
-    struct tls_files tls;
+    struct tls tls;
     const char *ssh_config;
     const struct site_node *model; /* the node of an existing site that has these settings, or NULL */
     const char *first_member;      /* the name in c->engines of the first engine that is in a swarm, or NULL */

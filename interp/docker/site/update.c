@@ -21,7 +21,7 @@ static const struct val *new_nodes(const struct search *s, const struct machines
     const struct val *model = s->model ? val_get(val_get(doc, "nodes"), s->model->name) : NULL;
     struct val *nodes = val_map_new(a);
     for (size_t i = 0; i < added->n; i++) {
-        const struct val *node = machine_val(a, added->items[i], s->model ? &(struct tls_files){0} : &s->tls);
+        const struct val *node = machine_val(a, added->items[i], s->model ? &(struct tls){0} : &s->tls);
         const char *url = val_get_str(node, "engine", "");
         const struct val *config = val_get(val_get(model, "ssh"), "config");
         if (!strncmp(url, "tcp:", 4) && val_get(model, "tls"))
