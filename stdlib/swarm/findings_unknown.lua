@@ -44,7 +44,7 @@ local function reported_names(s)
   for _, n in pairs(swarm.has_quorum(s) and not s.split and s.nodes or {}) do
     if n.name and not n.ghost and (n.state == "down" or n.state == "disconnected") then r[n.name] = true end
   end
-  for _, m in pairs(not s.split and s.managers or {}) do
+  for _, m in pairs(not s.split and seen(s.quorum, "held") ~= nil and s.managers or {}) do
     if m.name and not lib.is_available(m) then r[m.name] = true end
   end
   return r

@@ -20,6 +20,20 @@ merged() { one_leader && same 3 count reachable_managers && same "" ghosts && sa
 swarm_changes() { "$lab" changes | grep -E ' /(v[0-9.]+/)?(swarm|nodes|services)' || true; }
 role_of() { nodes_of node1 "select(.Description.Hostname == \"$1\") | .Spec.Role"; }
 
+overlay_addresses() {
+	local node
+	for node in node{1..5}; do docker_on "$node" network inspect back | jq -r '.[0].Containers[].IPv4Address'; done
+}
+
+overlay_works() {
+	local node address from
+	from=$(docker_on node1 ps --quiet --filter name=agent)
+	for node in node{2..5}; do
+		address=$(docker_on "$node" inspect --format '{{.NetworkSettings.Networks.back.IPAddress}}' "$(docker_on "$node" ps --quiet --filter name=agent)") || return
+		docker_on node1 exec "$from" busybox ping -c 1 -W 2 "$address" || return
+	done
+}
+
 split_swarm() {
 	"$lab" kill node2 node3
 	until_ 60 no_quorum node1
@@ -41,7 +55,9 @@ own_swarm() {
 @test "two old managers return after a new cluster was forced, and form a second swarm" {
 	rest_depends
 	lab_up 5 --workers 2
+	docker_on node1 network create --driver overlay back
 	"$lab" service web 4
+	docker_on node1 service create --quiet --no-resolve-image --name agent --mode global --network back "$("$lab" image)"
 	split_swarm
 	docker_on node2 node update --label-add zone=b node3
 	docker_on node2 service create --detach --no-resolve-image --name report "$("$lab" image)"
@@ -56,6 +72,13 @@ own_swarm() {
 	exits refused 4
 	says refused 'keep=node1'
 	says refused 'keep=node[23]'
+	same "" swarm_changes
+}
+
+@test "the swarm of the old managers is not kept by mistake" {
+	quorate_as stale run swarm/merge --input keep=node2 --yes
+	exits stale 4
+	says stale 'discard_recovered=true'
 	same "" swarm_changes
 }
 
@@ -77,6 +100,11 @@ own_swarm() {
 	same b nodes_of node1 'select(.Description.Hostname == "node3") | .Spec.Labels.zone'
 	until_ 30 tasks_run web 4
 	same 0 count containers report
+}
+
+@test "after the merge, the tasks reach each other, and no overlay address is assigned twice" {
+	until_ 60 overlay_works
+	same "" eval 'overlay_addresses | sort | uniq -d'
 }
 
 @test "the exported services run in the kept swarm" {
