@@ -17,6 +17,7 @@ promotion.manager_address = func {
   summary = "manager_address(swarm, host[, listen_addr]) → the address and port at which a new manager will be reached; for predictions",
   call = function(s, host, listen_addr)
     local leader = s.leader and s.managers[s.leader]
+    if type(listen_addr) ~= "string" then listen_addr = nil end -- after some outcomes of swarm.leave, the address is only known during the run
     return address.with_port(host, string.match(listen_addr or leader and leader.addr or "", ":(%d+)$") or "2377")
   end,
 }
