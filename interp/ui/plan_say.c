@@ -78,12 +78,18 @@ static void say_command(struct arena *a, struct instance *in) {
 
 /* ---- how it does it ---- */
 
-/* Returns NAME if the template is "${{ inputs.NAME }}", otherwise NULL. */
+/* Returns NAME if the template is one expression, and inputs.NAME is the only input that this expression reads. Otherwise returns NULL. */
 static const char *input_of(const struct tmpl *t) {
-    static const char root[] = "inputs.";
     const struct expr *e = t ? tmpl_expr(t) : NULL;
-    const struct expr_ref *ref = e && e->nrefs == 1 && e->refs[0].n == 2 ? e->refs : NULL;
-    return ref && !strcmp(ref->names[0], "inputs") && strlen(e->text) == strlen(root) + strlen(ref->names[1]) ? ref->names[1] : NULL;
+    const char *name = NULL;
+    for (size_t i = 0; e && i < e->nrefs; i++) {
+        if (strcmp(e->refs[i].names[0], "inputs") != 0)
+            continue;
+        if (name || e->refs[i].n != 2)
+            return NULL;
+        name = e->refs[i].names[1];
+    }
+    return name;
 }
 
 /* Returns the input of the main runbook that sets the timeout of this wait, as "grace=2m", or NULL. If the wait is in a sub-runbook, traces the input

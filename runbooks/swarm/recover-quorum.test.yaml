@@ -137,6 +137,12 @@ cases:
     fail: { force: lost }
     expect: { exit: 0, order: [force, found] }
 
+  - name: the time since the first probe counts towards the short grace
+    expect:
+      state:
+        - swarm.remaining_grace({ quorum = { watched = 12 } }, inputs.grace) == "18s"
+        - swarm.remaining_grace({ quorum = { watched = 12 } }, "2m") == "2m"
+
   - name: with copy_aside=false, the swarm folder is not copied
     inputs: { copy_aside: false }
     expect: { never: [copy], order: [force] }

@@ -122,7 +122,7 @@ steps:
       table.concat(swarm.lost_managers(state.swarm), ", ") or "the other managers" }} to come back
     wait_for: state.swarm.quorum.held
     every: 2s
-    timeout: ${{ inputs.grace }}
+    timeout: ${{ swarm.remaining_grace(state.swarm, inputs.grace) }}
     message: "No quorum: ${{ state.swarm.quorum.answering }} of ${{ state.swarm.quorum.voters }} managers answer, but ${{ state.swarm.quorum.needed }} are needed. If you can, start the missing managers. This is safer than forcing a new cluster."
     on_failure: continue
 

@@ -141,6 +141,14 @@ functions.default_grace = func {
   end,
 }
 
+-- The short grace is the time that confirms the loss of the quorum, and this time has begun with the first probe.
+functions.remaining_grace = func {
+  summary = "remaining_grace(swarm, grace) → `grace`; if it is \"30s\", without the time for which quorate has seen the loss of the quorum already",
+  call = function(s, grace)
+    return grace == "30s" and math.max(1, 30 - (seen(s.quorum, "watched") or 0)) .. "s" or grace
+  end,
+}
+
 functions.former_managers = func {
   summary = "former_managers(swarm) → the names of the managers in leftover_nodes",
   call = function(s)

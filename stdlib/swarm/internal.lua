@@ -277,7 +277,7 @@ end
 -- The quorum is lost if all managers that answer report the loss for `apart` seconds. If these managers are a majority, they may be about to elect a leader, so
 -- they have to report the loss for `election` seconds. A manager that runs, but refuses quorate, may be part of a majority. Then the quorum is not known.
 internal.observe_leadership = func {
-  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why}. `held` is nil if the state of the quorum cannot be determined. For probes",
+  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why, watched}. `held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
     local start, named_since, reached_since, lost_since, losses, unclear, said = ctx.now(), nil, nil, nil, 0, 0, nil
     local function since(t) return (ctx.now() - t) / 1000 end
@@ -285,7 +285,8 @@ internal.observe_leadership = func {
       local views = swarm.ask_managers(ctx, engines)
       local leaders = leaders_in(views, engines)
       loss_watch.add_round(ctx.now(), engines, views)
-      local r = { views = views, leaders = leaders }
+      local watched = sorted(map(views, function(_, name) return loss_watch.seconds(name) or 0 end))[1] or 0
+      local r = { views = views, leaders = leaders, watched = watched > since(start) and math.floor(watched) or nil }
       if next(views) == nil then
         r.held, r.why = without_managers(engines)
         return r
@@ -313,8 +314,7 @@ internal.observe_leadership = func {
       elseif proved == 0 then
         named_since, reached_since, lost_since, losses = nil, nil, lost_since or ctx.now(), losses + 1
         local alive, members = lib.alive(engines)
-        local was_watched = #alive < quorum(count(members)) and
-          all(views, function(_, name) return (loss_watch.seconds(name) or 0) >= apart end) -- earlier probes count, too
+        local was_watched = #alive < quorum(count(members)) and watched >= apart -- earlier probes count, too
         if was_watched or losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
           local refusing = map(leaderless.refusing_managers(engines, members), function(name) return name .. " " .. lib.no_report(engines[name]) end)
           if #refusing > 0 then r.why = lib.sentences{ r.why, lib.sentences(refusing) } else r.held = false end

@@ -245,7 +245,7 @@ local function run(ctx)
     s.cluster.autolock = read_autolock(s) -- without a quorum, the API does not report autolock (seen on Docker Engine 20.10.24)
   end
   lib.recount(s, found.why or main and votes(main))
-  s.leader, s.quorum.held = leader, found.held
+  s.leader, s.quorum.held, s.quorum.watched = leader, found.held, found.watched
   if main then s.quorum.elections = library "swarm/elections".count(ctx, engines, main) end
   if found.held == nil then
     s.quorum.held = unobserved(found.why)
@@ -273,6 +273,7 @@ local one_swarm = {
     held = flag("whether there is a leader with a majority; not observed if this cannot be determined"), voters = number("number of members of Raft"),
     needed = number("smallest number of members that is a majority"),
     answering = number("number of members that the leader reaches; without a leader, number of members that answer"),
+    watched = evidence(number("for how many seconds this process has seen the loss of the quorum; absent in the first probe")),
     elections = evidence(number("number of elections in the last two minutes; absent if the records of the nodes show none")),
     why = evidence(text("the reason for the value of `held`, in one line")) } },
   managers = map_of({
