@@ -112,6 +112,7 @@ struct eval {
     const struct val *ret;
     const char *part;          /* the value becomes this part of a new state, see expr_state. NULL: no new state */
     struct model *model;
+    bool edits;                /* `model` is the state of the scope, and gets the value. See expr_edit */
 };
 
 /* Returns the expression as a return statement. An expression can name a capability or a finding without (), as in `swarm.quorum and …`. with_calls adds the
@@ -159,6 +160,10 @@ static int evaluate(lua_State *L) {
     lua_rawgeti(L, LUA_REGISTRYINDEX, v->e->ref);
     lua_call(L, 0, 1);
     opaque_raise(L, -1);
+    if (v->edits) {
+        v->edits = model_replace(L, v->model, v->part);
+        return 0;
+    }
     if (v->part) {
         v->model = model_take(L, b->scope->state, v->part);
         return 0;
@@ -214,6 +219,17 @@ struct model *expr_state(struct sandbox *sandbox, const struct expr *e, const st
     struct eval v = {.sandbox = sandbox, .e = (struct expr *)e, .a = a, .err = err, .part = part};
     struct call_signal sig = {0};
     return run(&v, s, &sig) == CALL_OK ? v.model : NULL;
+}
+
+bool expr_edit(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct model *state, const char *part, struct arena *a) {
+    if (sandbox->has_unknown) /* `copy` must raise the signal of an unknown value, but a draft does not look at all values */
+        return false;
+    struct eval v = {.sandbox = sandbox, .e = (struct expr *)e, .a = a, .err = err_new(a), .part = part, .model = state, .edits = true};
+    struct call_signal sig = {0};
+    sandbox->copies_late = true;
+    const bool ok = run(&v, s, &sig) == CALL_OK && v.edits;
+    sandbox->copies_late = false;
+    return ok;
 }
 
 enum call_result expr_test(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct arena *a, bool *ret, struct call_signal *sig,

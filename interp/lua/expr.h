@@ -64,6 +64,9 @@ enum call_result expr_eval(struct sandbox *sandbox, const struct expr *e, const 
 /* Returns a copy of s->state in which `part` has the value of the expression. Returns NULL if the expression fails, or if its value is neither a map nor a
  * list. */
 struct model *expr_state(struct sandbox *sandbox, const struct expr *e, const struct scope *s, const char *part, struct arena *a, struct err *err);
+/* Like expr_state, but changes `state`, which must be s->state. The time depends only on the values that the expression reads. Returns
+ * false and changes nothing if this fast way is not possible. */
+bool expr_edit(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct model *state, const char *part, struct arena *a);
 /* Evaluates a condition. A result that is not a boolean is an error with the code not-boolean. */
 enum call_result expr_test(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct arena *a, bool *ret, struct call_signal *sig,
                            struct err *err);

@@ -46,6 +46,9 @@ static int library_of(lua_State *L) {
 static int call_condition(lua_State *L) {
     const struct def *d = lua_touserdata(L, lua_upvalueindex(1));
     struct sandbox *b = sandbox_of(L);
+    const bool can_change = lua_istable(L, 1); /* the script has its own table, so `once` must not keep results for the view of it */
+    if (can_change)
+        parts_forget_all(L);
     if (lua_isnoneornil(L, 1)) {
         if (!b->model)
             return luaL_error(L, "%s needs a state here, as in %s(state)", d->name, d->name);
@@ -57,6 +60,8 @@ static int call_condition(lua_State *L) {
     lval_push_view(L, 1);
     lua_pushstring(L, b->now);
     lua_call(L, 2, 1);
+    if (can_change)
+        parts_forget_all(L);
     opaque_raise(L, -1);
     if (d->kind == DEF_FINDING) {
         lua_pushboolean(L, lua_istable(L, -1) && (lua_pushnil(L), lua_next(L, -2)));

@@ -22,9 +22,8 @@ struct job { /* the arguments and results of a protected function */
     size_t nargs;
     struct arena *a;
     struct err *err;
-    struct mark at;
     const struct val *ret, *second;
-    bool ok;
+    bool ok, in_place; /* in_place: the effect changes a draft, and `to` gets the changes only if the effect succeeds */
 };
 
 void model_push_on(lua_State *L, const struct model *m) {
@@ -96,6 +95,7 @@ static int do_set(lua_State *L) {
     model_push_on(L, j->to);
     lua_pushstring(L, j->part);
     lval_push(L, j->v);
+    parts_forget(L, 2);
     lua_rawset(L, -3);
     return 0;
 }
@@ -147,64 +147,6 @@ bool model_all(const struct model *m, struct arena *a, const struct val **ret, s
     return j.ok;
 }
 
-/* --- setting the value at a path --- */
-
-/* Whether the value on top of the stack is a map. The first len bytes of j->path are the path of this value. */
-static bool can_have_keys(lua_State *L, struct job *j, size_t len) {
-    if (lua_istable(L, -1))
-        return true;
-    const char *why = opaque_text(L, -1, NULL);
-    if (why)
-        err_add(j->err, j->at, "unknown-path", "state.%s cannot be set, because '%.*s' is not known: %s", j->path, (int)len, j->path, why);
-    else
-        err_add(j->err, j->at, "unknown-path", "state.%s cannot be set: '%.*s' is not a map", j->path, (int)len, j->path);
-    return false;
-}
-
-static bool step_into(lua_State *L, struct job *j, const char *name, const char *path) {
-    lua_pushstring(L, name);
-    if (lua_rawget(L, -2) == LUA_TNIL) {
-        struct diag *d = err_add(j->err, j->at, "unknown-path", "state.%s cannot be set: '%s' does not exist", j->path, path);
-        order_keys(L, -2);
-        size_t n = lua_rawlen(L, -1), k = 0;
-        const char **names = arena_array(j->err->arena, const char *, n);
-        for (size_t i = 1; i <= n; i++, lua_pop(L, 1))
-            if (lua_rawgeti(L, -1, (lua_Integer)i) == LUA_TSTRING)
-                names[k++] = arena_strdup(j->err->arena, lua_tostring(L, -1));
-        diag_accepted(j->err, d, name, names, k);
-        return false;
-    }
-    return true;
-}
-
-static int do_set_path(lua_State *L) {
-    struct job *j = lua_touserdata(L, 1);
-    struct arena *a = j->err->arena;
-    model_push_on(L, j->to);
-    const char *p = j->path, *dot;
-    while ((dot = strchr(p, '.'))) {
-        const char *name = arena_strndup(a, p, (size_t)(dot - p));
-        if (!step_into(L, j, name, arena_strndup(a, j->path, (size_t)(dot - j->path))) || !can_have_keys(L, j, (size_t)(dot - j->path)))
-            return 0;
-        lua_remove(L, -2);
-        p = dot + 1;
-    }
-    lua_pushstring(L, p);
-    lval_push(L, j->v);
-    lua_rawset(L, -3);
-    model_push_on(L, j->to);
-    j->to->hash = walk_check(L, (struct walk_known){0});
-    j->to->fresh = true;
-    j->ok = true;
-    return 0;
-}
-
-bool model_set_path(struct model *m, const char *path, const struct val *v, struct mark at, struct err *err) {
-    struct job j = {.to = m, .path = path, .v = v, .at = at, .err = err};
-    m->plain = m->fresh = false;
-    return sandbox_run(m->sandbox, m->sandbox->L, do_set_path, &j, err->arena, NULL, err) == CALL_OK && j.ok;
-}
-
 /* --- calls --- */
 
 static enum call_result call(struct sandbox *b, const struct model *m, lua_CFunction fn, struct job *j, struct arena *a, struct call_signal *sig,
@@ -235,7 +177,7 @@ static void apply(lua_State *L, struct job *j) {
     const bool branch = !j->to->ref, before = takes_before(L);
     int n = 2;
     model_push_on(L, j->to);
-    if (branch) {
+    if (branch || j->in_place) {
         draft_push(L, lua_gettop(L));
         lua_replace(L, -2);
     }
@@ -246,11 +188,11 @@ static void apply(lua_State *L, struct job *j) {
         lua_newtable(L);
     if (before) {
         n++;
-        model_push_on(L, branch ? j->to->from : j->to);
-        if (!branch)
+        model_push_on(L, j->to);
+        if (!branch && (!j->in_place || sandbox_of(L)->foreign)) { /* a site's effect could change `before` */
             walk_clone(L, -1, false, false);
-        if (!branch)
             lua_remove(L, -2);
+        }
     }
     lua_pushvalue(L, state);
     lua_insert(L, state - 1); /* keep the state on the stack after the call */
@@ -280,6 +222,11 @@ static int do_apply(lua_State *L) {
     if (j->ends && !strcmp(j->ends, "impossible"))
         return 0; /* the caller discards the changes */
     lua_settop(L, state);
+    if (j->in_place) {
+        if (j->ok)
+            model_commit(L, j->to);
+        return 0;
+    }
     j->to->hash = walk_check(L, j->to->from ? j->to->from->known : (struct walk_known){0});
     j->to->fresh = true;
     if (!j->to->ref)
@@ -289,7 +236,7 @@ static int do_apply(lua_State *L) {
 
 static bool apply_outcome(struct model *m, const struct def *d, const char *outcome, const struct val *with, struct arena *a,
                           const struct val **ret_outputs, const char **ret_ends, const char **ret_refusal, struct err *err) {
-    struct job j = {.to = m, .def = d, .v = with, .a = a, .err = err, .fn = FN_EFFECT, .ok = true};
+    struct job j = {.to = m, .def = d, .v = with, .a = a, .err = err, .fn = FN_EFFECT, .ok = true, .in_place = ret_refusal && m->ref};
     if (ret_outputs)
         *ret_outputs = NULL;
     if (ret_ends)
@@ -319,7 +266,11 @@ static bool apply_outcome(struct model *m, const struct def *d, const char *outc
     if (!j.ref)
         return true; /* without a function, nothing changes */
     struct call_signal sig = {0};
-    switch (call(m->sandbox, m, do_apply, &j, a, &sig, err)) {
+    const bool is_direct = m->ref && !j.in_place;
+    const enum call_result result = call(m->sandbox, m, do_apply, &j, a, &sig, err);
+    if (is_direct)
+        parts_forget_all(m->sandbox->L);
+    switch (result) {
     case CALL_OK:
         break;
     case CALL_UNKNOWN:

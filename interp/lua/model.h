@@ -23,6 +23,7 @@ void model_free(struct model *m);
 
 void model_set(struct model *m, const char *part, const struct val *v);
 bool model_has(const struct model *m, const char *part);
+bool model_is_observed(const struct model *m, const char *part); /* whether m has the part, and its probe has returned a value */
 /* Stores the part in *ret, or NULL if the part does not exist. Fails only if lval_to rejects a value that a script has stored in this part. */
 bool model_get(const struct model *m, const char *part, struct arena *a, const struct val **ret, struct err *err);
 /* Stores all parts in *ret, as one map. */
@@ -48,8 +49,8 @@ void model_keep(struct model *m, struct table *known, struct arena *a);
  * A function that computes with an unknown or unobserved value causes an error with the code unpredictable. */
 bool model_apply(struct model *m, const struct def *d, const char *outcome, const struct val *with, struct arena *a,
                  const struct val **ret_outputs, const char **ret_ends, struct err *err);
-/* Applies the effect of an action to m. If the effect reports that the action would fail in this state, *ret_refusal is the reason, and the caller
- * must discard m. Otherwise *ret_refusal is NULL. */
+/* Applies the effect of an action to m. If the effect reports that the action would fail in this state, *ret_refusal is the reason. Otherwise
+ * *ret_refusal is NULL. After a refusal or an error, m is unchanged. The time does not depend on the size of the state. */
 bool model_effect(struct model *m, const struct def *d, const struct val *with, struct arena *a, const struct val **ret_outputs, const char **ret_refusal,
                   struct err *err);
 /* Calls a pure function of a definition as fn(state, args…), or a func as fn(args…). Stores the two results in *ret and *ret_second. A missing result

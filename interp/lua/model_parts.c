@@ -63,6 +63,27 @@ struct model *model_take(lua_State *L, const struct model *from, const char *par
     return n;
 }
 
+struct looking {
+    const struct model *m;
+    const char *part;
+    bool is_observed;
+};
+
+static int do_look(lua_State *L) {
+    struct looking *j = lua_touserdata(L, 1);
+    bool unobserved = false;
+    model_push_on(L, j->m);
+    lua_pushstring(L, j->part);
+    j->is_observed = lua_rawget(L, -2) != LUA_TNIL && !(opaque_text(L, -1, &unobserved) && unobserved);
+    return 0;
+}
+
+bool model_is_observed(const struct model *m, const char *part) {
+    struct looking j = {.m = m, .part = part};
+    model_trusted(m->sandbox, do_look, &j);
+    return j.is_observed;
+}
+
 /* --- hashes --- */
 
 struct hashing {
@@ -174,11 +195,65 @@ static bool remembered(lua_State *L, int idx) {
     return true;
 }
 
-/* once(part, fn): returns fn(part). A part of a kept model (see model_keep) cannot change, so `once` caches the result. `once` does not cache nil. */
+static void push_weak_table(lua_State *L) {
+    lua_newtable(L);
+    lua_createtable(L, 0, 1);
+    lua_pushliteral(L, "k");
+    lua_setfield(L, -2, "__mode");
+    lua_setmetatable(L, -2);
+}
+
+void parts_forget(lua_State *L, int idx) {
+    if (!sandbox_of(L)->viewed)
+        return;
+    lua_rawgeti(L, LUA_REGISTRYINDEX, sandbox_of(L)->viewed);
+    lua_pushvalue(L, idx);
+    lua_pushnil(L);
+    lua_rawset(L, -3);
+    lua_pop(L, 1);
+}
+
+void parts_forget_all(lua_State *L) {
+    struct sandbox *b = sandbox_of(L);
+    if (b->viewed)
+        luaL_unref(L, LUA_REGISTRYINDEX, b->viewed);
+    b->viewed = 0;
+}
+
+/* Like `remembered`, for the tables of models that can change. Argument 1 must be a view, or a draft that was not used yet. A draft is
+ * replaced by a view, so that the function cannot change it. */
+static bool remembered_view(lua_State *L) {
+    struct sandbox *b = sandbox_of(L);
+    if (is_draft(L, 1) && !draft_unpack(L, 1)) {
+        lval_push_view(L, 3);
+        lua_replace(L, 1);
+    }
+    lua_settop(L, 2);
+    if (!view_raw(L, 1))
+        return false;
+    if (!b->viewed) {
+        push_weak_table(L);
+        b->viewed = luaL_ref(L, LUA_REGISTRYINDEX);
+    }
+    lua_rawgeti(L, LUA_REGISTRYINDEX, b->viewed);
+    lua_pushvalue(L, 3);
+    if (lua_rawget(L, 4) == LUA_TNIL) {
+        lua_createtable(L, 0, 2);
+        lua_pushvalue(L, 3);
+        lua_pushvalue(L, -2);
+        lua_rawset(L, 4);
+    }
+    lua_replace(L, 3);
+    lua_settop(L, 3);
+    return true;
+}
+
+/* once(part, fn): returns fn(part), and caches the result until the part changes. `once` does not cache nil, and does not cache results
+ * for the tables that a script has built. */
 static int f_once(lua_State *L) {
     lua_settop(L, 2);
     luaL_checktype(L, 2, LUA_TFUNCTION);
-    const bool keep = remembered(L, 1);
+    const bool keep = remembered(L, 1) || remembered_view(L);
     if (keep) {
         lua_pushvalue(L, 2);
         if (lua_rawget(L, 3) != LUA_TNIL)
@@ -197,11 +272,7 @@ static int f_once(lua_State *L) {
 
 void parts_open(struct sandbox *b, lua_State *L, int globals) {
     draft_open(b, L);
-    lua_newtable(L);
-    lua_createtable(L, 0, 1);
-    lua_pushliteral(L, "k");
-    lua_setfield(L, -2, "__mode");
-    lua_setmetatable(L, -2);
+    push_weak_table(L);
     b->kept = luaL_ref(L, LUA_REGISTRYINDEX);
     lua_pushcfunction(L, f_once);
     lua_setfield(L, globals, "once");

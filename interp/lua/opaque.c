@@ -48,6 +48,7 @@ const char *val_unobserved_why(const struct val *v) {
 /* --- unknown and unobserved --- */
 
 void opaque_push(lua_State *L, bool unobserved, const char *text) {
+    sandbox_of(L)->has_unknown |= !unobserved;
     struct sandbox *b = sandbox_of(L);
     luaL_checkstack(L, 6, NULL);
     lua_rawgeti(L, LUA_REGISTRYINDEX, b->intern);

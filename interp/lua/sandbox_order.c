@@ -316,7 +316,7 @@ static int f_copy(lua_State *L) {
         return 1;
     }
     bool view = target(L);
-    walk_clone(L, lua_gettop(L), view, parts_is_kept(L, lua_gettop(L)));
+    walk_clone(L, lua_gettop(L), view, (view && sandbox_of(L)->copies_late) || parts_is_kept(L, lua_gettop(L)));
     return 1;
 }
 

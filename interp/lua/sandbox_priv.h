@@ -50,6 +50,9 @@ struct sandbox {
     int globals, lists, views, intern, families, expr_env, scope_names; /* registry references */
     int lasting;      /* registry reference: address of a value → the value in Lua (scope.lasting). 0: no table yet */
     int drafts, kept; /* registry references: metatable of drafts, results of `once` */
+    int viewed;       /* registry reference: results of `once` for views, until their tables change. 0: no table yet */
+    bool has_unknown; /* an unknown value was created, so a state can contain one */
+    bool copies_late; /* `copy` returns a draft for a view, see expr_edit */
     const void *mt_list, *mt_view, *mt_opaque, *mt_secret, *mt_def, *mt_draft;
 
     struct library *lib;
@@ -171,6 +174,8 @@ bool draft_is_same(lua_State *L, int a, int b);
 /* model_parts.c: `once`. */
 void parts_open(struct sandbox *b, lua_State *L, int globals);
 bool parts_is_kept(lua_State *L, int idx); /* whether the table is a part of a kept model, and has no unknown or unobserved values and no secrets */
+void parts_forget(lua_State *L, int idx);  /* call this before the table at idx, or a table inside it, changes */
+void parts_forget_all(lua_State *L);       /* call this after any table of a model may have changed */
 
 /* library_env.c: the environments of Lua code. env_push_expression pushes the environment of the expression at this position. In shipped runbooks,
  * expressions call shipped functions. */

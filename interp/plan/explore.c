@@ -1,5 +1,7 @@
 #include "plan/explore_priv.h"
 
+#include "plan/sample.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -267,14 +269,17 @@ static void find_alike(struct search *s) {
         return;
     s->set->alike = alike_new(s->set->arena);
     use_texts(s, spec->rb);
-    alike_use(s->set->alike, bind_inputs(spec->bind));
     alike_use(s->set->alike, val_get(spec->run, "attested"));
 }
 
 static void search_all(void *ud) {
     struct search *s = ud;
     find_alike(s);
-    s->start = cluster_intern(s->set, model_clone(s->spec->state));
+    const struct sample sample = sample_take(s->set->arena, s->spec, s->set->alike != NULL, s->err);
+    s->machine.inputs = sample.inputs;
+    if (s->set->alike)
+        alike_use(s->set->alike, sample.inputs);
+    s->start = cluster_intern(s->set, sample.state);
     s->start = cluster_attested(s->set, s->start, names_as_set(s->arena, val_get(s->spec->run, "attested")));
     search(s, true);
     const char *limit = s->out->limit;

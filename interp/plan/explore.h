@@ -75,6 +75,7 @@ struct explore_spec {
     struct loader *ld;
     const struct runbook *rb;
     const struct bind *bind;      /* after BIND_DONE */
+    const struct plan *plan;      /* lets the search leave out things that the plan treats alike (sample.h); or NULL */
     const struct model *state;    /* the observed state, which is not changed */
     const struct val *site, *run; /* the values of `site` and `run` in expressions. run.attested: the members that are attested already */
     struct explore_limits limits; /* a limit that is 0 gets its default */

@@ -176,7 +176,7 @@ bool machine_step(struct machine *m) {
 
 void machine_start(struct machine *m) {
     m->root = arena_new_of(m->scratch, struct item);
-    *m->root = (struct item){.path = "", .rb = m->spec->rb, .inputs = bind_inputs(m->spec->bind)};
+    *m->root = (struct item){.path = "", .rb = m->spec->rb, .inputs = m->inputs};
     item_enter(&(struct agenda){.arena = m->scratch}, m->root);
 }
 
@@ -223,6 +223,7 @@ static void read_runbook(struct map *read, struct map *done, const struct runboo
 
 void machine_init(struct machine *m, const struct explore_spec *spec, struct cluster_set *set, struct arena *a, struct err *err) {
     *m = (struct machine){.spec = spec, .arena = a, .set = set, .memo = table_new(), .names = table_new(), .read = map_new(a),
+                          .inputs = bind_inputs(spec->bind),
                           .left_out = map_new(a), .err = err};
     read_runbook(m->read, map_new(a), spec->rb);
 }

@@ -26,6 +26,7 @@ struct note { /* describes one thing that happened in a transition: the end of a
 
 struct machine {
     const struct explore_spec *spec;
+    const struct val *inputs; /* the inputs of the runbook, without the names that the sample lacks (sample.h) */
     struct arena *arena;     /* for the whole exploration */
     struct arena *scratch;   /* for one transition */
     struct cluster_set *set;

@@ -32,8 +32,7 @@ static const char *layer_of(const struct look *k, const struct def *d, bool *ret
     *ret_there = val_len(needs) > 0;
     for (size_t i = 0; i < val_len(needs); i++) {
         const char *part = val_cstr(val_at(needs, i));
-        const struct val *v = NULL;
-        *ret_there &= part && model_has(k->spec->state, part) && model_get(k->spec->state, part, k->arena, &v, err_new(k->arena)) && !val_unobserved_why(v);
+        *ret_there &= part && model_is_observed(k->spec->state, part);
         if (part && (!layer || layer_cmp(k->ld->lib, part, layer) > 0))
             layer = part;
     }

@@ -43,6 +43,17 @@ static void predict_effects(struct prediction *w, struct plan_line *l, struct ev
 
 /* ---- waits and groups ---- */
 
+/* An effect such as { swarm: "${{ … }}" } replaces a whole part. For a large part, converting the result would take most of the time. */
+static void predict_wait_effects(struct prediction *w, const struct frame *f, struct plan_line *l) {
+    const struct step_effect *e = l->step->effects;
+    const struct expr *whole = l->step->neffects == 1 && model_has(w->ev.state, e->path) ? tmpl_expr(e->value) : NULL;
+    const struct scope sc = eval_scope(&w->ev, f->at);
+    if (whole && expr_edit(w->ev.ld->sandbox, whole, &sc, w->ev.state, e->path, w->arena))
+        part_taint(w, e->path, KNOWN_ASSUMED);
+    else
+        predict_effects(w, l, eval_effects(&w->ev, f->at));
+}
+
 static struct result predict_wait(struct prediction *w, const struct frame *f, struct item *it, int64_t timeout_ms) {
     const struct step *st = it->fan->step;
     const enum known known = known_worst(f->known, known_expr(w, f, st->wait));
@@ -67,7 +78,7 @@ static struct result predict_wait(struct prediction *w, const struct frame *f, s
     l->known = f->maybe ? KNOWN_UNKNOWN : KNOWN_ASSUMED;
     if (st->neffects) {
         l->why = "assumed to succeed";
-        predict_effects(w, l, eval_effects(&w->ev, f->at));
+        predict_wait_effects(w, f, l);
         if (known_expr(w, f, st->wait) == KNOWN_UNKNOWN || (r = eval_wait(&w->ev, f->at)).status != CALL_OK || r.ok)
             return predict_success(w, f, it, at, KNOWN_ASSUMED);
     }
@@ -221,17 +232,13 @@ static const char *predict_action(struct prediction *w, struct plan_line *l, con
     const char *refusal = NULL;
     bool modelled = false;
     if (d->fn[FN_EFFECT]) {
-        struct model *after = model_clone(w->ev.state); /* the state must not change if the action is impossible */
         struct err *errs = err_new(w->arena);
-        modelled = model_effect(after, d, l->with, w->arena, ret_outputs, &refusal, errs) && !refusal;
-        model_free(modelled ? w->ev.state : after);
-        if (modelled)
-            w->ev.state = after;
-        else if (refusal)
+        modelled = model_effect(w->ev.state, d, l->with, w->arena, ret_outputs, &refusal, errs) && !refusal;
+        if (refusal)
             return refusal;
-        else if (plan_is_unpredictable(errs, l->with))
+        if (!modelled && plan_is_unpredictable(errs, l->with))
             l->why = arena_printf(w->arena, "the effect cannot be predicted: %s", errs->first->message);
-        else
+        else if (!modelled)
             (void)model_apply(w->ev.state, d, NULL, l->with, w->arena, NULL, NULL, w->ev.err); /* runs the effect again, to report its errors */
     }
     const struct val *changes = val_get(d->decl, "changes");

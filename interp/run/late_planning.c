@@ -39,14 +39,14 @@ bool plan_late(struct live *l) {
     struct err *errs = err_new(x->scratch);
     const struct plan_spec spec = {.ld = s->ld, .bind = l->bound, .rb = rb, .state = s->state, .site = s->site, .run = x->ev.run,
                                    .path = l->item->path};
-    const struct explore_spec ways = {.ld = s->ld, .rb = rb, .bind = l->bound, .state = s->state, .site = s->site, .run = x->ev.run,
-                                      .limits = s->limits, .accepted = s->accepted};
-    const struct plan *plan;
+    struct explore_spec ways = {.ld = s->ld, .rb = rb, .bind = l->bound, .state = s->state, .site = s->site, .run = x->ev.run,
+                                .limits = s->limits, .accepted = s->accepted};
     struct explored *e = NULL;
-    if (!plan_make(x->arena, &spec, &plan, errs) || !explore(x->arena, &ways, &e, errs)) {
+    if (!plan_make(x->arena, &spec, &ways.plan, errs) || !explore(x->arena, &ways, &e, errs)) {
         end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
         return false;
     }
+    const struct plan *plan = ways.plan;
     const char *missing = plan_missing(x->scratch, plan), *why = missing ? missing : broken(x->scratch, e);
     if (why) {
         end_item(l, OUT_REFUSED, NULL, why, missing ? "precondition" : "rule");

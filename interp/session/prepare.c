@@ -79,7 +79,7 @@ bool prepare_plan(struct arena *a, const struct prepare_spec *spec, struct prepa
 
 bool prepare_explore(struct arena *a, const struct prepare_spec *spec, const struct prepared *p, struct explored **ret, struct err *err) {
     const struct explore_spec ways = {.ld = spec->ld, .rb = p->rb, .bind = p->bind, .state = p->state, .site = spec->site, .run = spec->run,
-                                      .limits = spec->limits, .accepted = spec->accepted, .fails = spec->fails};
+                                      .plan = p->plan, .limits = spec->limits, .accepted = spec->accepted, .fails = spec->fails};
     *ret = NULL;
     return p->plan->refused || explore(a, &ways, ret, err);
 }

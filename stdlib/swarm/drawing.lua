@@ -101,6 +101,7 @@ local function notes(s, drawn)
     end
   end
   for kind, names in pairs(rest) do r[#r + 1] = kind .. ": " .. text.names(names, 12) end
+  if s.is_sample then r[#r + 1] = "This prediction has only a few workers and services of each kind" end
   local services = seen(s, "services")
   if not seen(s.quorum, "held") then
     r[#r + 1] = "The services and the complete list of workers are not known"
