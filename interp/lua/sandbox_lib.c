@@ -40,6 +40,8 @@ static int f_seen(lua_State *L) {
         lua_pushstring(L, why);
         return 2;
     }
+    if (lua_istable(L, 1) && lua_istable(L, -1)) /* the script may have changed its own table since the last view of it */
+        parts_forget_all(L);
     view_read(L);
     return 1;
 }
