@@ -14,15 +14,17 @@ static void predict_each(struct prediction *side, struct frame f) {
     const struct evaluated list = predict_quietly(side, &f, eval_items);
     if (!list.ok)
         return;
-    struct fan opened = *fan;
-    fan_open(&side->agenda, &opened, list.value, SIZE_MAX);
-    const char **paths = fan->step->for_each ? path_items(side->arena, fan->path, opened.list_recorded) : NULL;
-    for (size_t i = 0; i < opened.count; i++) {
-        struct item it = fan_make_item(&opened, i, paths ? paths[i] : fan->path);
+    struct fan *opened = &fan->list[fan - fan->list]; /* not a copy, because `steps.ID` searches the list around the fan */
+    const struct fan kept = *opened;
+    fan_open(&side->agenda, opened, list.value, SIZE_MAX);
+    const char **paths = fan->step->for_each ? path_items(side->arena, fan->path, opened->list_recorded) : NULL;
+    for (size_t i = 0; i < opened->count; i++) {
+        struct item it = fan_make_item(opened, i, paths ? paths[i] : fan->path);
         f.at = origin_of_item(&it);
         side->errors = side->ev.err->nerrors;
         (void)predict_item(side, &f, &it);
     }
+    *opened = kept;
 }
 
 const struct val *predict_spare_inputs(const struct prediction *w, struct frame f) {
