@@ -60,6 +60,10 @@ cases:
       order: [recover.force, "recover.replace[node2].join", "recover.replace[node3].join"]
       state: [ state.swarm.quorum.voters == 3, swarm.problem_summary(state.swarm) == "" ]
 
+  - name: the plan can be read before the other managers are attested
+    attest: []
+    expect: { verdict: safe, exit: 5 }
+
   - name: if an attestation is missing, nothing is changed
     attest: [node2]
     expect: { exit: 5, never: ["stop", extract] }

@@ -235,6 +235,7 @@ function lib.started(state, with)
   if e.answers and not with.restored then return true end
   local id, m = record_of(s.managers, with.node)
   local is_only_manager = id ~= nil and count(s.managers) == 1
+  local others_decide = seen(s.quorum, "held") == true -- the other managers have returned, and do not need this one
   if not id then
     local worker, n = record_of(s.nodes, with.node)
     if worker and not with.restored then
@@ -261,7 +262,7 @@ function lib.started(state, with)
   swarm.settle(s)
   if with.restored and is_only_manager then -- it elects itself (seen on Docker Engine 28.5.2)
     s.nodes[id] = s.nodes[id] or swarm.new_record(with.node, e, "manager", true, "ready")
-  elseif with.restored then
+  elseif with.restored and not others_decide then
     s.quorum.held, s.leader, s.leaders, e.leader = false, nil, {}, nil
     s.quorum.why = "predicted: the other managers of the backup do not answer"
     e.error = "The swarm does not have a leader."
