@@ -104,12 +104,46 @@ bool capture_save(struct app *c, const char *path) {
     return ok;
 }
 
+static bool has_probes(const struct runbook *rb) {
+    for (size_t i = 0; i < rb->nparts; i++)
+        if (!rb->parts[i].reading)
+            return true;
+    for (size_t i = 0; i < rb->nall; i++)
+        if (rb->all[i]->sub && has_probes(rb->all[i]->sub))
+            return true;
+    return false;
+}
+
+/* Adds the readings of the runbook to the parts of a world. */
+static bool add_readings(struct app *c, const struct runbook *rb, const struct val **parts) {
+    struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .rb = rb, .site = c->site_val, .run = c->run_val};
+    struct prepared p;
+    if (!inputs_given(c, rb, &spec.given) || !prepare_bind(c->arena, &spec, &p, c->err))
+        return false;
+    for (const struct part *part = rb->parts; part < rb->parts + rb->nparts; part++) {
+        const struct val *v = part->reading ? val_get(p.plan->before, part->name) : NULL;
+        if (v)
+            *parts = val_map_with(c->arena, *parts, part->name, without_secrets(c->arena, v));
+        if (v && val_unobserved_why(v))
+            err_warn(c->err, mark_none(), "unobserved", "the file marks state.%s as unobserved: %s", part->name, val_unobserved_why(v));
+    }
+    prepared_free(&p);
+    return true;
+}
+
 int cmd_capture(struct app *c) {
-    if (!app_language(c) || !app_world(c, false) || !credentials_for(c, NULL)) {
+    const struct runbook *rb = NULL;
+    if (!app_language(c) || !app_world(c, false) || (c->argc && !runbook_load(&c->loader, c->argv[0], mark_none(), &rb, c->err)) ||
+        !credentials_for(c, rb && !has_probes(rb) ? rb : NULL)) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;
     }
-    struct observed o = observe_all(c, advise_load(&c->loader), true);
+    struct observed o = rb && !has_probes(rb) ? (struct observed){.state = model_new(c->sandbox)} : observe_all(c, advise_load(&c->loader), true);
+    const struct val *parts = state(c, &o);
+    if (rb && !add_readings(c, rb, &parts)) {
+        model_free(o.state);
+        return app_report(c);
+    }
     struct val *world = val_map_new(c->arena);
     val_map_set(c->arena, world, "world", val_str(c->arena, c->site->name));
     if (c->world && val_get(c->world, "description"))
@@ -119,7 +153,7 @@ int cmd_capture(struct app *c) {
     else if (val_get(c->world, "at"))
         val_map_set(c->arena, world, "at", val_get(c->world, "at"));
     val_map_set(c->arena, world, "nodes", nodes(c));
-    val_map_set(c->arena, world, "state", state(c, &o));
+    val_map_set(c->arena, world, "state", parts);
     for (size_t i = 0; i < o.n; i++) {
         const struct seen *s = &o.parts[i];
         if (s->how == SEEN_UNOBSERVED)

@@ -19,9 +19,9 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose},
     {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
     {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
-     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN, 1, 1, cmd_run},
+     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN | OPT_ANSWER, 1, 1, cmd_run},
     {"resume", "RUN", "Continue a run that has not finished or has failed. RUN is the ID of the run, or 'last' for the newest run.",
-     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME, 1, 1, cmd_resume},
+     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME | OPT_ANSWER, 1, 1, cmd_resume},
     {"report", "RUN", "Print a report of a run in Markdown or HTML. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
                       "ID of the run, or 'last' for the newest run.", LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_report},
     {"unlock", "[RUN]", "Show who holds the lock of the cluster, or remove the lock. With RUN, the command removes the lock of this run. Do this only if the run "
@@ -29,19 +29,20 @@ const struct command_info command_infos[] = {
      OPT_SITE | OPT_STORE | OPT_YES, 0, 1, cmd_unlock},
     {"undo", "RUN", "Roll back a run with the 'undo' steps of its runbook. The rollback starts with the last step. quorate lists the steps that it will undo, and "
                     "asks first. RUN is the ID of the run, or 'last' for the newest run.",
-     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL, 1, 1, cmd_undo},
+     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_ANSWER, 1, 1, cmd_undo},
     {"runs", "", "List the runs in the journal, the newest first.", OPT_SITE | OPT_STORE | OPT_OUTPUT, 0, 0, cmd_runs},
     {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the newest run.",
      LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
     {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
     {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT, 1, -1, cmd_check},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
-     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT, 1, 1, cmd_rehearse},
+     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER, 1, 1, cmd_rehearse},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
                                       "reached.",
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
-    {"capture", "", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows.",
-     LANGUAGE | OPT_OUTPUT | OPT_WORLD, 0, 0, cmd_capture},
+    {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows. "
+                             "With RUNBOOK, the file also has the readings of this runbook.",
+     LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT, 0, 1, cmd_capture},
     {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines the swarm has, "
                                                 "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
@@ -71,7 +72,8 @@ const struct option_info option_infos[] = {
     {"dry-run", 0, NULL, OPT_DRY_RUN, KIND_FLAG, offsetof(struct options, dry_run), "only show the plan, like quorate plan"},
     {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (recorded in the journal)"},
     {"retry", 0, NULL, OPT_RESUME, KIND_FLAG, offsetof(struct options, retry), "repeat the steps that made the run fail"},
-    {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. The observed state must confirm this"},
+    {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. Unless the step is `manual`, the observed state must confirm this"},
+    {"answer", 0, "STEP=VALUE", OPT_ANSWER, KIND_WORDS, offsetof(struct options, answer), "the value for a step with `prompt`"},
     {"skip", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, skip), "do not carry out this step. This option needs --because"},
     {"because", 0, "WHY", OPT_RESUME, KIND_TEXT, offsetof(struct options, because), "the reason for --skip (recorded in the journal)"},
     {"world", 'w', "FILE", OPT_WORLD, KIND_TEXT, offsetof(struct options, world), "a world file: use this simulated cluster instead of the real one"},

@@ -42,6 +42,7 @@ static void undo_steps(const struct item *it, struct buf *out) {
         const struct val *what = val_get(st->doc, "title"); /* the title in the runbook. quorate evaluates its expressions only when the step runs */
         what = what ? what : val_get(st->doc, "uses");
         what = what ? what : val_get(st->doc, "command");
+        what = what ? what : val_get(st->doc, "shell");
         buf_printf(out, "      %s  ", st->id);
         if (what)
             val_show(what, out, 100);
@@ -125,7 +126,11 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
     const struct item *under_way = r->undo_now ? r->undo_now : r->undo_bad;
     if (under_way)
         buf_printf(&b, "  %s  comes first, because its undo %s\n", under_way->path, r->undo_now ? "has already begun" : "has failed");
-    if (!list_undone(r, events, n, &b) && !under_way) {
+    const struct val *due = run_cleanup_left(c->arena, r, false), *failed = r->undoing ? run_cleanup_left(c->arena, r, true) : NULL;
+    const size_t steps = list_undone(r, events, n, &b);
+    for (size_t i = 0; i < val_len(due) + val_len(failed); i++)
+        buf_printf(&b, "  %s  runs as cleanup\n", val_cstr(i < val_len(due) ? val_at(due, i) : val_at(failed, i - val_len(due))));
+    if (!steps && !under_way && !val_len(due) && !val_len(failed)) {
         buf_done(&b);
         out_printf(stderr, "quorate: nothing was changed, because the run %s has completed no step that has 'undo'\n", id);
         return EXIT_REFUSED;

@@ -50,6 +50,7 @@ struct scope {
     struct library *lib;
     const struct model *state;
     const struct val *inputs, *site, *run, *item;
+    const struct val *names; /* a map of further names, such as `outcome` */
     bool lasting;  /* inputs, site, run and item stay at their addresses until the next sandbox_few_states, so quorate converts them to Lua only once */
     int64_t index; /* index of `item`, which starts at 1. 0: no index */
     /* Returns steps.<id> as a map {ok, failed, skipped, outputs, with, items, item}, or NULL if the step does not exist. The map may contain

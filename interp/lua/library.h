@@ -35,6 +35,7 @@ enum def_fn {
     FN_ATTESTS, /* action: attests(state, with) → {member = "reason"}: members that must be attested before the action */
     FN_FOLLOW,  /* action: follow(ctx, with): waits until the work that the action started has ended. `resume` calls this function */
     FN_PUT_BACK, /* action: put_back(ctx, with): ends a temporary change of the action after an interrupt */
+    FN_PREVIEW, /* action: preview(ctx, with) → {text, digest, missing}: reads what the action would change, for the plan */
     FN_IMAGES,  /* action: images(state, with) → {node = image or list}: the images from which the action starts containers */
     FN_HOLDS,   /* capability: holds(state) → boolean or nil[, "why not"] */
     FN_NEVER,   /* rule: never(state, before, by) → message or nothing; by: "step" or "event" */

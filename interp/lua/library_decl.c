@@ -92,6 +92,7 @@ static const struct field action_fields[] = {
     {"losses", F_LIST, false, "the data in `destroys` in detail, as { text = …, id = … }. The short plan shows these texts instead", loss_fields, NULL},
     {"restores", F_LIST, false, "the losses of earlier steps that the action brings back, as { id = …, from = … }. The plan does not call them lost", restore_fields, NULL},
     {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
+    {"undo", F_STRING, false, "the action that `quorate undo` runs for a step without `undo`. It gets the inputs and outputs of this action", NULL, NULL},
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. To approve the action, the operator must type the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
      "again: repeat the action. ask: ask the operator. The default is check for actions with `done`, and ask for other actions", NULL, words_on_unknown},
@@ -115,6 +116,8 @@ static const struct field action_fields[] = {
     {"put_back", F_ANY, false, "function(ctx, with): ends a temporary change of the action, such as a stopped service. "
      "quorate calls it after the first Ctrl-C if the action has run. It must do nothing if a later step has ended the change",
      NULL, NULL},
+    {"preview", F_ANY, false, "function(ctx, with): reads what the action would change, with the permissions of a probe. Returns { text } for the plan. "
+     "It can add `digest`, the checksum of a file that a saved plan depends on, or `missing`, the reason why this file cannot be read", NULL, NULL},
     {"images", F_ANY, false, "function(state, with): returns the images from which the action starts containers, as { NODE = IMAGE or a list }", NULL, NULL},
     {"run", F_ANY, false, "function(ctx, with): carries out the action. Required, unless `planned` is true", NULL, NULL},
     {0},
@@ -217,7 +220,7 @@ static const struct {
     unsigned fns;
 } kinds[] = {
     [DEF_ACTION] = {"action", action_fields, 1u << FN_RUN | 1u << FN_EFFECT | 1u << FN_BEFORE | 1u << FN_DONE | 1u << FN_ATTESTS | 1u << FN_FOLLOW | 1u << FN_IMAGES |
-                                                 1u << FN_PUT_BACK},
+                                                 1u << FN_PUT_BACK | 1u << FN_PREVIEW},
     [DEF_PROBE] = {"probe", probe_fields, 1u << FN_RUN},
     [DEF_RULE] = {"rule", rule_fields, 1u << FN_NEVER | 1u << FN_FINALLY},
     [DEF_EVENT] = {"event", event_fields, 1u << FN_WHEN | 1u << FN_EFFECT},
@@ -243,7 +246,7 @@ const char *def_fn_key(enum def_fn fn) {
     static const char *const keys[FN_COUNT] = {[FN_RUN] = "run",     [FN_EFFECT] = "effect", [FN_BEFORE] = "before",
                                                [FN_DONE] = "done",   [FN_ATTESTS] = "attests", [FN_FOLLOW] = "follow", [FN_IMAGES] = "images", [FN_HOLDS] = "holds",
                                                [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_APPLIES] = "applies", [FN_CALL] = "call",
-                                               [FN_PUT_BACK] = "put_back"};
+                                               [FN_PUT_BACK] = "put_back", [FN_PREVIEW] = "preview"};
     return keys[fn];
 }
 

@@ -195,8 +195,14 @@ static bool push_scope_name(lua_State *L, const char *name) {
     size_t i = 0;
     while (i < sizeof names / sizeof *names && strcmp(names[i], name) != 0)
         i++;
-    if (i == sizeof names / sizeof *names)
-        return false;
+    if (i == sizeof names / sizeof *names) {
+        const struct val *further = s ? val_get(s->names, name) : NULL;
+        if (further) {
+            lval_push(L, further);
+            view_read(L);
+        }
+        return further != NULL;
+    }
     if (!s)
         luaL_error(L, "'%s' cannot be read here", name);
     lua_rawgeti(L, LUA_REGISTRYINDEX, b->scope_names);

@@ -2,6 +2,7 @@
 #include "plan/advise.h"
 
 #include "plan/fixes.h"
+#include "runbook/reading.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -93,7 +94,7 @@ static struct advisor *load(struct loader *ld, bool head) {
     }
     qsort_r(ad->entries, ad->n, sizeof *ad->entries, by_layer, ld->lib);
     for (size_t i = 0; i < ad->n; i++)
-        if (ad->entries[i].rb)
+        if (ad->entries[i].rb && !runbook_has_readings(ad->entries[i].rb, false)) /* a reading runs only for its own runbook */
             ad->good[ad->ngood++] = ad->entries[i].rb;
     return ad;
 }
@@ -116,6 +117,8 @@ size_t advise_runbooks(const struct advisor *ad, const struct runbook *const **r
 static const char *part_missing(struct arena *a, const struct runbook *rb, const struct advise_spec *spec) {
     for (size_t i = 0; i < rb->nparts; i++) {
         const struct part *p = &rb->parts[i];
+        if (p->reading)
+            return arena_printf(a, "only quorate plan %s runs its readings", rb->name);
         if (!model_has(spec->state, p->name))
             return arena_printf(a, "state.%s was not observed", p->name);
         for (size_t k = 0; spec->parts && k < spec->nparts; k++) {

@@ -56,6 +56,8 @@ static void known_see(void *ud, const struct expr *e) {
             k = s->f->bind && (!name || bind_from_state(s->f->bind, name)) ? KNOWN_PROBED : KNOWN_PROVED;
         else if (!strcmp(root, "item") || !strcmp(root, "index"))
             k = s->f->item_known;
+        else if (!strcmp(root, "outcome"))
+            k = KNOWN_UNKNOWN;
         else if (!strcmp(root, "steps")) {
             const struct item *own;
             const struct fan *step = name ? origin_find(s->f->at, name, &own) : NULL;

@@ -18,6 +18,8 @@ struct collect {
 
 static void add(struct collect *c, struct act_end e) {
     const bool reads = machine_reads(c->m, c->it->fan->step) || c->it->fan->step->noutputs || c->it->fan->step->verify;
+    if (c->it->fan->step->until && e.end == OUT_UNKNOWN) /* the step tries again until its time is over */
+        e.end = OUT_FAILED;
     if (!reads || e.end != OUT_OK)
         e.outputs = NULL;
     for (size_t i = 0; i < c->n; i++)
@@ -120,7 +122,7 @@ static void command_ends(struct collect *c) {
     const struct cluster *done = probe ? m->at : machine_effects(m, c->it, m->at);
     add(c, (struct act_end){.outcome = "ok", .to = done, .end = OUT_OK, .outputs = outputs_of(m, c->it, NULL)});
     add(c, (struct act_end){.outcome = "failed", .how = "fails", .to = m->at, .end = OUT_FAILED});
-    if (probe)
+    if (probe || c->it->fan->step->kind == STEP_ASK)
         return;
     add(c, (struct act_end){.outcome = "failed", .how = "reports a failure although it succeeded", .to = done, .end = OUT_FAILED});
     add(c, (struct act_end){.outcome = "lost", .how = "gives no answer although it succeeded", .to = done, .end = OUT_UNKNOWN});

@@ -1,5 +1,8 @@
 #include "plan/explore_step.h"
 
+#include "steps/context.h"
+#include "steps/guard.h"
+
 #include <string.h>
 
 /* Evaluates expressions. A result depends only on the state of the cluster and on the values that the expression reads. The state and these values form the
@@ -7,7 +10,8 @@
 
 struct evaluator machine_evaluator(const struct machine *m, const struct cluster *at) {
     const struct explore_spec *s = m->spec;
-    return (struct evaluator){.arena = m->scratch, .ld = s->ld, .state = at->model, .site = s->site, .run = s->run, .predicts = true, .lasting = true, .err = m->err};
+    return (struct evaluator){.arena = m->scratch, .ld = s->ld, .state = at->model, .site = s->site, .run = s->run, .predicts = true, .lasting = true, .err = m->err,
+                              .readings_assumed = true};
 }
 
 struct reading {
@@ -36,6 +40,8 @@ static void add_references(void *ud, const struct expr *e) {
         } else if (!strcmp(root, "steps")) { /* steps[…] can read all steps */
             progress_key(&r->key, r->m->root);
             key_add_ptr(&r->key, r->at.item->path);
+        } else if (!strcmp(root, "outcome") && fan_cleaned_guard(r->at.fan)) {
+            key_add_ptr(&r->key, fan_cleaned_guard(r->at.fan)->cleanup_outcome);
         } else if (strcmp(root, "inputs") && strcmp(root, "item")) { /* functions and capabilities can also read the state */
             key_add_ptr(&r->key, r->m->at);
         }
@@ -60,7 +66,9 @@ struct evaluated machine_eval(struct machine *m, eval_fn *key, struct origin o, 
     const struct evaluator ev = machine_evaluator(m, m->at);
     if (!e && !t && key != eval_inputs) /* without `with`, an action still has default inputs */
         return key(&ev, o);
-    const struct key k = machine_eval_key(m, o, e, t);
+    struct key k = machine_eval_key(m, o, e, t);
+    for (const struct item *c = key == eval_inputs ? context_first(o.item) : NULL; c; c = context_next(o.item, c))
+        key_add_key(&k, machine_eval_key(m, origin_of_item(c), NULL, c->fan->step->context));
     struct evaluated *stored = table_get(m->memo, k);
     if (!stored) {
         const struct evaluated r = key(&ev, o);

@@ -1,9 +1,27 @@
 #include "plan/explore_step.h"
 
+#include "steps/guard.h"
+
 /* Processes the agenda of the tree. The functions in this file start steps and end groups until only acts and waits remain. */
 
+static bool may_change_cluster(const struct step *st) {
+    const struct def *d = st->kind == STEP_ACTION ? st->def : NULL;
+    bool may = st->neffects || st->sub || (d && (d->fn[FN_EFFECT] || d->fn[FN_ATTESTS] || d->noutcomes));
+    for (size_t i = 0; !may && i < st->nchildren + st->nrescue; i++)
+        may = may_change_cluster(i < st->nchildren ? st->children[i] : st->rescue[i - st->nchildren]);
+    return may;
+}
+
+/* Whether the always steps of an item can change the cluster. They also run after a failure. */
+static bool cleanup_matters(const struct item *it) {
+    for (size_t i = it->nfans - it->nalways; i < it->nfans; i++)
+        if (may_change_cluster(it->fans[i].step))
+            return true;
+    return false;
+}
+
 static bool in_fragile_list(const struct fan *f) {
-    return f->owner->fan && (item_has_alternatives(f->owner) || item_is_fragile(f->owner));
+    return cleanup_matters(f->owner) || (f->owner->fan && (item_has_alternatives(f->owner) || item_is_fragile(f->owner)));
 }
 
 bool item_is_fragile(const struct item *it) {
@@ -127,6 +145,8 @@ static void add_item(struct machine *m, struct fan *f) {
 }
 
 static void follow_entry(struct machine *m, struct touched t) {
+    if (t.item && t.item->status == ITEM_INSIDE && guard_is_due(t.item))
+        guard_clean(&m->agenda, t.item, guard_outcome(t.item));
     if (is_inside_over(t.item))
         item_inside_over(m, t.item);
     if (t.fan && fan_is_due(t.fan))
@@ -139,7 +159,7 @@ static void follow_entry(struct machine *m, struct touched t) {
 static void look_everywhere(struct machine *m, struct item *it) {
     if (it->status != ITEM_INSIDE)
         count_item(m, it);
-    else if (it->inside_over)
+    else if (it->inside_over || guard_is_due(it))
         agenda_add(&m->agenda, NULL, it);
     for (struct fan *f = it->fans; f < it->fans + it->nfans; f++) {
         if (fan_is_due(f) || f->status == FAN_OPEN)

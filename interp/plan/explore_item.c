@@ -1,5 +1,7 @@
 #include "plan/explore_step.h"
 
+#include "runbook/reading.h"
+
 #include <string.h>
 
 /* ---- the end of an attempt ---- */
@@ -13,7 +15,8 @@ static void fail_attempt(struct machine *m, struct item *it, const char *how) {
 static void item_verify(struct machine *m, struct item *it) {
     const struct step *st = it->fan->step;
     struct evaluated r = machine_eval(m, eval_verify, origin_of_item(it), st->verify, NULL);
-    if (!r.ok && r.status != CALL_ERROR && (r.status != CALL_OK || !step_is_modelled(st) || map_get(m->left_out, it->path)))
+    if (!r.ok && r.status != CALL_ERROR && (r.status != CALL_OK || !step_is_modelled(st) || map_get(m->left_out, it->path) ||
+                                            reading_in_expr(st->in, st->verify)))
         r.ok = m->calm ? r.status != CALL_UNOBSERVED : machine_choose(m, 2) == 0; /* the predicted state does not show whether `verify` holds */
     if (!r.ok) {
         fail_attempt(m, it, r.status == CALL_UNOBSERVED ? "ends, but its 'verify' reads a fact that could not be observed" : "ends, but its 'verify' does not hold");
@@ -65,6 +68,7 @@ struct bound {
 static enum bound_how bind_sub(struct machine *m, struct item *it, const struct val *with) {
     const struct evaluator ev = machine_evaluator(m, m->at);
     struct bind *b = eval_bind(m->arena, &ev, it->fan->step, with, false);
+    bind_forget_readings(b);
     struct err *quiet = err_new(m->scratch);
     const struct bind_want *wants;
     size_t n;

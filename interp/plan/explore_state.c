@@ -1,5 +1,7 @@
 #include "plan/explore_step.h"
 
+#include "steps/guard.h"
+
 #include <string.h>
 
 /* Copies and compares the progress of the steps. The comparison includes the result of a finished step or item only if an expression reads this result. So two
@@ -78,6 +80,10 @@ static void items_key(struct key *k, const struct fan *f) {
 
 void progress_key(struct key *k, const struct item *it) {
     key_add(k, (uint64_t)inside_outcome(it) << 1 | it->inside_over);
+    if (it->nalways) {
+        key_add_ptr(k, it->cleanup_outcome); /* a constant text, or NULL before the always steps */
+        key_add(k, guard_has_failed(it, ROLE_SETUP));
+    }
     for (size_t i = 0; i < it->nfans; i++) {
         const struct fan *f = &it->fans[i];
         /* f->outcome is not part of the key. The key already has its consequences: f->result, inside_outcome, and failed_need of other fans */

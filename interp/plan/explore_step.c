@@ -194,7 +194,7 @@ static void read_see(void *ud, const struct expr *e) {
 }
 
 static void read_step(struct map *read, const struct step *st) {
-    const struct tmpl *tmpls[] = {st->with, st->argv, st->for_each, st->timeout};
+    const struct tmpl *tmpls[] = {st->with, st->argv, st->for_each, st->timeout, st->context};
     for (size_t i = 0; i < sizeof tmpls / sizeof *tmpls; i++)
         if (tmpls[i])
             tmpl_each(tmpls[i], read_see, read);

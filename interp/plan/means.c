@@ -33,7 +33,7 @@ bool plan_is_needed(const struct plan *p, const struct plan_line *l) {
 
 /* Whether a step before line i could create the missing file. Three kinds of steps count: commands on this machine, runbooks that are planned during the
  * run, and actions with the path as an input. */
-static bool may_be_made(const struct plan *p, size_t i, const char *path) {
+bool plan_may_make(const struct plan *p, size_t i, const char *path) {
     for (const struct plan_line *l = p->lines; l < &p->lines[i]; l++) {
         if (l->will != WILL_RUN && l->will != WILL_MAYBE && l->will != WILL_ELSE)
             continue;
@@ -67,9 +67,11 @@ static const char *of_command(const struct asked *q, size_t i, bool *ret_made) {
     if (on)
         return val_cstr(on) ? of_node(q, val_cstr(on)) : NULL; /* if `on` is not a string, the node is only known during the run */
     const char *program = val_cstr(val_at(command_words(with), 0));
-    if (!program || q->here->has_program(program))
+    if (!program || (strchr(program, '/') && val_get(with, "cwd")) || val_get(val_get(with, "env"), "PATH") || val_get(with, "become"))
+        return NULL; /* the program is looked up in other folders than quorate's own */
+    if (q->here->has_program(program))
         return NULL;
-    *ret_made = may_be_made(q->plan, i, program);
+    *ret_made = plan_may_make(q->plan, i, program);
     return arena_printf(q->arena, "the command needs the program %s, which is missing or not executable on this machine", program);
 }
 
@@ -81,10 +83,21 @@ static const char *of_action(const struct asked *q, size_t i, bool *ret_made) {
         const char *path = val_get_bool(in->val, "exists", false) ? val_cstr(val_get(l->with, in->key)) : NULL;
         if (!path || q->here->has_file(path))
             continue;
-        *ret_made = may_be_made(q->plan, i, path);
+        *ret_made = plan_may_make(q->plan, i, path);
         return arena_printf(q->arena, "the action reads the file %s, which does not exist or cannot be read", path);
     }
     return NULL;
+}
+
+void plan_lacks(struct arena *a, struct plan *p, size_t i, const char *why, bool only_warns) {
+    struct plan_line *l = &p->lines[i];
+    if (!only_warns && plan_is_needed(p, l)) {
+        p->means_missing = p->means_missing ? arena_printf(a, "%s. '%s': %s", p->means_missing, l->path, why)
+                                            : arena_printf(a, "'%s': %s", l->path, why);
+    } else {
+        l->why = arena_printf(a, "the step will fail unless this changes first: %s", why);
+        l->fails = true;
+    }
 }
 
 void plan_means(struct arena *a, const struct here *here, const struct val *site, struct plan *p) {
@@ -96,12 +109,7 @@ void plan_means(struct arena *a, const struct here *here, const struct val *site
         if ((l->will != WILL_RUN && l->will != WILL_MAYBE) || !l->with)
             continue;
         const char *why = kind == STEP_COMMAND ? of_command(&q, i, &made) : kind == STEP_ACTION ? of_action(&q, i, &made) : NULL;
-        if (why && !made && plan_is_needed(p, &p->lines[i])) {
-            p->means_missing = p->means_missing ? arena_printf(a, "%s. '%s': %s", p->means_missing, l->path, why)
-                                                : arena_printf(a, "'%s': %s", l->path, why);
-        } else if (why) {
-            l->why = arena_printf(a, "the step will fail unless this changes first: %s", why);
-            l->fails = true;
-        }
+        if (why)
+            plan_lacks(a, p, i, why, made);
     }
 }

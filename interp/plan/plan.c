@@ -1,5 +1,6 @@
 #include "plan/plan.h"
 
+#include "plan/check_text.h"
 #include "plan/fixes.h"
 #include "base/redact.h"
 #include "plan/predict.h"
@@ -110,9 +111,21 @@ static const char *text_of(struct arena *a, struct loader *ld, const struct tmpl
     return s;
 }
 
+/* A title has one line, so the lines of a script are joined. */
+static const char *script_line(struct arena *a, const char *script) {
+    struct buf b = BUF_INIT;
+    for (const char *s = script; *(s += strspn(s, " \t\r\n")); s += strcspn(s, "\r\n"))
+        buf_printf(&b, "%s%.*s", b.len ? " ⏎ " : "", (int)strcspn(s, "\r\n"), s);
+    const char *line = arena_strdup(a, b.data);
+    buf_done(&b);
+    return line;
+}
+
 const char *step_title(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope, const struct val *with) {
     if (st->title)
         return text_of(a, ld, st->title, scope);
+    if (st->manual)
+        return text_of(a, ld, st->manual, scope);
     if (st->def) {
         const char *d = val_get_str(st->def->decl, "describe", NULL);
         return d && with ? text_with(a, d, with) : val_get_str(st->def->decl, "summary", st->def->name);
@@ -124,7 +137,11 @@ const char *step_title(struct arena *a, struct loader *ld, const struct step *st
         struct buf b = BUF_INIT;
         if (command_node(with))
             buf_printf(&b, "on %s: ", command_node(with));
-        for (size_t i = 0; i < val_len(words); i++) {
+        if (val_get(with, "become"))
+            buf_printf(&b, "as %s: ", val_get_str(with, "become", "?"));
+        if (st->script)
+            buf_adds(&b, script_line(a, st->script));
+        for (size_t i = 0; !st->script && i < val_len(words); i++) {
             const struct val *word = val_at(words, i);
             buf_adds(&b, i ? " " : "");
             if (val_is_null(word))
@@ -247,7 +264,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
                 continue;
             }
             o->text = c->expr->text;
-            o->message = text_of(a, ld, c->message, scope);
+            o->message = c->message ? text_of(a, ld, c->message, scope) : check_describe(a, ld, c->expr, scope, o->held);
             if (r != CALL_OK) {
                 o->held = false;
                 o->untold = sig.text ? sig.text : "?";

@@ -49,6 +49,8 @@ struct plan_line {
     const char *destroys;     /* the data that the step destroys, as text; or NULL */
     const char *approve;      /* the question that the run asks before this step, or NULL */
     const struct val *attests; /* members that still need an attestation before this step: {member: why}; or NULL */
+    const char *preview;      /* what the step would change, in several lines (session/preflight.c); or NULL */
+    const char *digest;       /* the SHA-256 of the file that the step reads, or NULL */
     size_t items;             /* WILL_EACH: the number of items */
     bool no_return;           /* the step destroys data that cannot be restored */
     bool arrival;             /* quorate can plan the step's runbook only when the run reaches the step */
@@ -162,6 +164,10 @@ const char *plan_image_missing(struct arena *a, const struct plan *p);
  * problem to means_missing under three conditions: the step certainly runs, its failure ends the run, and no earlier step could create the missing program
  * or file. Otherwise only the `why` of the line reports the problem. If `here` is NULL, this function checks nothing. */
 void plan_means(struct arena *a, const struct here *here, const struct val *site, struct plan *p);
+/* Whether a step before line i could create this file on the operator's machine. */
+bool plan_may_make(const struct plan *p, size_t i, const char *path);
+/* Reports that line i lacks something: in means_missing if plan_is_needed is true, otherwise or with only_warns in the line. */
+void plan_lacks(struct arena *a, struct plan *p, size_t i, const char *why, bool only_warns);
 /* Combines means_missing and plan_image_missing in one text. NULL: both are NULL. */
 const char *plan_missing(struct arena *a, const struct plan *p);
 /* Whether a value, or a value inside it, is only known during the run. */

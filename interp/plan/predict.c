@@ -1,6 +1,7 @@
 #include "plan/predict.h"
 
 #include "plan/wording.h"
+#include "steps/guard.h"
 
 #include <string.h>
 
@@ -240,6 +241,16 @@ static enum known predict_step(struct prediction *w, struct frame f, struct fan 
 
 /* ---- lists of steps ---- */
 
+/* Adds the lines of the steps that do not run because the setup is predicted to fail. */
+static void predict_unreached(struct prediction *w, struct frame f, struct item *it) {
+    for (struct fan *fan = it->fans; fan < it->fans + it->nfans - it->nalways; fan++)
+        if (fan->status == FAN_WAITING) {
+            fan->path = path_step(w->arena, it->path, fan->step);
+            f.at = origin_of_fan(fan);
+            line_add(w, &f, WILL_NOT, KNOWN_ASSUMED, NULL)->why = "the setup is predicted to fail";
+        }
+}
+
 /* In the plan, each step comes after all steps in its `needs`. Other steps keep their order. The search for needed steps is not recursive, because chains
  * of steps can be long. The stack is large enough, because graph_load rejects cycles. */
 enum outcome predict_inside(struct prediction *w, struct frame f, struct item *it) {
@@ -250,6 +261,12 @@ enum outcome predict_inside(struct prediction *w, struct frame f, struct item *i
     f.depth += it->fan != NULL;
     f.untried = item_has_alternatives(it) ? model_clone(w->ev.state) : NULL;
     for (size_t next = 0, top = 0; !it->inside_over && !predict_has_errors(w);) {
+        if (guard_is_due(it)) {
+            predict_unreached(w, f, it);
+            guard_clean(&w->agenda, it, NULL);
+            next = it->nfans - it->nalways;
+            top = 0;
+        }
         if (!top)
             stack[top++] = (struct todo){.fan = &it->fans[next++]};
         struct fan *fan = stack[top - 1].fan;
@@ -264,6 +281,8 @@ enum outcome predict_inside(struct prediction *w, struct frame f, struct item *i
             stack[top++] = (struct todo){.fan = item_fan_of(it, need)};
         }
     }
+    if (!predict_has_errors(w) && it->nsetup && !it->nalways)
+        predict_unreached(w, f, it);
     if (!predict_has_errors(w) && item_has_alternatives(it) && item_chosen_alternative(it))
         predict_else_inside(w, f, it, item_chosen_alternative(it)->step->id);
     model_free(f.untried);
@@ -285,7 +304,15 @@ bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p) {
     p->lines = w.lines;
     p->nlines = w.nlines;
     const struct scope sc = eval_scope(ev, f.at);
-    if (predict_has_errors(&w) || !plan_checks(a, ev->ld, p->rb, true, &sc, KNOWN_PREDICTED, &p->post, &p->npost, ev->err))
+    if (predict_has_errors(&w))
+        return false;
+    /* No effect predicts the readings, so their values before the run say nothing about a postcondition. */
+    for (const struct part *part = p->rb->parts; p->rb->npost && part < p->rb->parts + p->rb->nparts; part++)
+        if (part->reading && w.ev.readings_assumed) {
+            model_set(ev->state, part->name, val_unknown(a, arena_printf(a, "state.%s", part->name)));
+            part_taint(&w, part->name, KNOWN_UNKNOWN);
+        }
+    if (!plan_checks(a, ev->ld, p->rb, true, &sc, KNOWN_PREDICTED, &p->post, &p->npost, ev->err))
         return false;
     for (size_t i = 0; i < p->npost; i++)
         p->post[i].known = known_expr(&w, &f, p->rb->post[i].expr);

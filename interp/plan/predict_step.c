@@ -1,6 +1,8 @@
 #include "plan/predict.h"
 
 #include "plan/attest.h"
+#include "runbook/reading.h"
+#include "steps/context.h"
 
 #include <string.h>
 
@@ -23,7 +25,8 @@ static struct result predict_success(struct prediction *w, const struct frame *f
     it->status = ITEM_ACTED; /* after_attempt chooses a retry only for items with this status */
     result_mark(w, it->path, known);
     const struct evaluated r = predict_quietly(w, f, eval_verify);
-    if (r.status == CALL_OK && !r.ok && step_is_modelled(st) && known_expr(w, f, st->verify) != KNOWN_UNKNOWN)
+    if (r.status == CALL_OK && !r.ok && step_is_modelled(st) && known_expr(w, f, st->verify) != KNOWN_UNKNOWN &&
+        !(w->ev.readings_assumed && reading_in_expr(st->in, st->verify)))
         return predict_failure(w, at, arena_printf(w->arena, "its 'verify' is false afterwards: %s", st->verify->text), known);
     it->outputs = eval_outputs(&w->ev, f->at, it->outputs).value;
     return (struct result){OUT_OK, known};
@@ -40,6 +43,8 @@ static void predict_effects(struct prediction *w, struct plan_line *l, struct ev
     }
     (void)effects_apply(w->ev.state, l->step, effects.value, w->ev.err);
 }
+
+static void assume_readings(struct prediction *w, const struct item *it);
 
 /* ---- waits and groups ---- */
 
@@ -68,6 +73,12 @@ static struct result predict_wait(struct prediction *w, const struct frame *f, s
         return predict_success(w, f, it, at, known);
     }
     l->timeout_ms = timeout_ms;
+    if (!st->neffects && reading_in_expr(st->in, st->wait)) {
+        l->known = known_worst(l->known, KNOWN_ASSUMED);
+        l->why = "assumed to succeed";
+        assume_readings(w, it);
+        return predict_success(w, f, it, at, KNOWN_ASSUMED);
+    }
     if (!st->neffects && (r.status != CALL_OK || known == KNOWN_UNKNOWN)) { /* the wait may succeed, so the plan continues with the next steps */
         l->known = KNOWN_UNKNOWN;
         l->why = r.status == CALL_UNKNOWN      ? arena_printf(w->arena, "the condition depends on %s, which is only known during the run", r.detail)
@@ -134,6 +145,7 @@ static const struct plan_check *find_refusal(struct prediction *w, const struct 
  * state. Returns NULL after an error. */
 static struct bind *bind_known(struct prediction *w, const struct step *st, const struct val *with) {
     struct bind *b = eval_bind(w->arena, &w->ev, st, with, true);
+    bind_forget_readings(b);
     const struct bind_want *wants;
     size_t n;
     enum bind_status s;
@@ -164,6 +176,7 @@ static const char *preview_runbook(struct prediction *w, struct frame f, struct 
             model_set(kept.ev.state, after->map.pairs[i].key, after->map.pairs[i].val);
     model_free(w->ev.state);
     w->ev = kept.ev;
+    assume_readings(w, it);
     w->errors = kept.errors;
     return refused;
 }
@@ -185,6 +198,7 @@ static struct result predict_sub(struct prediction *w, const struct frame *f, st
     if (plan_has_unknown(with))
         return predict_late(w, f, it, with, "the inputs are not known yet");
     struct bind *b = eval_bind(w->arena, &w->ev, it->fan->step, with, false);
+    bind_forget_readings(b);
     const struct bind_want *wants;
     size_t n;
     const enum bind_status s = bind_step(b, &wants, &n, w->ev.err);
@@ -247,30 +261,52 @@ static const char *predict_action(struct prediction *w, struct plan_line *l, con
     return NULL;
 }
 
+/* Call this after a step that can change what the readings show, although no effect says so. */
+static void assume_readings(struct prediction *w, const struct item *it) {
+    for (; it; it = it->fan ? it->fan->owner : NULL)
+        for (size_t i = 0; it->rb && i < it->rb->nparts; i++)
+            if (it->rb->parts[i].reading) {
+                part_taint(w, it->rb->parts[i].name, KNOWN_ASSUMED);
+                w->ev.readings_assumed = true;
+            }
+}
+
+static enum known known_inputs(const struct prediction *w, const struct frame *f, const struct item *it) {
+    enum known known = known_tmpl(w, f, it->fan->step->destroys ? step_inputs(it->fan->step) : it->fan->step->with);
+    for (const struct item *c = context_first(it); c && (it->fan->step->def || it->fan->step->destroys); c = context_next(it, c)) {
+        struct frame outer = *f;
+        outer.at = origin_of_item(c);
+        known = known_worst(known, known_tmpl(w, &outer, c->fan->step->context));
+    }
+    return known;
+}
+
 static struct result predict_act(struct prediction *w, const struct frame *f, struct item *it) {
     const struct step *st = it->fan->step;
     const size_t at = w->nlines;
     const struct val *outputs = NULL;
-    enum known known = known_worst(f->known, known_tmpl(w, f, st->with));
+    enum known known = known_worst(f->known, known_inputs(w, f, it));
     struct plan_line *l = line_add(w, f, WILL_RUN, known, it->with);
     const struct evaluated question = eval_text(&w->ev, f->at, "approve", st->approve), effects = eval_effects(&w->ev, f->at);
     l->approve = question.ok ? val_cstr(question.value) : question.why;
     it->outputs = NULL;
+    l->destroys = eval_destroys(&w->ev, f->at);
     if (st->kind == STEP_ACTION) {
-        l->destroys = val_get_str(st->def->decl, "destroys", NULL);
         l->no_return = val_get_bool(st->def->decl, "no_return", false);
         const char *refusal = line_attests(w, l) ? predict_action(w, l, &outputs) : NULL;
         if (refusal)
             return predict_failure(w, at, refusal, known);
     } else if (known < KNOWN_ASSUMED) { /* the plan assumes that the program succeeds, or that the probe answers */
         known = KNOWN_ASSUMED;
-        if (st->kind == STEP_COMMAND)
+        if (st->kind == STEP_COMMAND && !st->destroys) /* the run refuses a destructive step whose values differ from a reliable line */
             l->known = KNOWN_ASSUMED;
         if (st->kind == STEP_COMMAND && !st->neffects)
             l->why = "assumed to change nothing in the state, because it has no 'effect'";
     }
     it->outputs = outputs_predicted(w->arena, it, outputs);
     predict_effects(w, l, effects);
+    if (!st->neffects && st->kind != STEP_PROBE && !st->prompt)
+        assume_readings(w, it);
     return predict_success(w, f, it, at, known);
 }
 

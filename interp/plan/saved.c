@@ -45,6 +45,7 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {"title", F_STRING, false, "the title of the step", NULL, NULL},
                                        {"why", F_STRING, false, "an explanation", NULL, NULL},
                                        {"with", F_ANY, false, "the inputs of the step", NULL, NULL},
+                                       {"digest", F_STRING, false, "the SHA-256 of the file that the step reads", NULL, NULL},
                                        {"spare", F_MAP, false, "for a step that runs only after a failure: path → inputs", NULL, NULL},
                                        {"destroys", F_STRING, false, "the data that the step destroys", NULL, NULL},
                                        {"attests", F_MAP, false, "member → why the member needs an attestation", NULL, NULL},
@@ -192,6 +193,7 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         if (l->spare_inputs)
             val_map_set(a, m, "spare", l->spare_inputs);
         put(a, m, "destroys", l->destroys);
+        put(a, m, "digest", l->digest);
         if (val_len(l->attests))
             val_map_set(a, m, "attests", l->attests);
         val_list_add(a, list, m);
@@ -265,7 +267,8 @@ static const char *spare_difference(const struct val *then, const struct val *no
 static bool same_line(struct arena *a, const struct val *then, const struct val *now, const struct val *attested) {
     return same_text(text_at(then, "path"), text_at(now, "path")) && same_text(text_at(then, "will"), text_at(now, "will")) &&
            same_text(text_at(then, "destroys"), text_at(now, "destroys")) && same_inputs(val_get(then, "with"), val_get(now, "with")) &&
-           same_text(members(a, then, attested), members(a, now, attested)) && !spare_difference(then, now);
+           same_text(members(a, then, attested), members(a, now, attested)) && !spare_difference(then, now) &&
+           same_text(text_at(then, "digest"), text_at(now, "digest"));
 }
 
 static const char *shown(struct arena *a, const struct val *v) {
@@ -314,6 +317,8 @@ static const char *line_text(struct arena *a, const struct val *line, const stru
             detail = spare_text(a, line, other);
         else if (!same_text(text_at(line, "destroys"), text_at(other, "destroys")))
             detail = arena_printf(a, "destroys %s", val_get_str(line, "destroys", "nothing"));
+        else if (!same_text(text_at(line, "digest"), text_at(other, "digest")))
+            detail = arena_printf(a, "reads a file with the SHA-256 %s", val_get_str(line, "digest", "(none)"));
         else if (!same_text(mine, members(a, other, attested)))
             detail = arena_printf(a, "needs attestations: %s", mine ? mine : "none");
     }

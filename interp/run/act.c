@@ -4,6 +4,10 @@
 static void acted_handle(struct exec *x, struct pending_event *h) {
     struct live *l = h->live;
     l->in_act = false;
+    if (l->item->fan->step->until && l->call && until_continues(l, h))
+        return;
+    if (l->item->fan->step->kind == STEP_ASK)
+        h->value = person_outputs(h->arena, l->item);
     if (h->outcome == OUT_SKIPPED) {
         interrupt_record_unbegun(l);
         return;
@@ -36,12 +40,16 @@ static void probed(void *ud, bool ok, const struct val *value, const char *messa
     arena_free(a);
 }
 
-static void act_go(struct live *l, void *arg) {
+void act_go(struct live *l, void *arg) {
     struct act_call *call = arg;
     struct runner *r = l->x->spec->runner;
     l->in_act = call->step->kind != STEP_PROBE;
     if (r->ops->begun)
         r->ops->begun(r, call->path, call->step, call->attempt);
+    if (call->step->kind == STEP_ASK && r->real) { /* the person has done the work already */
+        acted(call->ud, OUT_OK, NULL, NULL);
+        return;
+    }
     if (call->step->kind == STEP_PROBE) {
         const struct val *hooks = val_get(call->step->in->doc, "hooks");
         const struct probe_call probe = {.def = call->def, .hooks = hooks, .with = call->with, .timeout_ms = call->timeout_ms, .done = probed,
@@ -74,6 +82,8 @@ void attempt(struct live *l, const struct val *with) {
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt,
                               .with = with ? val_copy(x->arena, with) : NULL, .effect = x->spec->runner->real ? NULL : effects,
                               .timeout_ms = timeout.value->integer, .log = step_log_add, .done = acted, .ud = step_log_new(l)};
+    if (st->until)
+        until_begin(l, call);
     after_commit(l, act_go, call);
 }
 

@@ -46,11 +46,11 @@ static void fan_fill(struct exec *x, struct fan *f) {
     }
 }
 
-static void fan_advance(struct exec *x, struct fan *f) {
-    if (fan_is_due(f) && !closed(x, f))
-        open_or_skip(x, f);
-    else if (f->status == FAN_OPEN)
+void fan_advance(struct exec *x, struct fan *f) {
+    if (f->status == FAN_OPEN)
         fan_fill(x, f);
+    else if (fan_is_due(f) && !closed(x, f) && (f->failed_need || !readings_refresh_fan(x, f)))
+        open_or_skip(x, f);
 }
 
 static void item_advance(struct exec *x, struct item *it) {
@@ -94,5 +94,5 @@ void advance(struct exec *x) {
         r->agenda.n = 0;
         if (x->slots_freed)
             queue_retry(x);
-    } while (r->agenda.n);
+    } while (r->agenda.n || guards_advance(x));
 }

@@ -12,11 +12,11 @@ static void begin_act(struct live *l) {
     if (!live_require(l, inputs) || contract_stops(l, with))
         return;
     const char *change = plan_drift(x, l->item, with);
-    if (change && st->def && val_get_str(st->def->decl, "destroys", NULL)) {
+    if (change && eval_destroys(&x->ev, origin_of_item(l->item))) {
         end_item(l, OUT_REFUSED, NULL, arena_printf(x->scratch, "the step destroys data and differs from the plan: %s", change), "moved");
         return;
     }
-    if (request_approval(l, with, live_title(l, with)))
+    if (st->kind == STEP_ASK ? person_ask(l) : request_approval(l, with, live_title(l, with)))
         return;
     if (!slot_take(l))
         return;
@@ -68,6 +68,7 @@ static void begin_runbook(struct live *l) {
         if (!live_require(l, with))
             return;
         l->bind = eval_bind(x->arena, &x->ev, l->item->fan->step, with.value ? val_copy(x->arena, with.value) : NULL, false);
+        bind_forget_readings(l->bind);
         bind_on(l);
         return;
     }
@@ -112,7 +113,7 @@ void begin(struct live *l) {
         if (nobody)
             why = arena_printf(x->scratch, "%s. To approve the step, resume the run with --approve %s", why,
                                arena_shell_word(x->scratch, it->path));
-        end_item(l, OUT_REFUSED, NULL, why, "approval");
+        end_item(l, OUT_REFUSED, NULL, st->kind == STEP_ASK ? person_refusal(l) : why, "approval");
         return;
     }
     if (contract_skips(l) || refresh_state(l))

@@ -23,6 +23,8 @@ struct pending_event {
     int64_t at;                   /* for a probe: when its request was sent; monotonic ms */
     bool yes;                     /* for a question: the answer was yes. For a probe: the probe succeeded */
     enum outcome outcome;         /* for an action */
+    const struct item *home;      /* for a probe: see `observe` */
+    bool partial;                 /* for a reading: only some items were read */
     const struct val *value;      /* the outputs of an action, the observed value, or the member that the operator was asked to attest */
     const char *text;
 };
@@ -37,6 +39,9 @@ struct command {
 struct live {
     struct exec *x;
     struct item *item;
+    struct fan *opening;     /* the step inside `item` that waits for readings before it opens. NULL: the data belongs to `item` itself */
+    bool setting_up;         /* for a guard: steps that have begun earlier wait for the end of its setup */
+    struct act_call *call;   /* for a step with `until`: the call that is repeated */
     bool acting;             /* the item occupies a slot (slot.c), from the beginning of an attempt until the attempt is settled */
     bool in_act;             /* the runner is carrying out the action. false for probe steps, because a run can end without their result */
     bool queued;             /* the item waits for a slot */
@@ -69,6 +74,7 @@ struct live {
 struct asked { /* the newest answer for a part */
     uint64_t order;          /* number of the request */
     int64_t at;              /* when the request was sent; monotonic ms */
+    const struct item *home; /* the item whose inputs the request used */
 };
 
 struct exec {
@@ -91,6 +97,7 @@ struct exec {
     int acts;                /* number of slots in use */
     bool slots_freed;        /* a slot has become free since the queue was last checked */
     uint64_t order;          /* number of the last probe request */
+    uint64_t changed;        /* readings with a lower number were requested before the end of the last attempt */
     struct evaluator ev;     /* uses the scratch arena */
     size_t catching_up;      /* for a resumed run: number of runbooks that still wait for their probes */
     int64_t recorded;        /* number of records of the run, in the journal or in the spool (store/spool.h) */
@@ -125,8 +132,10 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
 int64_t now_ms(const struct exec *x);
 /* Whether a rollback has begun and the step is not an undo step. In that case, no more items or retries of the step begin. */
 bool left_behind(const struct exec *x, const struct fan *f);
-/* Whether the run is stopping, or left_behind is true. In both cases, no more items of the step begin in this process. */
+/* Whether no items of the step begin now, because is_stopped or left_behind is true, or because the step waits for a setup. */
 bool closed(const struct exec *x, const struct fan *f);
+/* Whether actions are running or not settled yet, or probes have not answered yet. */
+bool run_is_busy(const struct exec *x);
 /* Stops the run. No more steps begin, and all waits end. Running actions continue. */
 void run_stop(struct exec *x, const char *why);
 
@@ -155,10 +164,57 @@ void observe(struct live *l, const struct item *home, struct map *set, live_fn *
 /* Like observe, but for the probes that bind_step has returned. */
 void observe_wants(struct live *l, const struct bind_want *wants, size_t n, live_fn *next);
 
+/* ---- readings.c ---- */
+
+/* These functions add readings to a set of parts: those that an item needs before it begins, and after its attempt. */
+void readings_before(struct live *l, struct map *set);
+void readings_after(struct live *l, struct map *set);
+/* Adds all parts with a probe, and the readings that the postconditions need. */
+void parts_of_postconditions(struct exec *x, const struct runbook *rb, struct map *set);
+/* Returns the items of a reading that the step needs now, as the keys of a map. NULL: all items. */
+const struct val *readings_keys(struct live *l, const struct item *home, const struct part *part);
+/* Repeats the readings that `if` and the list of a step need. Returns true if the step has to wait for them. */
+bool readings_refresh_fan(struct exec *x, struct fan *f);
+
+/* ---- guards.c: `setup` and `always` ---- */
+
+/* Whether the run is stopping for this step. Always steps continue until the second interrupt or the loss of the lock. f == NULL stands for an always step. */
+bool is_stopped(const struct exec *x, const struct fan *f);
+/* Whether the steps inside the item wait for the operator's answer, so that its always steps do not run now. */
+bool guard_pauses(const struct item *it);
+/* Call this in a resumed run, before the steps continue. */
+void guards_resume(struct exec *x);
+/* Begins the setup and always steps that are due. Returns true if the caller must call `advance`, and then this function again. */
+bool guards_advance(struct exec *x);
+/* Whether always steps are running, so that the run must not end. */
+bool guards_are_busy(const struct exec *x);
+/* In a rollback, runs the setup of the guards around `next`, and the always steps of all other guards. next: the item to undo, or NULL.
+ * Returns true until these steps have ended. */
+bool guards_roll_back(struct exec *x, const struct item *next);
+/* Returns a guard whose setup or always steps did not succeed in the rollback, or NULL. */
+const struct item *guards_failed(const struct run *r);
+
+/* ---- until.c ---- */
+
+/* Call this before the first try of a step with `until`. */
+void until_begin(struct live *l, struct act_call *call);
+/* Handles the result of a try. Returns false if the caller must record h as the result of the attempt. This function can change h. */
+bool until_continues(struct live *l, struct pending_event *h);
+
+/* ---- person.c: `manual` and `prompt` ---- */
+
+/* Asks the operator. Returns false if the step has its answer and can begin. */
+bool person_ask(struct live *l);
+/* Returns the message for a step that got no answer. */
+const char *person_refusal(struct live *l);
+const struct val *person_outputs(struct arena *a, const struct item *it);
+
 /* ---- advance.c ---- */
 
 /* Begins and ends all steps that can begin or end now, until the agenda is empty. */
 void advance(struct exec *x);
+/* Opens a step, or begins its items, if this is possible now. */
+void fan_advance(struct exec *x, struct fan *f);
 /* Skips a step. cause: see step.skipped in event.c. */
 void leave_out(struct exec *x, const struct fan *f, const char *cause, const char *why);
 
@@ -208,6 +264,8 @@ void note_attested(struct exec *x);
 /* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, first probes the cluster. Returns
  * false if there is nothing to check. The caller must then continue with the item. */
 bool refresh_state(struct live *l);
+/* Whether one of these parts must be observed again before a step reads it. home: as in `observe`. */
+bool parts_are_stale(const struct exec *x, const struct item *home, const struct map *parts);
 
 /* ---- plan_drift.c ---- */
 
@@ -232,6 +290,8 @@ bool plan_late(struct live *l);
 
 /* ---- act.c ---- */
 
+/* Passes a struct act_call to the runner. Call this only through after_commit. */
+void act_go(struct live *l, void *call);
 /* Waits for an action that an earlier quorate process began. The action may still be running. */
 void follow_act(struct live *l);
 /* Records the start of an attempt. The action begins after the journal has stored this record. The item must have a slot. */

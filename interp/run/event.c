@@ -32,7 +32,8 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"named", "the names and IDs of the machines, records and services that the plan changes"},
                          {"steps", "hashes of the steps, to detect changes of the runbook: {\"RUNBOOK:ID\": 128 bits}"}}},
     [EV_OBSERVED] = {"state.observed", "The observed value of a part of the state is new or has changed.",
-                     {{"part", "name"}, {"value", "the result of the probe, or the reason why the probe failed"}}},
+                     {{"part", "name"}, {"value", "the result of the probe, or the reason why the probe failed"},
+                      {"partial", "true if the value has only those items of a reading that were read again"}}},
     [EV_OPENED] = {"step.opened", "The step can begin, and its items are now fixed.",
                    {{"items", "the list of for_each or try_each; absent without a list"}}},
     [EV_SKIPPED] = {"step.skipped", "The step does not run.",
@@ -56,6 +57,7 @@ const struct event_info event_infos[EV_COUNT] = {
                      {{"yes", "whether the answer was yes"},
                       {"how", "the source of a yes, such as terminal or --yes, or the reason for a no"},
                       {"attest", "as in approval.asked"},
+                      {"value", "the answer to a prompt"},
                       {"no", "present only if quorate asked whether an action has happened, and the answer was not yes. true: the operator answered no. "
                              "false: there was no clear answer"}}},
     [EV_BOUND] = {"runbook.bound", "The inputs of a runbook step are now fixed.", {{"inputs", "the values after binding"}}},
@@ -117,6 +119,10 @@ const struct event_info event_infos[EV_COUNT] = {
                      {"how", "the source of the approval of a rollback: terminal or --yes"}}},
     [EV_UNDO] = {"step.undo", "The undo steps of a step begin. The next step.ended of this step has the outcome of the undo steps.",
                  {{"title", "the title of the step, for people"}}},
+    [EV_CLEANUP] = {"step.cleanup", "The always steps of a step begin. Without a path: those of the runbook.",
+                    {{"outcome", "ok, failed, unknown or interrupted"}}},
+    [EV_SETUP] = {"step.setup", "A resume or a rollback enters a step after its always steps. Its setup and always steps run again, under the same paths.",
+                  {{0}}},
 };
 
 static const char *const outcomes[] = {"", "ok", "failed", "unknown", "skipped", "refused", "undone"};

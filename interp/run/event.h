@@ -22,6 +22,8 @@ enum event_type {
     EV_LOCK,
     EV_RESUMED,
     EV_UNDO,
+    EV_CLEANUP,
+    EV_SETUP,
     EV_COUNT
 };
 

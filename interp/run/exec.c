@@ -6,6 +6,7 @@
 #include "run/interrupt.h"
 #include "run/contract.h"
 #include "run/record.h"
+#include "steps/guard.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -87,7 +88,7 @@ void after_commit(struct live *l, void (*go)(struct live *l, void *arg), void *a
 
 struct live *live_of(struct exec *x, struct item *it) {
     struct live *l = map_get(x->lives, it->path);
-    if (!l) {
+    if (!l || l->item != it) { /* a setup or always step that runs again has a new item */
         l = arena_new_of(x->arena, struct live);
         *l = (struct live){.x = x, .item = it};
         map_put(x->lives, it->path, l);
@@ -125,7 +126,7 @@ bool left_behind(const struct exec *x, const struct fan *f) {
 }
 
 bool closed(const struct exec *x, const struct fan *f) {
-    return x->run->stopping || left_behind(x, f);
+    return is_stopped(x, f) || left_behind(x, f) || fan_waits_for_setup(f);
 }
 
 void end_item(struct live *l, enum outcome outcome, const struct val *outputs, const char *message, const char *cause) {
@@ -134,7 +135,7 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
     const struct step *st = it->fan->step;
     const enum after after = left_behind(x, it->fan) ? AFTER_OVER : after_attempt(it, outcome, cause);
     const bool retry = after == AFTER_RETRY, rescue = after == AFTER_RESCUE;
-    if (rescue && it->fans && x->run->stopping)
+    if (rescue && it->fans && is_stopped(x, it->fan))
         return; /* the steps inside may have failed only because they were interrupted. A resume checks the group again */
     struct val *d = event_data(x);
     field_str(x, d, "outcome", outcome_name(outcome));
@@ -155,6 +156,7 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
         val_map_set(x->scratch, d, "rescue", val_bool(x->scratch, true));
     }
     slot_free(l);
+    x->changed = st->kind == STEP_GROUP || outcome == OUT_SKIPPED ? x->changed : x->order + 1;
     l->outcome = OUT_NONE;
     record_event(x, EV_ENDED, it->path, it->attempt, d);
 }
@@ -232,7 +234,7 @@ static void commit(struct exec *x) {
 
 /* Whether the run must wait before it ends. The run waits for running actions, unsettled actions and unanswered probes. After a second interrupt, or after the
  * journal has failed, the run waits only for running actions. */
-static bool busy(const struct exec *x) {
+bool run_is_busy(const struct exec *x) {
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
         const struct live *l = it.value;
         if (x->broken || x->interrupts > 1 ? l->in_act : l->in_act || l->acting || l->probes || l->item->status == ITEM_ACTED)
@@ -244,12 +246,18 @@ static bool busy(const struct exec *x) {
 /* Call this during a rollback. After all actions are settled, begins the undo steps of the next item. Returns whether the rollback has ended. */
 static bool undone(struct exec *x) {
     struct run *r = x->run;
-    bool waits = x->catching_up || r->undo_now || busy(x);
+    bool waits = x->catching_up || run_is_busy(x);
     for (struct map_iter it = map_iter(x->lives); !waits && map_next(&it);)
         waits = ((const struct live *)it.value)->item->status == ITEM_ASKED;
-    struct item *next = waits || r->stopping || r->unknown || r->undo_bad ? NULL : run_undo_next(r);
-    if (!next)
-        return !waits;
+    if (waits || r->stopping)
+        return !waits && !r->undo_now;
+    struct item *next = guards_failed(r) ? NULL : r->undo_now ? r->undo_now : r->unknown || r->undo_bad ? NULL : run_undo_next(r);
+    if (guards_roll_back(x, next)) {
+        advance(x);
+        return false;
+    }
+    if (!next || r->undo_now)
+        return !next;
     struct val *d = event_data(x);
     field_str(x, d, "title", live_title(live_of(x, next), next->with));
     record_event(x, EV_UNDO, next->path, 0, d);
@@ -266,9 +274,9 @@ static void turn(struct exec *x) {
     }
     advance(x);
     const struct item *root = &x->run->root;
-    const bool steps_over = x->run->undoing ? undone(x) : root->fans_over == root->nfans;
-    const bool over = steps_over || (x->run->stopping && !busy(x) && !interrupt_put_back(x));
-    if (over && !x->finishing && !x->run->ended) {
+    const bool steps_over = x->run->undoing ? undone(x) : root->inside_over || guard_pauses(root);
+    const bool over = steps_over || (x->run->stopping && !run_is_busy(x) && !interrupt_put_back(x));
+    if (over && !guards_are_busy(x) && !x->finishing && !x->run->ended) {
         x->finishing = true;
         finish(x);
         advance(x);
@@ -288,7 +296,8 @@ void run_stop(struct exec *x, const char *why) {
     }
     for (struct map_iter it = map_iter(x->lives); map_next(&it);) {
         struct live *l = it.value;
-        if (l->item->status == ITEM_ACTING && l->item->fan->step->kind == STEP_WAIT)
+        const struct fan *f = l->item->status == ITEM_ACTING ? l->item->fan : NULL;
+        if (f && (f->step->kind == STEP_WAIT || (f->step->until && l->next)) && is_stopped(x, f))
             wait_stop(l, x->interrupts ? "interrupted" : "the run was stopped");
     }
 }
@@ -415,7 +424,7 @@ int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err) {
         locked_started(x);
         turn(x);
         while (!(x->run->ended && !x->committing)) {
-            if (x->broken && !busy(x))
+            if (x->broken && !run_is_busy(x))
                 break;
             if (!loop_once(spec->loop)) {
                 err_add(err, mark_none(), "internal", "internal error: the run is waiting, but nothing is pending");

@@ -24,6 +24,8 @@ struct question {
     const char *again;    /* for an attestation: a second question, if quorate never tried to reach the machine; otherwise NULL */
     const char *missing;  /* for an attestation: all members that need the same attestation before this step, as a value for --attest */
     bool fact;            /* the question asks for a fact, not for an approval. --yes never answers this kind of question */
+    bool manual;          /* for a fact: the question is whether a person has done the work of a manual step */
+    bool prompt;          /* the question asks for a value. With a yes, `how` is the line that the operator has typed */
     bool action;          /* for a fact: the question is whether the action of a step has happened */
     bool repeats;         /* for an action: quorate begins the action again if the answer is no. Always false in a rollback */
 };
@@ -74,6 +76,7 @@ struct exec_spec {
     struct engine_lock *lock;          /* the run must hold the lock, and engine_lock_watch must have been called. NULL: the run has no lock on engines */
     bool *broke_off;              /* can be NULL. exec_run sets it to true if an outcome is unknown or may be missing from the journal */
     const struct val *locked;     /* data for EV_LOCK, or NULL: how quorate acquired the lock, or why the run has no lock */
+    const struct val *answers;    /* the values for prompts: name of a step (step_name.h) → value; or NULL. See exec_answers_check */
     const struct resume *resume;  /* NULL: a new run */
     const char *asked, *folder;   /* asked: the runbook as the command line names it. folder: the working directory. A later `quorate resume` reads both values
                                      from the journal */
@@ -84,6 +87,9 @@ struct exec_spec {
  * error. In these cases, err has the reason. After the first SIGINT, SIGTERM or SIGHUP, no more steps begin, and all waits end. A second SIGINT or SIGTERM
  * cancels the running actions. */
 int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err);
+
+/* Checks that each answer names a step with `prompt`, and that this step accepts the value. */
+bool exec_answers_check(struct arena *a, const struct runbook *rb, const struct site *site, const struct val *answers, struct err *err);
 
 /* Returns a run ID that no other run of this machine has: "20260301-120000-3f9a". The alphabetical order of run IDs is the order of their times. */
 const char *exec_run_id(struct arena *a, struct clock *c);

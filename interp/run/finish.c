@@ -101,6 +101,14 @@ static struct verdict of_undo(struct exec *x) {
     for (struct map_iter i = map_iter(r->items); map_next(&i);)
         undone += ((const struct item *)i.value)->undone == OUT_OK;
     const char *done = arena_printf(x->scratch, "%zu step%s undone", undone, undone == 1 ? " was" : "s were");
+    const struct item *guard = guards_failed(r);
+    if (guard && !r->undo_bad) {
+        const struct fan *f = guard->fans;
+        while (f->step->role == ROLE_WORK || f->status != FAN_OVER || !fan_blocks(f))
+            f++;
+        return (struct verdict){.outcome = OUT_FAILED, .status = EXIT_STEP, .step = f->path,
+                                .message = arena_printf(x->scratch, "%s. The rollback stopped, because '%s' did not succeed", done, f->path)};
+    }
     if (!r->undo_bad)
         return (struct verdict){.outcome = OUT_UNDONE, .status = EXIT_DONE, .message = arena_printf(x->scratch, "rolled back: %s", done)};
     struct verdict v = failed(x, item_find_refusal(r->undo_bad));

@@ -12,6 +12,18 @@ void fold_name_fans(struct run *r, struct item *owner);
 bool fold_undo(struct run *r, const struct event *e, struct err *err);
 /* Ends the undo steps of an item. */
 void fold_undone(struct run *r, struct item *it, enum outcome outcome);
+/* Call this after item_enter for the item's own steps. */
+void fold_guard_entered(struct run *r, struct item *it);
+/* Apply EV_CLEANUP and EV_SETUP. */
+bool fold_cleanup(struct run *r, const struct event *e, struct err *err);
+bool fold_setup(struct run *r, const struct event *e, struct err *err);
+/* Call these before and after EV_RESUMED resets the steps. */
+void fold_guards_resuming(struct run *r);
+void fold_guards_resumed(struct run *r);
+/* Whether an entry of run.guards still has its always steps, and is not inside a setup or always step that has begun again. */
+bool run_guard_is_current(const struct item *guard);
+/* Whether a setup or always step that ran for a rollback did not succeed. */
+bool run_guard_failed(const struct item *guard);
 /* Applies EV_RESUMED, which resets the steps that can continue. */
 bool fold_resumed(struct run *r, const struct event *e, struct err *err);
 

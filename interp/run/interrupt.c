@@ -3,7 +3,7 @@
 static const int64_t put_back_timeout_ms = 10 * 60 * 1000;
 
 bool interrupt_stops(const struct live *l) {
-    return l->x->interrupts > 0;
+    return l->x->interrupts > 0 && is_stopped(l->x, l->item->fan);
 }
 
 void interrupt_stop_actions(struct exec *x) {

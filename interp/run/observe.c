@@ -1,10 +1,34 @@
 #include "run/engine_internal.h"
 
+#include "runbook/reading.h"
+
 #include <string.h>
+
+/* Updates some items of a reading. The journal gets only the changed items, so that its size does not grow with the square of the items. */
+static void take_items(struct exec *x, const struct pending_event *h) {
+    const struct val *old = map_get(x->run->state, h->part->name);
+    struct val *d = event_data(x), *items = event_data(x);
+    for (size_t i = 0; i < val_len(h->value); i++) {
+        const struct val_pair *p = &h->value->map.pairs[i];
+        if (!val_get(old, p->key) || !val_equal(val_get(old, p->key), p->val))
+            val_map_set(x->scratch, items, p->key, p->val);
+    }
+    if (!val_len(items))
+        return;
+    field_str(x, d, "part", h->part->name);
+    val_map_set(x->scratch, d, "value", items);
+    val_map_set(x->scratch, d, "partial", val_bool(x->scratch, true));
+    record_event(x, EV_OBSERVED, NULL, 0, d);
+    model_set(x->spec->state, h->part->name, map_get(x->run->state, h->part->name));
+}
 
 /* Updates the state with the answer of a probe, unless the answer to a later request has already arrived. */
 static void take(struct exec *x, const struct pending_event *h) {
     const char *part = h->part->name;
+    if (h->partial && h->yes) {
+        take_items(x, h);
+        return;
+    }
     struct asked *newest = map_get(x->asked, part);
     if (!newest) {
         newest = arena_new_of(x->arena, struct asked);
@@ -12,7 +36,7 @@ static void take(struct exec *x, const struct pending_event *h) {
     }
     if (h->order < newest->order)
         return;
-    *newest = (struct asked){.order = h->order, .at = h->at};
+    *newest = (struct asked){.order = h->order, .at = h->at, .home = h->home};
     const struct val *v = h->yes ? h->value : val_unobserved(x->scratch, h->text ? h->text : "the probe failed");
     const struct val *old = map_get(x->run->state, part);
     if (old && val_equal(old, v))
@@ -42,6 +66,8 @@ struct ask {
     struct live *live;
     const struct part *part;
     const struct val *with;
+    const struct item *home;
+    bool partial;
     uint64_t order;
     int64_t at;
 };
@@ -50,6 +76,8 @@ static void answered(void *ud, bool ok, const struct val *value, const char *mes
     struct ask *q = ud;
     struct pending_event *h = pending_event_new(q->x, q->live, answered_handle);
     h->part = q->part;
+    h->home = q->home;
+    h->partial = q->partial;
     h->order = q->order;
     h->at = q->at;
     h->yes = ok;
@@ -64,8 +92,24 @@ static void ask_go(struct live *l, void *arg) {
     q->order = ++l->x->order;
     q->at = now_ms(l->x);
     struct probe_call call = {.def = q->part->probe, .part = q->part->name, .hooks = q->part->hooks, .with = q->with, .done = answered,
-                              .ud = q};
+                              .reading = q->part->reading, .ud = q};
     r->ops->probe(r, &call);
+}
+
+static void ask_reading(struct ask *q) {
+    struct exec *x = q->x;
+    const struct scope scope = eval_scope(&x->ev, origin_of_runbook(q->home));
+    const struct val *keys = readings_keys(q->live, q->home, q->part), *calls;
+    struct call_signal sig = {0};
+    struct err *errs = err_new(x->scratch);
+    const enum call_result r = reading_calls(x->spec->ld, q->part, &scope, keys, x->scratch, &calls, &sig, errs);
+    if (r != CALL_OK) {
+        answered(q, false, NULL, r == CALL_ERROR ? eval_error_text(x->scratch, errs) : sig.text);
+        return;
+    }
+    q->partial = keys != NULL;
+    q->with = val_copy(x->arena, calls);
+    after_commit(q->live, ask_go, q);
 }
 
 void observe(struct live *l, const struct item *home, struct map *set, live_fn *next) {
@@ -79,7 +123,11 @@ void observe(struct live *l, const struct item *home, struct map *set, live_fn *
     }
     for (struct map_iter it = map_iter(set); map_next(&it);) {
         struct ask *q = arena_new_of(x->arena, struct ask);
-        *q = (struct ask){.x = x, .live = l, .part = it.value};
+        *q = (struct ask){.x = x, .live = l, .part = it.value, .home = home};
+        if (q->part->reading) {
+            ask_reading(q);
+            continue;
+        }
         struct err *errs = err_new(x->scratch);
         struct evaluated with = eval_template(&x->ev, origin_of_runbook(home), NULL, q->part->with);
         if (!with.ok || !def_values(x->scratch, q->part->probe, x->spec->ld->site, with.value, q->part->mark, &with.value, errs)) {
@@ -96,7 +144,7 @@ void observe_wants(struct live *l, const struct bind_want *wants, size_t n, live
     l->probes = n;
     for (size_t i = 0; i < n; i++) {
         struct ask *q = arena_new_of(l->x->arena, struct ask);
-        *q = (struct ask){.x = l->x, .live = l, .part = wants[i].part, .with = wants[i].with};
+        *q = (struct ask){.x = l->x, .live = l, .part = wants[i].part, .with = wants[i].with, .home = l->item};
         after_commit(l, ask_go, q);
     }
 }

@@ -41,7 +41,7 @@ static void looked(struct live *l) {
 
 static void look(struct live *l) {
     struct map *parts = map_new(l->x->scratch);
-    parts_all(l->item->rb, parts);
+    parts_of_postconditions(l->x, l->item->rb, parts);
     observe(l, l->item, parts, looked);
 }
 

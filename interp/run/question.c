@@ -108,7 +108,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
             return true;
         }
     }
-    const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
+    const char *destroys = eval_destroys(&x->ev, origin_of_item(l->item));
     if ((!st->approve && !destroys) || is_approved(l, with))
         return false;
     const struct evaluated question = eval_text(&x->ev, origin_of_item(l->item), "approve", st->approve);
@@ -116,7 +116,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
         return true;
     const char *text = st->approve ? val_cstr(question.value) : title;
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
-    const bool no_return = destroys && val_get_bool(st->def->decl, "no_return", false);
+    const bool no_return = destroys && st->def && val_get_bool(st->def->decl, "no_return", false);
     struct val *d = event_data(x);
     field_str(x, d, "subject", text);
     field_str(x, d, "destroys", destroys);

@@ -100,7 +100,7 @@ static const char *key_of(struct arena *a, const struct step *st) {
 
 /* Returns a hash of the step's text in the runbook. Leaves out the steps inside this step, because they have their own hashes. */
 static const struct val *digest_of(struct arena *a, const struct step *st) {
-    static const char *const inside[] = {"steps", "first_of", "rescue", "undo"};
+    static const char *const inside[] = {"steps", "first_of", "rescue", "undo", "setup", "always"};
     struct val *own = val_map_new(a);
     for (size_t i = 0; val_is(st->doc, VAL_MAP) && i < val_len(st->doc); i++) {
         const struct val_pair *p = &st->doc->map.pairs[i];

@@ -22,6 +22,9 @@ static struct map *parts_read(struct live *l) {
     const struct step *st = l->item->fan->step;
     const struct item *home = home_of(l->item);
     struct reading r = {.x = l->x, .rb = home->rb, .set = map_new(l->x->scratch)};
+    readings_before(l, r.set);
+    if (st->kind != STEP_ACTION && st->kind != STEP_COMMAND)
+        return r.set;
     read_see(&r, st->cond);
     read_see(&r, st->unless);
     if (step_inputs(st))
@@ -41,19 +44,23 @@ static void looked(struct live *l) {
         begin(l);
 }
 
-bool refresh_state(struct live *l) {
-    struct exec *x = l->x;
-    const struct step *st = l->item->fan->step;
-    if (l->looked || (st->kind != STEP_ACTION && st->kind != STEP_COMMAND))
-        return false;
-    struct map *parts = parts_read(l);
-    bool stale = false;
+bool parts_are_stale(const struct exec *x, const struct item *home, const struct map *parts) {
     for (struct map_iter it = map_iter(parts); map_next(&it);) {
         const struct asked *a = map_get(x->asked, it.key);
         /* A part without an entry was last probed for the plan. The state from the plan can be old, because exploring the plan takes time. */
-        stale |= !x->spec->runner->real || !a || now_ms(x) - a->at > fresh_ms;
+        if (!x->spec->runner->real || !a || now_ms(x) - a->at > fresh_ms)
+            return true;
+        if (((const struct part *)it.value)->reading && (a->order < x->changed || a->home != home)) /* no step declares that it changes a reading */
+            return true;
     }
-    if (stale)
+    return false;
+}
+
+bool refresh_state(struct live *l) {
+    if (l->looked)
+        return false;
+    struct map *parts = parts_read(l);
+    if (parts_are_stale(l->x, home_of(l->item), parts))
         observe(l, home_of(l->item), parts, looked);
     else if (map_count(parts))
         looked(l); /* the state is recent, but an earlier item may have made the `if` false */

@@ -1,6 +1,7 @@
 #include "run/fold.h"
 
 #include "base/exits.h"
+#include "steps/guard.h"
 
 #include <string.h>
 
@@ -35,7 +36,7 @@ static void user_again(struct run *r, struct fan *u) {
     u->failed_need = NULL;
     for (size_t i = 0; i < u->step->nneeds; i++) {
         const struct fan *need = item_fan_of(owner, u->step->needs[i]);
-        if (need->status == FAN_OVER && fan_blocks(need))
+        if (need->status == FAN_OVER && fan_blocks_user(need, u))
             u->failed_need = need;
     }
     if (u->status == FAN_OVER && u->blocked)
@@ -58,7 +59,7 @@ static void fan_again(struct run *r, struct fan *f, enum fan_status status) {
         user_again(r, item_fan_of(owner, f->step->users[i]));
     if (owner->undoing && owner->status == ITEM_OVER)
         undo_again(r, owner);
-    else if (owner->fan && owner->status == ITEM_OVER && !(r->undoing && owner->outcome == OUT_OK))
+    else if (owner->fan && owner->status == ITEM_OVER && !(owner->for_undo && f->step->role != ROLE_WORK) && !(r->undoing && owner->outcome == OUT_OK))
         item_again(r, owner, ITEM_INSIDE); /* a rollback does not reset successful groups */
 }
 
@@ -186,6 +187,8 @@ static bool is_history(const struct item *it) {
             return true;
         if (owner->undoing)
             return owner->undone == OUT_OK;
+        if (owner->for_undo && it->fan->step->role != ROLE_WORK)
+            return false;
     }
     return false;
 }
@@ -225,6 +228,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
     const bool undo = val_get_bool(e->data, "undo", false);
     const bool retry = val_get_bool(e->data, "retry", false) || (undo && r->undo_bad);
     r->undoing |= undo;
+    fold_guards_resuming(r);
     struct again {
         struct item *item;
         enum item_status status;
@@ -272,6 +276,7 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
     for (struct map_iter i = map_iter(r->fans); map_next(&i);)
         if (((struct fan *)i.value)->list == ((struct fan *)i.value)->owner->fans)
             fold_unbegun(r, i.value);
+    fold_guards_resumed(r);
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         struct item *it = i.value;
         if (is_history(it))
@@ -298,7 +303,7 @@ void run_look_at_all(struct run *r) {
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         struct fan *f = i.value;
         const struct item *owner = f->owner;
-        if (f->status == FAN_OVER || f->list != owner->fans || (owner->fan && !owner->undoing && is_history(owner)))
+        if (f->status == FAN_OVER || f->list != owner->fans || (owner->fan && !owner->undoing && !owner->for_undo && is_history(owner)))
             continue;
         const bool closed = r->undoing && !run_in_undo(f);
         f->begun = 0;

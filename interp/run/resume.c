@@ -47,11 +47,10 @@ static bool undo_depends(const struct item *it) {
 
 static const char *on_unknown(const struct live *l) {
     const struct step *st = l->item->fan->step;
-    if (st->kind == STEP_PROBE)
+    if (st->kind == STEP_PROBE || st->kind == STEP_ASK)
         return "again";
-    if (st->kind != STEP_ACTION)
-        return "ask";
-    const char *otherwise = st->def->fn[FN_DONE] ? "check" : "ask", *how = val_get_str(st->def->decl, "on_unknown", otherwise);
+    const char *otherwise = st->def && st->def->fn[FN_DONE] ? "check" : "ask";
+    const char *how = st->repeatable ? "again" : st->def ? val_get_str(st->def->decl, "on_unknown", otherwise) : otherwise;
     const bool matters = left_behind(l->x, l->item->fan) && undo_depends(l->item); /* a rollback never repeats an action, but may need its outcome */
     return matters && !strcmp(how, "again") ? otherwise : how;
 }
@@ -188,7 +187,8 @@ static bool all_there(struct exec *x, const char *option, const char *const *pat
     for (; paths && *paths; paths++) {
         const struct item *it = **paths ? run_item(x->run, *paths) : NULL;
         const struct fan *f = it || done ? NULL : run_fan(x->run, *paths);
-        const bool nothing_done = it && (it->nfans || (it->status == ITEM_NEW && it->fan->step->kind != STEP_WAIT));
+        const bool is_manual = it && it->fan->step->kind == STEP_ASK && !it->fan->step->prompt;
+        const bool nothing_done = it && (it->nfans || (it->status == ITEM_NEW && it->fan->step->kind != STEP_WAIT && !is_manual));
         if (it ? !it->claimed || (done && nothing_done) : !f || !f->claimed)
             return no_such_step(x, option, *paths);
     }
@@ -272,6 +272,7 @@ static void go_on(struct live *l) {
         catch_up(x); /* catch_up is repeated at most once for each nesting level of runbooks */
         return;
     }
+    guards_resume(x);
     run_look_at_all(x->run);
     for (struct map_iter i = map_iter(x->run->items); map_next(&i);) {
         struct item *it = i.value;

@@ -59,13 +59,25 @@ static bool on_run_started(struct run *r, const struct event *e, struct err *err
     r->root.started_at = e->at;
     item_enter(&r->agenda, &r->root);
     fold_name_fans(r, &r->root);
+    fold_guard_entered(r, &r->root);
     return true;
+}
+
+static const struct val *with_items(struct arena *a, const struct val *old, const struct val *items) {
+    struct val *all = val_map_new(a);
+    const struct val *const maps[] = {old, items};
+    for (size_t m = 0; m < 2; m++)
+        for (size_t i = 0; val_is(maps[m], VAL_MAP) && i < val_len(maps[m]); i++)
+            val_map_set(a, all, maps[m]->map.pairs[i].key, maps[m]->map.pairs[i].val);
+    return all;
 }
 
 static bool on_observed(struct run *r, const struct event *e, struct err *err) {
     const char *part = val_get_str(e->data, "part", NULL);
     EXPECT(part, "the part is missing");
     const struct val *v = val_get(e->data, "value");
+    if (val_get_bool(e->data, "partial", false))
+        v = with_items(r->arena, map_get(r->state, part), v);
     map_put(r->state, part, (void *)(uintptr_t)(v ? v : val_null()));
     return true;
 }
@@ -80,6 +92,8 @@ static bool on_opened(struct run *r, const struct event *e, struct err *err) {
     const char *const *paths = f->step->for_each ? path_items(r->arena, f->path, items) : &f->path;
     for (size_t i = 0; i < f->count; i++) {
         f->items[f->nitems++] = fan_make_item(f, i, paths[i]);
+        const struct item *earlier = map_get(r->items, paths[i]); /* setup and always steps can run again */
+        f->items[i].attempt = earlier ? earlier->attempt : 0;
         map_put(r->items, f->items[i].path, &f->items[i]);
     }
     return true;
@@ -128,6 +142,7 @@ static bool on_answered(struct run *r, const struct event *e, struct err *err) {
         r->attested = all;
     } else {
         it->approved = true;
+        it->answer = val_get(e->data, "value");
     }
     agenda_add(&r->agenda, NULL, it);
     if (it->status == ITEM_NEW)
@@ -160,6 +175,7 @@ static bool on_started(struct run *r, const struct event *e, struct err *err) {
     if (st->kind == STEP_GROUP || st->kind == STEP_RUNBOOK || st->kind == STEP_FIRST_OF) {
         item_enter(&r->agenda, it);
         fold_name_fans(r, it);
+        fold_guard_entered(r, it);
     } else {
         it->status = ITEM_ACTING;
         r->acting++;
@@ -259,7 +275,7 @@ static bool (*const folds[EV_COUNT])(struct run *, const struct event *, struct 
     [EV_ASKED] = on_asked,             [EV_ANSWERED] = on_answered, [EV_BOUND] = on_bound,       [EV_STARTED] = on_started,
     [EV_ACTED] = on_acted,             [EV_ENDED] = on_ended,       [EV_LOG] = on_nothing,       [EV_NOTE] = on_nothing,
     [EV_STOPPING] = on_stopping,       [EV_RUN_ENDED] = on_run_ended, [EV_LOCK] = on_nothing,      [EV_RESUMED] = fold_resumed,
-    [EV_UNDO] = fold_undo,
+    [EV_UNDO] = fold_undo,             [EV_CLEANUP] = fold_cleanup, [EV_SETUP] = fold_setup,
 };
 
 bool run_apply(struct run *r, const struct event *e, struct err *err) {

@@ -59,6 +59,8 @@ struct run {
     struct item *undo_now;    /* the item whose undo steps are running, or NULL */
     struct item *undo_bad;    /* the item whose undo steps failed, or NULL. After this failure, quorate undoes no other item */
     struct agenda agenda;
+    struct item **guards;     /* the items that have always steps (steps/guard.h), in the order in which they began */
+    size_t nguards, capguards;
 };
 
 struct run *run_new(struct arena *a, const char *id, const struct runbook *rb);
@@ -93,7 +95,9 @@ bool run_undecided(const struct run *r, const struct fan *f);
 /* Returns the item to undo next, or NULL. Candidates are successful items with `undo` steps that are not undone yet. quorate first undoes the item that was
  * completed last. */
 struct item *run_undo_next(const struct run *r);
-/* Whether a fan belongs to undo steps, or is inside an undo step. */
+/* Whether a rollback lets the step run: it is an undo step, an always step, a setup step for undo steps, or is inside one of them. */
 bool run_in_undo(const struct fan *f);
+/* Returns the paths of the always steps that are still due. has_ended: of the always steps that have run and did not succeed. */
+const struct val *run_cleanup_left(struct arena *a, const struct run *r, bool has_ended);
 
 #endif

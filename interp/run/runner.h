@@ -12,6 +12,7 @@ struct runner;
 struct probe_call {
     const struct def *def;
     const char *part;        /* the part of the state; NULL for a probe step */
+    const struct reading *reading; /* if the part is a reading. `with` is then the result of reading_calls */
     const struct val *hooks; /* the hook permissions that the runbook requests, or NULL */
     const struct val *with;
     int64_t timeout_ms;      /* 0: the default of the probe */
@@ -25,6 +26,9 @@ struct act_call {
     const struct def *def;      /* NULL for a command */
     const char *path;
     int attempt;
+    int poll;                   /* for a step with `until`: the number of the try in this attempt, from 1 */
+    bool reading;               /* the call changes nothing, so it may run during planning */
+    bool preview;               /* with `reading`: the runner calls the action's function `preview` */
     const struct val *with;     /* for a command: see command_words */
     const struct val *effect;   /* the step's evaluated `effect`, as a map from path to value. Can be NULL */
     /* an earlier process began the action, and the action may still be running. The runner waits for the end of the action, and does not repeat it */
@@ -45,6 +49,9 @@ struct runner_ops {
     void (*begun)(struct runner *r, const char *path, const struct step *st, int attempt);
     /* Called if the condition of a wait_for is not true at the first check. A rehearsal then applies the step's effects. NULL for a real cluster. */
     void (*waited)(struct runner *r, const char *path, const struct step *st, const struct val *effect);
+    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` and conditions on readings
+     * hold. NULL for a real cluster. */
+    bool (*knows_outputs)(struct runner *r, const char *path);
     void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path. The runner still calls `done` */
     /* Ends the action of the item with this path, unless the action has sent a change. May be NULL. */
     void (*stop)(struct runner *r, const char *path);
@@ -59,6 +66,8 @@ struct runner {
 };
 
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
+/* Observes a reading with the function `act` of a live runner. */
+void runner_read(struct runner *r, struct sandbox *sandbox, const struct probe_call *call);
 /* Returns a runner that changes only a model of the cluster. At first, the model has the values in `state`, which come from a world file. */
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state);
 /* Sets the outcomes and events of a rehearsal. inject_check must have accepted the injections. attested: a list of names. The runner adds these names to

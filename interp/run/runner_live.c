@@ -40,6 +40,10 @@ static void probe_done(void *ud, const struct task_result *r) {
 
 static void live_probe(struct runner *r, const struct probe_call *call) {
     struct live_runner *lr = (struct live_runner *)r;
+    if (call->reading) {
+        runner_read(r, lr->world->sandbox, call);
+        return;
+    }
     struct probe *p = mem_alloc(sizeof *p);
     p->call = *call;
     const int64_t timeout = call->timeout_ms ? call->timeout_ms : duration_or(val_get_str(call->def->decl, "timeout", NULL), probe_timeout_ms);
@@ -124,10 +128,14 @@ static void go(void *ud) {
 
 static void live_act(struct runner *r, const struct act_call *call) {
     struct live_runner *lr = (struct live_runner *)r;
-    assert(r->real);
+    assert(r->real || call->reading);
     struct act *act = mem_alloc(sizeof *act);
     *act = (struct act){.runner = lr, .call = *call};
     map_put(lr->acts, call->path, act);
+    if (call->reading && !call->def) {
+        start_command(act);
+        return;
+    }
     if (call->stopped || (lr->world->lock && engine_lock_lost(lr->world->lock))) {
         loop_timer(r->loop, 0, refuse, act);
         return;
@@ -137,9 +145,10 @@ static void live_act(struct runner *r, const struct act_call *call) {
             start_command(act);
         return;
     }
-    const enum def_fn fn = call->follow ? FN_FOLLOW : call->put_back ? FN_PUT_BACK : FN_RUN;
+    const enum def_fn fn = call->follow ? FN_FOLLOW : call->put_back ? FN_PUT_BACK : call->preview ? FN_PREVIEW : FN_RUN;
     const struct task_spec spec = {.world = lr->world, .def = call->def, .fn = fn, .with = call->with,
-                                   .rights = TASK_CHANGE, .hooks = val_get(call->step->in->doc, "hooks"), .step = call->path,
+                                   .rights = call->preview ? TASK_READ : TASK_CHANGE,
+                                   .hooks = val_get(call->step->in->doc, "hooks"), .step = call->path,
                                    .attempt = call->attempt, .timeout_ms = call->timeout_ms, .log = act_log, .done = task_done, .ud = act};
     act->task = task_start(&spec);
 }

@@ -301,6 +301,11 @@ static void world_begun(struct runner *r, const char *path, const struct step *s
         in->problem = "the condition was true when the wait began"; /* world_waited clears the problem if the condition is false */
 }
 
+static bool world_knows_outputs(struct runner *r, const char *path) {
+    const struct injection *in = inject_outcome(((struct world *)r)->injections, path, 1);
+    return in && !strcmp(in->outcome, "timeout");
+}
+
 static void world_cancel(struct runner *r, const char *path) {
     struct world *w = (struct world *)r;
     void *p = map_get(w->acts, path);
@@ -314,7 +319,8 @@ static void world_close(struct runner *r) {
 }
 
 static const struct runner_ops ops = {
-    .probe = world_probe, .act = world_act, .begun = world_begun, .waited = world_waited, .cancel = world_cancel, .close = world_close};
+    .probe = world_probe, .act = world_act, .begun = world_begun, .waited = world_waited, .cancel = world_cancel, .close = world_close,
+    .knows_outputs = world_knows_outputs};
 
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state) {
     struct world *w = arena_new_of(a, struct world);

@@ -19,6 +19,7 @@ void observe_step(struct live *l, live_fn *next) {
     parts_of_effects(home->rb, st, set);
     parts_of_expr(l->x->spec->ld, home->rb, st->verify, set);
     parts_of_expr(l->x->spec->ld, home->rb, st->wait, set);
+    readings_after(l, set);
     observe(l, home, set, next);
 }
 

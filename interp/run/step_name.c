@@ -75,6 +75,7 @@ bool step_holds_others(const struct step *st) {
 struct search {
     struct arena *arena;
     const char *name;
+    bool only_acts;
     struct named_step *all; /* all steps. The first nfound steps match the name */
     size_t n, nfound, cap;
 };
@@ -86,7 +87,7 @@ static void search_step(struct search *s, const char *owner, const struct step *
     const char *path = arena_printf(s->arena, "%s%s", path_step(s->arena, owner, st), st->for_each ? "[]" : "");
     struct named_step *at = arena_push(s->arena, s->all, s->n, s->cap);
     *at = (struct named_step){.step = st, .path = without_items(s->arena, path)};
-    if (step_name_fits(s->name, path)) {
+    if (step_name_fits(s->name, path) && !(s->only_acts && st->wrapped)) {
         const struct named_step found = *at;
         *at = s->all[s->nfound];
         s->all[s->nfound++] = found;
@@ -115,7 +116,7 @@ static bool is_well_formed(const char *name) {
 
 size_t step_name_resolve(struct arena *a, const struct runbook *rb, const char *name, bool only_acts, struct mark at,
                          const struct named_step **ret, struct err *err) {
-    struct search s = {.arena = a, .name = name};
+    struct search s = {.arena = a, .name = name, .only_acts = only_acts};
     if (!is_well_formed(name)) {
         struct diag *d = err_add(err, at, "unknown-step", "'%s' cannot be the name of a step", name);
         diag_note(err, d, "accepted: ID or ID[ITEM], or several of them separated by dots");

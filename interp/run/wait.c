@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "base/clock.h"
+#include "runbook/reading.h"
 
 static void wait_end(struct live *l, enum outcome outcome, const char *message, const char *cause) {
     struct exec *x = l->x;
@@ -57,7 +58,12 @@ static void wait_look(struct live *l) {
         return; /* wait_stop has ended the item */
     const struct evaluated r = eval_condition(&x->ev, origin_of_item(l->item), NULL, st->wait);
     const bool known = r.status == CALL_OK;
-    if (r.ok) {
+    struct runner *runner = x->spec->runner;
+    const bool is_assumed = !r.ok && l->announced && !st->neffects && reading_in_expr(st->in, st->wait) && runner->ops->knows_outputs &&
+                            !runner->ops->knows_outputs(runner, l->item->path);
+    if (is_assumed)
+        live_note(l, "quorate assumes that the condition becomes true, because a rehearsal runs no readings");
+    if (r.ok || is_assumed) {
         wait_end(l, OUT_OK, NULL, NULL);
         return;
     }

@@ -1,5 +1,7 @@
 #include "runbook/bind.h"
 
+#include "runbook/reading.h"
+
 #include <assert.h>
 #include <string.h>
 
@@ -45,6 +47,11 @@ struct bind *bind_new(struct arena *a, const struct bind_spec *spec) {
         b->parts[i].observed = model_has(spec->state, spec->rb->parts[i].name);
     }
     return b;
+}
+
+void bind_forget_readings(struct bind *b) {
+    for (size_t i = 0; i < b->spec.rb->nparts; i++)
+        b->parts[i].observed &= !b->parts[i].part->reading;
 }
 
 static struct bound_input *input_named(const struct bind *b, const char *name) {
@@ -233,13 +240,15 @@ static bool bind_default(struct bind *b, struct bound_input *in, struct err *err
 static bool bind_part(struct bind *b, struct bound_part *p, size_t *n, struct err *err) {
     const struct val *with = NULL;
     const struct diag *before = err->last;
-    if (p->part->with) {
-        struct waits w = waits_of(b, p->part->with, NULL);
+    if (p->part->with || p->part->reading) {
+        struct waits w = {.b = b};
+        part_each(p->part, waits_see, &w);
         if (w.waiting || w.hopeless)
             return false;
         struct scope sc = scope_of(b);
         struct call_signal sig = {0};
-        enum call_result r = tmpl_eval(b->spec.ld->sandbox, p->part->with, &sc, false, b->arena, &with, &sig, err);
+        enum call_result r = p->part->reading ? reading_calls(b->spec.ld, p->part, &sc, NULL, b->arena, &with, &sig, err)
+                                              : tmpl_eval(b->spec.ld->sandbox, p->part->with, &sc, false, b->arena, &with, &sig, err);
         if (r != CALL_OK) {
             if (r != CALL_ERROR)
                 err_add(err, p->part->mark, "unobserved", "the inputs of the probe for state.%s read a %s: %s", p->part->name,
@@ -249,7 +258,7 @@ static bool bind_part(struct bind *b, struct bound_part *p, size_t *n, struct er
             return false;
         }
     }
-    if (!def_values(b->arena, p->part->probe, b->spec.ld->site, with, p->part->mark, &with, err)) {
+    if (!p->part->reading && !def_values(b->arena, p->part->probe, b->spec.ld->site, with, p->part->mark, &with, err)) {
         err_while(err, before, "while checking the inputs of the probe for state.%s", p->part->name);
         b->failed = p->wanted = true;
         return false;

@@ -127,6 +127,8 @@ static void no_needs(struct loading *ld, struct step *st, const struct val *need
                 "'%s' cannot have 'needs', because the steps of 'first_of' are always tried in order", st->id);
 }
 
+static void children_load(struct loading *ld, struct step *st, size_t *left);
+
 static void list_load(struct loading *ld, struct step **steps, size_t n, bool alternatives, size_t *left) {
     struct list l = {.steps = steps, .n = n, .by_id = map_new(ld->arena)};
     for (size_t i = n; i--;) /* if several steps have the same ID, `needs` refers to the first of them. step.c has reported the error */
@@ -140,7 +142,7 @@ static void list_load(struct loading *ld, struct step **steps, size_t n, bool al
             read_needs(ld, &l, st, needs);
         else if (i)
             need_previous(ld, st, steps[i - 1]);
-        list_load(ld, st->children, st->nchildren, st->kind == STEP_FIRST_OF, left);
+        children_load(ld, st, left);
         list_load(ld, st->rescue, st->nrescue, false, left);
         list_load(ld, st->undo, st->nundo, false, left);
     }
@@ -148,8 +150,16 @@ static void list_load(struct loading *ld, struct step **steps, size_t n, bool al
     find_cycle(ld, &l, left);
 }
 
+static void children_load(struct loading *ld, struct step *st, size_t *left) {
+    if (!st->nchildren)
+        return;
+    list_load(ld, st->children, st->nsetup, false, left);
+    list_load(ld, st->children + st->nsetup, st->nchildren - st->nsetup - st->nalways, st->kind == STEP_FIRST_OF, left);
+    list_load(ld, st->children + st->nchildren - st->nalways, st->nalways, false, left);
+}
+
 void graph_load(struct loading *ld) {
     ld->seen = arena_array(ld->arena, uint32_t, ld->rb->nall + 1);
     ld->stack = arena_array(ld->arena, const struct step *, ld->rb->nall + 1);
-    list_load(ld, ld->rb->root->children, ld->rb->root->nchildren, false, arena_array(ld->arena, size_t, ld->rb->nall + 1));
+    children_load(ld, ld->rb->root, arena_array(ld->arena, size_t, ld->rb->nall + 1));
 }

@@ -19,6 +19,8 @@ struct loading {
     const struct step **stack;     /* for the current search, with room for all steps */
     bool too_many;                 /* quorate has reported that the runbook has too many steps */
     bool in_undo;                  /* quorate is reading undo steps */
+    const struct val *declared_undo; /* quorate is reading this result of step_declared_undo; or NULL */
+    bool in_guard;                 /* quorate is reading setup or always steps */
     bool head;                     /* read only the sections that runbook_load_head needs */
     struct map *advised;           /* the hooks and optional keys that quorate has already checked. This map prevents duplicate advice */
     bool broken_parts;             /* a part under `state` or a capability in `requires` has errors, so quorate does not report references to unknown parts */
@@ -45,9 +47,33 @@ struct input input_declared(const char *name, const struct val *decl);
 /* Reads a list of steps. parent: the step that contains the list. NULL: top-level steps. role: "", "rescue-" or "undo-". If a step has no ID, the role becomes
  * a part of its generated ID. *ret has only those steps that could be read. */
 void steps_load(struct loading *ld, const struct val *list, struct step *parent, const char *role, struct step ***ret, size_t *ret_n);
+/* Reads `setup`, `steps` and `always` of a group or a runbook into `group`. parent: as in steps_load. */
+void group_load(struct loading *ld, const struct val *v, struct step *parent, struct step *group);
 
 /* The step with this ID directly below parent, or NULL. *ret_broken: the step exists, but could not be read. ret_broken can be NULL. */
 struct step *step_find(const struct loading *ld, const struct step *parent, const char *id, bool *ret_broken);
+
+/* ---- step_forms.c ---- */
+/* Returns a step with a short form such as `http` as a step with `uses` and `with`. Returns other steps unchanged. */
+const struct val *step_expand(struct loading *ld, const struct val *v);
+/* See step.wrapped. step_wrap returns the group. */
+bool step_needs_wrapper(const struct val *v);
+const struct val *step_wrap(struct loading *ld, const struct val *v);
+/* Returns a list with the undo step that the step's action declares, or NULL. */
+const struct val *step_declared_undo(struct loading *ld, const struct step *st);
+
+/* ---- step_command.c ---- */
+/* Reads `command` or `shell`, and `stdin`. */
+void command_load(struct loading *ld, const struct val *v, struct step *st);
+/* Reads `on`, `become`, `env` and `cwd`. Returns NULL if the map has none of them. */
+struct tmpl *context_load(struct loading *ld, const struct val *v);
+
+/* ---- reading.c ---- */
+/* Whether an entry of `state` is a reading. */
+bool reading_is_meant(const struct val *v);
+bool reading_load(struct loading *ld, const struct val_pair *p, struct part *ret);
+/* Checks that the readings of the runbook and of the runbooks that it uses can share one state. */
+void readings_check(struct loading *ld);
 
 /* ---- step_uses.c ---- */
 /* Finds the action, probe or runbook in `uses`, and checks its inputs in `with`. */
@@ -82,6 +108,7 @@ struct place {
     const struct step *st;  /* the step that contains the expression. NULL: the expression is outside of the steps */
     bool self;              /* the expression can read the result of `st`, because it belongs to `verify` or `outputs` */
     bool own_item;          /* the expression can read `item` and `index` of `st` */
+    const char *const *names; /* further names that the expression can read, such as `outputs`, ended by NULL; or NULL */
     bool condition;         /* the expression is a condition, so its result can be wrong if it reads a missing value */
 };
 

@@ -1,6 +1,7 @@
 #include "runbook/load.h"
 
 #include "runbook/probe_schema.h"
+#include "runbook/reading.h"
 
 #include <string.h>
 
@@ -156,6 +157,12 @@ static void check_family(const struct place *p, const struct expr_ref *r) {
 
 static void check_other(const struct place *p, const struct expr_ref *r) {
     struct loading *ld = p->ld;
+    for (const char *const *name = p->names; name && *name; name++)
+        if (!strcmp(*name, r->names[0]))
+            return;
+    for (const struct step *s = p->st; s && !strcmp(r->names[0], "outcome"); s = s->parent)
+        if (s->role == ROLE_ALWAYS)
+            return;
     if (is_one(r->names[0], globals, nglobals))
         return;
     if (library_is_family(ld->ld->lib, r->names[0])) {
@@ -167,7 +174,9 @@ static void check_other(const struct place *p, const struct expr_ref *r) {
     memcpy(names + nroots, globals, sizeof globals);
     struct diag *d = err_add(ld->err, r->marks[0], "unknown-name", "unknown name '%s'", r->names[0]);
     const char *near = nearest_name(r->names[0], names, nroots + nglobals);
-    if (near)
+    if (!strcmp(r->names[0], "outcome") || !strcmp(r->names[0], "outputs"))
+        diag_hint(ld->err, d, "only steps under 'always' can read outcome, and only 'until' can read outputs. Elsewhere, read steps.ID");
+    else if (near)
         diag_hint(ld->err, d, "did you mean '%s'?", near);
     else if (p->st && refs_resolve(p, r->names[0], NULL))
         diag_hint(ld->err, d, "to read the step, write steps.%s", r->names[0]);
@@ -270,13 +279,16 @@ static void argv_see(void *ud, const struct expr *e) {
 /* Rejects secrets in the words of a command. Also rejects secrets in action inputs that become the command line of a process or a container. By default, all
  * users of a Linux machine can read the command lines of all processes, including processes in containers (hidepid in proc(5); pid_namespaces(7)). */
 static void check_argv(struct loading *ld, const struct step *st) {
-    static const char *const words[] = {"argv", "command", "entrypoint"};
+    static const char *const words[] = {"argv", "command", "entrypoint"}, *const places[] = {"on", "become", "cwd"};
     struct secrets s = {.ld = ld,
-                        .hint = st->argv ? "pass the secret through an action or a file" : "pass the secret through the environment or standard input",
+                        .hint = st->argv ? "pass the secret in 'env' or 'stdin'" : "pass the secret through the environment or standard input",
                         .of = arena_array(ld->arena, bool, ld->rb->ninputs + 1),
                         .visited = arena_array(ld->arena, bool, ld->rb->ninputs + 1)};
     if (st->argv)
-        tmpl_each(st->argv, argv_see, &s);
+        tmpl_each(tmpl_at(st->argv, "command") ? tmpl_at(st->argv, "command") : st->argv, argv_see, &s);
+    for (size_t i = 0; i < sizeof places / sizeof *places && st->context; i++)
+        if (tmpl_at(st->context, places[i]))
+            tmpl_each(tmpl_at(st->context, places[i]), argv_see, &s);
     for (size_t i = 0; i < sizeof words / sizeof *words && st->def; i++) {
         const struct tmpl *handed = tmpl_at(st->with, words[i]);
         if (handed)
@@ -305,7 +317,8 @@ static void check_step(struct loading *ld, const struct step *st) {
                  after = {.ld = ld, .st = st, .own_item = true, .self = true};
     see_condition(outside, st->cond);
     see_all(&outside, st->for_each);
-    const struct tmpl *const templates[] = {st->title, st->message, st->approve, st->with, st->argv, st->timeout};
+    const struct tmpl *const templates[] = {st->title, st->message, st->approve, st->with, st->argv, st->timeout, st->context, st->manual,
+                                            st->destroys};
     for (size_t i = 0; i < sizeof templates / sizeof *templates; i++)
         see_all(&inside, templates[i]);
     for (size_t i = 0; st->unplanned && i < st->unplanned->nfixes; i++) {
@@ -315,6 +328,7 @@ static void check_step(struct loading *ld, const struct step *st) {
     see_condition(inside, st->unless);
     see_condition(inside, st->wait);
     see_condition(after, st->verify);
+    see_condition((struct place){.ld = ld, .st = st, .own_item = true, .names = (const char *const[]){"outputs", NULL}}, st->until);
     for (size_t i = 0; i < st->noutputs; i++)
         see_all(&after, st->outputs[i].value);
     for (size_t i = 0; i < st->neffects; i++)
@@ -325,13 +339,34 @@ static void check_step(struct loading *ld, const struct step *st) {
     check_argv(ld, st);
 }
 
+static void check_reading(struct loading *ld, const struct reading *r) {
+    static const char *const of_command[] = {"stdout", "stderr", "status", "value", "ok", NULL};
+    static const char *const of_request[] = {"body", "status", "value", "ok", NULL};
+    struct place outside = {.ld = ld}, inside = {.ld = ld, .own_item = r->step.for_each != NULL};
+    see_all(&outside, r->step.for_each);
+    see_all(&inside, r->step.with);
+    see_all(&inside, r->step.argv);
+    see_all(&inside, r->step.context);
+    check_argv(ld, &r->step);
+    inside.names = r->step.kind == STEP_COMMAND ? of_command : of_request;
+    see(&inside, r->parse);
+    for (size_t i = 0; r->parse && i < r->parse->nrefs; i++) {
+        const char *root = r->parse->refs[i].names[0];
+        if (!strcmp(root, "state") || !strcmp(root, "run") || library_is_family(ld->ld->lib, root))
+            err_add(ld->err, r->parse->refs[i].mark, "unknown-name", "'parse' can read only the outputs of its reading, item, inputs and site");
+    }
+}
+
 void refs_check(struct loading *ld) {
     const struct runbook *rb = ld->rb;
     struct place outside = {.ld = ld};
     for (size_t i = 0; i < rb->ninputs; i++)
         see_all(&outside, rb->inputs[i].def);
     for (size_t i = 0; i < rb->nparts; i++)
-        see_all(&outside, rb->parts[i].with);
+        if (rb->parts[i].reading)
+            check_reading(ld, rb->parts[i].reading);
+        else
+            see_all(&outside, rb->parts[i].with);
     for (int post = 0; post < 2; post++)
         for (size_t i = 0; i < (post ? rb->npost : rb->npre); i++) {
             const struct check *c = post ? &rb->post[i] : &rb->pre[i];

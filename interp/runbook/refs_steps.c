@@ -18,9 +18,12 @@ static bool is_among(const struct step *st, struct step *const *list, size_t n) 
     return false;
 }
 
-/* Whether `other` always ends before st starts, even without `needs`. There are two cases: `other` is an earlier alternative of first_of, or st
- * belongs to the rescue or undo steps of `other`. */
+/* Whether `other` always ends before st starts, even without `needs`. There are three cases: `other` is a setup step or st an always step
+ * of the same group, `other` is an earlier alternative of first_of, or st belongs to the rescue or undo steps of `other`. */
 static bool comes_after(const struct step *st, const struct step *other) {
+    for (const struct step *s = st; s; s = s->parent)
+        if (s->parent == other->parent && s->role != other->role && (other->role == ROLE_SETUP || s->role == ROLE_ALWAYS))
+            return true;
     for (const struct step *s = st; s->parent; s = s->parent) {
         if (s->parent == other && (is_among(s, other->rescue, other->nrescue) || is_among(s, other->undo, other->nundo)))
             return true;
@@ -91,8 +94,8 @@ static void unknown_step(const struct place *p, const struct expr_ref *r) {
 
 /* Whether both steps are in the same list below this parent. A step has separate lists for its children, its rescue steps and its undo steps. */
 static bool in_same_list(const struct step *parent, const struct step *a, const struct step *b) {
-    if (!parent)
-        return true;
+    if (!parent || a->role != b->role)
+        return a->role == b->role;
     const bool child = is_among(a, parent->children, parent->nchildren), rescue = is_among(a, parent->rescue, parent->nrescue);
     return child == is_among(b, parent->children, parent->nchildren) && rescue == is_among(b, parent->rescue, parent->nrescue);
 }
@@ -112,12 +115,13 @@ static const struct step *step_to_change(struct loading *ld, const struct step *
 /* The names of all outputs of a step: the outputs of its kind or its action, and the outputs that the runbook adds. */
 static size_t outputs_of(struct loading *ld, const struct step *st, const char ***ret) {
     static const char *const of_command[] = {"stdout", "stderr", "status", "value"}, *const of_probe[] = {"value"};
+    st = st->wrapped ? st->wrapped : st;
     const struct val *declared = st->kind == STEP_ACTION && st->def ? val_get(st->def->decl, "outputs") : NULL;
     const char **names = arena_array(ld->arena, const char *, val_len(declared) + st->noutputs + 4);
     size_t n = 0;
     for (size_t i = 0; st->kind == STEP_COMMAND && i < 4; i++)
         names[n++] = of_command[i];
-    if (st->kind == STEP_PROBE)
+    if (st->kind == STEP_PROBE || st->prompt)
         names[n++] = of_probe[0];
     for (size_t i = 0; i < val_len(declared); i++)
         names[n++] = declared->map.pairs[i].key;
@@ -176,7 +180,7 @@ void refs_check_steps(const struct place *p, const struct expr_ref *r) {
 
 static bool in_loop(const struct place *p) {
     if (!p->st)
-        return false;
+        return p->own_item;
     if (p->own_item && p->st->for_each)
         return true;
     for (const struct step *s = p->st->parent; s; s = s->parent)

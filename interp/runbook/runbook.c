@@ -1,6 +1,5 @@
 #include "runbook/load.h"
 
-#include "base/redact.h"
 #include "base/sha256.h"
 #include "value/file.h"
 #include "value/yaml.h"
@@ -88,6 +87,12 @@ static void read_state(struct loading *ld, const struct val *v) {
     for (size_t i = 0; i < val_len(v); i++) {
         const struct val_pair *p = &v->map.pairs[i];
         name_check(ld, p->mark, p->key, "the name of a part of the state");
+        if (reading_is_meant(p->val)) {
+            const bool ok = reading_load(ld, p, &rb->parts[rb->nparts]);
+            rb->nparts += ok;
+            ld->broken_parts |= !ok;
+            continue;
+        }
         if (!schema_check(p->val, state_fields, NULL, arena_printf(ld->arena, "state.%s", p->key), ld->err)) {
             ld->broken_parts = true;
             continue;
@@ -201,27 +206,33 @@ static void follow_expr(void *ud, const struct expr *e) {
     }
 }
 
-static void follow(struct binding *b, int *state, const struct tmpl *t, struct mark at, const char *what, const char *name) {
+/* Returns true if the caller must now follow the expressions, and then set *state to 2. */
+static bool follow(struct binding *b, int *state, struct mark at, const char *what, const char *name) {
     if (*state == 1 && !b->told) {
         b->told = true;
         err_add(b->ld->err, at, "cycle", "%s%s can never be computed, because it depends on itself", what, name);
     }
     if (*state)
-        return;
+        return false;
     *state = 1;
-    if (t)
-        tmpl_each(t, follow_expr, b);
-    *state = 2;
+    return true;
 }
 
 static void follow_input(struct binding *b, size_t i) {
     const struct input *in = &b->ld->rb->inputs[i];
-    follow(b, &b->input_state[i], in->def, in->mark, "the input ", in->name);
+    if (!follow(b, &b->input_state[i], in->mark, "the input ", in->name))
+        return;
+    if (in->def)
+        tmpl_each(in->def, follow_expr, b);
+    b->input_state[i] = 2;
 }
 
 static void follow_part(struct binding *b, size_t i) {
     const struct part *p = &b->ld->rb->parts[i];
-    follow(b, &b->part_state[i], p->with, p->mark, "state.", p->name);
+    if (!follow(b, &b->part_state[i], p->mark, "state.", p->name))
+        return;
+    part_each(p, follow_expr, b);
+    b->part_state[i] = 2;
 }
 
 static void check_binding(struct loading *ld) {
@@ -252,6 +263,19 @@ static bool recursion(struct loading *ld, struct mark at) {
     return false;
 }
 
+/* The name of a runbook without the key `runbook`: its path below runbooks/, or else the name of its file. Spaces become "-". */
+static const char *name_from_path(struct loading *ld) {
+    const char *path = ld->name, *below = strstr(path, "runbooks/"), *slash = strrchr(path, '/');
+    if (!path_stem_len(path))
+        return strcmp(path, "-") ? path : "stdin";
+    const char *start = below && (below == path || below[-1] == '/') ? below + strlen("runbooks/") : slash ? slash + 1 : path;
+    char *name = arena_strndup(ld->arena, start, (size_t)(strrchr(path, '.') - start));
+    for (char *c = name; *c; c++)
+        if ((unsigned char)*c <= ' ')
+            *c = '-';
+    return name;
+}
+
 static void read_whole(struct loading *ld, const struct val *doc) {
     struct runbook *rb = ld->rb;
     rb->doc = doc;
@@ -265,6 +289,8 @@ static void read_whole(struct loading *ld, const struct val *doc) {
     check_word(ld, "version");
     if (rb->name)
         check_name(ld);
+    else
+        rb->name = name_from_path(ld);
     hooks_check(ld);
     read_inputs(ld, val_get(doc, "inputs"));
     read_state(ld, val_get(doc, "state"));
@@ -274,7 +300,8 @@ static void read_whole(struct loading *ld, const struct val *doc) {
     *rb->root = (struct step){.id = "", .kind = STEP_GROUP, .in = rb};
     if (!ld->head) {
         checks_load(ld, val_get(doc, "postconditions"), &rb->post, &rb->npost);
-        steps_load(ld, val_get(doc, "steps"), NULL, "", &rb->root->children, &rb->root->nchildren);
+        group_load(ld, doc, NULL, rb->root);
+        readings_check(ld);
         hooks_check_use(ld);
     }
     graph_load(ld);
@@ -366,51 +393,6 @@ const struct part *runbook_part(const struct runbook *rb, const char *name) {
     for (size_t i = 0; i < rb->nparts; i++)
         if (!strcmp(rb->parts[i].name, name))
             return &rb->parts[i];
-    return NULL;
-}
-
-const struct val *command_words(const struct val *with) {
-    return val_is(with, VAL_MAP) ? val_get(with, "command") : with;
-}
-
-const char *command_node(const struct val *with) {
-    return val_is(with, VAL_MAP) ? val_get_str(with, "on", "") : NULL;
-}
-
-static bool is_open(const struct val *v) {
-    return val_unknown_provider(v) || val_unobserved_why(v);
-}
-
-const char *command_unfit(struct arena *a, const struct val *with, const struct val **ret_at) {
-    const struct val *words = command_words(with), *on = val_is(with, VAL_MAP) && !is_open(with) ? val_get(with, "on") : NULL;
-    *ret_at = on;
-    if (on && !is_open(on) && (!val_cstr(on) || !*val_cstr(on)))
-        return arena_printf(a, "its 'on' must be the name of a node, but %s%s", val_is_null(on) ? "has no value" : "is ",
-                            val_is_null(on)  ? ""
-                            : val_cstr(on) ? "empty"
-                                           : val_kind_name(on->kind));
-    *ret_at = words;
-    if (is_open(words))
-        return NULL;
-    if (!val_is(words, VAL_LIST) || !val_len(words))
-        return "its command must be a list of strings, and must not be empty";
-    for (size_t i = 0; i < val_len(words); i++) {
-        const struct val *v = *ret_at = val_at(words, i);
-        if (!is_open(v) && (val_is_null(v) || v->kind == VAL_LIST || v->kind == VAL_MAP))
-            return arena_printf(a, "word %zu of its command must be text, but %s%s", i + 1, val_is_null(v) ? "has no value" : "is ",
-                                val_is_null(v) ? "" : val_kind_name(v->kind));
-    }
-    return NULL;
-}
-
-const char *command_tells(const struct val *with) {
-    const struct val *words = command_words(with);
-    for (size_t i = 0; i < val_len(words); i++) {
-        const struct val *v = val_at(words, i);
-        if (v->secret || (v->kind == VAL_STRING && redact_found(v->string.s, v->string.len)))
-            return "the command line contains a secret, which all users of the machine could read. quorate does not start the command. Use an action, and "
-                   "pass the secret in 'env' or 'stdin'";
-    }
     return NULL;
 }
 

@@ -4,10 +4,15 @@
 
 #include "lua/expr.h"
 #include "lua/library.h"
+#include "runbook/command.h"
 #include "runbook/site.h"
 
-enum step_kind { STEP_ACTION, STEP_PROBE, STEP_RUNBOOK, STEP_COMMAND, STEP_GROUP, STEP_FIRST_OF, STEP_WAIT };
+enum step_kind { STEP_ACTION, STEP_PROBE, STEP_RUNBOOK, STEP_COMMAND, STEP_GROUP, STEP_FIRST_OF, STEP_WAIT, STEP_ASK /* manual or prompt */ };
+/* The list of its group or runbook in which a step is written: `steps` or another list of its own, `setup`, or `always`. */
+enum step_role { ROLE_WORK, ROLE_SETUP, ROLE_ALWAYS };
 
+struct input;
+struct reading;
 struct runbook;
 
 struct step_retry {
@@ -34,6 +39,7 @@ struct step {
     const struct val *doc;   /* the step as a map, without the keys that had errors */
     struct mark uses_mark;   /* the position of the value of `uses` or `command` */
     enum step_kind kind;
+    enum step_role role;
     const struct runbook *in; /* the runbook in which the step is written */
     struct step *parent;     /* the step that contains this step, also for rescue and undo steps. NULL for top-level steps */
     size_t index;            /* the index of this step in in->all */
@@ -41,21 +47,34 @@ struct step {
     const struct def *def;   /* the definition of the action or probe, or NULL */
     const struct runbook *sub; /* the runbook that the step uses, or NULL */
     struct tmpl *with;       /* the inputs of an action, a probe or a runbook, as a map; or NULL */
-    struct tmpl *argv;       /* the words of a command, as a list of strings. With `on`: {command: LIST, on: NODE}. See command_words */
+    struct tmpl *argv;       /* the words of a command, as a list of strings. With `stdin`: {command: LIST, stdin: TEXT} */
+    const char *script;      /* the text of `shell`, or NULL */
+    struct tmpl *context;    /* the step's own {on, become, env, cwd}, or NULL. See steps/context.h */
+    bool takes_context;      /* the step is a command, a script, a copy or a fetch */
+    bool is_declared_undo;   /* the action of the parent declares this undo step, which gets the inputs and outputs of the parent */
+    struct tmpl *manual;     /* the text of `manual`, or the description of `prompt`; or NULL */
+    const struct input *prompt; /* or NULL */
+    struct expr *until;      /* or NULL */
     struct expr *wait;       /* the condition of wait_for, or NULL */
-    int64_t every_ms;        /* how often wait_for checks its condition; default 5 s */
+    int64_t every_ms;        /* how often wait_for or until checks its condition; default 5 s */
     struct step **children;  /* the steps of a group or the alternatives of first_of, in the order of the list */
     size_t nchildren;
+    size_t nsetup, nalways;  /* `children` begins with the setup steps and ends with the always steps */
+    /* Only a group can run setup and always steps. So quorate puts other steps with these keys into a group with the same ID. `wrapped` is
+     * the step inside this group, or NULL. */
+    const struct step *wrapped;
 
     struct tmpl *title;      /* or NULL */
     struct tmpl *message;    /* only for wait_for: advice for the operator while the step waits; or NULL */
     struct tmpl *approve;    /* or NULL */
+    struct tmpl *destroys;   /* or NULL. An action can also declare what it destroys */
+    bool repeatable;
     struct check *unplanned; /* only has fixes, see run/contract.h; or NULL */
     struct expr *cond;       /* the condition in `if`, or NULL */
     struct expr *unless, *verify;
     struct tmpl *for_each;   /* the list of for_each or try_each, or NULL */
     bool try_each;           /* the list in `for_each` comes from the key try_each */
-    struct tmpl *timeout;    /* a duration. NULL: the `timeout` of the action or probe, no limit for a command, 5 minutes for wait_for */
+    struct tmpl *timeout;    /* a duration. NULL: the `timeout` of the action or probe, no limit for a command, 5 minutes for a wait */
     int parallel;            /* how many items run at the same time; default 1 */
     int max_failures;        /* how many items may fail; default 0 */
     struct step_retry retry;
@@ -93,7 +112,8 @@ struct input {
 struct part {                /* a part of the state, and its probe */
     const char *name;
     struct mark mark;
-    const struct def *probe;
+    const struct def *probe; /* for a reading: a definition without functions */
+    const struct reading *reading; /* or NULL */
     struct tmpl *with;       /* or NULL */
     const struct val *hooks; /* `hooks` of the runbook, with the permissions for probes from the site's library; or NULL */
 };
@@ -132,7 +152,7 @@ struct runbook {
     size_t nall;
 };
 
-extern const struct field runbook_fields[], step_fields[], input_fields[], state_fields[], check_fields[], retry_fields[], hook_fields[];
+extern const struct field runbook_fields[], step_fields[], input_fields[], state_fields[], reading_fields[], prompt_fields[], check_fields[], retry_fields[], hook_fields[];
 
 /* Functions that check the operator's machine before a run. */
 struct here {
@@ -164,14 +184,6 @@ bool runbook_load(struct loader *ld, const char *name, struct mark at, const str
 bool runbook_load_head(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* All runbook names, sorted. */
 size_t runbook_names(struct loader *ld, const char *const **ret);
-/* The words of a command. with: the evaluated `argv` of the step. */
-const struct val *command_words(const struct val *with);
-/* The node on which the command runs. "": the node is only known during the run. NULL: the command runs on the operator's machine. */
-const char *command_node(const struct val *with);
-/* The reason why the command cannot start, or NULL. Does not check words that are only known during the run. *ret_at: the invalid value. */
-const char *command_unfit(struct arena *a, const struct val *with, const struct val **ret_at);
-/* Returns an error message if a word of the command contains a secret, otherwise NULL. quorate does not start a command that contains a secret. */
-const char *command_tells(const struct val *with);
 /* Returns the first action that quorate can only plan and rehearse, or NULL. Also searches the runbooks that this runbook uses. */
 const struct def *runbook_planned_only(const struct runbook *rb);
 /* Returns the permissions that the runbook asks for a hook, or NULL. */
@@ -193,6 +205,8 @@ bool input_source_fits(const char *word);
 /* Whether the input is a secret or a list of secrets. */
 bool input_is_secret(const struct input *in);
 const struct part *runbook_part(const struct runbook *rb, const char *name);
+/* Calls fn for each expression that quorate evaluates to observe the part. */
+void part_each(const struct part *part, void (*fn)(void *ud, const struct expr *e), void *ud);
 /* If the reference reads a capability such as swarm.quorum, returns the names of the parts of the state that the capability needs. Otherwise
  * returns NULL. */
 const struct val *capability_needs(struct loader *ld, const struct expr_ref *r);

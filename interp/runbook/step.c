@@ -101,7 +101,9 @@ static void read_retry(struct loading *ld, const struct val *v, struct step_retr
 static const struct form {
     const char *key;
     enum step_kind kind;
-} forms[] = {{"uses", STEP_ACTION}, {"command", STEP_COMMAND}, {"steps", STEP_GROUP}, {"first_of", STEP_FIRST_OF}, {"wait_for", STEP_WAIT}};
+} forms[] = {{"uses", STEP_ACTION}, {"command", STEP_COMMAND}, {"steps", STEP_GROUP}, {"first_of", STEP_FIRST_OF}, {"wait_for", STEP_WAIT},
+             {"shell", STEP_COMMAND}, {"http", STEP_ACTION}, {"copy", STEP_ACTION}, {"fetch", STEP_ACTION}, {"sleep", STEP_ACTION},
+             {"fail", STEP_ACTION}, {"manual", STEP_ASK}, {"prompt", STEP_ASK}};
 enum { nforms = sizeof forms / sizeof *forms };
 
 /* Finds the key that defines the kind of the step, such as `uses`. `whole` is false if the caller has removed invalid keys from the step. The function reports
@@ -121,77 +123,74 @@ static const struct form *form_of(struct loading *ld, const struct val *v, struc
     }
     if (!found && whole) {
         struct diag *d = err_add(ld->err, at, "no-form", "the step does nothing");
-        diag_note(ld->err, d, "a step needs one of: uses, command, steps, first_of, wait_for");
+        diag_note(ld->err, d, "a step needs one of: command, shell, http, copy, fetch, uses, wait_for, sleep, fail, manual, prompt, steps, first_of");
     }
     return found;
 }
 
-/* Checks that the node is in the site, unless an expression computes its name. */
-static void node_check(struct loading *ld, const struct val *v) {
-    const struct site *site = ld->ld->site;
-    const char *name = val_cstr(v);
-    if (!site || !site->src || !name || strstr(name, "${{") || site_node(site, name))
+static void read_prompt(struct loading *ld, const struct val *v, struct step *st) {
+    const struct val_pair *p = val_pair(v, "prompt");
+    st->manual = template_of(ld, p ? val_get(p->val, "description") : val_get(v, "manual"));
+    if (!p)
         return;
-    const char **names = arena_array(ld->arena, const char *, site->nnodes + 1);
-    for (size_t i = 0; i < site->nnodes; i++)
-        names[i] = site->nodes[i].name;
-    struct diag *d = err_add(ld->err, v->mark, "unknown-node", "the command runs on the node '%s', which is not in the site", name);
-    diag_accepted(ld->err, d, name, names, site->nnodes);
-}
-
-static void read_command(struct loading *ld, const struct val *v, struct step *st) {
-    const struct val *argv = val_keep_words(ld->arena, val_get(v, "command"));
-    st->uses_mark = argv->mark;
-    if (val_is(argv, VAL_LIST) && !val_len(argv))
-        err_add(ld->err, argv->mark, "empty-command", "the command is empty, but needs at least a program");
-    for (size_t i = 0; i < val_len(argv); i++) {
-        const struct val *word = val_at(argv, i);
-        if (val_is(word, VAL_MAP) || val_is(word, VAL_LIST) || val_is_null(word))
-            err_add(ld->err, word->mark, "wrong-type", "a word of a command must be a string, not %s", val_kind_name(word->kind));
-    }
-    const struct val_pair *on = val_pair(v, "on");
-    if (!on) {
-        st->argv = template_of(ld, argv);
-        return;
-    }
-    struct val *both = val_map_new(ld->arena);
-    val_map_set_marked(ld->arena, both, "command", argv->mark, argv);
-    val_map_set_marked(ld->arena, both, "on", on->mark, on->val);
-    st->argv = template_of(ld, both);
-    node_check(ld, on->val);
+    struct input *in = arena_new_of(ld->arena, struct input);
+    const struct val *decl = val_get(p->val, "type") ? p->val : val_map_with(ld->arena, p->val, "type", val_str(ld->arena, "string"));
+    if (input_load(ld, &(struct val_pair){.key = "value", .mark = p->mark, .val = decl}, in) && input_is_secret(in))
+        diag_hint(ld->err, err_add(ld->err, p->mark, "secret-prompt", "a prompt cannot ask for a secret, because resume needs the recorded answer"),
+                  "declare an input with { type: secret, from: prompt }");
+    st->prompt = in;
 }
 
 /* ---- keys that only some steps can have ---- */
 
+/* Lists of the keys that say what a step does. Each key is between spaces. */
+#define COMMANDS " command shell "
+#define ACTIONS " uses http copy fetch sleep fail "
+#define CONTEXTS COMMANDS "copy fetch steps first_of "
+
 static const struct rule {
     const char *key;
-    unsigned kinds; /* the kinds of steps that can have the key: a bit for each enum step_kind. 0: all kinds */
-    const char *with_key; /* another key that the step must have too; or NULL */
+    const char *forms; /* the step must have one of these keys */
+    bool not_runbook;  /* `uses` must not name a runbook */
     const char *text;
 } rules[] = {
-    {"with", 1u << STEP_ACTION | 1u << STEP_PROBE | 1u << STEP_RUNBOOK, NULL, "can only be used with 'uses'"},
-    {"on", 1u << STEP_COMMAND, NULL, "can only be used with 'command'"},
-    {"every", 1u << STEP_WAIT, NULL, "can only be used with 'wait_for'"},
-    {"message", 1u << STEP_WAIT, NULL, "can only be used with 'wait_for'"},
-    {"retry", 1u << STEP_ACTION | 1u << STEP_PROBE | 1u << STEP_COMMAND, NULL,
-     "can only be used with an action, a probe or a command"},
-    {"timeout", 1u << STEP_ACTION | 1u << STEP_PROBE | 1u << STEP_COMMAND | 1u << STEP_WAIT, NULL,
-     "can only be used with an action, a probe, a command or a wait"},
-    {"approve", 1u << STEP_ACTION | 1u << STEP_COMMAND, NULL, "can only be used with an action or a command"},
-    {"parallel", 0, "for_each", "can only be used with 'for_each'"},
-    {"max_failures", 0, "for_each", "can only be used with 'for_each'"},
+    {"with", " uses ", false, "'uses'"},
+    {"on", CONTEXTS, false, "'command', 'shell', 'copy', 'fetch' or a group"},
+    {"become", CONTEXTS, false, "'command', 'shell', 'copy', 'fetch' or a group"},
+    {"cwd", CONTEXTS, false, "'command', 'shell', 'copy', 'fetch' or a group"},
+    {"env", COMMANDS "steps first_of ", false, "'command', 'shell' or a group"},
+    {"stdin", COMMANDS, false, "'command' or 'shell'"},
+    {"until", COMMANDS "http ", false, "'command', 'shell' or 'http'. To wait for the state, use 'wait_for'"},
+    {"every", " wait_for until ", false, "'wait_for' or 'until'"},
+    {"message", " wait_for ", false, "'wait_for'"},
+    {"retry", COMMANDS ACTIONS, true, "an action, a probe or a command"},
+    {"timeout", COMMANDS ACTIONS "wait_for ", true, "an action, a probe, a command or a wait"},
+    {"approve", COMMANDS ACTIONS, true, "an action or a command"},
+    {"destroys", COMMANDS ACTIONS, true, "an action or a command"},
+    {"repeatable", COMMANDS ACTIONS, true, "an action or a command"},
+    {"parallel", " for_each ", false, "'for_each'"},
+    {"max_failures", " for_each ", false, "'for_each'"},
 };
 
+static bool has_form(struct loading *ld, const struct val *v, const char *forms_of_rule) {
+    for (size_t i = 0; i < val_len(v); i++)
+        if (strstr(forms_of_rule, arena_printf(ld->arena, " %s ", v->map.pairs[i].key)))
+            return true;
+    return false;
+}
+
 static void check_keys(struct loading *ld, const struct val *v, const struct step *st) {
-    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
-        const struct rule *r = &rules[i];
+    for (const struct rule *r = rules; r < rules + sizeof rules / sizeof *rules; r++) {
         const struct val_pair *p = val_pair(v, r->key);
-        if (p && ((r->kinds && !(r->kinds & 1u << st->kind)) || (r->with_key && !val_get(v, r->with_key))))
-            err_add(ld->err, p->mark, "misplaced-key", "'%s' %s", r->key, r->text);
+        const bool needs_change = r->not_runbook && strcmp(r->key, "retry") && strcmp(r->key, "timeout");
+        if (p && (!has_form(ld, v, r->forms) || (r->not_runbook && st->kind == STEP_RUNBOOK) || (needs_change && st->kind == STEP_PROBE)))
+            err_add(ld->err, p->mark, "misplaced-key", "'%s' can only be used with %s", r->key, r->text);
     }
+    if (val_get(v, "until") && val_get(v, "retry"))
+        err_add(ld->err, val_pair(v, "retry")->mark, "misplaced-key", "a step cannot have both 'until' and 'retry', because 'until' repeats the step");
     const struct val_pair *e = val_pair(v, "effect");
     const bool hook = st->def && (st->def->own || !strcmp(st->def->family, "hooks"));
-    if (e && st->kind != STEP_COMMAND && st->kind != STEP_WAIT && !hook)
+    if (e && st->kind != STEP_COMMAND && st->kind != STEP_WAIT && !hook && !has_form(ld, v, " http copy fetch sleep manual "))
         err_add(ld->err, e->mark, "misplaced-key",
                 "'effect' can only be used with a command, a wait or a hook. Actions of the library declare their own effect");
     if (val_get(v, "for_each") && val_get(v, "try_each"))
@@ -203,10 +202,14 @@ static void check_keys(struct loading *ld, const struct val *v, const struct ste
 /* The ID of a step. If the step has no `id`, generates the ID from the parent and the position: "step-3", "group-2", "group-rescue-1". */
 static const char *id_of(struct loading *ld, const struct val *v, const struct step *parent, const char *role, size_t position) {
     const struct val *id = val_get(v, "id");
+    if (parent && parent->wrapped == parent && !*role)
+        return parent->id;
     if (id) {
         id_check(ld, id->mark, val_cstr(id), "the ID of a step");
         return val_cstr(id);
     }
+    if (!parent && *role)
+        return arena_printf(ld->arena, "%s%zu", role, position);
     return arena_printf(ld->arena, "%s-%s%zu", parent ? parent->id : "step", role, position);
 }
 
@@ -236,6 +239,11 @@ static void read_common(struct loading *ld, const struct val *v, struct step *st
     st->unless = expression_of(ld, val_get(v, "unless"));
     st->verify = expression_of(ld, val_get(v, "verify"));
     st->wait = expression_of(ld, val_get(v, "wait_for"));
+    st->until = expression_of(ld, val_get(v, "until"));
+    st->destroys = template_of(ld, val_get(v, "destroys"));
+    st->repeatable = val_get(v, "until") || val_get_bool(v, "repeatable", false);
+    st->context = context_load(ld, v);
+    st->takes_context = st->kind == STEP_COMMAND || val_get(v, "copy") || val_get(v, "fetch");
     st->every_ms = duration_or(val_cstr(val_get(v, "every")), default_every_ms);
     if (st->every_ms < least_every_ms)
         err_add(ld->err, val_get(v, "every")->mark, "out-of-range", "'every' must be at least %lldms", (long long)least_every_ms);
@@ -328,10 +336,38 @@ static void read_undo(struct loading *ld, const struct val *v, struct step *st) 
     const struct val_pair *p = val_pair(v, "undo");
     if (p && ld->in_undo)
         err_add(ld->err, p->mark, "misplaced-key", "steps inside 'undo' cannot have 'undo' themselves");
+    else if (p && ld->in_guard)
+        err_add(ld->err, p->mark, "misplaced-key", "steps inside 'setup' and 'always' cannot have 'undo', because a rollback runs these steps again");
     const bool outer = ld->in_undo;
+    const struct val *declared = p || outer || ld->in_guard ? NULL : step_declared_undo(ld, st);
     ld->in_undo = true;
-    steps_load(ld, p ? p->val : NULL, st, "undo-", &st->undo, &st->nundo);
+    ld->declared_undo = declared;
+    steps_load(ld, p ? p->val : declared, st, "undo-", &st->undo, &st->nundo);
+    ld->declared_undo = NULL;
     ld->in_undo = outer;
+}
+
+void group_load(struct loading *ld, const struct val *v, struct step *parent, struct step *group) {
+    static const struct {
+        const char *key, *prefix;
+        enum step_role role;
+    } lists[] = {{"setup", "setup-", ROLE_SETUP}, {"steps", "", ROLE_WORK}, {"always", "always-", ROLE_ALWAYS}};
+    const bool outer = ld->in_guard;
+    group->children = arena_array(ld->arena, struct step *, val_len(val_get(v, "setup")) + val_len(val_get(v, "steps")) + val_len(val_get(v, "always")) + 1);
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        const struct val *list = val_get(v, lists[i].key);
+        struct step **steps;
+        size_t n;
+        ld->in_guard = outer || lists[i].role != ROLE_WORK;
+        steps_load(ld, val_is(list, VAL_LIST) ? list : NULL, parent, lists[i].prefix, &steps, &n);
+        for (size_t k = 0; k < n; k++) {
+            steps[k]->role = lists[i].role;
+            group->children[group->nchildren++] = steps[k];
+        }
+        group->nsetup += lists[i].role == ROLE_SETUP ? n : 0;
+        group->nalways += lists[i].role == ROLE_ALWAYS ? n : 0;
+    }
+    ld->in_guard = outer;
 }
 
 /* Adds the step to `all` before it reads the nested steps. So `all` is in depth-first order. */
@@ -347,8 +383,12 @@ static struct step *step_load(struct loading *ld, const struct val *written, str
         return NULL;
     }
     struct step *st = arena_new_of(ld->arena, struct step);
-    *st = (struct step){.id = id_of(ld, v, parent, role, position), .mark = at, .kind = form->kind, .in = ld->rb, .parent = parent,
-                        .doc = v};
+    const bool is_wrapper = step_needs_wrapper(v);
+    /* A wrapper points to itself until the step inside it has been read. */
+    *st = (struct step){.id = id_of(ld, v, parent, role, position), .mark = at, .kind = is_wrapper ? STEP_GROUP : form->kind, .in = ld->rb,
+                        .parent = parent, .doc = is_wrapper ? step_wrap(ld, v) : v, .wrapped = is_wrapper ? st : NULL,
+                        .is_declared_undo = ld->declared_undo != NULL};
+    v = step_expand(ld, st->doc);
     const struct step *other = same_id(ld, parent, st->id);
     if (other)
         tell_same_id(ld, v, st, other);
@@ -358,12 +398,17 @@ static struct step *step_load(struct loading *ld, const struct val *written, str
     if (st->kind == STEP_ACTION)
         step_uses_load(ld, v, st);
     else if (st->kind == STEP_COMMAND)
-        read_command(ld, v, st);
-    check_keys(ld, written, st);
+        command_load(ld, v, st);
+    else if (st->kind == STEP_ASK)
+        read_prompt(ld, v, st);
+    check_keys(ld, is_wrapper ? v : written, st);
     read_common(ld, v, st);
-    const struct val *children = val_get(v, st->kind == STEP_GROUP ? "steps" : "first_of");
-    if (st->kind == STEP_GROUP || st->kind == STEP_FIRST_OF)
-        steps_load(ld, children, st, "", &st->children, &st->nchildren);
+    if (st->kind == STEP_GROUP)
+        group_load(ld, v, st, st);
+    else if (st->kind == STEP_FIRST_OF)
+        steps_load(ld, val_get(v, "first_of"), st, "", &st->children, &st->nchildren);
+    if (is_wrapper)
+        st->wrapped = st->nchildren > st->nsetup + st->nalways ? st->children[st->nsetup] : NULL;
     steps_load(ld, val_get(v, "rescue"), st, "rescue-", &st->rescue, &st->nrescue);
     read_undo(ld, v, st);
     return st;

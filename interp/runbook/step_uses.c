@@ -110,7 +110,8 @@ void step_uses_load(struct loading *ld, const struct val *v, struct step *st) {
         st->def = library_get(ld->ld->lib, name, DEF_ACTION, uses->mark, ld->err);
     if (!st->def)
         return;
-    with_check(ld, with, uses->mark, st->def, false);
+    if (!st->is_declared_undo)
+        with_check(ld, with, uses->mark, st->def, false);
     if (st->kind == STEP_ACTION) {
         parts_add(ld, val_get(st->def->decl, "needs"), uses->mark);
         parts_add(ld, can_be_probed(ld, val_get(st->def->decl, "changes")), uses->mark);

@@ -1,4 +1,5 @@
 #include "session/picture.h"
+#include "run/step_name.h"
 #include "session/replan.h"
 #include "session/suggestion.h"
 
@@ -63,6 +64,20 @@ static void add_fixes(struct app *c, const struct plan *p, struct buf *b) {
     }
 }
 
+static bool answers_of(struct app *c, const struct runbook *rb, const struct val **ret) {
+    struct val *answers = val_map_new(c->arena);
+    for (size_t i = 0; i < c->opt.answer.n; i++) {
+        const char *word = c->opt.answer.items[i], *equals = step_name_find(word, '=');
+        if (!*equals || equals == word) {
+            err_add(c->err, mark_none(), "usage", "--answer needs STEP=VALUE, not '%s'", word);
+            return false;
+        }
+        val_map_set(c->arena, answers, arena_strndup(c->arena, word, (size_t)(equals - word)), val_str(c->arena, equals + 1));
+    }
+    *ret = answers;
+    return exec_answers_check(c->arena, rb, c->site, answers, c->err);
+}
+
 int check_runnable(struct app *c, const struct plan *p, const char *word) {
     const char *why = plan_refusal(c->arena, p);
     const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
@@ -110,16 +125,17 @@ int execute(struct app *c, struct execution *e) {
     int parallel;
     struct explore_limits limits;
     const char *const *accepted;
+    const struct val *answers;
     if (c->interrupted)
         return interrupted_before(c);
-    if (!parallel_of(c, &parallel) || !explore_options(c, &limits, &accepted))
+    if (!parallel_of(c, &parallel) || !answers_of(c, e->plan->rb, &answers) || !explore_options(c, &limits, &accepted))
         return EXIT_USAGE;
     struct screen *screens[2] = {screen_for(c, e), NULL};
     c->task_world.run = c->run_val;
     char *folder = getcwd(NULL, 0);
     const struct exec_spec spec = {.ld = &c->loader, .loop = c->loop, .store = e->store, .runner = c->runner, .asker = e->asker, .screens = screens,
                                    .run_id = e->run_id, .plan = e->plan, .state = e->state, .site = c->site_val, .run = c->run_val, .about = about(c, e->plan->rb),
-                                   .parallel = parallel, .limits = limits, .accepted = accepted,
+                                   .parallel = parallel, .limits = limits, .accepted = accepted, .answers = answers,
                                    .lock = e->lock, .broke_off = e->site ? &e->broke_off : NULL, .locked = e->locked, .resume = e->resume,
                                    .asked = c->argv[0], .folder = folder ? arena_strdup(c->arena, folder) : NULL,
                                    .plan_id = c->saved ? c->saved->id : NULL, .plan_digest = c->saved_digest};

@@ -1,6 +1,7 @@
 #include "session/lock.h"
 #include "session/picture.h"
 
+#include "session/preflight.h"
 #include "ui/progress.h"
 
 /* Runs the probes that the inputs or the state need. If a probe fails, its part gets an unobserved value with the reason. */
@@ -63,10 +64,13 @@ bool prepare_bind(struct arena *a, const struct prepare_spec *spec, struct prepa
 /* Makes the plan for the observed state. On failure, frees p->state and returns false with an error in err. */
 static bool plan_observed(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
     const struct plan_spec plan = {.ld = spec->ld, .bind = p->bind, .rb = p->rb, .state = p->state, .site = spec->site, .run = spec->run};
-    if (plan_make(a, &plan, &p->plan, err))
-        return true;
-    model_free(p->state);
-    return false;
+    if (!plan_make(a, &plan, &p->plan, err)) {
+        model_free(p->state);
+        return false;
+    }
+    if (spec->ld->here)
+        p->plan = preflight(a, spec->runner, p->plan);
+    return true;
 }
 
 bool prepare_plan(struct arena *a, const struct prepare_spec *spec, struct prepared *ret, struct err *err) {

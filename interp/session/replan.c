@@ -14,6 +14,8 @@ static const char *step_risk(struct arena *a, const struct step *st) {
     const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
     if (destroys)
         return arena_printf(a, "destroys %s", destroys);
+    if (st->destroys)
+        return arena_printf(a, "destroys %s", val_cstr(tmpl_source(st->destroys)));
     if (st->kind == STEP_COMMAND)
         return "runs a command that could destroy data";
     return st->approve ? "needs an approval" : NULL;

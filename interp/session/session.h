@@ -21,7 +21,7 @@ struct words { /* the values of an option that users can give several times */
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
     const char *inventory;
-    struct words inputs, attest, library, fail, event, accept_risk, approve, done, skip;
+    struct words inputs, attest, library, fail, event, accept_risk, approve, done, skip, answer;
     bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run;
 };
 
@@ -48,6 +48,7 @@ enum {
     OPT_SOURCE = 262144,
     OPT_UNFINISHED = 524288,
     OPT_DRY_RUN = 1048576,
+    OPT_ANSWER = 1 << 24,
 };
 
 /* One invocation of the program. app_language, app_world and app_engines initialize the fields that a command needs. app_close frees these fields. */

@@ -1,6 +1,9 @@
 #include "steps/keys.h"
 
 #include "base/clock.h"
+#include "runbook/reading.h"
+#include "steps/context.h"
+#include "steps/guard.h"
 
 static const int64_t wait_default_ms = 5 * 60 * 1000;
 static const struct evaluated absent = {.status = CALL_OK, .ok = true};
@@ -14,8 +17,11 @@ static const struct val *scope_step(void *ud, struct arena *a, const char *id) {
 struct scope eval_scope(const struct evaluator *ev, struct origin o) {
     const struct item *element = origin_element(o);
     struct origin *kept = arena_new_of(ev->arena, struct origin);
+    const struct item *guard = fan_cleaned_guard(o.fan);
+    const struct val *outcome = !guard ? NULL : guard->cleanup_outcome ? val_str(ev->arena, guard->cleanup_outcome) : val_unknown(ev->arena, "outcome");
     *kept = o;
-    return (struct scope){.lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run, .lasting = ev->lasting,
+    return (struct scope){.names = outcome ? val_map_with(ev->arena, val_map_new(ev->arena), "outcome", outcome) : NULL,
+                          .lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run, .lasting = ev->lasting,
                           .item = element ? element->item : NULL, .index = element ? element->index : 0, .step = scope_step, .ud = kept};
 }
 
@@ -53,7 +59,7 @@ static struct evaluated call_end(const struct evaluator *ev, const struct call *
     return (struct evaluated){.status = status, .detail = detail, .why = key ? arena_printf(ev->arena, "its '%s' cannot be evaluated: %s", key, why) : why};
 }
 
-struct evaluated eval_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e) {
+static struct evaluated test_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e) {
     const struct scope sc = eval_scope(ev, o);
     struct call c = call_begin(ev, ev->err);
     bool holds = false;
@@ -62,14 +68,39 @@ struct evaluated eval_condition(const struct evaluator *ev, struct origin o, con
     return r;
 }
 
-struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t) {
-    if (!t)
-        return absent;
+static struct evaluated fill_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t) {
     const struct scope sc = eval_scope(ev, o);
     struct call c = call_begin(ev, ev->err);
     const struct val *v = NULL;
     const enum call_result status = tmpl_eval(ev->ld->sandbox, t, &sc, ev->predicts, ev->arena, &v, &c.sig, c.err);
     return call_end(ev, &c, status, key, v);
+}
+
+/* Evaluates e or t. See evaluator.readings_assumed. */
+static struct evaluated evaluate(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e, const struct tmpl *t) {
+    if (!ev->readings_assumed || !runbook_has_readings(o.in, false))
+        return e ? test_condition(ev, o, key, e) : fill_template(ev, o, key, t);
+    struct evaluator other = *ev;
+    other.err = NULL;
+    struct evaluated r = e ? test_condition(&other, o, key, e) : fill_template(&other, o, key, t);
+    if (r.status == CALL_OK || r.status == CALL_UNKNOWN)
+        return r;
+    other.err = ev->err;
+    other.state = model_clone(ev->state);
+    for (const struct part *p = o.in->parts; p < o.in->parts + o.in->nparts; p++)
+        if (p->reading)
+            model_set(other.state, p->name, val_unknown(ev->arena, arena_printf(ev->arena, "state.%s", p->name)));
+    r = e ? test_condition(&other, o, key, e) : fill_template(&other, o, key, t);
+    model_free(other.state);
+    return r;
+}
+
+struct evaluated eval_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e) {
+    return evaluate(ev, o, key, e, NULL);
+}
+
+struct evaluated eval_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t) {
+    return t ? evaluate(ev, o, key, NULL, t) : absent;
 }
 
 static const struct val *show_value(struct arena *a, const struct val *v, size_t max) {
@@ -117,11 +148,36 @@ struct evaluated eval_unless(const struct evaluator *ev, struct origin o) {
 }
 
 struct evaluated eval_wait(const struct evaluator *ev, struct origin o) {
-    return require(ev, o, "wait_for", o.fan->step->wait, true, "its 'wait_for' does not hold");
+    const struct step *st = o.fan->step;
+    const char *reading = ev->predicts && !st->neffects ? reading_in_expr(st->in, st->wait) : NULL;
+    struct evaluator own = *ev;
+    own.readings_assumed |= reading != NULL; /* no model says how a reading changes while the step waits */
+    const struct evaluated r = require(&own, o, "wait_for", st->wait, true, "its 'wait_for' does not hold");
+    return reading && !r.ok && r.status == CALL_OK ? (struct evaluated){.status = CALL_UNKNOWN, .detail = arena_printf(ev->arena, "state.%s", reading)} : r;
 }
 
 struct evaluated eval_verify(const struct evaluator *ev, struct origin o) {
     return require(ev, o, "verify", o.fan->step->verify, true, "its 'verify' does not hold");
+}
+
+struct evaluated eval_until(const struct evaluator *ev, struct origin o, const struct val *outputs) {
+    struct scope sc = eval_scope(ev, o);
+    struct call c = call_begin(ev, ev->err);
+    const struct val *v = NULL;
+    sc.names = val_map_with(ev->arena, sc.names ? sc.names : val_map_new(ev->arena), "outputs", outputs);
+    struct evaluated r = call_end(ev, &c, expr_eval(ev->ld->sandbox, o.fan->step->until, &sc, ev->arena, &v, &c.sig, c.err), "until", NULL);
+    r.ok &= !val_is_null(v) && !(val_is(v, VAL_BOOL) && !v->boolean);
+    return r;
+}
+
+const char *eval_destroys(const struct evaluator *ev, struct origin o) {
+    const struct step *st = o.fan->step;
+    const char *declared = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
+    if (!st->destroys)
+        return declared;
+    const struct scope sc = eval_scope(ev, o);
+    const char *own = tmpl_text(ev->ld->sandbox, st->destroys, &sc, ev->arena);
+    return declared ? arena_printf(ev->arena, "%s; %s", declared, own) : own;
 }
 
 /* ---- values ---- */
@@ -142,9 +198,24 @@ struct evaluated eval_items(const struct evaluator *ev, struct origin o) {
     return (struct evaluated){.status = CALL_ERROR, .why = arena_printf(ev->arena, "its '%s' is %s, not a list", key, kind)};
 }
 
+/* The inputs of an undo step that an action declares: the inputs and outputs of the step that it undoes. */
+static struct evaluated undo_inputs(const struct evaluator *ev, struct origin o) {
+    const struct item *done = o.fan->owner;
+    const struct val *declared = val_get(o.fan->step->def->decl, "inputs");
+    struct val *with = val_map_new(ev->arena);
+    for (size_t i = 0; i < val_len(declared); i++) {
+        const char *name = declared->map.pairs[i].key;
+        const struct val *v = val_get(done->outputs, name) ? val_get(done->outputs, name) : val_get(done->with, name);
+        if (v)
+            val_map_set(ev->arena, with, name, v);
+    }
+    return (struct evaluated){.status = CALL_OK, .ok = true, .value = with};
+}
+
 struct evaluated eval_inputs(const struct evaluator *ev, struct origin o) {
     const struct step *st = o.fan->step;
-    struct evaluated r = eval_template(ev, o, st->kind == STEP_COMMAND ? "command" : "with", step_inputs(st));
+    struct evaluated r = st->is_declared_undo ? undo_inputs(ev, o)
+                         : context_apply(ev, o, eval_template(ev, o, st->kind == STEP_COMMAND ? "command" : "with", step_inputs(st)));
     const struct call c = call_begin(ev, ev->invalid);
     const struct val *at = NULL;
     if (r.ok && st->kind == STEP_COMMAND && (r.why = command_unfit(ev->arena, r.value, &at))) {
@@ -161,7 +232,7 @@ struct evaluated eval_inputs(const struct evaluator *ev, struct origin o) {
 }
 
 int64_t step_default_timeout(const struct step *st) {
-    return st->kind == STEP_WAIT ? wait_default_ms : st->def ? duration_or(val_get_str(st->def->decl, "timeout", NULL), 0) : 0;
+    return st->kind == STEP_WAIT || st->until ? wait_default_ms : st->def ? duration_or(val_get_str(st->def->decl, "timeout", NULL), 0) : 0;
 }
 
 struct evaluated eval_timeout(const struct evaluator *ev, struct origin o) {

@@ -14,6 +14,8 @@ struct evaluator {
     struct model *state;
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool predicts;                /* values can have parts that are only known during the run (val_unknown) */
+    /* Earlier steps may have changed what the readings show. An expression that fails for their values then counts as only known during the run. */
+    bool readings_assumed;
     bool lasting;                 /* see struct scope */
     struct err *err;              /* receives the errors of expressions, or is NULL */
     struct err *invalid;          /* receives an error if a key rejects the value of its expression, or is NULL */
@@ -46,10 +48,14 @@ eval_fn eval_items;    /* for_each and try_each. value: the list */
 eval_fn eval_if_again; /* see step_checks_again */
 eval_fn eval_unless;
 /* Call these with origin_of_item. An attempt fails if a result is not ok. */
-eval_fn eval_inputs;   /* `with`, `command` and `on`. value: the inputs with their defaults, even if they are invalid; or NULL */
+eval_fn eval_inputs;   /* `with`, `command` and the context. value: the inputs with their defaults, even if they are invalid; or NULL */
 eval_fn eval_timeout;  /* value: the timeout in ms. 0: no timeout, or the timeout is only known during the run */
 eval_fn eval_wait;     /* the attempt fails only after its timeout */
 eval_fn eval_verify;
+/* Whether `until` holds for the outputs of one try. Uses Lua's truth, so a match is enough. */
+struct evaluated eval_until(const struct evaluator *ev, struct origin o, const struct val *outputs);
+/* Returns the data that the step destroys as text, or NULL. */
+const char *eval_destroys(const struct evaluator *ev, struct origin o);
 /* value: the values in `base` and the step's own `outputs`. An output that cannot be evaluated is a val_unknown. */
 struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const struct val *base);
 /* Evaluates all entries of `effect` in the same state. value: path → new value, without the entries that cannot be evaluated. */

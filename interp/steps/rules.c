@@ -5,7 +5,7 @@ bool outcome_is_bad(enum outcome o) {
 }
 
 bool step_is_act(const struct step *st) {
-    return st->kind == STEP_ACTION || st->kind == STEP_PROBE || st->kind == STEP_COMMAND;
+    return st->kind == STEP_ACTION || st->kind == STEP_PROBE || st->kind == STEP_COMMAND || st->kind == STEP_ASK;
 }
 
 const struct tmpl *step_inputs(const struct step *st) {
@@ -39,6 +39,8 @@ bool step_is_modelled(const struct step *st) {
     switch (st->kind) {
     case STEP_COMMAND:
         return st->neffects;
+    case STEP_ASK:
+        return st->neffects || st->prompt;
     case STEP_ACTION:
         return st->neffects || st->def->fn[FN_EFFECT];
     case STEP_GROUP:

@@ -9,7 +9,7 @@ enum outcome { OUT_NONE, OUT_OK, OUT_FAILED, OUT_UNKNOWN, OUT_SKIPPED, OUT_REFUS
 enum { step_outcomes = OUT_REFUSED + 1 };
 bool outcome_is_bad(enum outcome o); /* failed, unknown or refused */
 
-/* Whether the step is an act: an action, a probe or a command. */
+/* Whether the step is an act: an action, a probe, a command, or the work of a person. */
 bool step_is_act(const struct step *st);
 /* The template of `command` or `with`, or NULL. */
 const struct tmpl *step_inputs(const struct step *st);

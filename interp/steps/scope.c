@@ -60,6 +60,8 @@ const struct val *origin_step_value(struct arena *a, struct origin o, const char
     const struct fan *f = origin_find(o, id, &own);
     if (own)
         return item_value(a, own, own->rescuing ? OUT_FAILED : OUT_OK);
+    if (f && f->status != FAN_OVER && f->owner->cleaning) /* an always step reads a step that never ended */
+        return item_value(a, &(struct item){0}, f->status == FAN_WAITING ? OUT_SKIPPED : OUT_FAILED);
     return !f ? NULL : f->status == FAN_OVER ? fan_value(a, f) : val_unknown(a, f->path ? f->path : id);
 }
 
@@ -70,6 +72,11 @@ const struct val *item_value(struct arena *a, const struct item *it, enum outcom
     val_map_set(a, v, "skipped", val_bool(a, outcome == OUT_SKIPPED));
     val_map_set(a, v, "outputs", it->outputs ? it->outputs : val_map_new(a));
     val_map_set(a, v, "with", it->with ? it->with : it->inputs ? it->inputs : val_map_new(a)); /* runbook steps have inputs instead of `with` */
+    const struct fan *inner = it->fan && it->fan->step->wrapped && it->nfans ? &it->fans[it->nsetup] : NULL;
+    if (inner && inner->status == FAN_OVER) {
+        val_map_set(a, v, "outputs", val_get(fan_value(a, inner), "outputs"));
+        val_map_set(a, v, "with", val_get(fan_value(a, inner), "with"));
+    }
     if (it->item)
         val_map_set(a, v, "item", it->item);
     return v;

@@ -1,5 +1,7 @@
 #include "steps/tree.h"
 
+#include "steps/guard.h"
+
 #include <assert.h>
 #include <string.h>
 
@@ -8,6 +10,10 @@ void agenda_add(struct agenda *g, struct fan *f, struct item *it) {
 }
 
 /* ---- beginning ---- */
+
+bool item_is_guard(const struct item *it) {
+    return it->nsetup || it->nalways;
+}
 
 bool item_has_alternatives(const struct item *it) {
     return it->fan && it->fan->step->kind == STEP_FIRST_OF && !it->rescuing && !it->undoing;
@@ -20,12 +26,14 @@ void item_enter(struct agenda *g, struct item *it) {
     it->nfans = it->undoing ? st->nundo : it->rescuing ? st->nrescue : st->nchildren;
     it->fans = arena_array(g->arena, struct fan, it->nfans);
     it->fans_over = 0;
+    it->nsetup = steps == st->children ? (uint32_t)st->nsetup : 0;
+    it->nalways = steps == st->children ? (uint32_t)st->nalways : 0;
     it->inside_failed = false;
     it->inside_over = !it->nfans;
     for (size_t i = 0; i < it->nfans; i++) {
         struct fan *f = &it->fans[i];
         *f = (struct fan){.step = steps[i], .owner = it, .list = it->fans, .nlist = it->nfans, .waits = item_has_alternatives(it) ? i > 0 : steps[i]->nneeds};
-        if (!f->waits)
+        if (!f->waits && !(it->nsetup && i >= it->nsetup) && steps[i]->role != ROLE_ALWAYS)
             agenda_add(g, f, NULL);
     }
     if (it->inside_over)
@@ -33,7 +41,7 @@ void item_enter(struct agenda *g, struct item *it) {
 }
 
 bool fan_is_due(const struct fan *f) {
-    return f->status == FAN_WAITING && !f->waits;
+    return f->status == FAN_WAITING && !f->waits && fan_is_released(f);
 }
 
 void fan_open(struct agenda *g, struct fan *f, const struct val *list, size_t room) {
@@ -215,13 +223,16 @@ void fan_end(struct agenda *g, struct fan *f, enum outcome outcome) {
         struct fan *u = item_fan_of(owner, f->step->users[i]);
         assert(u->waits > 0);
         u->waits--;
-        if (bad && !u->failed_need)
+        if (fan_blocks_user(f, u) && !u->failed_need)
             u->failed_need = f;
         if (!u->waits)
             agenda_add(g, u, NULL);
     }
     owner->inside_failed |= bad;
-    if (++owner->fans_over == owner->nfans) {
+    owner->fans_over++;
+    if (item_is_guard(owner)) {
+        guard_continue(g, owner, f->step->role);
+    } else if (owner->fans_over == owner->nfans) {
         owner->inside_over = true;
         agenda_add(g, NULL, owner);
     }

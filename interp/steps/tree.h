@@ -61,6 +61,7 @@ struct item {
     const char *question;    /* the text of the question in ITEM_ASKED */
     const struct val *approval; /* the values in the last request for approval. After a resume, secrets in them are masked. NULL: no request, or not recorded */
     const struct val *with, *before, *outputs;
+    const struct val *answer; /* the value for a prompt, or NULL */
     bool masked;             /* secrets are masked in the values that were read from the journal */
     const char *message;
     const char *failure;     /* the message of the failure that began the rescue steps, or NULL */
@@ -72,6 +73,13 @@ struct item {
     size_t nfans, fans_over;
     bool inside_failed;      /* a step inside failed, and its failure is not tolerated (see fan_blocks) */
     bool inside_over;        /* no more steps inside will begin */
+    /* guards (guard.h) */
+    uint32_t nsetup, nalways; /* the number of setup steps and always steps in `fans` */
+    bool cleaning;           /* the always steps have begun */
+    bool cleaned;            /* the always steps have ended. Stays true if a resume repeats one of them */
+    bool reentered;          /* a resume has entered the item after its always steps had begun, so its setup must run again */
+    bool for_undo;           /* the setup and always steps run for a rollback */
+    const char *cleanup_outcome; /* see guard_clean */
     bool rescuing;           /* `fans` are the rescue steps of the item */
     bool undoing;            /* `fans` are the undo steps of the item, which are running or have ended */
     enum outcome undone;     /* outcome of the undo steps; OUT_NONE if the undo steps have not ended */
@@ -133,6 +141,8 @@ enum outcome inside_outcome(const struct item *it);
 struct fan *item_fan_of(const struct item *owner, const struct step *st);
 /* The number of items that failed, were refused or have an unknown outcome. */
 size_t fan_failures(const struct fan *f);
+/* Whether the fans of the item include setup or always steps. */
+bool item_is_guard(const struct item *it);
 /* Whether the fans of the item are the alternatives of a first_of. */
 bool item_has_alternatives(const struct item *it);
 /* Whether this item, or an item around it, was replaced by another item of a try_each or another alternative of a first_of. */

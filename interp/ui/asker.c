@@ -140,6 +140,8 @@ static void add_prompt(const struct asking *k, struct buf *b) {
 }
 
 static bool is_yes(const struct asking *k, const char *line) {
+    if (k->q.prompt)
+        return *line;
     return k->q.attest ? times_named(line, k->q.attest) > 0 : !strcmp(line, k->q.word ? k->q.word : "yes");
 }
 
@@ -170,9 +172,10 @@ static void on_line(void *ud, unsigned events) {
     if (n <= 0)
         out_adds(stderr, "\n"); /* the user did not press Enter, so the cursor is still on the line of the prompt */
     k->done(k->ud, yes,
-            yes           ? k->second ? "terminal, asked twice" : "terminal"
+            yes           ? k->q.prompt ? line : k->second ? "terminal, asked twice" : "terminal"
             : no          ? ANSWER_NO
             : n <= 0      ? "the terminal was closed"
+            : k->q.prompt ? "the answer was empty"
             : k->q.word   ? "denied on the terminal: the answer was not the name of the site"
             : k->q.fact   ? "the answer was neither yes nor no"
             : k->q.attest ? "denied on the terminal: the answer did not contain the name of the machine"
@@ -195,6 +198,10 @@ static void put_question(struct asking *k, bool shown) {
         buf_printf(&b, "%s: this step cannot be undone. Type the name of the site, ", k->q.path);
         buf_add_visible(&b, k->q.word, strlen(k->q.word));
         buf_adds(&b, ", to continue, or anything else to stop: ");
+    } else if (k->q.prompt) {
+        buf_printf(&b, "%s: type the value, or nothing to pause the run: ", k->q.path);
+    } else if (k->q.manual) {
+        buf_printf(&b, "%s: type yes when this is done, or anything else to pause the run: ", k->q.path);
     } else if (k->q.action) {
         buf_printf(&b, "%s: make sure that this step is not still running. Type yes if the step is complete, no if the step did nothing%s, anything else to stop: ",
                    k->q.path, k->q.repeats ? " (it runs again)" : "");

@@ -23,9 +23,22 @@ void next_add(struct arena *a, struct val *commands, const char *advice, const c
     val_list_add(a, commands, next);
 }
 
+/* Returns the beginning of an advice, which names always steps. See run_cleanup_left. */
+static const char *cleanup_text(struct arena *a, const struct run *r, bool has_ended) {
+    const struct val *paths = run_cleanup_left(a, r, has_ended);
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; i < val_len(paths); i++)
+        buf_printf(&b, "%s%s%s", i ? ", " : has_ended ? "this cleanup did not succeed: " : "this cleanup is still due: ",
+                   val_cstr(val_at(paths, i)), i + 1 == val_len(paths) ? "; " : "");
+    const char *text = arena_strdup(a, b.data);
+    buf_done(&b);
+    return text;
+}
+
 struct val *next_commands(struct arena *a, const struct run *r) {
     const bool real = val_get_bool(r->started, "real", true);
-    const char *id = real ? r->id : "last", *where = real ? "" : "in a real run, ";
+    const char *id = real ? r->id : "last", *only = real ? "" : "in a real run, ";
+    const char *where = arena_printf(a, "%s%s%s", cleanup_text(a, r, true), cleanup_text(a, r, false), only);
     struct val *all = val_list_new(a);
     if (!r->ended || r->outcome == OUT_OK || r->outcome == OUT_UNDONE)
         return all;
@@ -37,7 +50,7 @@ struct val *next_commands(struct arena *a, const struct run *r) {
     if (run_can_go_on(r->exit_status))
         next_add(a, all, arena_printf(a, "%sto continue the %s%s:", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
                  suggest(a, "resume", id, NULL));
-    else if (r->undo_bad)
+    else if (r->undoing)
         next_add(a, all, arena_printf(a, "%sto continue the rollback, after you have removed the cause:", where), suggest(a, "undo", id, NULL));
     else if (r->exit_status == EXIT_MOVED)
         next_add(a, all, arena_printf(a, "%sto check the cluster before you make a new plan:", where), suggest(a, "diagnose", NULL, NULL));
@@ -45,7 +58,7 @@ struct val *next_commands(struct arena *a, const struct run *r) {
         next_add(a, all, arena_printf(a, "%sto repeat the %s step%s, after you have removed the cause:", where, r->outcome == OUT_REFUSED ? "refused" : "failed",
                                       run_rescue_failed(r) ? " of the rescue" : ""), suggest(a, "resume", id, "--retry"));
     if (!r->undoing && run_undo_next(r))
-        next_add(a, all, arena_printf(a, "%sto roll back the run:", where), suggest(a, "undo", id, NULL));
+        next_add(a, all, arena_printf(a, "%sto roll back the run:", only), suggest(a, "undo", id, NULL));
     return all;
 }
 

@@ -7,10 +7,12 @@
 #include <string.h>
 
 static void doc_steps(struct step *const *steps, size_t n, const char *why, int depth) {
-    static const char *const kinds[] = {[STEP_COMMAND] = "command", [STEP_WAIT] = "wait", [STEP_FIRST_OF] = "tries these steps until one succeeds", [STEP_GROUP] = "group"};
+    static const char *const kinds[] = {[STEP_COMMAND] = "command", [STEP_WAIT] = "wait", [STEP_FIRST_OF] = "tries these steps until one succeeds", [STEP_GROUP] = "group",
+                                        [STEP_ASK] = "needs a person"};
+    static const char *const roles[] = {[ROLE_SETUP] = "setup: ", [ROLE_ALWAYS] = "always: "};
     for (size_t i = 0; i < n; i++) {
         const struct step *st = steps[i];
-        out_printf(stdout, "  %*s%-*s %s%s\n", depth, "", 24 - depth, st->id, why, st->def ? st->def->name : st->sub ? st->sub->name : kinds[st->kind]);
+        out_printf(stdout, "  %*s%-*s %s%s\n", depth, "", 24 - depth, st->id, st->role ? roles[st->role] : why, st->def ? st->def->name : st->sub ? st->sub->name : kinds[st->kind]);
         doc_steps(st->children, st->nchildren, "", depth + 2);
         doc_steps(st->rescue, st->nrescue, "if it fails: ", depth + 2);
         doc_steps(st->undo, st->nundo, "to undo it: ", depth + 2);

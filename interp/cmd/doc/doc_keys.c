@@ -50,13 +50,16 @@ void doc_schema(void) {
 /* The keys of a step, in groups. The groups are in the order in which authors need them. doc_step_keys prints the remaining keys with the last group. */
 static const struct {
     const char *title;
-    const char *keys[9];
+    const char *keys[14];
 } step_groups[] = {
-    {"what the step does (exactly one of these keys)", {"uses", "command", "wait_for", "steps", "first_of"}},
-    {"details", {"with", "on", "every", "message", "timeout"}},
-    {"whether the step runs, and when", {"if", "unless", "needs", "approve", "unplanned"}},
+    {"what the step does (exactly one of these keys)",
+     {"command", "shell", "http", "copy", "fetch", "uses", "wait_for", "sleep", "fail", "manual", "prompt", "steps", "first_of"}},
+    {"where a command runs. A group passes these keys down", {"on", "become", "env", "cwd"}},
+    {"details", {"with", "stdin", "until", "every", "message", "timeout"}},
+    {"whether the step runs, and when", {"if", "unless", "needs", "approve", "destroys"}},
+    {"before and after the step", {"setup", "always"}},
     {"for each item of a list", {"for_each", "try_each", "parallel", "max_failures"}},
-    {"if the step fails or is rolled back", {"retry", "on_failure", "rescue", "undo"}},
+    {"if the step fails or is rolled back", {"retry", "repeatable", "on_failure", "rescue", "undo"}},
     {"the name and the result of the step", {"id", "title", "verify", "effect", "outputs"}},
 };
 enum { ngroups = sizeof step_groups / sizeof *step_groups };

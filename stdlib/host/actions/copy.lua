@@ -135,6 +135,18 @@ return action {
   },
   on_unknown = "again",
 
+  undo = "host.restore",
+
+  preview = function(ctx, with)
+    local words, why = arguments(ctx, with)
+    if not words then return { missing = why } end
+    local text = shown_content(ctx, with)
+    words[7] = text and "diff" or ""
+    local result = lib.run_script(ctx, with, compare, words, { stdin = text, reads = true })
+    return { digest = with.src and words[6],
+             text = result.ok and result.stdout:gsub("\n$", "") or "quorate cannot compare the files: " .. lib.reason(with, result) }
+  end,
+
   run = function(ctx, with)
     local words, why = arguments(ctx, with)
     if not words then ctx.fail(why) end

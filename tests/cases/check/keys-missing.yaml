@@ -1,3 +1,1 @@
 runbook: demo/case
-steps:
-  - { id: a, command: [echo] }

@@ -1,0 +1,80 @@
+#include "runbook/load.h"
+
+#include <string.h>
+
+/* Rewrites the convenient forms of a step as the few forms that the rest of quorate knows. */
+
+/* A short form is an action of the library. input: the input that gets the value of the key. NULL: the value is the map of inputs. */
+static const struct short_form {
+    const char *key, *action, *input;
+} short_forms[] = {{"http", "host.http", NULL},         {"copy", "host.copy", NULL},     {"fetch", "host.fetch", NULL},
+                   {"sleep", "host.sleep", "duration"}, {"fail", "host.fail", "message"}};
+
+static const struct val *one_key(struct arena *a, const char *key, struct mark at, const struct val *v) {
+    struct val *m = val_map_new(a);
+    val_map_set_marked(a, m, key, at, v);
+    return val_marked(a, m, v->mark);
+}
+
+/* A runbook and its files belong together, so a relative `src` does not depend on the working directory. */
+static const struct val *with_own_folder(struct loading *ld, const struct val *with, struct mark at) {
+    const char *file = ld->rb->src->name, *slash = strrchr(file, '/');
+    if (!slash || !val_get(with, "src") || val_get(with, "folder"))
+        return with;
+    return val_map_with(ld->arena, with, "folder", val_marked(ld->arena, val_strn(ld->arena, file, (size_t)(slash - file) + 1), at));
+}
+
+const struct val *step_expand(struct loading *ld, const struct val *v) {
+    struct arena *a = ld->arena;
+    for (size_t i = 0; i < sizeof short_forms / sizeof *short_forms; i++) {
+        const struct short_form *form = &short_forms[i];
+        const struct val_pair *p = val_pair(v, form->key);
+        if (!p)
+            continue;
+        const struct val *with = form->input ? one_key(a, form->input, p->mark, p->val) : p->val;
+        if (!strcmp(form->key, "copy"))
+            with = with_own_folder(ld, with, p->mark);
+        if (!strcmp(form->key, "http") && val_get(v, "until")) /* the condition judges the answer */
+            with = val_map_with(a, with, "any_status", val_bool(a, true));
+        return val_map_with(a, val_map_with(a, v, "uses", val_marked(a, val_str(a, form->action), p->mark)), "with", with);
+    }
+    return v;
+}
+
+/* ---- setup and always on a step that is not a plain group ---- */
+
+bool step_needs_wrapper(const struct val *v) {
+    return (val_get(v, "setup") || val_get(v, "always")) &&
+           (!val_get(v, "steps") || val_get(v, "rescue") || val_get(v, "verify") || val_get(v, "undo"));
+}
+
+static bool is_for_wrapper(const struct val *v, const char *key) {
+    static const char *const keys[] = {"id",           "if",         "unless", "needs",  "for_each", "try_each", "parallel", "setup",
+                                       "max_failures", "on_failure", "always", "become", "on",       "env",      "cwd"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        if (!strcmp(keys[i], key))
+            return true;
+    return !strcmp(key, "title") && val_get(v, "steps");
+}
+
+const struct val *step_wrap(struct loading *ld, const struct val *v) {
+    struct val *outer = val_map_new(ld->arena), *inner = val_map_new(ld->arena), *steps = val_list_new(ld->arena);
+    for (size_t i = 0; i < val_len(v); i++) {
+        const struct val_pair *p = &v->map.pairs[i];
+        val_map_set_marked(ld->arena, is_for_wrapper(v, p->key) ? outer : inner, p->key, p->mark, p->val);
+    }
+    val_list_add(ld->arena, steps, val_marked(ld->arena, inner, v->mark));
+    val_map_set_marked(ld->arena, outer, "steps", v->mark, steps);
+    return outer;
+}
+
+/* ---- the undo step that an action declares ---- */
+
+const struct val *step_declared_undo(struct loading *ld, const struct step *st) {
+    const char *action = st->kind == STEP_ACTION && st->def ? val_get_str(st->def->decl, "undo", NULL) : NULL;
+    if (!action)
+        return NULL;
+    struct val *steps = val_list_new(ld->arena);
+    val_list_add(ld->arena, steps, one_key(ld->arena, "uses", st->mark, val_marked(ld->arena, val_str(ld->arena, action), st->uses_mark)));
+    return steps;
+}
