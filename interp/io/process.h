@@ -8,6 +8,9 @@
 
 struct process;
 
+/* The value of `error` if PATH has no program with this name. */
+#define PROCESS_NO_COMMAND "PATH has no such command, or its interpreter is missing"
+
 struct process_result {
     const char *error;   /* the reason why the process could not be started. NULL if the process ran */
     int exit_status;     /* -1 if a signal ended the process, or if it could not be started */

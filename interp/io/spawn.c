@@ -183,7 +183,7 @@ static void explain(const struct process_spec *spec, const struct report *r, cha
     else if (r->stage == STAGE_FOLDER)
         snprintf(why, size, "its working directory %s cannot be used: %s", spec->cwd, strerror(r->error));
     else if (r->stage == STAGE_EXEC && r->error == ENOENT && !strchr(spec->argv[0], '/'))
-        snprintf(why, size, "PATH has no such command, or its interpreter is missing");
+        snprintf(why, size, PROCESS_NO_COMMAND);
     else
         snprintf(why, size, "%s", strerror(r->error));
 }

@@ -10,7 +10,7 @@
 #include "run/run.h"
 
 struct branch {
-    const char *name;        /* unique: "force: stuck", "precondition: not state.swarm.split" */
+    const char *name;        /* unique: "force: stuck", "precondition: not state.db.split" */
     bool visited;
     const char *unreachable; /* the reason why no test can visit the branch, or NULL */
 };

@@ -54,7 +54,7 @@ bool inject_add(struct injections *l, bool is_event, const char *step, const cha
     if (!*in.step || (what && !*what) || (is_event && !what)) {
         const char *missing = !*in.step ? "step" : is_event ? "event" : "outcome";
         struct diag *d = err_add(err, at, "injection", "the name of the %s is missing in '%s'", missing, in.text);
-        diag_note(err, d, is_event ? "accepted: STEP[#ATTEMPT]:EVENT[=CHOICE], as in grace:swarm.old_managers_return=node2"
+        diag_note(err, d, is_event ? "accepted: STEP[#ATTEMPT]:EVENT[=CHOICE], as in wait:FAMILY.node_returns=node2"
                                    : "accepted: STEP[#ATTEMPT][:OUTCOME], as in replace[node2].join#1:failed");
         return false;
     }

@@ -121,7 +121,7 @@ static void command_over(void *ud, const struct process_result *r) {
     w->over = true;
     const char *said = r->err.data ? r->err.data : "";
     if (r->error)
-        w->ok = strstr(r->error, "no such command") ? absent(w->l, r->error) : unusable(w->l, r->error);
+        w->ok = !strcmp(r->error, PROCESS_NO_COMMAND) ? absent(w->l, r->error) : unusable(w->l, r->error);
     else if (r->timed_out)
         w->ok = unusable(w->l, "the command took more than a minute");
     else if (r->signal || r->exit_status)

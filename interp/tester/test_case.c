@@ -49,7 +49,7 @@ static bool add_events(struct trial *x, struct err *err) {
                 ok &= inject_add(x->injections, true, p->key, val_cstr(v), v->mark, err);
                 continue;
             }
-            err_add(err, v->mark, "wrong-type", "'%s' needs an event (such as swarm.old_managers_return), a list of events, or a map of changes (such as { swarm.quorum.held: false })", p->key);
+            err_add(err, v->mark, "wrong-type", "'%s' needs an event of the library, a list of events, or a map from paths in the state to values", p->key);
             ok = false;
         }
     }

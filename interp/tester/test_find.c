@@ -118,7 +118,7 @@ static bool add_default(struct tester *t) {
         return add_all_embedded(t);
     if (ok && !found) {
         struct diag *d = err_add(c->err, mark_none(), "no-tests", "the folders of the library have no *%s files", suffix);
-        diag_note(c->err, d, "choose a folder, a file or a runbook: quorate test swarm/rebalance");
+        diag_note(c->err, d, "choose a folder, a file or a runbook: quorate test RUNBOOK");
     }
     return ok && found;
 }

@@ -12,14 +12,14 @@ struct picture {
 };
 
 struct next_step {
-    const char *advice; /* when to use the command, such as "If the swarm is not autolocked:"; or NULL */
+    const char *advice; /* when to use the command, such as "If you have no backup:"; or NULL */
     const char *command;
 };
 
 struct plan_words {
     const struct picture *pictures;
     size_t npictures;
-    const char *harms;   /* the harm that the checked rules prevent, such as "two swarms or …"; NULL: no rule describes a harm */
+    const char *harms;   /* the harm that the checked rules prevent, such as "two leaders or …"; NULL: no rule describes a harm */
     const char *refusal; /* why quorate refuses to run the plan, or NULL */
     const struct next_step *fixes; /* the fixes of the precondition that refuses the plan. They replace `command` */
     size_t nfixes;

@@ -69,6 +69,7 @@ static void print_pictures(struct arena *a, const char *label, const struct map 
  * change. *ret_final: at least one loss is permanent. *ret_all_failed: all steps with a permanent loss have failed. */
 static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
     struct buf texts = BUF_INIT;
+    struct val *named = val_map_new(a);
     *ret_final = false;
     *ret_all_failed = true;
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
@@ -82,8 +83,9 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
             *ret_all_failed &= it->outcome == OUT_FAILED;
         }
         text = it->outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
-        if (!strstr(texts.data, text))
+        if (!val_get(named, text))
             buf_printf(&texts, "%s%s", texts.len ? "; " : "", text);
+        val_map_set(a, named, text, val_null());
     }
     if (texts.len)
         print_row("gone", texts.data, s, out);
