@@ -70,7 +70,8 @@ static bool is_named(const struct exec *x, const struct val *v) {
     return true;
 }
 
-/* The targets of an action are different names of one thing, such as its name and its ID. Returns the first of them if the plan has none, otherwise NULL. */
+/* The targets of an action are different names of one thing, such as its name and its ID. Returns the first of them if the plan
+ * has none, otherwise NULL. */
 static const struct val *find_unnamed(const struct exec *x, const struct step *st, const struct val *with) {
     const struct val *targets = targets_of(st), *first = NULL;
     for (size_t i = 0; i < val_len(targets); i++) {
@@ -95,7 +96,8 @@ static const char *name_text(struct arena *a, const struct val *v) {
 static const char cause[] = "unplanned";
 
 static void leave_alone(struct live *l, const struct val *name) {
-    const char *why = name ? arena_printf(l->x->scratch, "the plan does not name %s", name_text(l->x->scratch, name)) : "the plan does not have this step";
+    const char *why = name ? arena_printf(l->x->scratch, "the plan does not name %s", name_text(l->x->scratch, name))
+        : "the plan does not have this step";
     end_item(l, OUT_SKIPPED, NULL, why, cause);
 }
 
@@ -103,19 +105,22 @@ static const struct val *item_name(const struct item *it) {
     return val_is(it->item, VAL_MAP) ? val_get(it->item, "name") : it->item;
 }
 
-/* The path of an item can differ from the plan. For example, the plan has only the ID of a record whose name could not be read yet. */
+/* The path of an item can differ from the plan. For example, the plan has only the ID of a record whose name could not be read
+ * yet. */
 static bool is_planned(const struct exec *x, const struct item *it) {
     const bool is_numbered = it->item && !strncmp(it->path + strlen(it->fan->path), "[#", 2);
     const char *name = val_cstr(item_name(it));
     if (!is_numbered && may_run(map_get(x->lines, it->path)))
         return true;
-    return is_named(x, val_get(it->item, "id")) || is_named(x, val_get(it->item, "node_id")) || (name && names_has(x->run->attested, name));
+    return is_named(x, val_get(it->item, "id")) || is_named(x, val_get(it->item, "node_id")) ||
+        (name && names_has(x->run->attested, name));
 }
 
 /* The plan shows a fallback as one line, without the steps inside it. */
 static bool is_in_fallback(const struct exec *x, const struct item *it) {
     const struct val *named = x->run->named;
-    while (it->fan && !val_get(named, fallback_name(x->scratch, it->path)) && !val_get(named, fallback_name(x->scratch, it->fan->path)))
+    while (it->fan && !val_get(named, fallback_name(x->scratch, it->path)) &&
+        !val_get(named, fallback_name(x->scratch, it->fan->path)))
         it = it->fan->owner;
     return it->fan != NULL;
 }
@@ -141,10 +146,13 @@ bool contract_stops(struct live *l, const struct val *with) {
         return false;
     if (st->unplanned)
         leave_alone(l, name);
-    else if (plan_attests(x->scratch, st, x->spec->state, with, x->run->attested, &attests, err_new(x->scratch)) && val_len(attests))
+    else if (plan_attests(x->scratch, st, x->spec->state, with, x->run->attested, &attests, err_new(x->scratch)) &&
+        val_len(attests))
         return false; /* the operator is asked first */
     else
-        end_item(l, OUT_REFUSED, NULL, arena_printf(x->scratch, "the step would change %s, which the plan does not name", name_text(x->scratch, name)), "moved");
+        end_item(l, OUT_REFUSED, NULL,
+                 arena_printf(x->scratch, "the step would change %s, which the plan does not name", name_text(x->scratch, name)),
+                 "moved");
     return true;
 }
 
@@ -154,7 +162,8 @@ void contract_report(struct exec *x) {
         if (it->outcome != OUT_SKIPPED || !it->cause || strcmp(it->cause, cause) != 0 || !it->fan->step->unplanned)
             continue;
         const struct scope scope = eval_scope(&x->ev, origin_of_item(it));
-        struct plan_check result = {.message = arena_printf(x->scratch, "quorate left out '%s', because %s", it->path, it->message)};
+        const char *message = arena_printf(x->scratch, "quorate left out '%s', because %s", it->path, it->message);
+        struct plan_check result = {.message = message};
         fixes_eval(x->scratch, x->spec->ld, it->fan->step->unplanned, &scope, &result);
         struct val *note = event_data(x);
         field_str(x, note, "text", message_with_fixes(x->scratch, result.message, result.fixes));

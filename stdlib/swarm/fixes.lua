@@ -22,7 +22,8 @@ end
 
 fixes.repair_fix = func {
   public = true,
-  summary = "repair_fix(swarm) → the fix for the most urgent fault of the quorum, the engines or the records of nodes; nil if no runbook repairs one",
+  summary = "repair_fix(swarm) → the fix for the most urgent fault of the quorum, the engines or the records of nodes; nil if " ..
+    "no runbook repairs one",
   call = function(s)
     if s.split or s.others then return { advice = "To choose the swarm to keep", runbook = "swarm/merge" } end
     if not swarm.has_quorum(s) or #swarm.locked_engines(s) > 0 then return without_quorum(s) end
@@ -34,33 +35,40 @@ fixes.repair_fix = func {
       return { advice = "If you cannot start or repair " .. text.names(broken), runbook = "swarm/replace-manager" }
     end
     if #stray > 0 and swarm.obstacle_to_reset(s, stray) == "" then
-      return { advice = "If this lasts, clear " .. text.names(stray) .. ", and join again", runbook = "swarm/reset-node", inputs = { nodes = stray } }
+      return { advice = "If this lasts, clear " .. text.names(stray) .. ", and join again",
+        runbook = "swarm/reset-node", inputs = { nodes = stray } }
     end
     if #swarm.old_records(s, {}) > 0 then return { advice = "To delete old records of nodes", runbook = "swarm/clean-nodes" } end
     return nil
   end,
 }
 
--- A fix for the runbook's own precondition keeps the other inputs of the user, so it must replace `managers` and `nodes` if the user may have set them.
+-- A fix for the runbook's own precondition keeps the other inputs of the user, so it must replace `managers` and `nodes` if the
+-- user may have set them.
 local function add_managers(s, total, chosen, named, wanted)
   local names = map(chosen, function(x) return x.name end)
   local risks = map(filter(chosen, "risk"), function(x) return ". " .. x.risk end)
   local is_default = total == swarm.next_manager_count(s) and total >= (wanted or 0)
-  return { runbook = "swarm/add-managers", inputs = { managers = not is_default and total or nil, nodes = named and names or nil },
+  return { runbook = "swarm/add-managers", inputs = { managers = not is_default and total or nil,
+    nodes = named and names or nil },
            advice = "To get " .. total .. " managers, add " .. text.names(names) .. table.concat(risks) }
 end
 
--- The first fix uses only machines that can become managers without harm to a service. If these machines are too few, a second fix names other workers, too.
+-- The first fix uses only machines that can become managers without harm to a service. If these machines are too few, a second
+-- fix names other workers, too.
 fixes.manager_fixes = func {
   public = true,
-  summary = "manager_fixes(swarm[, wanted[, names]]) → fixes that add managers from the machines of the site, as many as possible up to `wanted`. By default, `wanted` " ..
-    "is the next odd number. names: the machines that the operator has named, which were too few",
+  summary = "manager_fixes(swarm[, wanted[, names]]) → fixes that add managers from the machines of the site, as many as " ..
+    "possible up to `wanted`. By default, `wanted` is the next odd number. " ..
+    "names: the machines that the operator has named, which were too few",
   call = function(s, wanted, names)
     if not has_one_leader(s) or not swarm.managers_agree(s) then return list{ swarm.repair_fix(s) } end
     local risky
     for total = odd_at_most(math.max(wanted or 1, swarm.next_manager_count(s))), s.quorum.voters + 1, -2 do
       local chosen = swarm.new_managers(s, total, {}, "zone")
-      if s.quorum.voters + #chosen == total then return list{ add_managers(s, total, chosen, #(names or {}) > 0, wanted), risky } end
+      if s.quorum.voters + #chosen == total then
+        return list{ add_managers(s, total, chosen, #(names or {}) > 0, wanted), risky }
+      end
       chosen = swarm.new_managers(s, total, keys(s.engines), "zone")
       if not risky and s.quorum.voters + #chosen == total then risky = add_managers(s, total, chosen, true, wanted) end
     end
@@ -69,10 +77,12 @@ fixes.manager_fixes = func {
 }
 
 fixes.advice_for_managers = func {
-  summary = "advice_for_managers(swarm[, wanted]) → what a person must do if manager_fixes has no fix, as a sentence that begins with a space; or \"\"",
+  summary = "advice_for_managers(swarm[, wanted]) → what a person must do if manager_fixes has no fix, as a sentence that " ..
+    "begins with a space; or \"\"",
   call = function(s, wanted)
     if #swarm.manager_fixes(s, wanted) > 0 then return "" end
-    return " The site has too few other machines. Start machines that are in no swarm, add them to the site file, and use swarm/add-managers."
+    return " The site has too few other machines. Start machines that are in no swarm, " ..
+      "add them to the site file, and use swarm/add-managers."
   end,
 }
 
@@ -83,11 +93,13 @@ fixes.record_fixes = func {
     if not has_one_leader(s) or not s.nodes[item.node_id] then return r end
     local old = find(swarm.old_records(s), function(x) return x.node_id == item.node_id end)
     if old then
-      r[1] = { advice = "To delete its old record", runbook = "swarm/clean-nodes", inputs = not old.certain and { nodes = list{ item.name } } or nil }
+      r[1] = { advice = "To delete its old record", runbook = "swarm/clean-nodes",
+        inputs = not old.certain and { nodes = list{ item.name } } or nil }
     end
     local has_joined_again = e and e.node_id and e.node_id ~= item.node_id
     if e and not has_joined_again and swarm.obstacle_to_reset(s, { item.name }) == "" then
-      r[#r + 1] = { advice = "To join " .. item.name .. " again", runbook = "swarm/reset-node", inputs = { nodes = list{ item.name } } }
+      r[#r + 1] = { advice = "To join " .. item.name .. " again", runbook = "swarm/reset-node",
+        inputs = { nodes = list{ item.name } } }
     end
     return r
   end,

@@ -223,7 +223,10 @@ observation.instead_of_forcing = func {
     end
     held = held .. ", so there is nothing to recover."
     if #swarm.old_records(s) > 0 then return remedy(held, "To delete old records of nodes", "swarm/clean-nodes") end
-    if q.voters == 1 or q.voters % 2 == 0 then return remedy(held, "To add managers", "swarm/add-managers") end
+    local wanted = swarm.next_manager_count(s)
+    if (q.voters == 1 or q.voters % 2 == 0) and q.voters + #swarm.new_managers(s, wanted, {}, "zone") == wanted then
+      return remedy(held, "To add managers", "swarm/add-managers")
+    end
     if not seen(s, "services") then return remedy(held) end
     if #swarm.underreplicated_services(s) > 0 then return remedy(held, "To start the missing tasks", "swarm/repair-services") end
     return remedy(held, #swarm.unbalanced_services(s) > 0 and "To distribute the tasks evenly", "swarm/rebalance")

@@ -5,7 +5,8 @@ local promotion = {}
 
 promotion.next_manager_count = func {
   public = true,
-  summary = "next_manager_count(swarm) → the smallest odd number of managers with which the swarm tolerates more failures than now",
+  summary = "next_manager_count(swarm) → the smallest odd number of managers with which the swarm tolerates more failures " ..
+    "than now",
   call = function(s)
     local voters = seen(s.quorum, "voters") or 1 -- if the number is not known, runbooks must not add managers anyway
     return voters + 1 + voters % 2
@@ -14,16 +15,18 @@ promotion.next_manager_count = func {
 
 -- New managers listen on the port of the leader, unless a step gives another address.
 promotion.manager_address = func {
-  summary = "manager_address(swarm, host[, listen_addr]) → the address and port at which a new manager will be reached; for predictions",
+  summary = "manager_address(swarm, host[, listen_addr]) → the address and port at which a new manager will be reached; for " ..
+    "predictions",
   call = function(s, host, listen_addr)
     local leader = s.leader and s.managers[s.leader]
-    if type(listen_addr) ~= "string" then listen_addr = nil end -- after some outcomes of swarm.leave, the address is only known during the run
+    -- After some outcomes of swarm.leave, the address is only known during the run.
+    if type(listen_addr) ~= "string" then listen_addr = nil end
     return address.with_port(host, string.match(listen_addr or leader and leader.addr or "", ":(%d+)$") or "2377")
   end,
 }
 
--- The ways to become a manager, in the order of preference. If quorate cannot read the swarm folder of a machine, the machine needs an attestation before it
--- joins.
+-- The ways to become a manager, in the order of preference. If quorate cannot read the swarm folder of a machine, the machine
+-- needs an attestation before it joins.
 local effort = { promote = 1, join = 2, join_unseen = 3, rejoin = 4 }
 
 local function joined_through_manager(s, e)
@@ -48,7 +51,8 @@ local function find_risk(s, name, id, way, tasks)
   for service_name in pairs(tasks) do
     local service = s.services[service_name]
     if way == "rejoin" and placement.needs_id(service, id) then
-      return "The service " .. service_name .. " is bound to the node ID of " .. name .. ", so it stops until you change this constraint"
+      return "The service " .. service_name .. " is bound to the node ID of " .. name ..
+        ", so it stops until you change this constraint"
     elseif service.local_volume and placement.needs_worker(service) and service.mode ~= "global" then
       return "The service " .. service_name .. " runs only on workers, so it loses access to its local volume on " .. name
     elseif way == "rejoin" and service.local_volume and not placement.is_pinned(s, service, id) then
@@ -64,19 +68,22 @@ local function is_ready_worker(n) return n ~= nil and n.state == "ready" and n.r
 local function candidate(s, name, tasks)
   local e = s.engines[name]
   if swarm.can_join(s, name) then
-    return lib.node_item(s, name, "", { way = "join", stops = 0, effort = e.swarm_dir == "empty" and effort.join or effort.join_unseen })
+    return lib.node_item(s, name, "", { way = "join", stops = 0,
+      effort = e.swarm_dir == "empty" and effort.join or effort.join_unseen })
   end
   local id = e.node_id
   if not e.answers or e.control or e.local_state ~= "active" or not is_ready_worker(id and s.nodes[id]) then return nil end
   if lib.engine_names(s)[id] ~= name or (s.clones and s.clones[id]) then return nil end
   local way, stops = joined_through_manager(s, e) and "promote" or "rejoin", 0
   for _, n in pairs(way == "rejoin" and tasks[id] or {}) do stops = stops + n end
-  return lib.node_item(s, name, id, { way = way, stops = stops, effort = effort[way], risk = find_risk(s, name, id, way, tasks[id] or {}) })
+  return lib.node_item(s, name, id, { way = way, stops = stops, effort = effort[way],
+    risk = find_risk(s, name, id, way, tasks[id] or {}) })
 end
 
 -- The name of a service that would have no node if the swarm had no workers, or nil.
 local function find_worker_service(s)
-  local _, name = find(seen(s, "services") or {}, function(x) return x.mode == "replicated" and x.desired > 0 and placement.needs_worker(x) end)
+  local _, name = find(seen(s, "services") or {},
+    function(x) return x.mode == "replicated" and x.desired > 0 and placement.needs_worker(x) end)
   return name
 end
 
@@ -86,16 +93,23 @@ end
 
 -- Chooses the machines that become managers.
 --
--- After its promotion, a worker connects to the address through which it joined the swarm. If no manager has this address any more, the promotion fails, and
--- the engine cannot take part in the swarm (seen on Docker Engine 20.10.24). So this worker has to leave and join again instead. quorate also chooses this way
--- if it does not know the address. quorate chooses a machine with a risk for a service only if the operator has named it.
+-- After its promotion, a worker connects to the address through which it joined the swarm. If no manager has this address any
+-- more, the promotion fails, and the engine cannot take part in the swarm (seen on Docker Engine 20.10.24). So this worker has to
+-- leave and join again instead. quorate also chooses this way if it does not know the address. quorate chooses a machine with a
+-- risk for a service only if the operator has named it.
 promotion.new_managers = func {
   public = true,
-  summary = "new_managers(swarm, wanted, names, label) → the machines to add so that the swarm has `wanted` managers, as a list of {name, node_id, labels, availability, way, risk, running}. way: promote, join or rejoin. running: for rejoin, the number of tasks of each service. risk: the harm to a service, or nil. names: the machines to choose from, or an empty list. label: a node label whose value should differ between the managers",
+  summary = "new_managers(swarm, wanted, names, label) → the machines to add so that the swarm has `wanted` managers, as a " ..
+    "list of {name, node_id, labels, availability, way, risk, running}. way: promote, join or rejoin. running: for " ..
+    "rejoin, the number of tasks of each service. risk: the harm to a service, or nil. names: the machines to choose " ..
+    "from, or an empty list. label: a node label whose value should differ between the managers",
   call = function(s, wanted, names, label)
     local left, used, r, tasks = {}, {}, list{}, find_tasks(s)
-    local workers, needs_worker = count(s.nodes, function(n) return is_ready_worker(n) and n.availability == "active" end), find_worker_service(s)
-    for _, name in ipairs(#names > 0 and names or keys(s.engines)) do left[name] = s.engines[name] and candidate(s, name, tasks) end
+    local needs_worker = find_worker_service(s)
+    local workers = count(s.nodes, function(n) return is_ready_worker(n) and n.availability == "active" end)
+    for _, name in ipairs(#names > 0 and names or keys(s.engines)) do
+      left[name] = s.engines[name] and candidate(s, name, tasks)
+    end
     for id in pairs(s.managers) do
       local zone = s.nodes[id] and (s.nodes[id].labels or {})[label]
       if zone then used[zone] = (used[zone] or 0) + 1 end
@@ -126,9 +140,13 @@ promotion.new_managers = func {
 
 -- A service that lacked tasks before the run must not block the run.
 promotion.services_behind = func {
-  summary = "services_behind(swarm, before) → the names of the services that lack tasks, and run fewer tasks than in `before` (`running` from new_managers)",
+  summary = "services_behind(swarm, before) → the names of the services that lack tasks, and run fewer tasks than in `before` " ..
+    "(`running` from new_managers)",
   call = function(s, before)
-    return keys(filter(before, function(n, name) return s.services[name] ~= nil and s.services[name].running < math.min(n, s.services[name].desired) end))
+    return keys(filter(before, function(n, name)
+      local service = s.services[name]
+      return service ~= nil and service.running < math.min(n, service.desired)
+    end))
   end,
 }
 

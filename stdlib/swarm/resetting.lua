@@ -4,7 +4,8 @@ local identity = library "swarm/identity"
 local address, text = library "common/address", library "common/text"
 local resetting = {}
 
--- The records of a machine, with its current record first. `left`: the record belongs to the state that the reset clears. `certain`: its node cannot return.
+-- The records of a machine, with its current record first. `left`: the record belongs to the state that the reset clears.
+-- `certain`: its node cannot return.
 local function find_records(s, name)
   local e, r = s.engines[name], list{}
   for id, n in pairs(s.nodes) do
@@ -17,7 +18,8 @@ local function find_records(s, name)
   return sorted(r, function(x) return (x.left and "0 " or "1 ") .. x.node_id end)
 end
 
--- Only managers can be locked. An engine with an error does not report its role, so it counts as a manager unless its record shows a worker.
+-- Only managers can be locked. An engine with an error does not report its role, so it counts as a manager unless its record
+-- shows a worker.
 local function may_have_raft_state(s, name, records)
   local e, own = s.engines[name], find(records, "left")
   if e.local_state == "inactive" then return e.swarm_dir == "present" end
@@ -36,11 +38,12 @@ local function new_item(s, name)
   return item
 end
 
--- Former managers fill the swarm up to three managers, its current number, or the number in their old list of members. The others become workers, so
--- that the number is odd.
+-- Former managers fill the swarm up to three managers, its current number, or the number in their old list of members. The others
+-- become workers, so that the number is odd.
 local function limit_managers(s, items)
   local others = s.quorum.voters - count(items, "is_member")
-  local managers = sorted(filter(items, function(x) return x.role == "manager" end), function(x) return (x.is_member and "0 " or "1 ") .. x.name end)
+  local managers = sorted(filter(items, function(x) return x.role == "manager" end),
+    function(x) return (x.is_member and "0 " or "1 ") .. x.name end)
   local wanted = math.max(3, s.quorum.voters + 1 - s.quorum.voters % 2)
   for _, x in ipairs(managers) do wanted = math.max(wanted, count(s.engines[x.name].members or {})) end
   local total = math.min(others + #managers, wanted)
@@ -48,8 +51,8 @@ local function limit_managers(s, items)
 end
 
 resetting.reset_items = func {
-  summary = "reset_items(swarm, names, join) → the machines to reset, as a list of {name, node_id, labels, availability, role, records, " ..
-    "has_raft_state, is_member}. join: the input of swarm/reset-node",
+  summary = "reset_items(swarm, names, join) → the machines to reset, as a list of {name, node_id, labels, " ..
+    "availability, role, records, has_raft_state, is_member}. join: the input of swarm/reset-node",
   call = function(s, names, join)
     local r = list{}
     for name in pairs(s.engines) do
@@ -67,20 +70,23 @@ resetting.obstacle_to_reset = func {
     local leader, advertised = lib.engine_of(s, s.leader or ""), address.host((s.managers[s.leader or ""] or {}).addr)
     if leader and advertised and leader.address and not address.same_host(advertised, leader.address) and
         not address.same_host(advertised, leader.site_address) then
-      return "No machine can join, because the swarm advertises its leader at " .. advertised .. ". Give " .. swarm.leader_name(s) .. " this old address"
+      return "No machine can join, because the swarm advertises its leader at " .. advertised .. ". Give " ..
+        swarm.leader_name(s) .. " this old address"
     end
     for _, name in ipairs(names) do
       local e = s.engines[name]
       if not e.answers then
-        return name .. " " .. lib.no_report(e) .. (e.refuses and ". Give quorate access to its engine" or ". Start its engine first")
+        return name .. " " .. lib.no_report(e) ..
+          (e.refuses and ". Give quorate access to its engine" or ". Start its engine first")
       elseif swarm.is_leader(s, name) then
-        return name .. " leads the swarm, so quorate does not clear its state. If the other managers have a majority without it, restart its " ..
-          "engine. Wait until they have elected a new leader, and plan again"
+        return name .. " leads the swarm, so quorate does not clear its state. If the other managers have a majority " ..
+          "without it, restart its engine. Wait until they have elected a new leader, and plan again"
       end
       for _, clones in pairs(s.clones or {}) do
         if contains(clones, name) then
-          return text.names(clones) .. " have the same node ID, so the reset of one would remove all from the swarm. Switch off the copies. " ..
-            "Start each copy without its network, and move its folder " .. (e.root_dir or "/var/lib/docker") .. "/swarm away"
+          return text.names(clones) .. " have the same node ID, so the reset of one would remove all from the swarm. " ..
+            "Switch off the copies. Start each copy without its network, and move its folder " ..
+            (e.root_dir or "/var/lib/docker") .. "/swarm away"
         end
       end
     end
@@ -89,24 +95,29 @@ resetting.obstacle_to_reset = func {
 }
 
 resetting.without_copy = func {
-  summary = "without_copy(swarm, names) → the machines that may have the state of a manager, and whose swarm folder quorate cannot read",
+  summary = "without_copy(swarm, names) → the machines that may have the state of a manager, and whose swarm folder quorate " ..
+    "cannot read",
   call = function(s, names)
-    local items = filter(swarm.reset_items(s, names), function(x) return x.has_raft_state and not swarm.can_copy_directory(s, x.name) end)
+    local items = filter(swarm.reset_items(s, names),
+      function(x) return x.has_raft_state and not swarm.can_copy_directory(s, x.name) end)
     return map(items, function(x) return x.name end)
   end,
 }
 
 resetting.can_demote = func {
-  summary = "can_demote(swarm, name) → whether that engine is a member of Raft, and the leader reaches a majority of the other members",
+  summary = "can_demote(swarm, name) → whether that engine is a member of Raft, and the leader reaches a majority of the " ..
+    "other members",
   call = function(s, name)
     if not s.quorum.held or not swarm.is_member(s, name) then return false end
     local id = s.engines[name].node_id
-    return count(s.managers, function(m, other) return other ~= id and m.reachability == "reachable" end) >= quorum(s.quorum.voters - 1)
+    return count(s.managers, function(m, other) return other ~= id and m.reachability == "reachable" end) >=
+      quorum(s.quorum.voters - 1)
   end,
 }
 
 resetting.not_joined = func {
-  summary = "not_joined(swarm, names) → the machines that have no ready record in the swarm, or are managers that the leader does not reach",
+  summary = "not_joined(swarm, names) → the machines that have no ready record in the swarm, or are managers that the leader " ..
+    "does not reach",
   call = function(s, names)
     return filter(names, function(name)
       local n = s.nodes[swarm.node_id(s, name)]

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# journey.bash: an operator who types only the commands that quorate prints, and a stack that shows whether the swarm really works.
+# journey.bash: an operator who types only the commands that quorate prints, and a stack that shows whether the swarm really
+# works.
 
 desk=$BATS_FILE_TMPDIR/desk
 
@@ -7,8 +8,8 @@ address_of() { echo "10.99.$QUORATE_LAB_NET.${1#node}"; }
 
 # ---- the stack
 
-# deploy_stack NODE: deploys a global service, a replicated service with a secret, and a service that is pinned to its volume on NODE. The services use DNS
-# instead of virtual addresses, because the kernel of a test machine can lack IPVS.
+# deploy_stack NODE: deploys a global service, a replicated service with a secret, and a service that is pinned to its volume on
+# NODE. The services use DNS instead of virtual addresses, because the kernel of a test machine can lack IPVS.
 deploy_stack() {
 	local file=$BATS_FILE_TMPDIR/stack.yaml
 	echo very-secret >"$BATS_FILE_TMPDIR/password"
@@ -43,7 +44,7 @@ in_task() { docker_on "$1" exec "$(task_on "$1" "$2")" busybox "${@:3}"; }
 
 # Every machine must reach the volume's data, the secret and every other machine through the overlay network.
 stack_works() {
-	local node address addresses=()
+	local node addresses=()
 	tasks_run shop_web 3 && tasks_run shop_db 1 && tasks_run shop_agent "$(count engines_up)" || return
 	for node in $(engines_up); do
 		addresses+=("$(docker_on "$node" inspect -f '{{.NetworkSettings.Networks.shop_back.IPAddress}}' "$(task_on "$node" agent)")")
@@ -52,7 +53,8 @@ stack_works() {
 	for node in $(engines_up); do
 		# shellcheck disable=SC2016
 		same $'42 orders\nvery-secret' in_task "$node" agent sh -c \
-			'for a; do busybox ping -c 1 -W 3 "$a" >/dev/null || exit; done; busybox timeout 10 busybox wget -qO- db/orders web/password' sh "${addresses[@]}" || return
+			'for a; do busybox ping -c 1 -W 3 "$a" >/dev/null || exit; done
+			busybox timeout 10 busybox wget -qO- db/orders web/password' sh "${addresses[@]}" || return
 	done
 }
 
@@ -77,8 +79,8 @@ new_desk() {
 	typed=0
 }
 
-# type_in COMMAND: runs a command line in a shell. Sets `screen` to the name of its output, and `began` to its start time. There is no terminal, so --yes stands
-# for the operator's answers. --yes never attests a machine.
+# type_in COMMAND: runs a command line in a shell. Sets `screen` to the name of its output, and `began` to its start time. There
+# is no terminal, so --yes stands for the operator's answers. --yes never attests a machine.
 type_in() {
 	local line=$1 status=0
 	[[ $line != 'quorate run '* ]] || line+=' --yes'
@@ -96,9 +98,9 @@ suggested() {
 		grep -oE 'quorate (diagnose|plan|run) [^()]*$' | tr -s ' ' || true
 }
 
-# follow [REGEX]: types the first suggested command, until a run or a diagnosis ends with status 0. If several commands are suggested, the operator prefers
-# one that matches REGEX. Only a finding (1) and remaining work (11) may come between. Sets `quorum_after` to the seconds from the start of a run until it has
-# forced a new cluster.
+# follow [REGEX]: types the first suggested command, until a run or a diagnosis ends with status 0. If several commands are
+# suggested, the operator prefers one that matches REGEX. Only a finding (1) and remaining work (11) may come between. Sets
+# `quorum_after` to the seconds from the start of a run until it has forced a new cluster.
 follow() {
 	local line forced_at
 	while :; do

@@ -4,10 +4,12 @@ package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.p
 local H = require "harness"
 local E, test, same = H.env, H.test, H.same
 
-local members = { id1 = "10.0.0.1:2377", id2 = "10.0.0.2:2377", id3 = "10.0.0.3:2377", id4 = "10.0.0.4:2377", id5 = "10.0.0.5:2377" }
+local members = {}
+for n = 1, 5 do members["id" .. n] = "10.0.0." .. n .. ":2377" end
 local lost = { lost = true, why = "no leader" }
 
--- Returns a new measurement, and a function that adds a round at a time in seconds. `views`: the answers, by the number of the node.
+-- Returns a new measurement, and a function that adds a round at a time in seconds. `views`: the answers, by the number of the
+-- node.
 local function new_watch()
   local watch = E.library "swarm/loss_watch"
   return watch, function(seconds, views, more)
@@ -59,14 +61,15 @@ end)
 
 -- Without `targets`, a run could not compare the action with the names in its plan.
 test("each action that changes members or destroys something declares its targets, or changes the whole cluster", function()
-  local whole = { ["swarm.extract"] = true, ["swarm.unpack"] = true, ["swarm.put_in_place"] = true, ["swarm.renew_certificates"] = true,
-                  ["ucp.restore"] = true, ["ucp.uninstall"] = true, ["dtr.reconfigure"] = true }
+  local whole = { ["swarm.extract"] = true, ["swarm.unpack"] = true, ["swarm.put_in_place"] = true,
+                  ["swarm.renew_certificates"] = true, ["ucp.restore"] = true, ["ucp.uninstall"] = true, ["dtr.reconfigure"] = true }
   local only_starts = { ["swarm.start_engine"] = true, ["swarm.unlock"] = true }
   for _, family in ipairs{ "swarm", "ucp", "dtr" } do
     local definitions, files = H.family(family), assert(io.popen("cd \"$ROOT\" && ls stdlib/" .. family .. "/actions"))
     for file in files:lines() do
       local action, name = definitions[file:sub(1, -5)], family .. "." .. file:sub(1, -5)
-      assert(action.targets or whole[name] or only_starts[name] or not (action.destroys or action.membership), name .. " has no targets")
+      assert(action.targets or whole[name] or only_starts[name] or not (action.destroys or action.membership),
+        name .. " has no targets")
     end
     files:close()
   end

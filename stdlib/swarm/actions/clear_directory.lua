@@ -1,6 +1,7 @@
--- Delete the contents of the swarm folder of an engine that is in no swarm. An inactive engine can still have old state there, for example after a failed
--- start, and it refuses `docker swarm leave` (seen on Docker Engine 20.10.24). The folder itself stays, as it does when an engine leaves (clearPersistentState
--- in https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/utils.go).
+-- Delete the contents of the swarm folder of an engine that is in no swarm. An inactive engine can still have old state there,
+-- for example after a failed start, and it refuses `docker swarm leave` (seen on Docker Engine 20.10.24). The folder itself
+-- stays, as it does when an engine leaves (clearPersistentState in
+-- https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/utils.go).
 
 return action {
   summary  = "Delete the old swarm state of an engine that is in no swarm",
@@ -32,11 +33,15 @@ return action {
     local answer, its = lib.info(ctx, node, 30)
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     if its.LocalNodeState ~= "inactive" then
-      return ctx.fail(node .. ": the state of its engine is '" .. tostring(its.LocalNodeState) .. "', so quorate does not delete its swarm folder")
+      return ctx.fail(node .. ": the state of its engine is '" .. tostring(its.LocalNodeState) ..
+        "', so quorate does not delete its swarm folder")
     end
-    local folder, found = tostring(answer.body.DockerRootDir) .. "/swarm", swarm.read_engine_files(ctx, node, answer.body).swarm_dir
+    local folder = tostring(answer.body.DockerRootDir) .. "/swarm"
+    local found = swarm.read_engine_files(ctx, node, answer.body).swarm_dir
     if found == "empty" then return {} end
-    if found ~= "present" then return ctx.fail(node .. ": quorate cannot confirm that " .. folder .. " belongs to this engine, so the folder stays") end
+    if found ~= "present" then
+      return ctx.fail(node .. ": quorate cannot confirm that " .. folder .. " belongs to this engine, so the folder stays")
+    end
     local done = ctx.exec{ argv = { "find", folder .. "/", "-mindepth", "1", "-delete" }, on = node, timeout = 120 }
     if not done.ok then return ctx.fail(node .. ": quorate could not empty " .. folder .. ": " .. tostring(done.message)) end
     return {}

@@ -2,14 +2,15 @@
 
 local lib = {}
 
--- The node ID of an engine, or nil if it is not known. `e`: an engine of the state. An engine with an expired certificate reports its node ID only in its
--- error: "certificate (1 - ID) not valid after" (seen on Docker Engine 20.10.24).
+-- The node ID of an engine, or nil if it is not known. `e`: an engine of the state. An engine with an expired certificate reports
+-- its node ID only in its error: "certificate (1 - ID) not valid after" (seen on Docker Engine 20.10.24).
 function lib.node_id(e)
   return e.node_id or string.match(tostring(e.error), "certificate %(1 %- (%w+)%)")
 end
 
--- Whether the engine `e` may have the state of the node `id`, although it reports no node ID. An engine that is locked or has an error does not always report
--- its ID. But an address can have been given to another machine, so another ID in the error or another host name rules the node out.
+-- Whether the engine `e` may have the state of the node `id`, although it reports no node ID. An engine that is locked or has an
+-- error does not always report its ID. But an address can have been given to another machine, so another ID in the error or
+-- another host name rules the node out.
 function lib.may_be(s, e, id)
   if not e.answers or e.node_id or e.local_state ~= "error" and e.local_state ~= "locked" then return false end
   local own = lib.node_id(e)

@@ -1,5 +1,6 @@
--- Helpers that predict whether the tasks of a service find a node again after a worker has become a manager. A node that leaves and joins again gets a new ID,
--- but keeps its host name and its labels. Constraints ignore the case of values (https://github.com/moby/swarmkit/blob/master/manager/constraint/constraint.go).
+-- Helpers that predict whether the tasks of a service find a node again after a worker has become a manager. A node that leaves
+-- and joins again gets a new ID, but keeps its host name and its labels. Constraints ignore the case of values
+-- (https://github.com/moby/swarmkit/blob/master/manager/constraint/constraint.go).
 
 local lib = {}
 
