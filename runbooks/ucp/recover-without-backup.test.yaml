@@ -349,3 +349,13 @@ cases:
   - name: a wrong option of a tool is refused before the first change
     inputs: { file: /backups/ucp.tar, restore_options: { --debug: true } }
     expect: { verdict: refused, message: "An input has a wrong option: the option '--debug'" }
+
+  - name: if the uninstall needs a record deleted that the plan does not name, the run stops
+    happen:
+      force.calm:
+        swarm.nodes.old9: { host: node9, role: worker, in_raft: false, state: down, ghost: true,
+          labels: {}, availability: active }
+    expect:
+      exit: 6
+      message: "the step would change node9, which the plan does not name"
+      never: ["force.replace[node9]", "rebuild.dead[node9]", rebuild.uninstall]

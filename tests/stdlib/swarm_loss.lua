@@ -62,7 +62,8 @@ end)
 -- Without `targets`, a run could not compare the action with the names in its plan.
 test("each action that changes members or destroys something declares its targets, or changes the whole cluster", function()
   local whole = { ["swarm.extract"] = true, ["swarm.unpack"] = true, ["swarm.put_in_place"] = true,
-                  ["swarm.renew_certificates"] = true, ["ucp.restore"] = true, ["ucp.uninstall"] = true, ["dtr.reconfigure"] = true }
+                  ["swarm.renew_certificates"] = true, ["ucp.restore"] = true, ["ucp.uninstall"] = true,
+                  ["dtr.reconfigure"] = true }
   local only_starts = { ["swarm.start_engine"] = true, ["swarm.unlock"] = true }
   for _, family in ipairs{ "swarm", "ucp", "dtr" } do
     local definitions, files = H.family(family), assert(io.popen("cd \"$ROOT\" && ls stdlib/" .. family .. "/actions"))
