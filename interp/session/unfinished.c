@@ -6,8 +6,8 @@
 #include "value/file.h"
 #include "value/suggest.h"
 
+#include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 /* People abandon runs without telling quorate. So an old run is no longer the likely cause of a fault, and later it is not named. */
 static const int64_t day_ms = 24 * 3600 * 1000, midway_ms = day_ms, named_ms = 7 * day_ms;
@@ -19,14 +19,15 @@ static const char *abandoned_path(struct arena *a, const char *id) {
 
 void unfinished_abandon(struct app *c, const char *id) {
     const char *path = abandoned_path(c->arena, id);
-    if (store_is_run_id(id) && !store_make_folders(c->arena, path))
-        (void)file_write_there(path, 0600, "", 0, err_new(c->arena)); /* without the file, diagnose only names the run again */
+    const char *now = arena_printf(c->arena, "%lld\n", (long long)clock_system()->wall_ms(clock_system()));
+    if (store_is_run_id(id) && !store_make_folders(c->arena, path)) /* without the file, diagnose only names the run again */
+        (void)file_write_there(path, 0600, now, strlen(now), err_new(c->arena));
 }
 
 /* at: the time of the run's last record. A run can be resumed although it was abandoned. */
 static bool is_abandoned(struct arena *a, const char *id, int64_t at) {
-    struct stat st;
-    return !stat(abandoned_path(a, id), &st) && (int64_t)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000 >= at;
+    const struct source *time;
+    return file_read(a, abandoned_path(a, id), NULL, 64, &time, err_new(a)) && strtoll(time->text, NULL, 10) >= at;
 }
 
 static struct event *parsed(struct arena *a, const char *json) {

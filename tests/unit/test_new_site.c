@@ -168,6 +168,42 @@ static void the_new_file_is_always_a_valid_site(void **state) {
     buf_done(&b);
 }
 
+static const char ingress[] = "{\"Peers\":[{\"Name\":\"p1\",\"IP\":\"10.0.0.1\"},{\"Name\":\"p4\",\"IP\":\"10.0.0.4\"},"
+                              "{\"Name\":\"p5\",\"IP\":\"10.9.0.2\"},{\"Name\":\"p6\",\"IP\":\"unknown address\"}]}";
+
+static void peers_of_a_network_are_new_machines_unless_they_are_known(void **state) {
+    struct kit *k = *state;
+    struct machines *all = none(k);
+    machines_add_info(all, kit_json(k, lost));
+    assert_false(machines_add_peers(all, kit_json(k, "{\"Peers\":null}")));
+    assert_true(machines_add_peers(all, kit_json(k, ingress)));
+    assert_int_equal(all->n, 5);
+    machine_identify(all, find(all, "p4"), "d4");
+    machine_identify(all, find(all, "p5"), "b2"); /* a second address of a manager */
+    machines_leave_out_old(all);
+    assert_int_equal(all->n, 4);
+    assert_string_equal(find(all, "d4")->address, "10.0.0.4");
+    assert_string_equal(find(all, "b2")->address, "10.0.0.2");
+}
+
+static void a_site_has_a_machine_by_its_address_or_its_own_host_name(void **state) {
+    struct kit *k = *state;
+    struct machines *all = none(k);
+    struct site_node nodes[] = {{.name = "ubuntu"}, {.name = "x", .address = "10.0.0.2"}, {.name = "node3"}};
+    const struct site site = {.src = source_new(k->a, "site.yaml", "", 0), .nodes = nodes, .nnodes = 3};
+    machines_add_nodes(all, kit_json(k, "[{\"ID\":\"a\",\"Description\":{\"Hostname\":\"ubuntu\"}},"
+                                        "{\"ID\":\"b\",\"Status\":{\"Addr\":\"10.0.0.2\"}},"
+                                        "{\"ID\":\"c\",\"Description\":{\"Hostname\":\"node3\"}},"
+                                        "{\"ID\":\"d\",\"Description\":{\"Hostname\":\"ubuntu\"},\"Status\":{\"Addr\":\"10.0.0.4\"}}]"));
+    find(all, "a")->node = &nodes[0];
+    machines_match_site(all, &site);
+    machines_name(all);
+    assert_ptr_equal(find(all, "b")->node, &nodes[1]);
+    assert_ptr_equal(find(all, "c")->node, &nodes[2]);
+    assert_null(find(all, "d")->node);
+    assert_string_equal(find(all, "d")->name, "ubuntu-10.0.0.4");
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_manager_without_a_leader_names_the_other_managers, kit_setup, kit_teardown),
@@ -176,6 +212,8 @@ int main(void) {
         cmocka_unit_test_setup_teardown(only_old_records_of_the_same_machine_are_left_out, kit_setup, kit_teardown),
         cmocka_unit_test_setup_teardown(machines_with_the_same_host_name_get_different_names, kit_setup, kit_teardown),
         cmocka_unit_test_setup_teardown(the_new_file_is_always_a_valid_site, kit_setup, kit_teardown),
+        cmocka_unit_test_setup_teardown(peers_of_a_network_are_new_machines_unless_they_are_known, kit_setup, kit_teardown),
+        cmocka_unit_test_setup_teardown(a_site_has_a_machine_by_its_address_or_its_own_host_name, kit_setup, kit_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

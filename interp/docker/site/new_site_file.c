@@ -149,6 +149,8 @@ void machines_match_site(struct machines *all, const struct site *site) {
             m->node = map_get(words, m->address);
         if (!m->node && named && !map_get(answering, named->name)) /* several machines can have the same host name */
             m->node = named;
+        if (!m->node && *m->id) /* machines_name uses the ID if a machine has neither a host name nor an address */
+            m->node = map_get(words, arena_printf(all->arena, "%.12s", m->id));
         m->asked |= m->node != NULL;
     }
 }
