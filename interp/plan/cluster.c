@@ -210,6 +210,8 @@ static const char *choice_text(struct arena *a, const struct def *e, const struc
 }
 
 static void occur(struct cluster_set *s, struct cluster *c, const struct def *e, const struct val *choice) {
+    if (s->is_over && s->is_over(s->search))
+        return;
     struct model *m = model_branch(c->model);
     struct occurrences *o = &c->events;
     const char *ends = NULL;

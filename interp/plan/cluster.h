@@ -47,6 +47,9 @@ struct cluster_set {
     struct table *clusters, *changes, *vals;
     struct table *parts; /* the hashes of the tables in all states */
     struct alike *alike; /* NULL: each event is explored with all its choices */
+    /* Whether the search has reached a limit; or NULL. One state of a large cluster can have thousands of events. */
+    bool (*is_over)(void *search);
+    void *search;
     struct cluster **all;
     size_t n, cap;
     const struct def **rules, **events;

@@ -136,6 +136,10 @@ static bool over_limit(struct search *s) {
     return s->out->limit != NULL;
 }
 
+static bool is_over(void *search) {
+    return over_limit(search);
+}
+
 static void note_error(struct search *s, const struct node *from) {
     if (s->err->nerrors && !s->error_path)
         s->error_path = tell_path(s, from->record, s->machine.notes, s->machine.nnotes);
@@ -330,11 +334,14 @@ bool explore(struct arena *a, const struct explore_spec *given, struct explored 
     struct search s = {.spec = &spec, .arena = a, .set = set, .out = arena_new_of(a, struct explored), .failed = map_new(a), .err = errs,
                        .work = sandbox_work(sandbox), .used = sandbox_used(sandbox)};
     s.out->events = l->events;
+    set->is_over = is_over;
+    set->search = &s;
     sandbox_many_states(sandbox);
     machine_init(&s.machine, &spec, set, set->arena, errs);
     const bool whole = sandbox_try(sandbox, search_all, &s);
     if (!whole)
         without_memory(&s);
+    set->is_over = NULL;
     sandbox_few_states(sandbox);
     machine_done(&s.machine);
     free(s.records);

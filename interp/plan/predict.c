@@ -153,8 +153,15 @@ static void predict_after_failures(struct prediction *w, const struct frame *f, 
         line_add(w, f, WILL_NOT, known, NULL)->why = allowed ? arena_printf(w->arena, "more than %d items are predicted to fail", allowed) : "an earlier item is predicted to fail";
 }
 
+enum { most_lines = 200000 }; /* nested loops multiply their items, so a short runbook could fill all memory */
+
 static enum known predict_items(struct prediction *w, const struct frame *outer, struct fan *fan) {
     const struct step *st = fan->step;
+    if (w->nlines + fan->count > most_lines) {
+        struct diag *d = err_add(w->ev.err, st->mark, "too-many-steps", "with the items of its loops, the plan has more than %d steps", most_lines);
+        diag_hint(w->ev.err, d, "use shorter lists or fewer nested loops, or divide the work into several runs");
+        return KNOWN_UNKNOWN;
+    }
     struct frame f = *outer;
     struct evaluated again = {.ok = true}; /* the result of `if` after the earlier items */
     enum known weakest = f.known;

@@ -89,6 +89,8 @@ struct task {
     const char *touched;      /* label of the first change that may have happened */
     const char *waited;       /* label of an operation that was running when the task was cancelled or timed out, or NULL */
     int64_t started;
+    const char **temporary;   /* the files that the end of the task removes */
+    size_t ntemporary, captemporary;
 };
 
 void task_root_ended(struct task *t); /* frees t. Call it only from the event loop */
@@ -154,6 +156,7 @@ int host_archive(lua_State *L);
 int host_write(lua_State *L);
 int host_rename(lua_State *L);
 int host_remove(lua_State *L);
+int host_temporary(lua_State *L);
 int host_mkdir(lua_State *L);
 int host_sleep(lua_State *L);
 int host_now(lua_State *L);

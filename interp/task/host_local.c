@@ -344,6 +344,16 @@ int host_remove(lua_State *L) {
     return op_wait(L, &local_new(L, "ctx.remove", &fn, RIGHT_WRITE)->op);
 }
 
+int host_temporary(lua_State *L) {
+    static const struct local_fn fn = {work_remove, NULL};
+    struct local *l = local_new(L, "ctx.temporary", &fn, RIGHT_WRITE);
+    struct task *t = l->op.co->task;
+    l->op.changing = false; /* a temporary file does not make the outcome of the action unknown */
+    if (l->real)
+        *arena_push(t->arena, t->temporary, t->ntemporary, t->captemporary) = arena_strdup(t->arena, l->real);
+    return op_wait(L, &l->op);
+}
+
 int host_mkdir(lua_State *L) {
     static const struct local_fn fn = {work_mkdir, NULL};
     return op_wait(L, &local_new(L, "ctx.mkdir", &fn, RIGHT_WRITE)->op);

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 /* ---- ending a task ---- */
 
@@ -83,6 +84,8 @@ static void finish(void *ud) {
     struct task *t = ud;
     struct task_result r = {.timed_out = t->timed_out, .cancelled = t->cancelled, .stopped = t->stopped};
     loop_timer_stop(t->spec.world->loop, t->deadline);
+    for (size_t i = 0; i < t->ntemporary; i++)
+        (void)unlink(t->temporary[i]);
     judge(t, &r);
     t->spec.done(t->spec.ud, &r);
     task_free(t);

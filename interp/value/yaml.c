@@ -9,10 +9,13 @@
 
 const struct yaml_limits yaml_default_limits = {.max_bytes = 16 << 20, .max_depth = 64, .max_nodes = 1000000};
 
+enum { most_text = 64 << 20 }; /* in bytes. Journals and Lua get a copy of the text for each alias */
+
 /* The value of an anchor. val is NULL until the value is complete. If val is still NULL at an alias, the value would contain itself. */
 struct anchor {
     const struct val *val;
     size_t nodes, depth; /* the number of values in val, and its nesting depth, after all aliases are expanded */
+    size_t text;         /* the bytes of all texts in val. Until val is complete: reader.text at its start */
 };
 
 struct frame {
@@ -44,6 +47,7 @@ struct reader {
     size_t depth;        /* frames in use */
     const struct val *root;
     size_t nodes;
+    size_t text;         /* the bytes of all keys and scalars so far, after all aliases are expanded */
     bool expanded;       /* the document contains an alias */
     bool stopped;        /* parsing cannot continue after an error */
 };
@@ -261,12 +265,14 @@ static struct anchor *anchor_new(struct reader *r, const yaml_char_t *name) {
     if (!name)
         return NULL;
     struct anchor *an = arena_new_of(r->arena, struct anchor);
+    an->text = r->text;
     map_put(r->anchors, (const char *)name, an);
     return an;
 }
 
 static void on_scalar(struct reader *r, const yaml_event_t *e, struct mark at) {
     const char *text = (const char *)e->data.scalar.value;
+    r->text += e->data.scalar.length;
     if (wants_key(r)) {
         struct frame *f = &r->stack[r->depth - 1];
         if (strlen(text) != e->data.scalar.length) {
@@ -279,7 +285,7 @@ static void on_scalar(struct reader *r, const yaml_event_t *e, struct mark at) {
         f->merges = !strcmp(text, "<<") && e->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && !e->data.scalar.tag;
         struct anchor *an = anchor_new(r, e->data.scalar.anchor);
         if (an)
-            *an = (struct anchor){.val = val_marked(r->arena, scalar(r, e, at), at), .nodes = 1, .depth = 1};
+            *an = (struct anchor){.val = val_marked(r->arena, scalar(r, e, at), at), .nodes = 1, .depth = 1, .text = e->data.scalar.length};
         return;
     }
     if (!count(r, 1, 1, at))
@@ -287,7 +293,7 @@ static void on_scalar(struct reader *r, const yaml_event_t *e, struct mark at) {
     const struct val *v = val_marked(r->arena, scalar(r, e, at), at);
     struct anchor *an = anchor_new(r, e->data.scalar.anchor);
     if (an)
-        *an = (struct anchor){.val = v, .nodes = 1, .depth = 1};
+        *an = (struct anchor){.val = v, .nodes = 1, .depth = 1, .text = e->data.scalar.length};
     place(r, v, 1, 1);
 }
 
@@ -303,7 +309,10 @@ static void on_alias(struct reader *r, const yaml_event_t *e, struct mark at) {
         place(r, val_null(), 1, 1);
     } else if (!an->val) {
         fail(r, at, "alias-limit", "this alias is inside its own anchor, so the value would contain itself");
+    } else if (r->text + an->text > most_text) {
+        fail(r, at, "alias-limit", arena_printf(r->err->arena, "the aliases expand the document to more than %d MiB of text", most_text >> 20));
     } else if (count(r, an->nodes, an->depth, at)) {
+        r->text += an->text;
         place(r, an->val, an->nodes, an->depth);
     }
 }
@@ -324,7 +333,7 @@ static void on_close(struct reader *r) {
     if (f.merged)
         f.container = with_merged(r->arena, &f);
     if (f.anchor)
-        *f.anchor = (struct anchor){.val = f.container, .nodes = f.nodes, .depth = f.depth};
+        *f.anchor = (struct anchor){.val = f.container, .nodes = f.nodes, .depth = f.depth, .text = r->text - f.anchor->text};
     place(r, f.container, f.nodes, f.depth);
 }
 

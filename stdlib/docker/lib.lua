@@ -195,18 +195,24 @@ end
 
 -- ---- backups ---------------------------------------------------------------------------------------------------------------
 
--- The temporary path of a new backup. The backup has this path until quorate has checked it.
-function lib.part(ctx, file) return file .. ".part-" .. ctx.run.id end
+-- The temporary path of a new backup. The backup has this path until quorate has checked it. An incomplete backup contains keys,
+-- so the end of the action removes this file.
+function lib.part(ctx, file)
+  local part = file .. ".part-" .. ctx.run.id
+  ctx.temporary(part)
+  ctx.temporary(part .. ".json")
+  return part
+end
 
 -- Checks that the backup `part` is not empty and can be read to its end. Then writes the manifest FILE.json, and renames `part` to `file`. The rename
 -- overwrites the old backup. If the backup is encrypted, the function checks only its beginning. `manifest`: facts about the backup, such as its kind, version
--- and node. `sha256`: the digest of `part`, or nil if it is not known yet. → true, or nil and the reason. The function does not delete `part` after a failure.
+-- and node. `sha256`: the digest of `part`, or nil if it is not known yet. → true, or nil and the reason.
 --
 -- The function removes the old manifest before it replaces the backup. So after an interruption, a backup can lack its manifest, but never has the manifest of
 -- another backup.
 function lib.keep(ctx, part, file, manifest, sha256)
   local a = ctx.archive(part)
-  if not a.ok then return nil, tostring(a.message) .. ". quorate kept " .. part .. ", and did not change " .. file end
+  if not a.ok then return nil, tostring(a.message) .. ". quorate did not change " .. file end
   if a.format ~= "openpgp" and a.entries == 0 then return nil, part .. " is an empty archive, so " .. file .. " was not changed" end
   local digest, why = sha256, nil
   if not digest then digest, why = ctx.sha256(part) end

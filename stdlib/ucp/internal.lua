@@ -109,7 +109,6 @@ internal.run_tool = func {
     local r = docker.run(products.unconfined(ctx, spec.node), spec.node, { name = "ucp", image = spec.image, argv = argv, binds = binds, stdin = spec.stdin,
       stdout = spec.stdout, quiet_log = spec.quiet or nil, timeout = spec.timeout or default_timeout })
     if not r.ok then
-      if spec.stdout and not r.unknown then ctx.remove(spec.stdout) end -- an incomplete backup can contain private keys
       if spec.soft then return r end
       return ctx.fail(spec.command .. ": " .. tostring(r.message) .. (spec.advice and ". " .. spec.advice or ""), { unknown = r.unknown == true })
     end

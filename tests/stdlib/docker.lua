@@ -297,4 +297,10 @@ test("Raft data without the key of its manager is not a usable backup", function
   same(true, looked(archive(5000, snapshot)).readable, "the key can be among the names that are not listed")
 end)
 
+test("an unfinished backup and its manifest are temporary files", function()
+  local marked = {}
+  same("b.part-r1", lib.part({ run = { id = "r1" }, temporary = function(path) marked[#marked + 1] = path end }, "b"))
+  same("b.part-r1 b.part-r1.json", table.concat(marked, " "))
+end)
+
 H.run()

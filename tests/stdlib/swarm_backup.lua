@@ -4,7 +4,7 @@ package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.p
 local H = require "harness"
 local E, test, same = H.env, H.test, H.same
 local docker = H.family("docker").lib
-function docker.part(_, file) return file .. ".part" end
+function docker.part(ctx, file) ctx.temporary(file .. ".part") return file .. ".part" end
 H.libs.docker = docker
 local swarm = H.family("swarm")
 local list = E.list
@@ -136,7 +136,7 @@ local function run(name, with, o)
     a.members = a.members or {}
     return a
   end
-  function ctx.remove(path) got.removed[#got.removed + 1] = path end
+  function ctx.temporary(path) got.removed[#got.removed + 1] = path end
   function docker.keep(_, part, file, manifest) got.manifest = manifest return o.kept ~= false, "why" end
   local ok, r = pcall(swarm[name].run, ctx, with)
   if ok then got.outputs = r else assert(type(r) == "table", r) got.failed, got.unknown = r.failed, r.unknown end

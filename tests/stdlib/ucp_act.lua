@@ -55,7 +55,7 @@ local function run(name, with, o)
   end
   function ctx.remove(path) got.removed[#got.removed + 1] = path return true end
   function ctx.archive() return o.archive or { ok = true, format = "tar", entries = 120, bytes = 1000 } end
-  function docker.part(_, file) return file .. ".part-r1" end
+  function docker.part(_, file) got.temporary = file .. ".part-r1" return got.temporary end
   function docker.run(_, on, spec)
     got.calls[#got.calls + 1] = { on = on, spec = spec, words = table.concat(spec.argv, " ") }
     return o.tool and o.tool[spec.argv[1]] or { ok = true, exit = 0, stderr = "", stdout = spec.argv[1] == "id" and "told1\n" or "", sha256 = "5ha" }
@@ -149,7 +149,7 @@ test("a failed tool is reported with its last message, and the old backup is kep
   local r = run("backup", { node = "node1", file = "/b.tar" }, { looks = { well }, tool = { backup = { ok = false, exit = 1, message = "node1: docker/ucp:3.2.5 ended with exit status 1: another backup running" } } })
   has(r.failed, "another backup running")
   has(r.failed, "/b.tar was not changed")
-  same("/b.tar.part-r1", r.removed[1], "an incomplete backup contains keys")
+  same(r.temporary, r.calls[#r.calls].spec.stdout, "an incomplete backup contains keys")
   same(false, r.unknown)
   same(0, #r.kept)
 end)

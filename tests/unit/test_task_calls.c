@@ -261,6 +261,15 @@ static void files_of_a_node_can_be_read(void **state) {
     assert_has(lab->value, "[\"docker.sock\",\"file\"],true]");
 }
 
+static void a_temporary_file_is_removed_after_a_failure(void **state) {
+    struct lab *lab = *state;
+    act(lab, arena_printf(lab->k->a, "local f = '%s' ctx.temporary(f) assert(ctx.write(f, 'keys')) ctx.fail('no')", lab->file));
+    assert_int_equal(access(lab->file, F_OK), -1);
+    act(lab, arena_printf(lab->k->a, "local f = '%s' ctx.temporary(f .. '.part') ctx.write(f .. '.part', 'x') return ctx.rename(f .. '.part', f)",
+                          lab->file));
+    assert_int_equal(access(lab->file, F_OK), 0);
+}
+
 static void a_folder_cannot_replace_a_file(void **state) {
     struct lab *lab = *state;
     FILE *f = fopen(lab->file, "w");
@@ -330,6 +339,7 @@ int main(void) {
         REAL(a_secret_in_argv_is_refused),
         REAL(files_of_a_node_can_be_read),
         REAL(a_folder_cannot_replace_a_file),
+        REAL(a_temporary_file_is_removed_after_a_failure),
         REAL(the_free_disk_space_can_be_read_over_ssh),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -345,6 +345,21 @@ static void nested_aliases_need_little_time_and_memory(void **state) {
     buf_done(&b);
 }
 
+static void aliases_of_a_long_text_are_limited_by_their_bytes(void **state) {
+    (void)state;
+    struct buf b = BUF_INIT;
+    buf_printf(&b, "a: &a [%0100000d]\nb: [", 1);
+    for (int k = 0; k < 1000; k++)
+        buf_adds(&b, "*a, ");
+    buf_adds(&b, "]\n");
+    b.data[7] = 'x';
+    struct doc d = read_bytes(b.data, b.len);
+    assert_null(d.val);
+    assert_non_null(strstr(d.err->first->message, "64 MiB of text"));
+    done(&d);
+    buf_done(&b);
+}
+
 static void depth_is_counted_through_aliases(void **state) {
     (void)state;
     struct buf b = BUF_INIT;
@@ -462,6 +477,7 @@ int main(void) {
         cmocka_unit_test(an_alias_inside_its_own_anchor_is_refused),
         cmocka_unit_test(nested_aliases_need_little_time_and_memory),
         cmocka_unit_test(depth_is_counted_through_aliases),
+        cmocka_unit_test(aliases_of_a_long_text_are_limited_by_their_bytes),
         cmocka_unit_test(the_limits_are_exact),
         cmocka_unit_test(very_large_documents_are_refused_quickly),
         cmocka_unit_test(every_prefix_of_a_document_is_parsed_or_refused),

@@ -44,11 +44,11 @@ return action {
     local archive = ctx.archive(part)
     local version = archive.ok and products.release(docker.dtr_version(archive))
     if not version then
-      return ctx.fail(part .. " is not a backup of DTR: " .. tostring(archive.ok and "its first entry is " .. tostring(archive.first) or archive.message))
+      return ctx.fail("the output of the tool is not a backup of DTR: " .. tostring(archive.ok and "its first entry is " .. tostring(archive.first) or archive.message))
     end
     local kept, why = docker.keep(ctx, part, with.file, { kind = "dtr", version = version, node = r.node, address = r.address, created = ctx.now(),
       replica = id, http_port = r.http_port, https_port = r.port }, made.sha256)
-    if not kept then return ctx.fail(part .. ": the tool wrote this backup, but quorate could not check or rename it: " .. tostring(why)) end
+    if not kept then return ctx.fail("the tool wrote a backup, but quorate could not check or rename it: " .. tostring(why)) end
     return { file = with.file }
   end,
 }

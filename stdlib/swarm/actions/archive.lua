@@ -41,7 +41,6 @@ return action {
   run = function(ctx, with)
     local node, part = with.node, docker.part(ctx, with.file)
     if with.root == "" then return ctx.fail(node .. ": the data folder of its engine (DockerRootDir) is not known") end
-    ctx.remove(part) -- an interrupted attempt may have left an incomplete archive, which contains keys
     local timer = control.check_timer(ctx, node)
     local made, state, why
     control.renewing(ctx, timer, function()
@@ -56,19 +55,17 @@ return action {
     end
     local now = timer and control.renew(ctx, timer, control.lease)
     if not made.ok then
-      ctx.remove(part)
       return ctx.fail(node .. ": tar of " .. with.root .. "/swarm failed: " .. tostring(made.message) .. ". " .. with.file .. " was not changed")
     end
     -- The state `fired` of the timer is final. So if the timer is armed now, it has not started the engine while the folder was packed.
     if state ~= "stopped" or (timer and now ~= "armed" and now ~= "dead") then
-      ctx.remove(part)
       return ctx.fail(node .. ": its engine " .. ((state == "runs" or now == "fired") and "was" or "may have been") .. " started while its folder was packed (" ..
         tostring(why or now == "fired" and "by the timer, because quorate did not renew it in time" or "quorate could not read the state of its timer") .. "). The archive was deleted, and " .. with.file .. " was not changed")
     end
     local kept
     kept, why = docker.keep(ctx, part, with.file, { kind = "swarm", version = with.engine, engine = with.engine, node = node, address = with.address,
       cluster_id = with.cluster_id, autolock = with.autolock, created = ctx.now() }, made.sha256)
-    if not kept then return ctx.fail(part .. ": quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(why)) end
+    if not kept then return ctx.fail("quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(why)) end
     return { file = with.file }
   end,
 }

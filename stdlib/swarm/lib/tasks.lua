@@ -285,6 +285,8 @@ local function count_wanted(view, service, mode)
   end
   local nodes = scheduler.global_nodes(view, service, placed)
   for _, id in ipairs(running) do nodes[id] = true end
+  -- The orchestrator creates the tasks at once. If it has never created one, it has found no node, and its result has priority.
+  if #view.tasks[service.ID] == 0 and not is_recent(view, service.UpdatedAt, placing) then nodes = {} end
   return count(nodes), nodes
 end
 

@@ -75,7 +75,7 @@ return action {
     local cluster = info.ok and info.body.Swarm and info.body.Swarm.Cluster and info.body.Swarm.Cluster.ID or nil
     local kept, problem = docker.keep(ctx, part, with.file, { kind = "ucp", version = tag or m.version, cluster_id = cluster, node = node, address = address,
                                                               created = ctx.now(), passphrase = false }, r.sha256)
-    if not kept then return ctx.fail(part .. ": the tool wrote this backup, but quorate could not check or rename it: " .. tostring(problem)) end
+    if not kept then return ctx.fail("the tool wrote a backup, but quorate could not check or rename it: " .. tostring(problem)) end
     return { file = with.file }
   end,
 }
