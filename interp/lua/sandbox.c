@@ -212,6 +212,7 @@ void sandbox_few_states(struct sandbox *b) {
 }
 
 void sandbox_collect(struct sandbox *b) {
+    b->work += b->used; /* the collector visits all objects */
     lua_gc(b->L, LUA_GCCOLLECT);
     next_tidy(b);
 }

@@ -124,6 +124,8 @@ void order_keys(lua_State *L, int idx) {
         lua_pop(L, 1);
     }
     qsort(keys, (size_t)n, sizeof *keys, compare);
+    for (lua_Integer left = n; left > 1; left /= 2) /* a sort needs n log n comparisons */
+        sandbox_of(L)->work += (uint64_t)n * passed_key;
     lua_createtable(L, (int)n, 0);
     for (lua_Integer i = 0; i < n; i++) {
         lua_rawgeti(L, raw, keys[i].at);

@@ -68,6 +68,8 @@ function faults.worker_down() silence(size) end
 function faults.manager_down() silence(3) end
 function faults.no_quorum() silence(3) silence(2) lose_leader() end
 
+function faults.no_leader() lose_leader() end
+
 function faults.stuck()
   each_service(10, function(service, k)
     service.running, service.spread = 1, { [id(4 + k % workers)] = 1 }
