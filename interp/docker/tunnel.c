@@ -8,7 +8,8 @@
 
 static const int64_t check_ms = 10 * 1000;
 
-/* sshd gives the same answer for a forbidden forwarding and for a missing socket (server_request_direct_streamlocal in serverloop.c). */
+/* sshd gives the same answer for a forbidden forwarding and for a missing socket (server_request_direct_streamlocal in
+ * serverloop.c). */
 enum { status_missing = 71, status_forbidden, status_no_client };
 static const char check_script[] = "export LC_ALL=C; ls -dL -- \"$1\" >/dev/null || exit 71; [ -w \"$1\" ] || exit 72; "
                                    "command -v docker >/dev/null || exit 73; exec docker -H \"unix://$1\" system dial-stdio";
@@ -61,7 +62,8 @@ static void on_checked(void *ud, const struct shell_result *r) {
     else if (p->exit_status == status_forbidden)
         cause = "permission denied. The user may need the group docker";
     else if (p->exit_status == status_no_client)
-        cause = "the engine has stopped, or sshd forbids forwarding. Without forwarding, quorate needs the program docker on the machine";
+        cause = "the engine has stopped, or sshd forbids forwarding. Without forwarding, quorate needs the program docker on the "
+                "machine";
     else if (p->exit_status)
         cause = *said ? said : "forwarding has failed, and so has docker system dial-stdio";
     if (cause)
@@ -71,8 +73,10 @@ static void on_checked(void *ud, const struct shell_result *r) {
 
 void tunnel_repair(struct tunnel *t) {
     const char *const argv[] = {"sh", "-c", check_script, "sh", t->remote, NULL};
-    t->check = shell_start(t->shells, &(struct shell_spec){.host = t->host, .done = on_checked,
-                                                           .process = {.argv = argv, .timeout_ms = check_ms, .grace_ms = 500, .ud = t}});
+    t->check =
+        shell_start(t->shells, &(struct shell_spec){.host = t->host,
+                                                    .done = on_checked,
+                                                    .process = {.argv = argv, .timeout_ms = check_ms, .grace_ms = 500, .ud = t}});
 }
 
 void tunnel_stop(struct tunnel *t) {

@@ -1,7 +1,7 @@
 /* tunnel.h: a socket on this machine that leads to an engine's socket over ssh.
  *
- * ssh forwards the socket. If the server forbids forwarding, each connection runs `docker system dial-stdio` instead, as the docker client
- * does (GetConnectionHelper in cli/connhelper/connhelper.go of docker/cli). */
+ * ssh forwards the socket. If the server forbids forwarding, each connection runs `docker system dial-stdio` instead, as the
+ * docker client does (GetConnectionHelper in cli/connhelper/connhelper.go of docker/cli). */
 #ifndef DOCKER_TUNNEL_H
 #define DOCKER_TUNNEL_H
 
@@ -14,7 +14,8 @@ struct tunnel {
     struct arena *arena;
     struct ssh_host *host;
     const char *remote; /* the engine's socket */
-    /* Ends tunnel_open or tunnel_repair. why is NULL if `local` can be tried. is_refused: the machine runs, and so may its engine */
+    /* Ends tunnel_open or tunnel_repair. why is NULL if `local` can be tried. is_refused: the machine runs, and so may its
+     * engine */
     void (*done)(void *ud, const char *why, bool is_refused);
     void *ud;
     /* the next fields are private */
@@ -26,7 +27,8 @@ struct tunnel {
 
 /* Logs in if necessary, and sets t->local. */
 void tunnel_open(struct tunnel *t);
-/* Call this if t->local has closed a connection without an answer. Finds the cause on the machine, and changes to dial-stdio if that works. */
+/* Call this if t->local has closed a connection without an answer. Finds the cause on the machine, and changes to dial-stdio if
+ * that works. */
 void tunnel_repair(struct tunnel *t);
 void tunnel_stop(struct tunnel *t); /* ends tunnel_open or tunnel_repair without calling `done` */
 void tunnel_close(struct tunnel *t);

@@ -163,7 +163,8 @@ static void explain_early_end(struct shell_job *j, const struct process_result *
     } else if (j->spec.become) {
         set_failure(j, SHELL_BECOME, arena_printf(j->arena, "sudo -n -u %s failed%s%s", j->spec.become, *said ? ": " : "", said));
     } else {
-        set_failure(j, SHELL_START, arena_printf(j->arena, "the user's shell ended with status %d%s%s", r->exit_status, *said ? ": " : "", said));
+        set_failure(j, SHELL_START,
+                    arena_printf(j->arena, "the user's shell ended with status %d%s%s", r->exit_status, *said ? ": " : "", said));
     }
 }
 
@@ -204,7 +205,8 @@ static void send_signal(struct shell_job *j, const char *name) {
         if (j->groups[i] > 1) /* `kill -1` would reach all processes */
             buf_printf(&script, "kill -%s -%ld; ", name, j->groups[i]);
     const char *const argv[] = {"sh", "-c", script.data, NULL};
-    const struct shell_spec spec = {.host = j->spec.host, .become = j->spec.become, .process = {.argv = argv, .timeout_ms = 30 * 1000}};
+    const struct shell_spec spec = {
+        .host = j->spec.host, .become = j->spec.become, .process = {.argv = argv, .timeout_ms = 30 * 1000}};
     struct shell_job *sender = shell_start(j->shells, &spec);
     sender->is_signal = true;
     sender->target = j;
@@ -227,11 +229,14 @@ static void end_command(struct shell_job *j) {
     loop_timer_stop(j->shells->loop, j->timer);
     if (!j->is_ready || j->is_signal) {
         fail_soon(j, j->spec.host && !j->process ? SHELL_CONNECT : SHELL_START,
-                  j->cancelled ? "it was cancelled" : j->spec.host ? "ssh was not ready before the timeout" : "sudo was not ready before the timeout");
+                  j->cancelled   ? "it was cancelled"
+                  : j->spec.host ? "ssh was not ready before the timeout"
+                                 : "sudo was not ready before the timeout");
         return;
     }
     send_signal(j, "TERM");
-    j->timer = loop_timer(j->shells->loop, j->spec.process.grace_ms ? j->spec.process.grace_ms : default_grace_ms, on_grace_end, j);
+    j->timer =
+        loop_timer(j->shells->loop, j->spec.process.grace_ms ? j->spec.process.grace_ms : default_grace_ms, on_grace_end, j);
 }
 
 static void on_timeout(void *ud) {
@@ -327,7 +332,8 @@ static void start_script(struct shell_job *j) {
     } else if (strlen(j->line) > max_line) {
         fail_soon(j, SHELL_START, "its arguments are longer than 128 KiB. Pass long texts in stdin");
     } else {
-        j->request = ssh_start(j->spec.host, &(struct ssh_spec){.command = j->line, .open_streams = open_streams, .done = on_ssh_end, .ud = j});
+        j->request = ssh_start(j->spec.host,
+                               &(struct ssh_spec){.command = j->line, .open_streams = open_streams, .done = on_ssh_end, .ud = j});
     }
 }
 

@@ -1,4 +1,4 @@
-/* shell.h: runs a command on this machine or on a node, also as another user. The environment and the input appear in no argument list. */
+/* shell.h: runs a command on this machine or on a node, also as another user. Its environment is in no argument list. */
 #ifndef IO_SHELL_H
 #define IO_SHELL_H
 
@@ -24,7 +24,8 @@ const struct ssh_failure *shells_failure(const struct shells *s, const char *nod
 enum shell_stage { SHELL_STARTED, SHELL_CONNECT, SHELL_BECOME, SHELL_START };
 
 struct shell_result {
-    struct process_result process; /* `error` is set exactly if the command has certainly not started. A remote signal N is the status 128 + N */
+    /* `error` is set exactly if the command has certainly not started. A remote signal N is the status 128 + N */
+    struct process_result process;
     enum shell_stage stage;
     enum ssh_cause cause; /* with SHELL_CONNECT */
     bool is_broken;       /* the connection has ended after the start of the command, so the outcome is unknown */
@@ -41,7 +42,7 @@ struct shell_spec {
 
 /* Copies everything in spec. */
 struct shell_job *shell_start(struct shells *s, const struct shell_spec *spec);
-/* Sends TERM to the command's process group on its machine, and KILL after grace_ms. So does the timeout. `done` is still called. */
+/* Like the timeout, sends TERM to the process group on its machine, and KILL after grace_ms. `done` is still called. */
 void shell_cancel(struct shell_job *j);
 void shell_drop(struct shell_job *j); /* frees the job without calling `done`. A remote command may keep running */
 

@@ -16,7 +16,8 @@ static const char starter[] =
 static const char through_sudo[] = "u=$1 s=$2; shift 2; exec sudo -n -H -u \"$u\" -- sh -c \"$s\" sh $$ \"$@\"";
 
 const char *const *shell_script_argv(struct arena *a, const char *const *argv, const char *become) {
-    const char *const plain[] = {"sh", "-c", starter, "sh", "0", NULL}, *const sudo[] = {"sh", "-c", through_sudo, "sh", become, starter, NULL};
+    const char *const plain[] = {"sh", "-c", starter, "sh", "0", NULL}, *const sudo[] = {"sh",   "-c",    through_sudo, "sh",
+                                                                                         become, starter, NULL};
     const char **all = NULL;
     size_t n = 0, cap = 0;
     for (const char *const *word = become ? sudo : plain; *word; word++)

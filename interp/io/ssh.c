@@ -134,7 +134,8 @@ static void on_event(void *ud, enum mux_event event, int status, const char *tex
     }
     if (event == MUX_DONE || r->is_opened) {
         finish(r, &(struct ssh_result){.exit_status = status, .socket = r->local});
-    } else if (event == MUX_LOST && ++r->losses < max_losses) { /* for example, the machine has restarted since the last command */
+    } else if (event == MUX_LOST &&
+               ++r->losses < max_losses) { /* for example, the machine has restarted since the last command */
         retry_later(r, g, 100);
     } else if (event == MUX_LOST) {
         fail(r, SSH_OTHER, "ssh: the connection was closed after each login", "");
@@ -252,7 +253,10 @@ void ssh_schedule(struct ssh_host *h, int64_t ms) {
 
 struct ssh_request *ssh_start(struct ssh_host *h, const struct ssh_spec *spec) {
     struct ssh_request *r = mem_alloc(sizeof *r);
-    *r = (struct ssh_request){.host = h, .prev = h->last, .spec = *spec, .text = mem_strdup(spec->command ? spec->command : spec->socket),
+    *r = (struct ssh_request){.host = h,
+                              .prev = h->last,
+                              .spec = *spec,
+                              .text = mem_strdup(spec->command ? spec->command : spec->socket),
                               .since = loop_now(h->ssh->loop)};
     r->spec.command = spec->command ? r->text : NULL;
     *(h->last ? &h->last->next : &h->first) = r;

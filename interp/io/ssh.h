@@ -21,8 +21,8 @@ void ssh_free(struct ssh *s); /* ends all processes and requests, without callba
 /* Returns the path for a new socket in the private folder, or NULL with errno. */
 const char *ssh_new_socket(struct ssh *s);
 
-/* Returns the same host for the same words, which are options, the destination and NULL. Does not connect. With is_strict, ssh accepts
- * only a known host key. Otherwise the user's configuration decides. */
+/* Returns the same host for the same words, which are options, the destination and NULL. Does not connect. With is_strict, ssh
+ * accepts only a known host key. Otherwise the user's configuration decides. */
 struct ssh_host *ssh_host(struct ssh *s, const char *const *words, bool is_strict);
 /* Returns the failure of the last login, or NULL. */
 const struct ssh_failure *ssh_host_failure(const struct ssh_host *h);
@@ -38,8 +38,8 @@ struct ssh_result {
 struct ssh_spec {
     const char *command; /* a line for the user's shell. NULL: forward `socket` */
     const char *socket;  /* the path of a socket on the host */
-    /* Called at most once, when a login is ready for the command. Returns stdin, stdout and stderr, which then belong to the request. If
-     * the function returns false, the request ends without calling `done`. */
+    /* Called at most once, when a login is ready for the command. Returns stdin, stdout and stderr, which then belong to the
+     * request. If the function returns false, the request ends without calling `done`. */
     bool (*open_streams)(void *ud, int ret_fds[3]);
     void (*done)(void *ud, const struct ssh_result *r);
     void *ud;

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The messages of OpenSSH 7.4 to 9.9 (sshconnect.c, sshconnect2.c, kex.c and channels.c), which are never translated. The first match
- * counts. A line matches if it contains `text` and `more`. */
+/* The messages of ssh, which are never translated (OpenSSH 9.2: sshconnect.c, sshconnect2.c, kex.c and channels.c). The first
+ * match counts. A line matches if it contains `text` and `more`. */
 static const struct message {
     const char *text, *more;
     enum ssh_cause cause;
@@ -62,7 +62,8 @@ struct ssh_failure ssh_failure_of(const char *output) {
         const char *line = find_line(output, m->text, m->more);
         if (!line)
             continue;
-        /* If a second ssh has lost its proxy afterwards, the line is about the jump host, and proves nothing about the machine. */
+        /* If a second ssh has lost its proxy afterwards, the line is about the jump host, and proves nothing about the
+         * machine. */
         const bool is_of_jump_host = !m->may_pass && !strstr(m->text, "open failed") &&
                                      (strstr(line, "_exchange_identification: ") || strstr(line, "closed by UNKNOWN"));
         f = (struct ssh_failure){.cause = is_of_jump_host ? SSH_OTHER : m->cause, .is_recognized = true, .may_pass = m->may_pass};

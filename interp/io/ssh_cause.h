@@ -17,7 +17,8 @@ enum ssh_cause {
 struct ssh_failure {
     enum ssh_cause cause;
     bool is_recognized; /* false: the output has no known message */
-    bool may_pass;      /* the server has dropped the connection at once, as it does with too many logins (MaxStartups in sshd_config(5)) */
+    /* the server has dropped the connection at once, as it does with too many logins (MaxStartups in sshd_config(5)) */
+    bool may_pass;
     char text[320];     /* one line for people */
 };
 

@@ -35,7 +35,8 @@ static void start_cleaner(struct ssh_folder *f) {
 
 /* Uses only a folder that this process has created, because another user may own an existing folder. */
 static bool make_folder(struct ssh_folder *f) {
-    const bool fits = strlen(f->path) <= max_path && !strpbrk(f->path, "%$"); /* ssh expands these characters (ssh_config(5), TOKENS) */
+    /* ssh expands these characters (ssh_config(5), TOKENS) */
+    const bool fits = strlen(f->path) <= max_path && !strpbrk(f->path, "%$");
     if (fits && !mkdir(f->path, 0700))
         return true;
     char *other = arena_printf(f->arena, "%s-XXXXXX", fits && errno == EEXIST ? f->path : "/tmp/quorate");

@@ -1,5 +1,5 @@
-/* ssh_folder.h: the private folder for the sockets of ssh. If quorate is killed, a small shell process removes the folder, and ends the
- * processes that ssh has started. */
+/* ssh_folder.h: the private folder for the sockets of ssh. If quorate is killed, a small shell process removes the folder, and
+ * ends the processes that ssh has started. */
 #ifndef IO_SSH_FOLDER_H
 #define IO_SSH_FOLDER_H
 

@@ -11,12 +11,15 @@
 static const int64_t login_ms = 60 * 1000; /* ConnectTimeout does not limit the authentication */
 enum { max_attempts = 4, max_idle_logins = 64 };
 
-/* ssh uses the first value of each option, and prefers the command line to its files (ssh_config(5)). So the site can replace only the
- * defaults. ClearAllForwardings removes the user's LocalForward, whose port may be taken. The causes of failures need the level INFO. */
-static const char *const required[] = {"ssh", "-T", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oControlPersist=no", "-oLogLevel=INFO", NULL};
+/* ssh uses the first value of each option, and prefers the command line to its files (ssh_config(5)). So the site can replace
+ * only the defaults. ClearAllForwardings removes the user's LocalForward, whose port may be taken. The causes of failures need
+ * the level INFO. */
+static const char *const required[] = {
+    "ssh", "-T", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oControlPersist=no", "-oLogLevel=INFO", NULL};
 static const char *const defaults[] = {"-oConnectTimeout=5", "-oServerAliveInterval=5", "-oServerAliveCountMax=3", NULL};
 
-static const char *const *command_line(const struct ssh_host *h, const char *const *options, const char *command, struct arena *a) {
+static const char *const *command_line(const struct ssh_host *h, const char *const *options, const char *command,
+                                       struct arena *a) {
     const char **argv = NULL;
     size_t n = 0, cap = 0;
     const char *const *word;
@@ -60,12 +63,14 @@ static void on_end(void *ud, const struct process_result *r) {
     g->process = NULL;
     loop_timer_stop(s->loop, g->timer);
     if (!*f.text)
-        snprintf(f.text, sizeof f.text, r->signal ? "signal %d ended ssh" : "ssh ended with status %d", r->signal ? r->signal : r->exit_status);
+        snprintf(f.text, sizeof f.text, r->signal ? "signal %d ended ssh" : "ssh ended with status %d",
+                 r->signal ? r->signal : r->exit_status);
     if (r->error) {
         fail(g, "quorate needs the program ssh (package openssh-client), but could not start it: ", r->error);
     } else if (!g->is_ready && f.may_pass && g->attempt < max_attempts) {
         /* The logins of different hosts wait for different times, because they may share a jump host. */
-        g->timer = loop_timer(s->loop, (int64_t)g->attempt * (200 + (int64_t)(s->folder.sockets++ * 137 % 600)), start_process, g);
+        g->timer =
+            loop_timer(s->loop, (int64_t)g->attempt * (200 + (int64_t)(s->folder.sockets++ * 137 % 600)), start_process, g);
     } else {
         ssh_login_ended(g, g->is_ready ? NULL : &f);
     }
@@ -98,7 +103,8 @@ static void start_process(void *ud) {
     }
     struct arena *a = arena_new();
     const char *const options[] = {"-N", "-oControlMaster=yes", "-S", g->control, NULL};
-    const struct process_spec spec = {.argv = command_line(g->host, options, NULL, a), .max_output = 64 << 10, .done = on_end, .ud = g};
+    const struct process_spec spec = {
+        .argv = command_line(g->host, options, NULL, a), .max_output = 64 << 10, .done = on_end, .ud = g};
     g->attempt++;
     g->started = loop_now(s->loop);
     g->process = process_start(s->loop, &spec);

@@ -120,7 +120,8 @@ static bool send_fd(int socket_fd, int fd) {
     return sendmsg(socket_fd, &message, MSG_NOSIGNAL) == 1;
 }
 
-/* Sends everything at once. This cannot block, because the buffer of a new socket is larger than the longest command. Frees `request`. */
+/* Sends everything at once. This cannot block, because the buffer of a new socket is larger than the longest command. Frees
+ * `request`. */
 static struct mux *send_request(struct loop *l, const char *control, struct buf *request, const int *fds, mux_fn *fn, void *ud) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     struct buf b = BUF_INIT;

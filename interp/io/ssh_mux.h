@@ -1,7 +1,7 @@
 /* ssh_mux.h: sends one request to the control socket of an ssh process (PROTOCOL.mux in OpenSSH, version 4).
  *
- * quorate does not start `ssh -S` for this. That program costs more than the command itself, opens a connection of its own after a
- * refusal, and reports a lost connection in the same way as the exit status 255. */
+ * quorate does not start `ssh -S` for this. That program costs more than the command itself, opens a connection of its own after
+ * a refusal, and reports a lost connection in the same way as the exit status 255. */
 #ifndef IO_SSH_MUX_H
 #define IO_SSH_MUX_H
 
@@ -18,7 +18,8 @@ struct mux;
 /* After each event except MUX_OPENED, the request no longer exists. */
 typedef void mux_fn(void *ud, enum mux_event event, int status, const char *text);
 
-/* The next two functions return NULL with errno if the request cannot be sent. fds are stdin, stdout and stderr. ssh receives copies. */
+/* The next two functions return NULL with errno if the request cannot be sent. fds are stdin, stdout and stderr. ssh receives
+ * copies. */
 struct mux *mux_session(struct loop *l, const char *control, const char *command, const int fds[3], mux_fn *fn, void *ud);
 struct mux *mux_forward(struct loop *l, const char *control, const char *local, const char *remote, mux_fn *fn, void *ud);
 /* Frees the request without an event. ssh closes the session. */

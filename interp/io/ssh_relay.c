@@ -64,7 +64,8 @@ static void on_connection(void *ud, unsigned events) {
     struct link *k = mem_alloc(sizeof *k);
     *k = (struct link){.relay = r, .next = r->links, .fd = fd};
     r->links = k;
-    k->request = ssh_start(r->host, &(struct ssh_spec){.command = r->command, .open_streams = open_streams, .done = on_end, .ud = k});
+    k->request =
+        ssh_start(r->host, &(struct ssh_spec){.command = r->command, .open_streams = open_streams, .done = on_end, .ud = k});
 }
 
 struct ssh_relay *ssh_relay_new(struct loop *l, struct ssh_host *h, const char *socket_path, const char *command) {

@@ -1,4 +1,5 @@
-/* ssh_relay.h: a socket on this machine. For each connection to it, a command runs on a host, with the connection as stdin and stdout. */
+/* ssh_relay.h: a socket on this machine. For each connection to it, a command runs on a host, with the connection as stdin and
+ * stdout. */
 #ifndef IO_SSH_RELAY_H
 #define IO_SSH_RELAY_H
 

@@ -80,9 +80,10 @@ static const char *last_words(struct arena *a, const struct buf *said) {
     return words;
 }
 
-/* If quorate did not keep the whole output of a command, adds a line to the log and returns an unobserved value. A step that reads this output then fails,
- * so no step uses truncated output. Otherwise returns NULL. */
-static const struct val *cut_output(const struct act_call *call, struct arena *a, const char *program, const char *what, const struct buf *b, int read_errno) {
+/* If quorate did not keep the whole output of a command, adds a line to the log and returns an unobserved value. A step that
+ * reads this output then fails, so no step uses truncated output. Otherwise returns NULL. */
+static const struct val *cut_output(const struct act_call *call, struct arena *a, const char *program, const char *what,
+                                    const struct buf *b, int read_errno) {
     if (!b->over)
         return NULL;
     const char *cause = read_errno ? arena_printf(a, "quorate could not read all of it (%s)", strerror(read_errno))
@@ -92,7 +93,8 @@ static const struct val *cut_output(const struct act_call *call, struct arena *a
     return val_unobserved(a, why);
 }
 
-static const struct val *outputs_of(const struct act_call *call, struct arena *a, const char *program, const struct shell_result *result) {
+static const struct val *outputs_of(const struct act_call *call, struct arena *a, const char *program,
+                                    const struct shell_result *result) {
     const struct process_result *r = &result->process;
     struct val *out = val_map_new(a);
     const struct val *cut = cut_output(call, a, program, "output", &r->out, r->out_errno), *value = NULL;
@@ -122,11 +124,13 @@ void command_report(const struct act_call *call, const struct shell_result *resu
         outcome = OUT_FAILED;
         message = arena_printf(a, "%s could not be started: %s", program, r->error);
     } else if ((r->timed_out || r->cancelled) && result->is_broken) {
-        message = arena_printf(a, "%s %s, but quorate could not end it. It may still be running", program, r->timed_out ? "timed out" : "was cancelled");
+        message = arena_printf(a, "%s %s, but quorate could not end it. It may still be running", program,
+                               r->timed_out ? "timed out" : "was cancelled");
     } else if (r->timed_out || r->cancelled) {
         message = arena_printf(a, r->timed_out ? "%s timed out, so quorate ended it" : "%s was cancelled", program);
     } else if (result->is_broken) {
-        message = arena_printf(a, "the ssh connection to %s broke after the start, so the outcome of %s is unknown", node, program);
+        message =
+            arena_printf(a, "the ssh connection to %s broke after the start, so the outcome of %s is unknown", node, program);
     } else if (r->signal || r->exit_status) {
         outcome = OUT_FAILED;
         const char *words = last_words(a, r->err.len ? &r->err : &r->out);

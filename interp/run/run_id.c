@@ -7,7 +7,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* Returns false if another process of this machine has the ID. The kernel frees an abstract socket when its process ends (unix(7)). */
+/* Returns false if another process of this machine has the ID. The kernel frees an abstract socket when its process ends
+ * (unix(7)). */
 static bool reserve(const char *id) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     snprintf(address.sun_path + 1, sizeof address.sun_path - 1, "quorate-run-%s", id);
@@ -29,8 +30,8 @@ const char *exec_run_id(struct arena *a, struct clock *c) {
         struct buf b = BUF_INIT;
         time_print(&b, now); /* 2026-03-01T12:00:00Z */
         assert(b.len >= 19);
-        const char *id = arena_printf(a, "%.4s%.2s%.2s-%.2s%.2s%.2s-%04x", b.data, b.data + 5, b.data + 8, b.data + 11, b.data + 14,
-                                      b.data + 17, (unsigned)part);
+        const char *id = arena_printf(a, "%.4s%.2s%.2s-%.2s%.2s%.2s-%04x", b.data, b.data + 5, b.data + 8, b.data + 11,
+                                      b.data + 14, b.data + 17, (unsigned)part);
         buf_done(&b);
         if (!is_real || reserve(id))
             return id;

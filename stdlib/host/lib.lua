@@ -29,7 +29,8 @@ export LC_ALL=C; trap '' XFSZ
 fail() { printf '%s\n' "$*" >&2; exit 1; }
 ]]
 
--- Runs a script for sh at the place that the inputs name. `options` are options of ctx.exec. In the script, `fail TEXT` ends with a message.
+-- Runs a script for sh at the place that the inputs name. `options` are options of ctx.exec.
+-- In the script, `fail TEXT` ends with a message.
 function m.run_script(ctx, with, script, words, options)
   options.argv = { "sh", "-c", preamble .. script, "sh", table.unpack(words) }
   options.on, options.become, options.cwd, options.timeout = with.on, with.become, with.cwd, m.transfer_timeout
