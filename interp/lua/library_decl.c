@@ -84,6 +84,7 @@ static const struct field action_fields[] = {
     INPUTS,
     {"outputs", F_MAP, false, "the values that `run` returns, as NAME = { type = …, … }. See quorate doc schema", NULL, NULL},
     {"describe", F_STRING, false, "the text of the step in a plan. ${NAME} becomes the value of the input NAME", NULL, NULL},
+    {"details", F_LIST, false, "further inputs that a plan shows. With this key, the plan shows `describe` even if the step has a title", NULL, NULL},
     {"needs", F_LIST, false, "the parts of the state that the action reads but does not change", NULL, NULL},
     {"changes", F_LIST, false, "the parts of the state that the action changes. quorate probes them again after the action", NULL, NULL},
     {"destroys", F_STRING, false, "the data that the action destroys. quorate asks for approval before the action", NULL, NULL},

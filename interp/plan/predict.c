@@ -28,7 +28,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late, .unsure = f->unsure,
                             .title = untitled ? st->id : step_title(w->arena, w->ev.ld, st, &sc, with)};
-    l->wording = will == WILL_EACH ? NULL : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);
+    l->wording = will == WILL_EACH || will == WILL_ELSE ? NULL : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);
     return l;
 }
 
@@ -48,6 +48,9 @@ static void predict_else(struct prediction *w, const struct frame *f, const char
     struct plan_line *l = line_add(w, f, WILL_ELSE, KNOWN_ASSUMED, NULL);
     l->why = arena_printf(w->arena, "only if '%s' fails", other);
     l->spare_inputs = predict_spare_inputs(w, *f);
+    struct scope untried = eval_scope(&w->ev, f->at);
+    untried.state = f->untried;
+    l->wording = wording_make(w->arena, w->ev.ld->sandbox, l, &untried, f->at.item->fan == f->at.fan);
 }
 
 /* Calls predict_else for each step inside the item, unless the step has begun. */

@@ -51,11 +51,17 @@ void phrase_add_filled(struct arena *a, struct phrase *p, const char *text, cons
 
 /* ---- from templates to phrases ---- */
 
+static const char *const context_keys[] = {"on", "become", "cwd", "env"};
+enum { ncontext = sizeof context_keys / sizeof *context_keys };
+
 struct writer {
     struct arena *arena;
     struct sandbox *sandbox;
     struct scope scope;
     bool is_unexpected; /* the step runs only if the prediction is wrong, so the predicted state and results do not apply */
+    bool has_state;     /* with is_unexpected: the state in the scope is the state before the failed step */
+    const struct val *spare_inputs;  /* see struct plan_line */
+    struct phrase context[ncontext]; /* with is_unexpected: the context_keys of the groups around the step */
 };
 
 static bool reads_root(const struct expr *e, const char *root) {
@@ -66,18 +72,25 @@ static bool reads_root(const struct expr *e, const char *root) {
 }
 
 /* Whether the value can be different after a failure. A reference to the library counts, because a capability reads the state. */
-static bool depends_on_run(const struct expr *e) {
+static bool depends_on_run(const struct writer *w, const struct expr *e) {
     for (size_t i = 0; i < e->nrefs; i++) {
         const char *root = e->refs[i].names[0];
-        const bool is_fixed = !strcmp(root, "inputs") || !strcmp(root, "item") || !strcmp(root, "index") || !strcmp(root, "site");
+        const bool is_fixed = !strcmp(root, "inputs") || !strcmp(root, "item") || !strcmp(root, "index") || !strcmp(root, "site") ||
+                              (w->has_state && !strcmp(root, "state"));
         if (!is_fixed && (!e->refs[i].call || !strcmp(root, "state") || !strcmp(root, "steps")))
             return true;
     }
     return false;
 }
 
+struct dependence {
+    const struct writer *writer;
+    bool is_found;
+};
+
 static void note_dependence(void *ud, const struct expr *e) {
-    *(bool *)ud |= depends_on_run(e);
+    struct dependence *d = ud;
+    d->is_found |= depends_on_run(d->writer, e);
 }
 
 static bool is_reference(const struct expr *e) {
@@ -101,7 +114,7 @@ static void add_part(const struct writer *w, struct phrase *p, struct tmpl_value
         phrase_add_text(w->arena, p, val_cstr(part.value));
         return;
     }
-    const bool is_doubtful = w->is_unexpected && depends_on_run(part.expr) && !val_unknown_provider(part.value);
+    const bool is_doubtful = w->is_unexpected && depends_on_run(w, part.expr) && !val_unknown_provider(part.value);
     phrase_add_value(w->arena, p, name_value(part.expr), is_doubtful ? NULL : part.value);
     struct piece *added = &p->pieces[p->n - 1];
     if (added->kind != PIECE_UNKNOWN)
@@ -126,10 +139,10 @@ static bool joins_to(const struct phrase *p, const struct val *actual) {
 /* Returns the value of a template that is not a string with ${{ … }}, or NULL if the value is only known during the run. */
 static const struct val *evaluate_whole(const struct writer *w, const struct tmpl *t) {
     const struct val *value = NULL;
-    bool is_doubtful = false;
+    struct dependence doubt = {.writer = w};
     if (w->is_unexpected)
-        tmpl_each(t, note_dependence, &is_doubtful);
-    return !is_doubtful && tmpl_eval(w->sandbox, t, &w->scope, true, w->arena, &value, NULL, err_new(w->arena)) == CALL_OK ? value : NULL;
+        tmpl_each(t, note_dependence, &doubt);
+    return !doubt.is_found && tmpl_eval(w->sandbox, t, &w->scope, true, w->arena, &value, NULL, err_new(w->arena)) == CALL_OK ? value : NULL;
 }
 
 /* actual: the value that the step gets, or NULL. It has priority over the template, because quorate converts the inputs of a step. t can be NULL. */
@@ -172,6 +185,52 @@ static struct phrase split_command(const struct writer *w, const struct tmpl *t,
     return p;
 }
 
+/* Appends NAME=VALUE for each variable. t can be NULL if `actual` has the evaluated variables. */
+static void add_variables(const struct writer *w, struct phrase *p, const struct tmpl *t, const struct val *actual) {
+    const struct val *names = actual ? actual : tmpl_source(t);
+    if (!val_is(names, VAL_MAP) || val_unknown_provider(names)) {
+        phrase_add_value(w->arena, p, "env", actual);
+        return;
+    }
+    for (size_t i = 0; i < val_len(names); i++) {
+        const char *name = names->map.pairs[i].key;
+        const struct phrase value = split(w, tmpl_at(t, name), val_get(actual, name), name);
+        phrase_add_text(w->arena, p, arena_printf(w->arena, "%s%s=", p->n ? " " : "", name));
+        phrase_append(w->arena, p, &value, true);
+    }
+}
+
+/* Adds the `on`, `become`, `cwd` and `env` of a step to w->context. is_in_scope: the scope has the step's item. */
+static void add_context(struct writer *w, const struct step *st, bool is_in_scope) {
+    for (size_t i = 0; i < ncontext; i++) {
+        const struct tmpl *t = tmpl_at(st->context, context_keys[i]);
+        const bool is_env = !strcmp(context_keys[i], "env");
+        struct phrase p = {0};
+        if (!t)
+            continue;
+        if (is_env)
+            phrase_append(w->arena, &p, &w->context[i], false);
+        if (!is_in_scope && !tmpl_is_const(t))
+            phrase_add_value(w->arena, &p, context_keys[i], NULL);
+        else if (is_env)
+            add_variables(w, &p, t, NULL);
+        else if (!val_is(tmpl_source(t), VAL_BOOL))
+            p = split(w, t, NULL, context_keys[i]);
+        else if (tmpl_source(t)->boolean)
+            phrase_add_value(w->arena, &p, context_keys[i], val_str(w->arena, "root"));
+        w->context[i] = p;
+    }
+}
+
+/* Adds the contexts of the groups around a step, from the outside to the inside. */
+static void add_outer_contexts(struct writer *w, const struct step *st, bool is_in_scope) {
+    if (!st)
+        return;
+    add_outer_contexts(w, st->parent, is_in_scope && !st->for_each);
+    if (st->kind == STEP_GROUP || st->kind == STEP_FIRST_OF)
+        add_context(w, st, is_in_scope);
+}
+
 static void add_input(const struct writer *w, struct wording *out, const char *name, const struct tmpl *t, const struct val *actual) {
     if (actual ? val_is_null(actual) : !t)
         return;
@@ -186,9 +245,18 @@ static void add_inputs(const struct writer *w, struct wording *out, const struct
         out->command = split_command(w, tmpl_at(t, "command") ? tmpl_at(t, "command") : t, command_words(with));
     for (size_t i = 0; val_is(keys, VAL_MAP) && !val_unknown_provider(keys) && i < val_len(keys); i++) {
         const char *name = keys->map.pairs[i].key;
-        if (st->kind != STEP_COMMAND || strcmp(name, "command") != 0)
-            add_input(w, out, name, tmpl_at(t, name), val_get(with, name));
+        const struct tmpl *own = tmpl_at(t, name) ? tmpl_at(t, name) : tmpl_at(st->context, name);
+        if (st->kind == STEP_COMMAND && !strcmp(name, "env")) {
+            struct named_phrase *env = arena_push(w->arena, out->inputs, out->ninputs, out->cap);
+            *env = (struct named_phrase){.name = name};
+            add_variables(w, &env->phrase, own, val_get(with, name));
+        } else if (st->kind != STEP_COMMAND || strcmp(name, "command") != 0) {
+            add_input(w, out, name, own, val_get(with, name));
+        }
     }
+    for (size_t i = 0; !with && st->takes_context && i < ncontext; i++)
+        if (w->context[i].n)
+            *arena_push(w->arena, out->inputs, out->ninputs, out->cap) = (struct named_phrase){context_keys[i], w->context[i]};
     for (size_t i = 0; i < val_len(declared); i++)
         if (!val_get(keys, declared->map.pairs[i].key))
             add_input(w, out, declared->map.pairs[i].key, NULL, val_get(declared->map.pairs[i].val, "default"));
@@ -206,7 +274,12 @@ static struct wording *write_line(struct writer *w, const struct plan_line *l, b
     out->item = w->scope.item;
     out->title = split_text(w, st->title);
     out->question = split_text(w, st->approve);
-    add_inputs(w, out, st, w->is_unexpected ? NULL : l->with);
+    out->request = split_text(w, st->manual);
+    out->destroys = split_text(w, st->destroys);
+    struct writer own = *w; /* a command passes nothing to its rescue steps */
+    if (w->is_unexpected)
+        add_context(st->takes_context ? &own : w, st, true);
+    add_inputs(&own, out, st, w->is_unexpected ? val_get(w->spare_inputs, l->path) : l->with);
     return out;
 }
 
@@ -214,21 +287,34 @@ static void add_inside(struct writer w, struct wording *top, size_t *cap, struct
     const struct step *st = owner.step;
     for (size_t i = 0; i < st->nchildren + st->nrescue; i++) {
         struct writer inner = w;
+        inner.has_state = false;
         const bool is_rescue = i >= st->nchildren;
         const struct step *child = is_rescue ? st->rescue[i - st->nchildren] : st->children[i];
         struct plan_line l = {.path = path_step(w.arena, owner.path, child), .step = child, .depth = owner.depth + 1, .late = owner.late,
-                              .will = is_rescue || (i && st->kind == STEP_FIRST_OF) ? WILL_ELSE : owner.will, .known = owner.known};
+                              .will = is_rescue || (i && st->kind == STEP_FIRST_OF) || owner.will == WILL_SKIP ? WILL_ELSE : owner.will,
+                              .known = owner.known};
         l.wording = write_line(&inner, &l, false);
         *arena_push(w.arena, top->inside, top->ninside, *cap) = l;
         add_inside(inner, top, cap, l);
     }
 }
 
+/* Whether a condition asks for the outcome of earlier steps. */
+static bool reads_outcome(const struct expr *e) {
+    for (const struct expr_ref *r = e ? e->refs : NULL; r && r < e->refs + e->nrefs; r++)
+        if (!strcmp(r->names[0], "outcome") || (r->n == 3 && !strcmp(r->names[0], "steps") && (!strcmp(r->names[2], "failed") || !strcmp(r->names[2], "ok"))))
+            return true;
+    return false;
+}
+
 const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope, bool is_item) {
-    struct writer w = {.arena = a, .sandbox = sandbox, .scope = *scope, .is_unexpected = l->will == WILL_ELSE || l->will == WILL_NOT};
+    struct writer w = {.arena = a, .sandbox = sandbox, .scope = *scope, .has_state = l->spare_inputs != NULL, .spare_inputs = l->spare_inputs,
+                       .is_unexpected = l->will == WILL_ELSE || l->will == WILL_NOT || l->will == WILL_SKIP};
     size_t cap = 0;
-    if (l->will == WILL_SKIP || l->will == WILL_ALREADY)
+    if (l->will == WILL_ALREADY || (l->will == WILL_SKIP && !reads_outcome(l->step->cond)))
         return NULL;
+    if (w.is_unexpected)
+        add_outer_contexts(&w, l->step->parent, !is_item || !l->step->for_each);
     struct wording *out = write_line(&w, l, is_item);
     if (w.is_unexpected && !(is_item && l->will == WILL_ELSE)) /* a later item of try_each has the same steps as the first item */
         add_inside(w, out, &cap, *l);

@@ -30,6 +30,8 @@ struct wording {
     const struct val *item;  /* the item of the innermost list, or NULL */
     struct phrase title;     /* empty if the step has no `title` */
     struct phrase question;  /* `approve` */
+    struct phrase request;   /* `manual`, or the description of `prompt` */
+    struct phrase destroys;  /* the step's own `destroys` */
     struct phrase list;      /* `for_each` or `try_each`, if the plan has no lines for the items */
     struct phrase command;   /* the words of a command, with spaces between them */
     struct named_phrase {
@@ -37,13 +39,14 @@ struct wording {
         struct phrase phrase;
     } *inputs;               /* the inputs of an action or a runbook, or the options of a command, such as `on` */
     size_t ninputs, cap;
-    /* The prediction does not enter a step that is not expected to run (WILL_ELSE, WILL_NOT). These lines stand for the steps inside it. They have
-     * the same `will`, and each value that depends on the state or on other steps is unknown. */
+    /* The prediction does not enter a step that is not expected to run. These lines stand for the steps inside it. They have WILL_ELSE
+     * or WILL_NOT, and each value that depends on the state or on other steps is unknown. */
     struct plan_line *inside;
     size_t ninside;
 };
 
-/* Returns the wording of a line, or NULL if the step is skipped. is_item: the line belongs to one item of the step's list. */
+/* Returns the wording of a line. Returns NULL if the step is skipped, unless a failure can make its `if` true.
+ * is_item: the line belongs to one item of the step's list. */
 const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope, bool is_item);
 /* Returns NULL if the step does not have this input. */
 const struct phrase *wording_input(const struct wording *w, const char *name);

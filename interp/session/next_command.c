@@ -1,10 +1,11 @@
 #include "session/picture.h"
 
 #include "plan/attest.h"
+#include "runbook/reading.h"
 #include "value/suggest.h"
 
 const char *next_command(struct app *c, const struct plan *p, const char *word) {
-    if (p->refused)
+    if (p->refused && !runbook_has_readings(p->rb, false)) /* diagnose does not show the readings of a runbook */
         return typed_as(c, "diagnose", NULL, NULL);
     if (plan_refusal(c->arena, p))
         return arena_printf(c->arena, "%s -v", typed_as(c, "plan", word, NULL));

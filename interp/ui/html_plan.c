@@ -145,6 +145,13 @@ static void add_checks(const struct plan_page *p, const char *harms) {
         add_check(p, warnings[i].text);
 }
 
+static void add_readings(const struct plan_page *p) {
+    struct plan_note *notes;
+    const size_t n = plan_readings(p->arena, p->plan, &notes);
+    for (size_t i = 0; i < n; i++)
+        html_add(p->arena, p->page, "checks", "Reading", notes[i].text);
+}
+
 static void add_attestations(const struct plan_page *p, const struct site *site) {
     struct arena *a = p->arena;
     const struct val *needed = plan_attests_all(a, p->plan), *given = p->plan->attested;
@@ -192,6 +199,7 @@ const struct val *html_plan(struct canvas *c, const struct plan *plan, const str
     html_add(a, p.page, "summary", NULL, "Nothing was changed.");
     if (site && !site->is_world)
         html_add(a, p.page, "facts", "Planned", arena_printf(a, "%s %s UTC", history_day(a, now), history_clock(a, now)));
+    add_readings(&p);
     if (!plan->refused)
         add_checks(&p, w->harms);
     if (!w->refusal)

@@ -50,7 +50,7 @@ static size_t add_text(struct listing *l, size_t depth, const char *id, const ch
 
 static void add_rows(struct listing *l, const struct plan_row *first, size_t depth, size_t owner) {
     for (const struct plan_row *row = first; row; row = row->next) {
-        const char *id = row->line ? val_get_str(row->line->step->doc, "id", "") : ""; /* a generated ID changes if a step is inserted */
+        const char *id = row_own_id(row) ? row_own_id(row) : ""; /* a generated ID changes if a step is inserted */
         struct buf head = BUF_INIT;
         size_t i = 0;
         buf_printf(&head, "%s%s", id, *id ? ":" : "");

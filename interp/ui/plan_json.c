@@ -37,6 +37,7 @@ static const struct val *line_val(struct arena *a, const struct plan_line *l) {
     put(a, m, "uses", l->step->def ? l->step->def->name : NULL);
     put(a, m, "destroys", l->destroys);
     put(a, m, "approve", l->approve);
+    put(a, m, "preview", l->preview);
     if (l->with)
         val_map_set(a, m, "with", l->with);
     if (val_len(l->attests))

@@ -90,6 +90,8 @@ static void collect_loss(void *ud, const struct step *st) {
     const char *text = st->kind == STEP_ACTION ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
     if (text)
         val_map_set(c->arena, c->texts, text, val_null());
+    if (st->destroys)
+        val_map_set(c->arena, c->texts, tmpl_is_const(st->destroys) ? val_cstr(tmpl_source(st->destroys)) : "data that only the run can name", val_null());
 }
 
 /* The inputs of the actions inside a runbook without lines are not known, so this function uses the general texts. */
@@ -104,12 +106,14 @@ static void say_hidden_losses(struct arena *a, struct instance *in) {
 void say_losses(struct tree_builder *b, struct instance *in) {
     const struct plan_line *l = in->line;
     const struct val *decl = l->step->kind == STEP_ACTION ? l->step->def->decl : NULL;
-    const char *verb = line_is_unsure(l) || l->will == WILL_ELSE ? "Can destroy " : "Destroys ";
-    const char *text = l->destroys ? l->destroys : val_get_str(decl, "destroys", NULL);
+    const char *verb = line_is_unsure(l) || line_is_spare(l) ? "Can destroy " : "Destroys ";
+    const char *text = val_get_str(decl, "destroys", NULL);
     if (l->step->sub)
         say_hidden_losses(b->arena, in);
     else if (val_len(val_get(decl, "losses")))
         say_named_losses(b, in, val_get(decl, "losses"), verb);
     else if (text)
-        phrase_add_value(b->arena, say(b->arena, in, TEXT_LOSS, verb), "loss", val_str(b->arena, text));
+        phrase_add_text(b->arena, say(b->arena, in, TEXT_LOSS, verb), text);
+    if (l->step->destroys)
+        phrase_append(b->arena, say(b->arena, in, TEXT_LOSS, verb), &l->wording->destroys, false);
 }

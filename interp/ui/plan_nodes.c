@@ -124,8 +124,9 @@ static void add_lines(struct collector *c, struct node *parent, struct node *cur
 
 /* Adds a step without a list, or one item of a list. */
 static void add_step(struct collector *c, struct node *parent, struct node **cursor, const struct plan_line *l, struct span inside, struct turn *turn) {
-    struct node *n = find_child(c, parent, cursor, (struct node){.kind = NODE_STEP, .step = l->step, .is_spare = l->will == WILL_ELSE}, ""), *row = NULL;
+    struct node *n = find_child(c, parent, cursor, (struct node){.kind = NODE_STEP, .step = l->step, .is_spare = line_is_spare(l)}, ""), *row = NULL;
     const bool has_steps = l->step->sub && inside.at < inside.end && inside.at->step->in == l->step->sub;
+    n->is_skipped = l->will == WILL_SKIP && parent->step != l->step;
     map_put(c->b->tree->nodes, l->path, n);
     if (!has_steps && line_is_shown(c->b, l))
         add_row(c, n, &row, l, turn);
@@ -148,7 +149,7 @@ static void add_items(struct collector *c, struct node *loop, const struct plan_
         const struct plan_line *item = items.at;
         const struct span inside = take_line(&items);
         struct node *cursor = NULL;
-        if (!item->wording)
+        if (!item->wording || item->will == WILL_SKIP)
             continue;
         positions[in->nturns] = position;
         struct turn *turn = &in->turns[in->nturns++];
@@ -169,7 +170,8 @@ static void add_lines(struct collector *c, struct node *parent, struct node *cur
             add_step(c, parent, &cursor, l, inside, turn);
             continue;
         }
-        const struct node wanted = {.kind = NODE_LOOP, .step = l->step, .is_spare = l->will == WILL_ELSE, .is_open = !l->items};
+        const struct node wanted = {.kind = NODE_LOOP, .step = l->step, .is_spare = line_is_spare(l), .is_open = !l->items,
+                                    .is_skipped = l->will == WILL_SKIP};
         struct node *loop = find_child(c, parent, &cursor, wanted, ""), *first = NULL;
         if (l->items) {
             add_items(c, loop, l, inside, turn);

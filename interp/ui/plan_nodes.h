@@ -48,6 +48,7 @@ struct node {
     struct instance *instances; /* NODE_ROW and NODE_LOOP */
     size_t ninstances, cap;
     bool is_spare;              /* the step runs only if another step fails */
+    bool is_skipped;            /* the plan skips the step because of its `if` */
     bool is_shown;              /* the node is or contains a NODE_ROW */
     bool is_open;               /* NODE_LOOP: the plan has no lines for the items */
     bool is_unpredicted;        /* NODE_ROW: see plan_row.unpredicted */
@@ -73,6 +74,8 @@ struct phrase *say(struct arena *a, struct instance *in, enum text_role role, co
 /* Whether the tree has a row for this line, if no steps inside it have lines. */
 bool line_is_shown(const struct tree_builder *b, const struct plan_line *l);
 bool line_is_unsure(const struct plan_line *l);
+/* Whether the step runs only after a failure. */
+bool line_is_spare(const struct plan_line *l);
 /* Describes in->line. */
 void say_line(struct tree_builder *b, struct instance *in);
 void say_losses(struct tree_builder *b, struct instance *in);

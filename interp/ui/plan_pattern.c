@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* The short form lists all items up to this number. A longer list shows only its beginning and its end, so that the plan fits on a screen. */
-enum { most_items = 30, first_items = 5, most_variants = 3 };
+enum { most_items = 30, first_items = 5, most_variants = 3, most_preview_lines = 40 };
 
 /* ---- words ---- */
 
@@ -18,8 +18,8 @@ struct writer {
     bool in_shell_word;
 };
 
-/* Returns the text as a part of a shell word. The form $'…' makes control characters visible (POSIX.1-2024, "Dollar-Single-Quotes"). */
-static const char *quote(struct arena *a, const char *text, bool is_first_word) {
+/* The form $'…' makes control characters visible (POSIX.1-2024, "Dollar-Single-Quotes"). */
+const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word) {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,=";
     struct buf b = BUF_INIT;
     text = redact_str(a, text);
@@ -42,7 +42,7 @@ static const char *quote(struct arena *a, const char *text, bool is_first_word) 
 
 static void flush_quoted(struct writer *w) {
     if (w->unquoted.len)
-        buf_adds(&w->word, quote(w->arena, w->unquoted.data, !val_len(w->words)));
+        buf_adds(&w->word, quote_for_shell(w->arena, w->unquoted.data, !val_len(w->words)));
     buf_clear(&w->unquoted);
 }
 
@@ -149,6 +149,22 @@ static const char *describe_unknown(const struct tree_builder *b, const struct p
     return arena_printf(b->arena, "<%s%s of %s>", p->is_computed ? "depends on " : "", field + strlen(outputs), step);
 }
 
+/* Replaces each unknown value in a list or a map by its description. */
+static const struct val *describe_unknowns(const struct tree_builder *b, const struct val *v) {
+    struct arena *a = b->arena;
+    if (val_unknown_provider(v))
+        return val_str(a, describe_unknown(b, &(struct piece){.text = val_unknown_provider(v), .is_computed = true}));
+    if (!plan_has_unknown(v) || v->secret)
+        return v;
+    struct val *copy = v->kind == VAL_LIST ? val_list_new(a) : val_map_new(a);
+    for (size_t i = 0; i < val_len(v); i++)
+        if (v->kind == VAL_LIST)
+            val_list_add(a, copy, describe_unknowns(b, val_at(v, i)));
+        else
+            val_map_set(a, copy, v->map.pairs[i].key, describe_unknowns(b, v->map.pairs[i].val));
+    return copy;
+}
+
 static const struct node *find_loop(const struct node *n, bool is_open) {
     while (n && !(n->kind == NODE_LOOP && n->placeholder && n->is_open == is_open))
         n = n->parent;
@@ -171,11 +187,11 @@ static struct shown show_piece(const struct tree_builder *b, const struct node *
             break;
         return (struct shown){strcmp(p->name, "item") ? arena_printf(a, "<%s of %s>", p->name, other->placeholder) : arena_printf(a, "<%s>", other->placeholder), false};
     case PIECE_VALUE:
-        if (val_is_null(p->value) || plan_has_unknown(p->value))
-            return (struct shown){val_is_null(p->value) ? "<no value>" : "<known only during the run>", false};
+        if (val_is_null(p->value))
+            return (struct shown){"<no value>", false};
         if (val_cstr(p->value) && !p->value->secret)
             return (struct shown){val_cstr(p->value), true};
-        val_show(p->value, &text, 0);
+        val_show(describe_unknowns(b, p->value), &text, 0);
         const struct shown s = {arena_strdup(a, text.data), true};
         buf_done(&text);
         return s;
@@ -188,7 +204,7 @@ static struct shown show_piece(const struct tree_builder *b, const struct node *
 /* ---- turns ---- */
 
 static const char *quote_label(struct arena *a, const char *label) {
-    return *label == '#' ? label : quote(a, label, false); /* only a position begins with # */
+    return *label == '#' ? label : quote_for_shell(a, label, false); /* only a position begins with # */
 }
 
 /* are_quoted: the labels need no more quotes. */
@@ -374,11 +390,64 @@ static void write_variants(const struct pattern *p, struct plan_row *row) {
     end_text(&w, row, TEXT_DETAIL);
 }
 
+/* ---- scripts and previews ---- */
+
+static void add_line(struct arena *a, struct plan_row *row, enum text_role role, const char *text) {
+    struct writer w = begin_text(a);
+    if (role == TEXT_VERBATIM)
+        val_list_add(a, w.words, val_str(a, text));
+    else
+        add_prose(&w, text);
+    end_text(&w, row, role);
+}
+
+static void write_lines(struct arena *a, struct plan_row *row, const char *text, size_t most) {
+    size_t count = 0;
+    for (const char *s = redact_str(a, text); *s; s += *s == '\n') {
+        const size_t len = strcspn(s, "\n");
+        if (count++ < most)
+            add_line(a, row, TEXT_VERBATIM, arena_strndup(a, s, len));
+        s += len;
+    }
+    if (count > most)
+        add_line(a, row, TEXT_DETAIL, arena_printf(a, "... and %zu more lines (plan -v shows them)", count - most));
+}
+
+/* A script is the same for all turns, and is always complete. A preview can be different for each turn. */
+static void write_block(struct tree_builder *b, struct node *n, size_t saying, struct plan_row *row) {
+    struct arena *a = b->arena;
+    const bool is_script = n->instances[0].sayings[saying].phrase.pieces[0].kind == PIECE_TEXT;
+    struct slot slot = {.values = arena_array(a, struct shown, n->ninstances)};
+    bool differs = false;
+    for (size_t i = 0; i < n->ninstances; i++) {
+        slot.values[i] = show_piece(b, n, n->instances[i].sayings[saying].phrase.pieces);
+        differs |= !is_script && !is_same(slot.values[i], slot.values[0]);
+    }
+    if (!differs) {
+        write_lines(a, row, slot.values[0].text, is_script ? SIZE_MAX : most_preview_lines);
+        return;
+    }
+    const struct map *variants = find_variants(&(struct pattern){.b = b, .node = n, .slots = &slot, .nslots = 1});
+    size_t written = 0, left = n->ninstances;
+    for (struct map_iter i = map_iter(variants); map_next(&i) && (n->ninstances <= most_items || written < most_variants); written++) {
+        const struct variant *v = i.value;
+        add_line(a, row, TEXT_DETAIL, arena_printf(a, "for %s:", join_labels(b, v->labels, v->n, true)));
+        write_lines(a, row, slot.values[v->instance].text, most_preview_lines);
+        left -= v->n;
+    }
+    if (left)
+        add_line(a, row, TEXT_DETAIL, arena_printf(a, "... and other changes for %zu items (plan -v shows them)", left));
+}
+
 void pattern_write(struct tree_builder *b, struct node *n, struct plan_row *row) {
     struct pattern p = {.b = b, .node = n};
     const struct instance *first = n->instances;
     for (size_t i = 0; i < first->nsayings; i++) {
         const struct phrase *phrase = &first->sayings[i].phrase;
+        if (first->sayings[i].role == TEXT_VERBATIM) {
+            write_block(b, n, i, row);
+            continue;
+        }
         struct writer w = begin_text(b->arena);
         for (size_t k = 0; k < phrase->n; k++)
             add_shown(&w, merge_piece(&p, i, k), phrase->pieces[k].is_shell);

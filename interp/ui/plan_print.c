@@ -1,5 +1,6 @@
 #include "ui/plan_print.h"
 
+#include "base/redact.h"
 #include "plan/attest.h"
 #include "plan/explore.h"
 #include "ui/plan_screen.h"
@@ -99,6 +100,16 @@ static void print_no_return(const struct plan *p, const struct plan_line *l, str
     buf_done(&b);
 }
 
+static void print_preview(const struct plan_line *l, struct style s, struct buf *out) {
+    struct arena *a = arena_new();
+    for (const char *line = redact_str(a, l->preview); *line; line += *line == '\n') {
+        const size_t len = strcspn(line, "\n");
+        below(out, s, l->depth, LOOK_PLAIN, "| ", arena_strndup(a, line, len));
+        line += len;
+    }
+    arena_free(a);
+}
+
 static void print_line(const struct plan *p, const struct plan_line *l, struct style s, struct buf *out) {
     buf_adds(out, "  ");
     style_add(out, s, known_look(l->known), known_name(l->known), known_width);
@@ -134,6 +145,8 @@ static void print_line(const struct plan *p, const struct plan_line *l, struct s
         below(out, s, l->depth, LOOK_DIM, "with ", b.data);
         buf_done(&b);
     }
+    if (l->preview)
+        print_preview(l, s, out);
 }
 
 static void print_images(const struct plan *p, struct style s, struct buf *out) {

@@ -62,7 +62,7 @@ struct risks {
 static void note_risks(void *ud, const struct step *st) {
     struct risks *r = ud;
     const struct val *decl = st->kind == STEP_ACTION ? st->def->decl : NULL;
-    r->destroys |= val_get(decl, "destroys") != NULL;
+    r->destroys |= st->destroys || val_get(decl, "destroys");
     if (!r->no_return && val_get_bool(decl, "no_return", false))
         r->no_return = st->def;
 }
@@ -88,7 +88,7 @@ static const char *lose_parts(struct map *lost, const struct def *action) {
 static void add_act(struct layout *y, struct level *at, struct node *n) {
     const struct plan_line *l = n->instances[0].line;
     const struct phrase *sentence = &n->instances[0].sayings[0].phrase;
-    struct risks risks = {.destroys = l->destroys != NULL};
+    struct risks risks = {0};
     each_hidden_step(l->step, note_risks, &risks);
     struct plan_row *row = add_row(y, at, n, l->step->id);
     row->line = l;
@@ -172,7 +172,7 @@ static bool has_loop_heading(const struct node *loop) {
 
 static struct node *make_group_heading(struct layout *y, const struct step *st) {
     struct arena *a = y->b->arena;
-    return make_heading(a, arena_printf(a, "the steps of '%s'", st->id));
+    return make_heading(a, *st->id ? arena_printf(a, "the steps of '%s'", st->id) : "the steps of the runbook");
 }
 
 /* Adds a step as one row, so that other steps can name it. */
@@ -190,7 +190,7 @@ static void add_as_one_row(struct layout *y, struct level *at, struct node *n) {
 static void add_list(struct layout *y, struct level *at, struct node *first, const struct node *end) {
     const struct node *fork = find_fork(y->b->arena, first, end);
     struct level inner;
-    if (fork && first->parent->parent && (at->count || !at->heading)) { /* the remarks about the order apply only within their list */
+    if (fork && (at->count || (!at->heading && first->parent->parent))) { /* the remarks about the order apply only within their list */
         inner = open_heading(y, at, make_group_heading(y, first->parent->step), first->parent->step->id);
         at = &inner;
     }
@@ -254,6 +254,26 @@ static void add_rescue(struct layout *y, struct level *at, const struct node *ow
     }
 }
 
+static struct node *skip_role(struct node *n, const struct node *end, enum step_role role) {
+    while (n != end && n->step->role == role)
+        n = n->next;
+    return n;
+}
+
+/* Adds the steps from `first` up to `end`, which are the always steps of `owner`. */
+static void add_always(struct layout *y, struct level *at, const struct node *owner, struct node *first, const struct node *end) {
+    struct arena *a = y->b->arena;
+    const struct node *shown = first;
+    while (shown != end && !shown->is_shown)
+        shown = shown->next;
+    if (shown == end)
+        return;
+    const struct plan_row *from = y->b->form == TREE_SHORT ? owner->first_row : NULL, *to = owner->last_row;
+    const char *after = !from ? "" : from == to ? arena_printf(a, " after step %s", to->number) : arena_printf(a, " after the steps %s-%s", from->number, to->number);
+    struct level inner = open_heading(y, at, make_heading(a, arena_printf(a, "always%s, even after a failure or Ctrl-C", after)), "always");
+    add_list(y, &inner, first, end);
+}
+
 static void add_step(struct layout *y, struct level *at, struct node *n) {
     struct plan_row *before = at->last;
     struct node *first = n->first, *rescue;
@@ -261,7 +281,11 @@ static void add_step(struct layout *y, struct level *at, struct node *n) {
         add_node(y, at, first);
     for (rescue = first; rescue && !is_rescue(rescue);)
         rescue = rescue->next;
-    (n->step->kind == STEP_FIRST_OF ? add_alternatives : add_list)(y, at, first, rescue);
+    struct node *work = skip_role(first, rescue, ROLE_SETUP), *always = skip_role(work, rescue, ROLE_WORK);
+    add_list(y, at, first, work);
+    (n->step->kind == STEP_FIRST_OF ? add_alternatives : add_list)(y, at, work, always);
+    set_rows(n, at, before, y->b->tree->first);
+    add_always(y, at, n, always, rescue);
     set_rows(n, at, before, y->b->tree->first);
     add_rescue(y, at, n, rescue);
 }
@@ -352,7 +376,8 @@ static struct node *make_settings_heading(struct layout *y, const struct node *n
 
 static void add_node(struct layout *y, struct level *at, struct node *n) {
     struct plan_row *before = at->last;
-    struct node *heading = make_settings_heading(y, n);
+    struct arena *a = y->b->arena;
+    struct node *heading = n->is_skipped && n->is_spare ? make_heading(a, arena_printf(a, "only if %s", n->step->cond->text)) : make_settings_heading(y, n);
     struct level inner = heading ? open_heading(y, at, heading, n->step->id) : (struct level){0};
     (n->kind == NODE_ROW ? add_act : n->kind == NODE_LOOP ? add_loop : add_step)(y, heading ? &inner : at, n);
     if (heading || n->kind == NODE_ROW)
@@ -371,6 +396,11 @@ const struct plan_tree *plan_tree_make(struct arena *a, const struct plan *p, en
     for (size_t i = 0; i < y.nsources; i++)
         pattern_write(&b, y.sources[i], t->rows[i]);
     return t;
+}
+
+const char *row_own_id(const struct plan_row *row) {
+    const struct step *st = row->line ? row->line->step : NULL;
+    return st ? val_get_str(st->parent && st->parent->wrapped == st ? st->parent->doc : st->doc, "id", NULL) : NULL;
 }
 
 const struct plan_row *plan_tree_find(const struct plan_tree *t, const char *path) {

@@ -1,5 +1,6 @@
 #include "ui/plan_nodes.h"
 
+#include "steps/keys.h"
 #include "ui/plan_screen.h"
 
 #include <ctype.h>
@@ -34,11 +35,15 @@ bool line_is_shown(const struct tree_builder *b, const struct plan_line *l) {
         return false;
     if (b->form == TREE_FULL)
         return true;
-    return kind == STEP_WAIT ? !l->holds && l->will != WILL_ELSE && l->will != WILL_NOT && !is_brief_wait(l) : kind != STEP_PROBE;
+    return kind == STEP_WAIT ? !l->holds && !line_is_spare(l) && l->will != WILL_NOT && !is_brief_wait(l) : kind != STEP_PROBE;
+}
+
+bool line_is_spare(const struct plan_line *l) {
+    return l->will == WILL_ELSE || (l->will == WILL_SKIP && l->wording);
 }
 
 bool line_is_unsure(const struct plan_line *l) {
-    return l->will == WILL_NOT || (l->will != WILL_ELSE && (l->unsure || l->arrival));
+    return l->will == WILL_NOT || (!line_is_spare(l) && (l->unsure || l->arrival));
 }
 
 /* ---- what the step does ---- */
@@ -51,6 +56,11 @@ static const char *words_of_id(struct arena *a, const char *id) {
     return s;
 }
 
+static void add_request(struct arena *a, struct phrase *p, const struct step *st, const struct wording *w, const char *text) {
+    phrase_add_text(a, p, arena_printf(a, "%s%s", text, st->manual ? ": " : ""));
+    phrase_append(a, p, &w->request, false);
+}
+
 static void say_sentence(struct arena *a, struct instance *in) {
     const struct step *st = in->line->step;
     const struct wording *w = in->line->wording;
@@ -59,21 +69,70 @@ static void say_sentence(struct arena *a, struct instance *in) {
         phrase_append(a, p, &w->title, false);
     else if (st->def)
         phrase_add_filled(a, p, val_get_str(st->def->decl, "describe", val_get_str(st->def->decl, "summary", st->def->name)), w);
+    else if (st->kind == STEP_ASK)
+        add_request(a, p, st, w, st->prompt ? "ask you for a value" : "ask you to do this, and to confirm it");
     else if (st->sub)
         phrase_add_text(a, p, st->sub->title ? st->sub->title : arena_printf(a, "run the runbook %s", st->sub->name));
     else
         phrase_add_text(a, p, st->kind == STEP_WAIT ? arena_printf(a, "wait for '%s'", words_of_id(a, st->id)) : "run");
 }
 
+/* Appends where a step works, such as " on node1 as root in /srv". Returns false if the step has none of these keys. */
+static bool add_place(struct arena *a, struct phrase *p, const struct wording *w) {
+    static const char *const words[][2] = {{"on", " on "}, {"become", " as "}, {"cwd", " in "}};
+    const size_t before = p->n;
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        const struct phrase *value = wording_input(w, words[i][0]);
+        if (value)
+            phrase_add_text(a, p, words[i][1]);
+        phrase_append(a, p, value, true);
+    }
+    return p->n > before;
+}
+
 static void say_command(struct arena *a, struct instance *in) {
     const struct wording *w = in->line->wording;
-    const struct phrase *node = wording_input(w, "on");
-    if (node) {
-        struct phrase *p = say(a, in, TEXT_PLACE, "on ");
-        phrase_append(a, p, node, true);
-        phrase_add_text(a, p, ":");
+    const char *script = in->line->step->script;
+    struct phrase place = {0};
+    if (script)
+        phrase_add_text(a, &place, "this script");
+    if (add_place(a, &place, w) || script) {
+        phrase_add_text(a, &place, ":");
+        *say(a, in, TEXT_PLACE, NULL) = place;
     }
-    phrase_append(a, say(a, in, TEXT_COMMAND, NULL), &w->command, false);
+    if (script)
+        say(a, in, TEXT_VERBATIM, script);
+    else
+        *say(a, in, TEXT_COMMAND, NULL) = w->command;
+    if (wording_input(w, "env"))
+        phrase_append(a, say(a, in, TEXT_DETAIL, "env: "), wording_input(w, "env"), false);
+    if (wording_input(w, "stdin"))
+        phrase_append(a, say(a, in, TEXT_DETAIL, "stdin: "), wording_input(w, "stdin"), true);
+}
+
+/* An action with `details` is as general as a command. So a title cannot replace its description. */
+static void say_action(struct tree_builder *b, struct instance *in) {
+    struct arena *a = b->arena;
+    const struct step *st = in->line->step;
+    const struct wording *w = in->line->wording;
+    const struct val *details = val_get(st->def->decl, "details");
+    struct phrase *p = &in->sayings[0].phrase;
+    if (details && st->title)
+        phrase_add_filled(a, p = say(a, in, TEXT_DETAIL, NULL), val_get_str(st->def->decl, "describe", st->def->name), w);
+    if (st->takes_context)
+        add_place(a, p, w);
+    p = NULL;
+    for (size_t i = 0; b->form == TREE_SHORT && i < val_len(details); i++) {
+        const char *name = val_cstr(val_at(details, i));
+        const struct phrase *value = name ? wording_input(w, name) : NULL;
+        if (!value)
+            continue;
+        const char *label = arena_printf(a, "%s%s: ", p ? "; " : "", name);
+        phrase_add_text(a, p = p ? p : say(a, in, TEXT_DETAIL, NULL), label);
+        phrase_append(a, p, value, true);
+    }
+    if (in->line->preview && b->form == TREE_SHORT) /* the plan of another commit has no previews */
+        phrase_add_value(a, say(a, in, TEXT_VERBATIM, NULL), "preview", val_str(a, in->line->preview));
 }
 
 /* ---- how it does it ---- */
@@ -120,6 +179,10 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
     const struct step *st = l->step;
     if (st->kind == STEP_WAIT && l->timeout_ms)
         say_timeout(b, in);
+    if (st->until) {
+        const char *limit = !st->timeout ? duration_text(a, step_default_timeout(st)) : tmpl_is_const(st->timeout) ? val_cstr(tmpl_source(st->timeout)) : NULL;
+        say(a, in, TEXT_REMARK, arena_printf(a, "(repeats until %s%s%s)", st->until->text, limit ? ", for up to " : "", limit ? limit : ""));
+    }
     if (st->retry.attempts > 1)
         say(a, in, TEXT_REMARK, arena_printf(a, "(up to %d attempts)", st->retry.attempts));
     if (st->continue_on_failure && st->kind != STEP_WAIT)
@@ -137,7 +200,7 @@ static void note_attests(void *ud, const struct step *st) {
 static void say_warnings(struct arena *a, struct instance *in) {
     const struct plan_line *l = in->line;
     bool may_attest = false;
-    if (l->step->sub || l->will == WILL_NOT || l->will == WILL_ELSE)
+    if (l->step->sub || l->will == WILL_NOT || line_is_spare(l))
         each_hidden_step(l->step, note_attests, &may_attest);
     if (may_attest)
         say(a, in, TEXT_WARNING, "Can need an attestation");
@@ -147,6 +210,8 @@ static void say_warnings(struct arena *a, struct instance *in) {
         phrase_add_value(a, say(a, in, TEXT_LOSS, "quorate would refuse this step now: "), "reason", val_str(a, l->refused));
     if (l->fails)
         phrase_add_value(a, say(a, in, TEXT_WARNING, NULL), "failure", val_printf(a, "%c%s", toupper((unsigned char)*l->why), l->why + 1));
+    if (l->step->kind == STEP_ASK && l->step->title)
+        add_request(a, say(a, in, TEXT_WARNING, NULL), l->step, l->wording, l->step->prompt ? "Asks you for a value" : "You do this, and confirm it");
     if (l->step->approve)
         phrase_append(a, say(a, in, TEXT_WARNING, "Asks you first: "), &l->wording->question, false);
 }
@@ -154,7 +219,7 @@ static void say_warnings(struct arena *a, struct instance *in) {
 /* ---- the full form ---- */
 
 void say_settings(struct tree_builder *b, struct instance *in, const struct step *st) {
-    static const char *const keys[] = {"uses", "wait_for", "timeout", "retry", "on_failure", "verify", "undo"};
+    static const char *const keys[] = {"uses", "wait_for", "timeout", "retry", "on_failure", "verify", "undo", "repeatable", "prompt"};
     struct arena *a = b->arena;
     for (size_t i = 0; b->form == TREE_FULL && i < sizeof keys / sizeof *keys; i++)
         if (val_get(st->doc, keys[i]))
@@ -172,6 +237,8 @@ void say_line(struct tree_builder *b, struct instance *in) {
     say_sentence(b->arena, in);
     if (st->kind == STEP_COMMAND)
         say_command(b->arena, in);
+    if (st->kind == STEP_ACTION)
+        say_action(b, in);
     say_remarks(b, in);
     say_losses(b, in);
     say_warnings(b->arena, in);

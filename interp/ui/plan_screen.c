@@ -60,6 +60,19 @@ static void print_before(const struct plan_words *w, struct style s, struct buf 
         }
 }
 
+static void print_readings(struct arena *a, const struct plan *p, struct style s, struct buf *out) {
+    struct plan_note *notes;
+    const size_t n = plan_readings(a, p, &notes);
+    for (size_t i = 0; i < n; i++) {
+        struct para t;
+        para_begin(&t, out, s, 2, label_column + 2);
+        para_add(&t, LOOK_BOLD, i ? "" : "read");
+        para_column(&t, label_column);
+        para_add(&t, notes[i].look, notes[i].text);
+        para_end(&t);
+    }
+}
+
 static void print_after(struct arena *a, const struct plan_words *w, const struct plan_tree *tree, struct style s, struct buf *out) {
     const char *label = "after", *unknown = plan_unpredicted_steps(a, tree);
     struct buf later = BUF_INIT;
@@ -323,6 +336,7 @@ static void print_verdict(struct arena *a, const struct plan *p, const struct si
 void plan_screen(const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out) {
     struct arena *a = arena_new();
     print_verdict(a, p, site, w, s, out);
+    print_readings(a, p, s, out);
     print_before(w, s, out);
     if (!p->refused) {
         const struct plan_tree *tree = plan_tree_make(a, p, TREE_SHORT);

@@ -101,7 +101,7 @@ static void add_text(struct printer *p, const struct row_text *t, bool is_titled
         add_remark(p, t->role == TEXT_DOUBT ? LOOK_WARN : LOOK_PLAIN, t);
         break;
     case TEXT_VERBATIM:
-        para_keep(&p->para, LOOK_PLAIN, arena_printf(p->arena, "| %s", word_at(t, 0)));
+        para_keep(&p->para, LOOK_PLAIN, arena_printf(p->arena, "|%s%s", *word_at(t, 0) ? " " : "", word_at(t, 0)));
         break;
     case TEXT_LOSS:
     case TEXT_WARNING:
@@ -109,8 +109,11 @@ static void add_text(struct printer *p, const struct row_text *t, bool is_titled
         para_keep(&p->para, LOOK_PLAIN, p->needs_stop ? "." : "");
         add_words(p, t->role == TEXT_LOSS ? LOOK_BAD : t->role == TEXT_WARNING ? LOOK_WARN : LOOK_PLAIN, t, 0);
         break;
-    case TEXT_SENTENCE:
     case TEXT_PLACE:
+        add_words(p, LOOK_PLAIN, t, 0);
+        p->is_line_over = t[1].role != TEXT_COMMAND; /* a command or a script follows, so t is not the last text */
+        break;
+    case TEXT_SENTENCE:
     case TEXT_DETAIL:
         add_words(p, LOOK_PLAIN, t, 0);
         break;
@@ -119,11 +122,11 @@ static void add_text(struct printer *p, const struct row_text *t, bool is_titled
 
 static void add_sentence(struct printer *p, const struct plan_row *row, bool is_titled) {
     const struct row_text *t = row->texts;
-    if (!row->has_verb || (is_titled && val_len(t->words) == 1)) {
+    if (!row->line || (is_titled && val_len(t->words) == 1)) {
         add_words(p, row->line ? LOOK_PLAIN : LOOK_BOLD, t, 0);
         return;
     }
-    para_keep(&p->para, row->destroys ? LOOK_BAD : LOOK_BOLD, change_case(p->arena, word_at(t, 0), row->destroys));
+    para_keep(&p->para, row->destroys ? LOOK_BAD : LOOK_BOLD, row->has_verb ? change_case(p->arena, word_at(t, 0), row->destroys) : word_at(t, 0));
     para_column(&p->para, p->column);
     add_words(p, LOOK_PLAIN, t, 1);
 }

@@ -62,6 +62,10 @@ const struct plan_tree *plan_tree_make(struct arena *a, const struct plan *p, en
 const struct plan_row *plan_tree_find(const struct plan_tree *t, const char *path);
 /* Whether a step that is decided during the run can change this part of the state. */
 bool plan_tree_may_change(const struct plan_tree *t, const char *part);
+/* Returns the `id` that the author has given to the step of a row, or NULL. */
+const char *row_own_id(const struct plan_row *row);
+/* Returns a text as a word, or a part of a word, for a shell. Masks secrets, and makes control characters visible. */
+const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word);
 /* Returns the words with spaces between them. */
 const char *row_text_join(struct arena *a, const struct row_text *text);
 /* Like row_text_join, for a text outside its row. Adds the items of the loops around the row. */

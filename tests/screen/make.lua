@@ -1,4 +1,4 @@
--- make.lua SEED: prints a random runbook with loops, groups, alternatives and rescue steps. Each command contains its own number and the items of its loops,
+-- make.lua SEED: prints a random runbook with loops, groups, alternatives, and rescue, setup and always steps. Each command contains its own number and the items of its loops,
 -- so that judge.lua can tell all commands of the rehearsal apart.
 
 math.randomseed(tonumber(arg[1]))
@@ -72,10 +72,13 @@ local function make_step(scope, depth)
   if depth < 3 and one_in(3) then
     local is_choice = one_in(4)
     step[is_choice and "first_of" or "steps"] = make_list(scope, depth + 1, is_choice)
+    step.on = one_in(6) and "node3" or nil
   else
     make_command(step, scope)
   end
   if depth < 3 and one_in(8) then step.rescue = make_list(scope, depth + 1) end
+  if depth < 3 and one_in(10) then step.setup = make_list(scope, depth + 2) end
+  if depth < 3 and one_in(10) then step.always = make_list(scope, depth + 2) end
   return step
 end
 

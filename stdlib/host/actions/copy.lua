@@ -111,6 +111,7 @@ return action {
   summary = "Write a file atomically, on this machine or on a node. The short form is the step `copy`",
   description = "The old file stays beside the new file, under a name that begins with a dot. The node needs sh and the usual core utilities.",
   describe = "write ${dest}",
+  details = { "src", "mode", "owner" },
   inputs = {
     src = { type = "path", description = "the file on this machine" },
     content = { type = "string", description = "the text of the file, instead of `src`" },

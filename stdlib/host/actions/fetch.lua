@@ -10,6 +10,7 @@ if [ "$size" = 0 ]; then exec cat -- "$1"; else exec head -c "$size" -- "$1"; fi
 return action {
   summary = "Copy a file from a node to this machine. The short form is the step `fetch`",
   describe = "fetch ${src} to ${dest}",
+  details = list {},
   inputs = {
     src = { type = "path", required = true, description = "the file on the node" },
     dest = { type = "path", required = true,

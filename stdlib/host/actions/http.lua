@@ -18,6 +18,7 @@ end
 return action {
   summary = "Send an HTTP request from this machine. The short form is the step `http`",
   describe = "${method} ${url}",
+  details = { "body" },
   inputs = {
     url = { type = "string", required = true, pattern = "https?://[^[:space:]]+", description = "the URL. quorate follows no redirects" },
     method = { type = "string", default = "GET", pattern = "[A-Za-z]+", description = "the method" },
