@@ -2,7 +2,8 @@
 # actions.bash: runs single actions of the library, and records each successful action with its inputs. The list of actions and inputs comes from
 # `quorate doc`, so the last test of actions.bats fails until each new action or input has a test.
 
-actions() { "$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ { print $1 }'; }
+# The family `host` needs no engine. tests/cases/cli/host-*.case and rolling-restart.bats test its actions.
+actions() { "$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ && !/^  host\./ { print $1 }'; }
 
 # inputs_of ACTION: prints the name of each input, followed by "required" if it is required.
 inputs_of() {
