@@ -30,7 +30,13 @@ local function group_by_cause(s, names, heading_of)
     end
     table.insert(by_key[key].names, name)
   end
-  return groups
+  -- The list of findings is truncated, so the first group of each kind of problem comes before all second groups.
+  local seen_kinds = {}
+  for _, group in ipairs(groups) do
+    local kind = (health.causes(s.services[group.names[1]])[1] or {}).kind or ""
+    group.rank, seen_kinds[kind] = seen_kinds[kind] or 0, (seen_kinds[kind] or 0) + 1
+  end
+  return sorted(groups, "rank")
 end
 
 -- The first service of a group is the example for the advice.

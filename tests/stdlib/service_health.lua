@@ -202,4 +202,15 @@ test("different major versions are a warning, also on a node outside the site", 
   same("20.10.24: id3", swarm.mixed_versions.when{ swarm = s }[1].evidence[1])
 end)
 
+test("many services with one kind of problem do not hide another kind", function()
+  local s = observe{ running(1) }
+  for i = 10, 40 do
+    local problem = { kind = i < 40 and "image" or "mount", tasks = 1, what = "cause " .. i, next = "" }
+    s.services["s" .. i] = { mode = "replicated", desired = 1, running = 0, problems = list{ problem } }
+  end
+  local found = swarm.tasks_missing.when({ swarm = s }, ago(0))
+  same(11, #found)
+  has(found[2].what, "s40 0/1") has(found[11].what, "and 16 more")
+end)
+
 H.run()
