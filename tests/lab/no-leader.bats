@@ -43,6 +43,12 @@ replace_leader() {
 }
 
 @test "managers that elect no leader are rebuilt from one of them" {
+	local node SITE=$BATS_FILE_TMPDIR/ssh.yaml # quorate needs a shell on each manager to copy its folder
+	echo "{ site: lab, nodes: {" >"$SITE"
+	for node in 1 2 3 4; do
+		echo "  node$node: { engine: 'ssh://node$node', address: 10.99.$QUORATE_LAB_NET.$node, ssh: { config: '$QUORATE_LAB/ssh_config' } }," >>"$SITE"
+	done
+	echo "  } }" >>"$SITE"
 	"$lab" sever node1 node2
 	"$lab" sever node1 node3
 	"$lab" sever node2 node3
