@@ -147,6 +147,21 @@ static struct bind *bind_offline(struct arena *a, const struct advisor *ad, cons
     return bind_step(b, &wants, &n, err) == BIND_DONE ? b : NULL;
 }
 
+/* A fix that names the refused runbook itself changes only some inputs, so its command also needs the other inputs. */
+static const struct val *keep_inputs(struct arena *a, const struct runbook *rb, const struct val *fixes, const struct val *inputs) {
+    struct val *list = val_list_new(a);
+    for (size_t i = 0; i < val_len(fixes); i++) {
+        const struct val *fix = val_at(fixes, i), *changed = val_get(fix, "inputs"), *all = inputs;
+        if (val_len(inputs) && !strcmp(val_get_str(fix, "runbook", ""), rb->name)) {
+            for (size_t k = 0; val_is(changed, VAL_MAP) && k < val_len(changed); k++)
+                all = val_map_with(a, all, changed->map.pairs[k].key, changed->map.pairs[k].val);
+            fix = val_map_with(a, fix, "inputs", all);
+        }
+        val_list_add(a, list, fix);
+    }
+    return list;
+}
+
 static void judge(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct val *inputs, const struct advise_spec *spec,
                   struct advice *ret) {
     ret->kind = ADVICE_UNTOLD;
@@ -171,7 +186,7 @@ static void judge(struct arena *a, const struct advisor *ad, const struct runboo
     for (size_t i = 0; i < n; i++) {
         if (!checks[i].held && !checks[i].untold) { /* one false check excludes the runbook, even if other checks lack a fact */
             ret->kind = ADVICE_NOT;
-            ret->message = message_with_fixes(a, checks[i].message, checks[i].fixes);
+            ret->message = message_with_fixes(a, checks[i].message, keep_inputs(a, rb, checks[i].fixes, inputs));
             return;
         }
         if (checks[i].untold && ret->kind == ADVICE_APPLIES) {
