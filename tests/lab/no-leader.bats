@@ -4,6 +4,7 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load crash
 
 setup_file() {
 	lab_claim "$QUORATE"
@@ -58,7 +59,7 @@ replace_leader() {
 	quorate_as diagnose diagnose
 	says diagnose 'quorate plan swarm/rebuild'
 	quorate_start rebuild run swarm/rebuild --yes
-	until_ 180 has_left node3
+	until_ 400 has_left node3 # each look at a majority without a leader takes 25 s
 	"$lab" heal node1 node2 node3
 	quorate_end rebuild
 	exits rebuild 0
