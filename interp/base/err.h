@@ -36,7 +36,7 @@ struct diag {
     enum severity severity;
     const char *code;    /* such as "unknown-action". A code never changes, because scripts search for it */
     const char *message; /* has no full stop at the end. Names are in single quotes */
-    const char *hint;    /* NULL, or a text after the caret, such as "did you mean 'dtr.remove'?" */
+    const char *hint;    /* NULL, or a text after the caret, such as "did you mean 'db.remove'?" */
     const char **notes;  /* lines below the message, such as "while …" and "accepted: …" */
     size_t nnotes;
     struct diag *next;

@@ -84,7 +84,7 @@ bool expr_parse(struct sandbox *sandbox, struct arena *a, const char *text, stru
     e->mark = at;
     struct tok *toks = scan_all(a, text, strlen(text), &n);
     if (!n) {
-        diag_hint(err, err_add(err, at, "expr-syntax", "an expression is missing"), "write an expression such as state.swarm.quorum.held");
+        diag_hint(err, err_add(err, at, "expr-syntax", "an expression is missing"), "write an expression such as state.db.quorum.held");
         return false;
     }
     if (scan_hints(e, toks, err))
@@ -115,7 +115,7 @@ struct eval {
     bool edits;                /* `model` is the state of the scope, and gets the value. See expr_edit */
 };
 
-/* Returns the expression as a return statement. An expression can name a capability or a finding without (), as in `swarm.quorum and …`. with_calls adds the
+/* Returns the expression as a return statement. An expression can name a capability or a finding without (), as in `db.quorum and …`. with_calls adds the
  * (). Otherwise, the condition would test a function value, which always counts as true. */
 static const char *with_calls(struct eval *v) {
     const struct expr *e = v->e;

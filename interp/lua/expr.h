@@ -1,7 +1,7 @@
 /* expr.h: Lua expressions and ${{ … }} templates.
  *
- * The references of an expression are chains of names, such as inputs.x, state.swarm.quorum.held, steps.join.outputs.id, item.name and
- * swarm.best_survivor(…). quorate finds the references in the tokens, without running the expression. Chains that begin with a local name, such as a
+ * The references of an expression are chains of names, such as inputs.x, state.db.quorum.held, steps.join.outputs.id, item.name and
+ * db.best_survivor(…). quorate finds the references in the tokens, without running the expression. Chains that begin with a local name, such as a
  * parameter of a function, are not references. */
 #ifndef LUA_EXPR_H
 #define LUA_EXPR_H
@@ -11,7 +11,7 @@
 #include "lua/model.h"
 
 struct expr_ref {
-    const char **names; /* "state", "swarm", "quorum", "held" */
+    const char **names; /* "state", "db", "quorum", "held" */
     size_t n;
     bool call;    /* a call follows, so the last name is a function */
     bool dynamic; /* an index such as [i] follows, so the names after the index are unknown */

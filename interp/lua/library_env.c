@@ -42,7 +42,7 @@ static int library_of(lua_State *L) {
 
 /* --- families --- */
 
-/* Evaluates a capability or a finding as a condition. swarm.quorum() reads the state of the current scope, and swarm.quorum(s) reads the state s. */
+/* Evaluates a capability or a finding as a condition. db.quorum() reads the state of the current scope, and db.quorum(s) reads the state s. */
 static int call_condition(lua_State *L) {
     const struct def *d = lua_touserdata(L, lua_upvalueindex(1));
     struct sandbox *b = sandbox_of(L);

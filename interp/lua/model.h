@@ -1,7 +1,7 @@
 /* model.h: a state of the cluster, stored as Lua tables in the sandbox.
  *
  * Expressions read a model as `state`, and effects change models. C code copies and hashes the tables directly, so that exploring many states needs
- * no conversion. The parts of a model are its top-level keys, such as state.swarm and state.dtr. */
+ * no conversion. The parts of a model are its top-level keys, such as state.db and state.cache. */
 #ifndef LUA_MODEL_H
 #define LUA_MODEL_H
 
@@ -64,7 +64,7 @@ enum call_result model_call_on_part(const struct model *m, const struct def *d, 
  * warning rule-unjudged. */
 bool model_rule(const struct model *m, const struct model *before, const struct def *rule, enum def_fn fn, const char *by, struct arena *a,
                 const char **ret_message, struct err *err);
-/* Sets the value at a path such as "swarm.nodes.x.role", for the `effect:` map of a command. All maps on the path must exist. */
+/* Sets the value at a path such as "db.nodes.x.role", for the `effect:` map of a command. All maps on the path must exist. */
 bool model_set_path(struct model *m, const char *path, const struct val *v, struct mark at, struct err *err);
 
 #endif

@@ -19,7 +19,7 @@ enum { max_frames = 6, hook_step = 200 };
 /* The call stack of a Lua error. The message handler stores the call stack, and the code that catches the error reads the stored frames once. */
 struct fault {
     struct fault_frame {
-        char where[LUA_IDSIZE]; /* as in messages: "stdlib/swarm/leave.lua" */
+        char where[LUA_IDSIZE]; /* as in messages: "stdlib/db/leave.lua" */
         char name[64];          /* "" if the function has no name */
         int line;
     } frames[max_frames];

@@ -29,14 +29,6 @@ const char *advice_kind_name(enum advice_kind k) {
 
 /* ---- layers ---- */
 
-const char *layer_title(const char *part) {
-    static const char *const titles[][2] = {{"swarm", "Swarm"}, {"ucp", "UCP"}, {"dtr", "DTR"}};
-    for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
-        if (!strcmp(part, titles[i][0]))
-            return titles[i][1];
-    return part;
-}
-
 static const char *layer_of(struct library *lib, const struct runbook *rb) {
     const char *layer = NULL;
     const size_t family = strcspn(rb->name, "/");

@@ -58,9 +58,6 @@ const struct advice *advise_one(struct arena *a, const struct advisor *ad, const
 /* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns the number of names. */
 size_t advise_names(struct arena *a, struct advisor *ad, const struct advise_spec *spec, const char *const **ret);
 
-/* The display name of a layer, such as "UCP" for "ucp". */
-const char *layer_title(const char *part);
-
 /* *ret: the runbooks without errors. Returns the number of these runbooks. */
 size_t advise_runbooks(const struct advisor *ad, const struct runbook *const **ret);
 

@@ -8,7 +8,7 @@
 /* These limits do not depend on the speed of the machine, so the result is the same on all machines. */
 static const size_t default_states = 200000, default_bytes = (size_t)512 << 20, transitions_per_state = 20;
 static const int64_t default_ms = 10000;
-/* The factor that converts work (sandbox_work) to time. The factor was measured with two plans on one core of an AMD EPYC. One plan was for a swarm of 100
+/* The factor that converts work (sandbox_work) to time. The factor was measured with two plans on one core of an AMD EPYC. One plan was for a cluster of 100
  * workers, and the other plan had 14 commands that can run in any order. */
 static const uint64_t bytes_per_ms = 600000;
 /* Copying the tree of steps is this many times faster than the same amount of work in Lua. The factor was measured with a chain of 1,500 commands, and with 9

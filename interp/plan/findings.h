@@ -15,7 +15,7 @@ struct condition {
 };
 
 struct finding {
-    const char *code;         /* the name of the finding or the capability, such as "swarm.no_quorum" */
+    const char *code;         /* the name of the finding or the capability, such as "db.no_quorum" */
     const char *layer;
     bool fault;               /* false: a warning */
     const char *what;

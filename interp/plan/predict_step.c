@@ -48,7 +48,7 @@ static void assume_readings(struct prediction *w, const struct item *it);
 
 /* ---- waits and groups ---- */
 
-/* An effect such as { swarm: "${{ … }}" } replaces a whole part. For a large part, converting the result would take most of the time. */
+/* An effect such as { db: "${{ … }}" } replaces a whole part. For a large part, converting the result would take most of the time. */
 static void predict_wait_effects(struct prediction *w, const struct frame *f, struct plan_line *l) {
     const struct step_effect *e = l->step->effects;
     const struct expr *whole = l->step->neffects == 1 && model_has(w->ev.state, e->path) ? tmpl_expr(e->value) : NULL;

@@ -53,7 +53,7 @@ void saved_lines_across_releases(struct arena *a, const struct val **then, const
 
 /* A fact that differs between two states. */
 struct saved_fact {
-    const char *path;       /* such as "swarm.engines.node3.answers" */
+    const char *path;       /* such as "db.engines.node3.answers" */
     const char *then, *now; /* the old and the new value as text. NULL: this state does not have the fact */
     bool evidence;          /* the schema of the probe marks the fact as information for the operator only */
     unsigned depth;         /* the number of names in the path */

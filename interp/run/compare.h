@@ -32,7 +32,7 @@ void compare_changes(struct arena *a, const char *part, const struct val *schema
 void compare_symbols(struct arena *a, struct changes *c, const struct val *parts, const struct val *predicted, const struct val *outputs);
 
 struct difference {
-    const char *path;            /* "swarm.quorum.voters" */
+    const char *path;            /* "db.quorum.voters" */
     size_t nkeys;
     const struct val *predicted, *observed; /* NULL: the value does not exist */
 };
@@ -48,7 +48,7 @@ struct compared {
  * not observed. */
 void compare_observed(struct arena *a, const struct changes *c, const struct val *before, const struct val *parts, struct compared *ret);
 
-/* Returns a text with up to four differences, such as "state.swarm.quorum.voters: predicted 3, observed 4". If there are more differences, the text ends with
+/* Returns a text with up to four differences, such as "state.db.quorum.voters: predicted 3, observed 4". If there are more differences, the text ends with
  * the number of omitted differences. */
 const char *compare_text(struct arena *a, const struct compared *c);
 

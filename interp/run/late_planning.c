@@ -2,7 +2,7 @@
 
 #include "run/contract.h"
 
-/* Some runbook steps cannot be planned before the run, because their inputs or a part of the state are not known yet. For example, this is the case while UCP
+/* Some runbook steps cannot be planned before the run, because their inputs or a part of the state are not known yet. For example, this is the case while a product
  * is down. quorate probes, plans and explores these steps when the run reaches them. */
 
 static const char *broken(struct arena *a, const struct explored *e) {

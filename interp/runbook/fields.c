@@ -144,13 +144,13 @@ const struct field step_fields[] = {
 };
 
 const struct field runbook_fields[] = {
-    {"runbook", F_STRING, false, "the name of the runbook, such as swarm/rebalance (default: from its path)", NULL, NULL},
+    {"runbook", F_STRING, false, "the name of the runbook, such as db/failover (default: from its path)", NULL, NULL},
     {"version", F_STRING, false, "the version of the runbook, such as 1.0.0", NULL, NULL},
     {"title", F_STRING, false, "one line that says what the runbook does", NULL, NULL},
     {"description", F_STRING, false, "when to use the runbook, and what it does", NULL, NULL},
     {"source", F_MAP, false, "the document that the runbook implements", source_fields, NULL},
     {"routine", F_BOOL, false, "true for backups and similar work. diagnose does not suggest routine runbooks as repairs", NULL, NULL},
-    {"requires", F_LIST | F_STRING, false, "capabilities that must work, such as swarm.quorum", NULL, NULL},
+    {"requires", F_LIST | F_STRING, false, "capabilities that must work, such as db.quorum", NULL, NULL},
     {"inputs", F_MAP, false, "the inputs, as NAME: {type, default, …}", NULL, NULL},
     {"hooks", F_LIST, false, "the site's own Lua files that the runbook uses", hook_fields, NULL},
     {"state", F_MAP, false, "the parts of the state, as NAME: {probe, with} or as a reading NAME: {command, parse, …}", NULL, NULL},

@@ -180,7 +180,7 @@ static bool as_address(const struct conversion *c, const struct val *v, const st
 static bool as_image(const struct conversion *c, const struct val *v, const struct val **ret) {
     const char *s = val_cstr(v);
     if (!s || !*s || !plain_text(s, "._-/:@"))
-        return wrong(c, v, "an image such as mirantis/dtr:2.9.0");
+        return wrong(c, v, "an image such as library/redis:7.2");
     *ret = v;
     return true;
 }

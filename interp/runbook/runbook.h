@@ -23,7 +23,7 @@ struct step_retry {
 };
 
 struct step_effect {
-    const char *path; /* below `state`: "swarm" or "swarm.nodes.x" */
+    const char *path; /* below `state`: "db" or "db.nodes.x" */
     struct mark mark;
     struct tmpl *value;
 };
@@ -175,7 +175,7 @@ struct loader {
 };
 
 /* Loads a runbook and all runbooks that it uses, and checks everything that can be checked without a cluster. A name that ends in .yaml or .yml is the path of
- * a file. The name "-" is standard input. quorate looks up all other names, such as "swarm/rebalance", in `files`. `files` covers the folder of --library, the
+ * a file. The name "-" is standard input. quorate looks up all other names, such as "db/failover", in `files`. `files` covers the folder of --library, the
  * site's library, and the shipped runbooks. A runbook that uses itself is an error. */
 bool runbook_load(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err);
 /* Loads only those sections of a runbook that decide whether the runbook applies: inputs, state, `requires` and preconditions. This function is much faster
@@ -207,7 +207,7 @@ bool input_is_secret(const struct input *in);
 const struct part *runbook_part(const struct runbook *rb, const char *name);
 /* Calls fn for each expression that quorate evaluates to observe the part. */
 void part_each(const struct part *part, void (*fn)(void *ud, const struct expr *e), void *ud);
-/* If the reference reads a capability such as swarm.quorum, returns the names of the parts of the state that the capability needs. Otherwise
+/* If the reference reads a capability such as db.quorum, returns the names of the parts of the state that the capability needs. Otherwise
  * returns NULL. */
 const struct val *capability_needs(struct loader *ld, const struct expr_ref *r);
 

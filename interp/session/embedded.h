@@ -6,7 +6,7 @@
 
 #include "value/files.h"
 
-/* The files, sorted by name in byte order. Names are paths such as "stdlib/swarm/leave.lua". The last name is NULL. The byte at `end` is
+/* The files, sorted by name in byte order. Names are paths such as "stdlib/db/leave.lua". The last name is NULL. The byte at `end` is
  * 0, so each text is also a C string. */
 extern const struct embedded_file embedded_files[];
 

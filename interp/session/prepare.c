@@ -182,7 +182,7 @@ bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {
     while (nodes[n])
         n++;
     struct progress progress;
-    const char *text = c->world           ? "Planning"
+    const char *text = c->world || !n     ? "Planning"
                        : c->choice.source ? arena_printf(c->arena, "Probing %s (%s)", c->choice.endpoints[0], c->choice.source)
                                           : arena_printf(c->arena, "Probing %zu engine%s and planning", n, n == 1 ? "" : "s");
     progress_begin(&progress, c->loop, text);

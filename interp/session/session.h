@@ -140,7 +140,7 @@ const char *app_store(struct app *c, struct mark *ret_mark);
 bool world_parse(struct arena *a, const struct source *src, const struct val **ret, struct err *err);
 /* Checks the content of a world file, or a simulated cluster that a test file contains. named: the key `world` with the cluster's name is required. */
 bool world_check(const struct val *world, bool named, struct err *err);
-/* Returns a site that has the nodes of a simulated cluster and no engines. The inputs, the library, UCP and DTR come from the real site, which can be NULL. */
+/* Returns a site that has the nodes of a simulated cluster and no engines. The inputs, the library and the settings come from the real site, which can be NULL. */
 struct site *world_site(struct arena *a, const struct val *world, const struct site *real);
 /* These functions return the values of `site` and `run` for expressions. */
 const struct val *site_seen(struct arena *a, const struct site *s, const struct val *nodes);
@@ -166,7 +166,7 @@ bool secret_from(struct app *c, const char *what, const char *from, struct val *
 /* Works like secret_from, but does not mask the value, because it is not secret. */
 bool secret_from_plain(struct app *c, const char *what, const char *from, struct val *tried, const char **ret);
 /* Reads the secret from the first source that has a value. *ret is NULL if no source has a value. `from` ends with NULL. quorate uses this function for the
- * passwords of UCP and of the journal. */
+ * secrets of the families and of the journal. */
 bool secret_find(struct app *c, const char *what, const char *const *from, struct val *tried, const char **ret);
 /* If `from` is env:NAME, removes the variable from the environment, so that child processes do not inherit it. secret_from still finds the value of
  * the variable. */
@@ -174,12 +174,9 @@ void secret_hide(struct app *c, const char *from);
 
 /* ---- credentials.c ---- */
 
-/* Returns the value of `site` for tasks. Tasks also get the CA certificates and the TLS settings of UCP and DTR, which expressions do not see. On
- * failure, returns false with an error in c->err. */
-bool credentials(struct app *c, const struct val **ret);
-/* Reads the password of UCP and adds it to the value of `site` for tasks. Reads no password with --world, or if the runbook uses neither UCP nor DTR. So the
- * user does not have to type an unnecessary password. rb: NULL if the command runs all probes. Call this function after app_world. If probes will run, calls
- * app_require_http first. On failure, returns false with an error in c->err. */
+/* Reads the secrets of the families that the runbook needs, and adds them to the value of `site` for tasks. So the user types no
+ * unnecessary password. Reads none with --world. rb: NULL if the command runs all probes. Call this function after app_world. If
+ * probes will run, calls app_require_http first. On failure, returns false with an error in c->err. */
 bool credentials_for(struct app *c, const struct runbook *rb);
 
 /* ---- journal.c ---- */

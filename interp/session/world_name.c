@@ -15,7 +15,7 @@ static bool ends_path(const char *path, const char *end) {
     return n > k && path[n - k - 1] == '/' && !strcmp(path + n - k, end);
 }
 
-/* Whether the world belongs to the same system as the runbook of the command: swarm/worlds/healthy.yaml and swarm/rebalance. */
+/* Whether the world belongs to the same system as the runbook of the command: db/worlds/healthy.yaml and db/failover. */
 static bool fits_runbook(const struct app *c, const char *world) {
     const char *runbook = c->argc ? c->argv[0] : "";
     runbook += strncmp(runbook, folder, strlen(folder)) ? 0 : strlen(folder);

@@ -198,7 +198,7 @@ static bool is_script(lua_State *L, lua_Debug *ar) {
     return lua_getinfo(L, "Sl", ar) && ar->currentline > 0 && strcmp(ar->source, "=quorate") != 0;
 }
 
-/* Returns the length of a position at the beginning of a message, such as "stdlib/swarm/leave.lua:12: ", or 0. */
+/* Returns the length of a position at the beginning of a message, such as "stdlib/db/leave.lua:12: ", or 0. */
 static size_t place_length(const char *s) {
     const char *line_end = s + strcspn(s, "\n");
     for (const char *p = s; (p = strchr(p, ':')) && p < line_end; p++) {

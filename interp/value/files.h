@@ -1,6 +1,6 @@
 /* files.h: a read-only tree of files in layers. Folders on disk or from a git commit come first. The files in the binary come last.
  *
- * Names are relative and use '/', such as "stdlib/swarm/leave.lua" and "runbooks/swarm/rebalance.yaml". If several layers have a file with the
+ * Names are relative and use '/', such as "stdlib/db/leave.lua" and "runbooks/db/failover.yaml". If several layers have a file with the
  * same name, the file of the first layer hides the other files. In the tree, the name of a .yml file ends in .yaml, but all functions also accept the name with
  * .yml. If a file of the site hides another file, the hidden file has a second name (see files_hidden). */
 #ifndef VALUE_FILES_H
