@@ -180,8 +180,9 @@ bool readings_refresh_fan(struct exec *x, struct fan *f);
 
 /* Whether the run is stopping for this step. Always steps continue until the second interrupt or the loss of the lock. f == NULL stands for an always step. */
 bool is_stopped(const struct exec *x, const struct fan *f);
-/* Whether the steps inside the item wait for the operator's answer, so that its always steps do not run now. */
-bool guard_pauses(const struct item *it);
+/* Whether the steps inside the item wait for the operator's answer, so that its always steps do not run now. A run with an unknown
+ * outcome does not only pause. */
+bool guard_pauses(const struct run *r, const struct item *it);
 /* Call this in a resumed run, before the steps continue. */
 void guards_resume(struct exec *x);
 /* Begins the setup and always steps that are due. Returns true if the caller must call `advance`, and then this function again. */

@@ -274,7 +274,7 @@ static void turn(struct exec *x) {
     }
     advance(x);
     const struct item *root = &x->run->root;
-    const bool steps_over = x->run->undoing ? undone(x) : root->inside_over || guard_pauses(root);
+    const bool steps_over = x->run->undoing ? undone(x) : root->inside_over || guard_pauses(x->run, root);
     const bool over = steps_over || (x->run->stopping && !run_is_busy(x) && !interrupt_put_back(x));
     if (over && !guards_are_busy(x) && !x->finishing && !x->run->ended) {
         x->finishing = true;

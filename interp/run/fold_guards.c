@@ -54,26 +54,28 @@ static bool is_rolled_back(const struct run *r, const struct item *guard) {
     return r->undoing && !run_in_undo(guard->fan);
 }
 
-static void enter_again(struct run *r, struct item *guard) {
-    guard->cleaning = guard->cleaned = guard->reentered = false;
-    guard->for_undo = is_rolled_back(r, guard);
+/* Lets the setup or always steps wait again, except those that the operator has skipped. */
+static void renew_fans(struct run *r, struct item *guard, enum step_role role) {
     guard->inside_failed = false;
     for (struct fan *f = guard->fans; f < guard->fans + guard->nfans; f++) {
-        if (f->step->role != ROLE_WORK && !(f->outcome == OUT_SKIPPED && fan_is_skipped_by_hand(f)))
+        if (f->step->role == role && !(f->outcome == OUT_SKIPPED && fan_is_skipped_by_hand(f)))
             renew_fan(r, f);
         guard->inside_failed |= f->status == FAN_OVER && fan_blocks(f);
     }
     for (struct fan *f = guard->fans; f < guard->fans + guard->nfans; f++)
-        for (size_t i = 0; f->step->role != ROLE_WORK && f->status == FAN_WAITING && i < f->step->nneeds; i++)
+        for (size_t i = 0; f->step->role == role && f->status == FAN_WAITING && i < f->step->nneeds; i++)
             f->waits += item_fan_of(guard, f->step->needs[i])->status != FAN_OVER;
-    guard_continue(&r->agenda, guard, ROLE_SETUP);
 }
 
 bool fold_setup(struct run *r, const struct event *e, struct err *err) {
     struct item *guard = run_item(r, e->path);
     if (!guard || !guard->cleaned)
         return misfit(e, err);
-    enter_again(r, guard);
+    guard->cleaning = guard->cleaned = guard->reentered = false;
+    guard->for_undo = is_rolled_back(r, guard);
+    renew_fans(r, guard, ROLE_SETUP);
+    renew_fans(r, guard, ROLE_ALWAYS);
+    guard_continue(&r->agenda, guard, ROLE_SETUP);
     return true;
 }
 
@@ -81,10 +83,24 @@ bool run_guard_failed(const struct item *guard) {
     return guard->for_undo && (guard_has_failed(guard, ROLE_SETUP) || guard_has_failed(guard, ROLE_ALWAYS));
 }
 
+static bool has_unknown_cleanup(const struct item *guard) {
+    for (size_t i = guard->nfans - guard->nalways; i < guard->nfans; i++)
+        if (guard->fans[i].outcome == OUT_UNKNOWN)
+            return true;
+    return false;
+}
+
+/* A rollback repeats a failed cleanup, and forgets a failed setup, which runs again when an undo step needs it. */
 void fold_guards_resuming(struct run *r) {
-    for (size_t i = 0; i < r->nguards; i++)
-        if (r->guards[i]->cleaned && run_guard_failed(r->guards[i]))
-            enter_again(r, r->guards[i]);
+    for (size_t i = 0; i < r->nguards; i++) {
+        struct item *guard = r->guards[i];
+        if (!r->undoing || !guard->cleaned || !run_guard_is_current(guard) || !is_rolled_back(r, guard))
+            continue;
+        if (guard->for_undo && guard_has_failed(guard, ROLE_SETUP))
+            renew_fans(r, guard, ROLE_SETUP);
+        if (guard->for_undo && guard_has_failed(guard, ROLE_ALWAYS) && !has_unknown_cleanup(guard))
+            renew_fans(r, guard, ROLE_ALWAYS);
+    }
 }
 
 void fold_guards_resumed(struct run *r) {

@@ -36,9 +36,9 @@ static bool has_active_steps(const struct item *owner, bool counts_work) {
     return false;
 }
 
-bool guard_pauses(const struct item *it) {
+bool guard_pauses(const struct run *r, const struct item *it) {
     const struct item *refused = guard_work_is_over(it) && !it->cleaning && inside_outcome(it) == OUT_REFUSED ? item_find_refusal(it) : NULL;
-    return refused && refused->cause && !strcmp(refused->cause, "approval");
+    return refused && !r->unknown && refused->cause && !strcmp(refused->cause, "approval");
 }
 
 /* ---- always ---- */
@@ -56,11 +56,11 @@ static bool has_unclean_inner(const struct run *r, size_t at) {
     return false;
 }
 
-/* Whether the run, or a guard around this guard, ends for another reason than a pause. */
-static bool is_abandoned(const struct item *it) {
-    while (it->fan) {
+/* Whether the run, or a guard around this guard, ends for another reason than a pause. A guard inside a running cleanup continues. */
+static bool is_abandoned(const struct run *r, const struct item *it) {
+    while (it->fan && (it->fan->step->role != ROLE_ALWAYS || it->fan->status == FAN_OVER)) {
         it = it->fan->owner;
-        if ((!it->fan || guard_is_due(it)) && guard_work_is_over(it) && !guard_pauses(it))
+        if ((!it->fan || guard_is_due(it)) && guard_work_is_over(it) && !guard_pauses(r, it))
             return true;
     }
     return false;
@@ -79,7 +79,7 @@ static const char *cleanup_outcome(const struct exec *x, const struct item *guar
         return has_active_steps(guard, true) || (x->run->undoing && run_is_busy(x)) ? NULL : stopped_outcome(x, guard);
     if (x->run->undoing && !run_in_undo(guard->fan))
         return NULL; /* see guards_roll_back */
-    if (!is_abandoned(guard) && (!guard_is_due(guard) || guard_pauses(guard)))
+    if (!is_abandoned(x->run, guard) && (!guard_is_due(guard) || guard_pauses(x->run, guard)))
         return NULL;
     return has_active_steps(guard, true) ? NULL : guard_work_is_over(guard) ? guard_outcome(guard) : "failed";
 }
@@ -147,7 +147,7 @@ bool guards_advance(struct exec *x) {
         const char *outcome = cleanup_outcome(x, guard);
         if (outcome && !has_unclean_inner(r, i))
             record_guard_event(x, EV_CLEANUP, guard, outcome);
-        else if (!outcome && guard->fan && guard->status == ITEM_INSIDE && !closed(x, guard->fan) && guard_pauses(guard))
+        else if (!outcome && guard->fan && guard->status == ITEM_INSIDE && !closed(x, guard->fan) && guard_pauses(x->run, guard))
             group_over(live_of(x, guard));
     }
     return r->events != events || r->agenda.n;

@@ -271,11 +271,20 @@ static int calm_all(struct trials *t, uint64_t first, long most, struct clock *c
     return faults ? 1 : 0;
 }
 
+static int guards_all(struct trials *t, uint64_t first, long most, struct clock *clock, int64_t last) {
+    long trials = 0, faults = 0;
+    for (; (most ? trials < most : clock->mono_ms(clock) < last) && faults < 3; trials++)
+        faults += !guards_pass(&t->c, t->sh, first + (uint64_t)trials);
+    printf("%sok 1 - work runs only between setup and cleanup, and each cleanup runs\n1..1\n", faults ? "not " : "");
+    printf("# %ld random runbooks, %ld faults\n", trials, faults);
+    return faults ? 1 : 0;
+}
+
 int main(int argc, char **argv) {
     const char *seconds = getenv("QUORATE_SECONDS"), *given = getenv("SEED"), *count = getenv("QUORATE_TRIALS");
-    const bool plans = argc == 3 && !strcmp(argv[2], "plans");
-    if (argc != 2 && !plans) {
-        fprintf(stderr, "model LIBRARY [plans]; QUORATE_SECONDS=N or QUORATE_TRIALS=N, SEED=N and XDG_STATE_HOME are taken from the environment\n");
+    const bool plans = argc == 3 && !strcmp(argv[2], "plans"), guards = argc == 3 && !strcmp(argv[2], "guards");
+    if (argc != 2 && !plans && !guards) {
+        fprintf(stderr, "model LIBRARY [plans|guards]; QUORATE_SECONDS=N or QUORATE_TRIALS=N, SEED=N and XDG_STATE_HOME are taken from the environment\n");
         return 2;
     }
     struct clock *clock = clock_system();
@@ -290,8 +299,8 @@ int main(int argc, char **argv) {
     t->spool = spool_path(a, "model");
     printf("# seed %llu; SEED=%llu repeats it\n", (unsigned long long)first, (unsigned long long)first);
     const long most = count && *count ? strtol(count, NULL, 10) : 0; /* 0: run trials until QUORATE_SECONDS have passed */
-    if (plans)
-        return calm_all(t, first, most, clock, last);
+    if (plans || guards)
+        return (plans ? calm_all : guards_all)(t, first, most, clock, last);
     long trials = 0, faults = 0;
     const int64_t began = clock->mono_ms(clock);
     do {

@@ -143,6 +143,11 @@ __attribute__((format(printf, 2, 3))) void schedule_add(struct shared *sh, const
 /* Plans and rehearses the random runbook of this seed. Returns whether the rehearsal followed the plan. If not, prints a smaller runbook that also fails. */
 bool calm_passes(struct app *c, struct shared *sh, struct made *m, uint64_t seed);
 
+/* ---- guards.c: `setup` and `always` under faults ---- */
+
+/* Runs the random runbook of this seed until it succeeds. Returns false after it has printed a fault. */
+bool guards_pass(struct app *c, struct shared *sh, uint64_t seed);
+
 /* ---- judge*.c: the model ---- */
 
 struct judge;
