@@ -57,7 +57,7 @@ static void known_see(void *ud, const struct expr *e) {
         else if (!strcmp(root, "item") || !strcmp(root, "index"))
             k = s->f->item_known;
         else if (!strcmp(root, "outcome"))
-            k = KNOWN_UNKNOWN;
+            k = KNOWN_ASSUMED;
         else if (!strcmp(root, "steps")) {
             const struct item *own;
             const struct fan *step = name ? origin_find(s->f->at, name, &own) : NULL;

@@ -222,13 +222,31 @@ static enum known predict_skipped(struct prediction *w, const struct frame *f, s
     return known;
 }
 
+static bool reads_outcome(const struct expr *e) {
+    for (size_t i = 0; e && i < e->nrefs; i++)
+        if (!strcmp(e->refs[i].names[0], "outcome"))
+            return true;
+    return false;
+}
+
+/* An `if` gets the predicted `outcome`, so that the plan follows one path. In all other keys, `outcome` is only known during the run. */
+static struct evaluated predict_if(struct prediction *w, const struct frame *f) {
+    struct item *guard = (struct item *)(uintptr_t)fan_cleaned_guard(f->at.fan);
+    if (guard)
+        guard->cleanup_outcome = f->outcome;
+    const struct evaluated r = eval_if(&w->ev, f->at);
+    if (guard)
+        guard->cleanup_outcome = NULL;
+    return r;
+}
+
 static enum known predict_step(struct prediction *w, struct frame f, struct fan *fan) {
     const struct fan *need = fan->failed_need;
     f.at = origin_of_fan(fan);
     if (need)
         return predict_skipped(w, &f, fan, result_known(w, need->path),
                                arena_printf(w->arena, need->blocked ? "it needs '%s', which does not run" : "it needs '%s', which is predicted to fail", need->step->id));
-    const struct evaluated cond = eval_if(&w->ev, f.at), r = cond.ok ? eval_items(&w->ev, f.at) : cond;
+    const struct evaluated cond = predict_if(w, &f), r = cond.ok ? eval_items(&w->ev, f.at) : cond;
     f.known = known_expr(w, &f, fan->step->cond);
     if (r.status == CALL_ERROR)
         return KNOWN_UNKNOWN;
@@ -237,6 +255,13 @@ static enum known predict_step(struct prediction *w, struct frame f, struct fan 
                                                          cond.ok ? "its items depend" : "its 'if' depends", r.detail));
     if (cond.ok)
         f.known = known_worst(f.known, known_tmpl(w, &f, fan->step->for_each));
+    if (!cond.ok && f.outcome && !strcmp(f.outcome, "ok") && reads_outcome(fan->step->cond)) {
+        const struct item *guard = fan_cleaned_guard(fan);
+        f.untried = w->ev.state;
+        predict_else(w, &f, guard->fan ? guard->path : guard->rb->name);
+        fan_end(&w->agenda, fan, OUT_SKIPPED);
+        return KNOWN_ASSUMED;
+    }
     if (!r.ok)
         return predict_skipped(w, &f, fan, f.known, r.why);
     fan_open(&w->agenda, fan, r.value, SIZE_MAX);
@@ -273,6 +298,7 @@ enum outcome predict_inside(struct prediction *w, struct frame f, struct item *i
     for (size_t next = 0, top = 0; !it->inside_over && !predict_has_errors(w);) {
         if (guard_is_due(it)) {
             predict_unreached(w, f, it);
+            f.outcome = guard_outcome(it);
             guard_clean(&w->agenda, it, NULL);
             next = it->nfans - it->nalways;
             top = 0;

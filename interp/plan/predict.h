@@ -31,6 +31,7 @@ struct frame {
     enum known known;        /* the mark of the prediction that the item runs */
     enum known item_known;   /* the mark of `item` and `index` */
     struct model *untried;   /* for rescue steps and alternatives: the state before the step whose failure they answer */
+    const char *outcome;     /* for always steps: the predicted value of `outcome` */
     unsigned depth;
     bool maybe;              /* the plan cannot predict whether these steps run */
     bool unsure;             /* see plan_line.unsure */

@@ -75,6 +75,8 @@ static const struct val *world_val(struct arena *a, struct shared *sh, const str
     for (int i = 0; i < sh->ncells; i++)
         val_map_set(a, cells, sh->cells[i].name, val_int(a, *sh->cells[i].name == 'e' ? sh->cells[i].at >= 0 : sh->cells[i].n));
     uint64_t r = mix(m->seed ^ 0x6d6f7374u);
+    val_map_set(a, cells, "c_setup", val_int(a, 0));
+    val_map_set(a, cells, "c_always", val_int(a, 0));
     val_map_set(a, cells, "most", val_int(a, 1 + below(&r, 8)));
     val_map_set(a, w, "cells", cells);
     val_map_set(a, state, "w", w);
@@ -201,6 +203,9 @@ static void vary(struct made *m) {
         st->effect = st->kind == WAIT && below(&r, 3) == 0;
         st->own_runbook = st->kind == GROUP && !made_each(m, i) && below(&r, 2);
         st->post = below(&r, 3) ? T_NONE : below(&r, 2) ? T_ON : T_OFF;
+        st->setup = below(&r, 8) == 0;
+        st->always = below(&r, st->setup ? 2 : 8) == 0;
+        st->reads = st->kind == COMMAND && st->place && !st->own_needs && (st->parent < 0 || m->steps[st->parent].kind != FIRST_OF);
     }
 }
 

@@ -235,6 +235,20 @@ static void text_inside(const struct made *m, const struct gstep *st, struct buf
     }
 }
 
+static void text_guard(const struct gstep *st, int at, struct buf *b) {
+    if (st->setup)
+        buf_printf(b, ", setup: [{ id: u%d, uses: w.add, with: { cell: c_setup }%s }]", at, at % 5 ? "" : ", verify: state.w.cells.off >= 1");
+    if (st->always)
+        buf_printf(b, ", always: [{ id: a%d, uses: w.add, with: { cell: c_always }%s }]", at, at % 3 ? "" : ", if: outcome ~= 'ok'");
+}
+
+static void text_reads(const struct made *m, const struct gstep *st, struct buf *b) {
+    int n;
+    const int before = made_list(m, st->parent, st->role, &n)[st->place - 1];
+    if (!m->steps[before].dropped)
+        buf_printf(b, ", env: { V: \"${{ json.encode(steps.s%d.%s or {}) }}\" }", before, m->steps[before].nitems ? "items" : "outputs");
+}
+
 static void text_step(const struct made *m, int at, struct buf *b, int indent) {
     const struct gstep *st = &m->steps[at];
     const char *const each = made_each(m, at) ? "_${{ item }}" : "";
@@ -271,6 +285,9 @@ static void text_step(const struct made *m, int at, struct buf *b, int indent) {
         buf_adds(b, ", approve: Really?");
     if (st->go_on)
         buf_adds(b, ", on_failure: continue");
+    if (st->reads)
+        text_reads(m, st, b);
+    text_guard(st, at, b);
     text_inside(m, st, b, indent);
     buf_adds(b, " }");
 }

@@ -40,6 +40,8 @@ struct gstep {
     int event;               /* number of the event that a WAIT waits for */
     /* only for plans (calm.c) */
     bool effect;             /* a WAIT declares that its event happens */
+    bool setup, always;      /* the step has these keys, each with an action that changes a cell */
+    bool reads;              /* a command gets the outputs or the items of the step before it in `env` */
     bool own_runbook;        /* the steps of a GROUP are in a runbook of their own */
     enum test post;          /* the postcondition of that runbook */
 };
