@@ -8,12 +8,15 @@ static const struct {
     const char *name, *text;
 } values[] = {
     {"state.PART", "the result of a probe under `state` in the runbook, such as state.swarm.quorum.held. `quorate doc swarm.cluster` lists the keys of state.swarm"},
+    {"state.READING", "the outputs of a reading, and `ok`. With for_each: a map of them by item"},
     {"inputs.NAME", "an input"},
     {"item, index", "in a step with for_each or try_each: the current item of the list, and its number in the list, from 1"},
     {"steps.ID", "the result of a step that has ended: {ok, failed, skipped, with, outputs}. A step with for_each also has `items`, a list with the result of each "
                  "item. A step with try_each also has `item`, the item that succeeded. `verify` and `outputs` can also read their own step"},
     {"steps.ID.outputs", "the outputs of a step. An action declares its outputs. A probe has {value}. A command has {stdout, stderr, status}, and also `value` if "
                          "stdout is JSON"},
+    {"outputs", "in `until`: the outputs of the last try"},
+    {"outcome", "in steps under `always`: ok, failed, unknown or interrupted"},
     {"site", "{name, nodes, groups, ucp, dtr}. nodes.NAME has {name, address, hosts, groups, labels, shell}. groups.NAME is a sorted list of nodes"},
     {"run", "{id, attested, rehearsal}. `attested` lists the members that cannot come back with their old state"},
     {"FAMILY.NAME(…)", "a function or a capability of the library, such as swarm.quorum(). `quorate doc swarm` lists the functions of this family"},

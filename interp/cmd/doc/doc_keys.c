@@ -18,6 +18,8 @@ void doc_runbook_keys(void) {
         else if (!strcmp(f->key, "state"))
             doc_fields(4, state_fields);
     }
+    doc_heading("a reading under `state`");
+    doc_fields(2, reading_fields);
     doc_example("example", "interp/cmd/new/new.yaml");
 }
 
