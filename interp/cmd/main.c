@@ -52,7 +52,7 @@ const struct command_info command_infos[] = {
     {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
      OPT_SITE | OPT_STORE, 1, 1, cmd_import},
     {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
-    {"schema", "[runbook|test]", "Print the JSON Schema of runbooks or of their tests. Editors can use this schema.", 0, 0, 1, cmd_schema},
+    {"schema", "[runbook|test|site]", "Print the JSON Schema of runbooks, of their tests or of site files. Editors can use it.", 0, 0, 1, cmd_schema},
     {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
     {0},
 };

@@ -211,6 +211,12 @@ static const struct val *field_json(struct writer *w, const struct field *f) {
         return m;
     }
     field_types(w, f, m);
+    if (f->of && f->kind & F_MAP && !(f->kind & F_LIST)) {
+        const struct val *ref = val_map_with(a, val_map_new(a), "$ref", ref_of(w, f->of));
+        if (!(f->kind & F_NAMED))
+            val_map_set(a, m, "if", val_map_with(a, val_map_new(a), "type", val_str(a, "object")));
+        val_map_set(a, m, f->kind & F_NAMED ? "additionalProperties" : "then", ref);
+    }
     if (f->of && f->kind & F_LIST) {
         struct val *items = val_map_new(a);
         val_map_set(a, items, "$ref", ref_of(w, f->of));

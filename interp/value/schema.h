@@ -21,6 +21,7 @@ enum field_kind {
     F_ANY = 512,
     F_NULL = 1024,
     F_LATER = 2048, /* schema_check ignores `of`, because the code that reads the field checks the content */
+    F_NAMED = 4096, /* for F_MAP: the user chooses the keys, and `of` describes each value. Only for schema_json */
 };
 
 struct field {

@@ -1,5 +1,6 @@
 #include "cmd/doc/doc.h"
 
+#include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"
 #include "value/json.h"
@@ -295,10 +296,33 @@ int cmd_doc(struct app *c) {
     return app_report(c);
 }
 
+/* The library declares some keys of a site. The site's own library is not read, because the site file may not be valid yet. */
+static int print_site_schema(struct app *c) {
+    c->files = files_new(c->arena);
+    files_add_embedded(c->files, embedded_files);
+    c->sandbox = sandbox_new(NULL);
+    const struct field *declared = settings_fields(c->arena, library_new(c->arena, c->sandbox, c->files), site_fields);
+    size_t n = 0;
+    while (declared[n].key)
+        n++;
+    struct field *fields = arena_array(c->arena, struct field, n + 1);
+    for (size_t i = 0; i < n; i++) {
+        fields[i] = declared[i];
+        if (!strcmp(fields[i].key, "nodes")) {
+            fields[i].kind |= F_NAMED;
+            fields[i].of = node_fields;
+        }
+    }
+    out_json(stdout, schema_json(c->arena, fields), JSON_INDENT);
+    return EXIT_DONE;
+}
+
 int cmd_schema(struct app *c) {
+    if (c->argc && !strcmp(c->argv[0], "site"))
+        return print_site_schema(c);
     const bool tests = c->argc && !strcmp(c->argv[0], "test");
     if (c->argc && !tests && strcmp(c->argv[0], "runbook") != 0) {
-        out_printf(stderr, "quorate: unknown schema '%s'. Accepted: runbook, test\n", c->argv[0]);
+        out_printf(stderr, "quorate: unknown schema '%s'. Accepted: runbook, test, site\n", c->argv[0]);
         return EXIT_USAGE;
     }
     out_json(stdout, schema_json(c->arena, tests ? test_fields : runbook_fields), JSON_INDENT);

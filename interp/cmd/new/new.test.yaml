@@ -1,14 +1,14 @@
-# `quorate test` rehearses each case in a simulated cluster, without real waiting. `quorate capture` writes a world file from a real cluster.
-world: swarm/worlds/healthy.yaml
+# `quorate test` rehearses each case. It runs no command, and waits take no real time.
+set: { folder: { ok: true }, archive: { ok: false } }    # the results of the readings
 
 cases:
-  - name: the service is restarted, and the log has an entry
-    expect: { verdict: safe, order: [restart, log] }
+  - name: the folder is packed
+    expect: { order: [pack, keep] }
 
-  - name: an unknown service is refused
-    inputs: { service: wbe }
-    expect: { verdict: refused, message: "There is no service 'wbe'" }
+  - name: an existing archive is not replaced
+    set: { archive.ok: true }
+    expect: { verdict: refused, message: exists already }
 
-  - name: the run succeeds even if the log cannot be written
-    fail: { log: failed }
-    expect: { exit: 0, order: [restart, log] }
+  - name: a failure leaves no incomplete archive
+    fail: { pack: failed }
+    expect: { exit: 1, order: [pack, always.clean], never: [keep] }

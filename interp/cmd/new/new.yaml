@@ -1,39 +1,40 @@
 # yaml-language-server: $schema=runbook.schema.json
-# Change this example. `quorate doc` lists the probes, actions and functions. For example, `quorate doc swarm.force_update` explains an action.
-# `quorate schema > runbook.schema.json` lets editors complete the keys in this file.
+# Change this example. Only `steps` is required. `quorate doc step` lists the keys of a step, and
+# `quorate doc` the actions. `quorate schema > runbook.schema.json` lets editors complete the keys.
 runbook: NAME
-version: 1.0.0
-title: Restart the tasks of a service, and log the restart
+title: Pack a folder into an archive
 description: |
   When to use this runbook, what it changes, and who can notice it.
 
 inputs:
-  service: { type: string, default: web, description: The name of the service }
+  folder: { type: path, default: ., description: The folder to pack }
+  archive: { type: path, default: ../folder.tar.gz, description: The new archive }
 
-state:                         # the results of probes; state.swarm reads them
-  swarm: { probe: swarm.cluster }
+state:                         # readings: they run during planning, and must change nothing
+  folder:
+    command: [test, -d, "${{ inputs.folder }}"]
+  archive:
+    command: [test, -e, "${{ inputs.archive }}"]
 
 preconditions:                 # quorate starts the first step only if all of these are true
-  - id: quorum
-    check: state.swarm.quorum.held
-    message: The swarm has no quorum (${{ state.swarm.quorum.why }}).
-    fix: { advice: Recover it first, runbook: swarm/recover-quorum }
-  - check: state.swarm.services[inputs.service] ~= nil
-    message: There is no service '${{ inputs.service }}'.
+  - check: state.folder.ok
+    message: There is no folder ${{ inputs.folder }}.
+  - check: not state.archive.ok
+    message: ${{ inputs.archive }} exists already.
 
-steps:                         # the steps run one after the other, unless `needs` changes the order
-  - id: restart
-    title: Restart the tasks of ${{ inputs.service }}, one after the other
-    uses: swarm.force_update
-    with: { service: "${{ inputs.service }}" }
-    verify: swarm.has_all_tasks(state.swarm, inputs.service)
+steps:                         # a step runs on this machine, or with `on: NODE` over ssh
+  - id: pack
+    title: Pack ${{ inputs.folder }}
+    env: { FOLDER: "${{ inputs.folder }}", PART: "${{ inputs.archive }}.part" }
+    shell: |                   # a script gets its values through `env`
+      tar -C "$FOLDER" -czf "$PART" .
+      tar -tzf "$PART" >/dev/null
+    repeatable: true
     timeout: 15m
 
-  - id: log
-    title: Write to this machine's log that ${{ inputs.service }} was restarted
-    command: [logger, -t, quorate, "restarted ${{ inputs.service }}"]
-    on_failure: continue
+  - id: keep
+    command: [mv, --, "${{ inputs.archive }}.part", "${{ inputs.archive }}"]
 
-postconditions:
-  - check: swarm.has_all_tasks(state.swarm, inputs.service)
-    message: ${{ inputs.service }} does not run all of its tasks.
+always:                        # runs after a success, a failure and the first Ctrl-C
+  - id: clean
+    command: [rm, -f, --, "${{ inputs.archive }}.part"]
