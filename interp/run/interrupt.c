@@ -2,8 +2,9 @@
 
 static const int64_t put_back_timeout_ms = 10 * 60 * 1000;
 
+/* Must not read run->stopping, which is set only in the turn after the interrupt. */
 bool interrupt_stops(const struct live *l) {
-    return l->x->interrupts > 0 && is_stopped(l->x, l->item->fan);
+    return l->x->interrupts > (fan_is_cleanup(l->item->fan) ? 1 : 0);
 }
 
 void interrupt_stop_actions(struct exec *x) {
