@@ -1,5 +1,6 @@
 #include "cmd/doc/doc.h"
 
+#include "runbook/site_settings.h"
 #include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"

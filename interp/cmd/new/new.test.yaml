@@ -1,5 +1,7 @@
 # `quorate test` rehearses each case. It runs no command, and waits take no real time.
-set: { folder: { ok: true }, archive: { ok: false } }    # the results of the readings
+world:                         # the simulated machines, and the results of the readings
+  nodes: { local: {} }
+  state: { folder: { ok: true }, archive: { ok: false } }
 
 cases:
   - name: the folder is packed
@@ -11,4 +13,4 @@ cases:
 
   - name: a failure leaves no incomplete archive
     fail: { pack: failed }
-    expect: { exit: 1, order: [pack, always.clean], never: [keep] }
+    expect: { exit: 1, order: [pack, clean], never: [keep] }

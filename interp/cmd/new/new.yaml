@@ -24,7 +24,7 @@ preconditions:                 # quorate starts the first step only if all of th
 
 steps:                         # a step runs on this machine, or with `on: NODE` over ssh
   - id: pack
-    title: Pack ${{ inputs.folder }}
+    title: Pack the folder ${{ inputs.folder }}
     env: { FOLDER: "${{ inputs.folder }}", PART: "${{ inputs.archive }}.part" }
     shell: |                   # a script gets its values through `env`
       tar -C "$FOLDER" -czf "$PART" .
