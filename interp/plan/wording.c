@@ -19,7 +19,8 @@ void phrase_add_text(struct arena *a, struct phrase *p, const char *text) {
 void phrase_add_value(struct arena *a, struct phrase *p, const char *name, const struct val *value) {
     const char *provider = val_unknown_provider(value);
     if (provider || !value || val_unobserved_why(value))
-        phrase_add(a, p, (struct piece){.kind = PIECE_UNKNOWN, .is_computed = true, .text = provider ? provider : "", .name = name});
+        phrase_add(a, p,
+                   (struct piece){.kind = PIECE_UNKNOWN, .is_computed = true, .text = provider ? provider : "", .name = name});
     else
         phrase_add(a, p, (struct piece){.kind = PIECE_VALUE, .value = value, .name = name});
 }
@@ -75,8 +76,8 @@ static bool reads_root(const struct expr *e, const char *root) {
 static bool depends_on_run(const struct writer *w, const struct expr *e) {
     for (size_t i = 0; i < e->nrefs; i++) {
         const char *root = e->refs[i].names[0];
-        const bool is_fixed = !strcmp(root, "inputs") || !strcmp(root, "item") || !strcmp(root, "index") || !strcmp(root, "site") ||
-                              (w->has_state && !strcmp(root, "state"));
+        const bool is_fixed = !strcmp(root, "inputs") || !strcmp(root, "item") || !strcmp(root, "index") ||
+                              !strcmp(root, "site") || (w->has_state && !strcmp(root, "state"));
         if (!is_fixed && (!e->refs[i].call || !strcmp(root, "state") || !strcmp(root, "steps")))
             return true;
     }
@@ -142,15 +143,20 @@ static const struct val *evaluate_whole(const struct writer *w, const struct tmp
     struct dependence doubt = {.writer = w};
     if (w->is_unexpected)
         tmpl_each(t, note_dependence, &doubt);
-    return !doubt.is_found && tmpl_eval(w->sandbox, t, &w->scope, true, w->arena, &value, NULL, err_new(w->arena)) == CALL_OK ? value : NULL;
+    return !doubt.is_found && tmpl_eval(w->sandbox, t, &w->scope, true, w->arena, &value, NULL, err_new(w->arena)) == CALL_OK
+               ? value
+               : NULL;
 }
 
-/* actual: the value that the step gets, or NULL. It has priority over the template, because quorate converts the inputs of a step. t can be NULL. */
+/* actual: the value that the step gets, or NULL. It has priority over the template, because quorate converts the inputs of a
+ * step. t can be NULL. */
 static struct phrase split(const struct writer *w, const struct tmpl *t, const struct val *actual, const char *name) {
     struct phrase p = {0};
     struct tmpl_value *parts = NULL;
     const bool is_known = actual && !val_unknown_provider(actual);
-    const size_t n = t && !tmpl_is_const(t) && !(is_known && tmpl_expr(t)) ? tmpl_split(w->sandbox, t, &w->scope, w->arena, &parts) : 0;
+    const size_t n = t && !tmpl_is_const(t) && !(is_known && tmpl_expr(t))
+                         ? tmpl_split(w->sandbox, t, &w->scope, w->arena, &parts)
+                         : 0;
     for (size_t i = 0; i < n; i++)
         add_part(w, &p, parts[i]);
     if (n && (!is_known || joins_to(&p, actual)))
@@ -231,7 +237,8 @@ static void add_outer_contexts(struct writer *w, const struct step *st, bool is_
         add_context(w, st, is_in_scope);
 }
 
-static void add_input(const struct writer *w, struct wording *out, const char *name, const struct tmpl *t, const struct val *actual) {
+static void add_input(const struct writer *w, struct wording *out, const char *name, const struct tmpl *t,
+                      const struct val *actual) {
     if (actual ? val_is_null(actual) : !t)
         return;
     *arena_push(w->arena, out->inputs, out->ninputs, out->cap) = (struct named_phrase){name, split(w, t, actual, name)};
@@ -240,7 +247,10 @@ static void add_input(const struct writer *w, struct wording *out, const char *n
 /* with: the evaluated inputs, or NULL. */
 static void add_inputs(const struct writer *w, struct wording *out, const struct step *st, const struct val *with) {
     const struct tmpl *t = st->kind == STEP_COMMAND ? st->argv : st->with;
-    const struct val *keys = with ? with : t ? tmpl_source(t) : NULL, *declared = st->def && !with ? val_get(st->def->decl, "inputs") : NULL;
+    const struct val *keys = with ? with
+                             : t  ? tmpl_source(t)
+                                  : NULL,
+                     *declared = st->def && !with ? val_get(st->def->decl, "inputs") : NULL;
     if (st->kind == STEP_COMMAND)
         out->command = split_command(w, tmpl_at(t, "command") ? tmpl_at(t, "command") : t, command_words(with));
     for (size_t i = 0; val_is(keys, VAL_MAP) && !val_unknown_provider(keys) && i < val_len(keys); i++) {
@@ -290,8 +300,12 @@ static void add_inside(struct writer w, struct wording *top, size_t *cap, struct
         inner.has_state = false;
         const bool is_rescue = i >= st->nchildren;
         const struct step *child = is_rescue ? st->rescue[i - st->nchildren] : st->children[i];
-        struct plan_line l = {.path = path_step(w.arena, owner.path, child), .step = child, .depth = owner.depth + 1, .late = owner.late,
-                              .will = is_rescue || (i && st->kind == STEP_FIRST_OF) || owner.will == WILL_SKIP ? WILL_ELSE : owner.will,
+        struct plan_line l = {.path = path_step(w.arena, owner.path, child),
+                              .step = child,
+                              .depth = owner.depth + 1,
+                              .late = owner.late,
+                              .will = is_rescue || (i && st->kind == STEP_FIRST_OF) || owner.will == WILL_SKIP ? WILL_ELSE
+                                                                                                               : owner.will,
                               .known = owner.known};
         l.wording = write_line(&inner, &l, false);
         *arena_push(w.arena, top->inside, top->ninside, *cap) = l;
@@ -302,13 +316,19 @@ static void add_inside(struct writer w, struct wording *top, size_t *cap, struct
 /* Whether a condition asks for the outcome of earlier steps. */
 static bool reads_outcome(const struct expr *e) {
     for (const struct expr_ref *r = e ? e->refs : NULL; r && r < e->refs + e->nrefs; r++)
-        if (!strcmp(r->names[0], "outcome") || (r->n == 3 && !strcmp(r->names[0], "steps") && (!strcmp(r->names[2], "failed") || !strcmp(r->names[2], "ok"))))
+        if (!strcmp(r->names[0], "outcome") ||
+            (r->n == 3 && !strcmp(r->names[0], "steps") && (!strcmp(r->names[2], "failed") || !strcmp(r->names[2], "ok"))))
             return true;
     return false;
 }
 
-const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope, bool is_item) {
-    struct writer w = {.arena = a, .sandbox = sandbox, .scope = *scope, .has_state = l->spare_inputs != NULL, .spare_inputs = l->spare_inputs,
+const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope,
+                                   bool is_item) {
+    struct writer w = {.arena = a,
+                       .sandbox = sandbox,
+                       .scope = *scope,
+                       .has_state = l->spare_inputs != NULL,
+                       .spare_inputs = l->spare_inputs,
                        .is_unexpected = l->will == WILL_ELSE || l->will == WILL_NOT || l->will == WILL_SKIP};
     size_t cap = 0;
     if (l->will == WILL_ALREADY || (l->will == WILL_SKIP && !reads_outcome(l->step->cond)))

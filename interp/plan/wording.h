@@ -1,4 +1,4 @@
-/* wording.h: the texts of a plan line in pieces, so that a screen can tell the author's words from the values, and known values from unknown values. */
+/* wording.h: the texts of a plan line in pieces: the author's words, known values and unknown values. */
 #ifndef PLAN_WORDING_H
 #define PLAN_WORDING_H
 
@@ -39,15 +39,16 @@ struct wording {
         struct phrase phrase;
     } *inputs;               /* the inputs of an action or a runbook, or the options of a command, such as `on` */
     size_t ninputs, cap;
-    /* The prediction does not enter a step that is not expected to run. These lines stand for the steps inside it. They have WILL_ELSE
-     * or WILL_NOT, and each value that depends on the state or on other steps is unknown. */
+    /* The prediction does not enter a step that is not expected to run. These lines stand for the steps inside it. They have
+     * WILL_ELSE or WILL_NOT, and each value that depends on the state or on other steps is unknown. */
     struct plan_line *inside;
     size_t ninside;
 };
 
 /* Returns the wording of a line. Returns NULL if the step is skipped, unless a failure can make its `if` true.
  * is_item: the line belongs to one item of the step's list. */
-const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope, bool is_item);
+const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, const struct plan_line *l, const struct scope *scope,
+                                   bool is_item);
 /* Returns NULL if the step does not have this input. */
 const struct phrase *wording_input(const struct wording *w, const char *name);
 
@@ -56,7 +57,8 @@ void phrase_add_text(struct arena *a, struct phrase *p, const char *text);
 void phrase_add_value(struct arena *a, struct phrase *p, const char *name, const struct val *value);
 /* Appends `more`, which can be NULL. is_shell: as one word of a command. */
 void phrase_append(struct arena *a, struct phrase *p, const struct phrase *more, bool is_shell);
-/* Appends the text of a definition, in which each "${NAME}" stands for an input. "${NAME|OTHER}" is the first input that has a value. */
+/* Appends the text of a definition, in which each "${NAME}" stands for an input. "${NAME|OTHER}" is the first input that has a
+ * value. */
 void phrase_add_filled(struct arena *a, struct phrase *p, const char *text, const struct wording *w);
 
 #endif

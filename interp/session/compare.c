@@ -49,7 +49,8 @@ static bool plan_then(struct app *c, struct app *then, const char *name, const s
     then->loader.here = c->loader.here;
     then->loader.read_file = read_runbook;
     then->loader.ud = then;
-    struct prepare_spec spec = {.ld = &then->loader, .runner = then->runner, .site = c->site_val, .run = c->run_val, .observed = now->plan->before};
+    struct prepare_spec spec = {
+        .ld = &then->loader, .runner = then->runner, .site = c->site_val, .run = c->run_val, .observed = now->plan->before};
     if (!runbook_load(&then->loader, name, mark_none(), &spec.rb, then->err))
         return false;
     spec.given = inputs_then(c, then, spec.rb, now);
@@ -70,7 +71,8 @@ static bool open_commit(struct app *c, struct app *then, const char *name) {
     then->opt.rev = c->opt.compare;
     if (is_file || c->opt.library.n || (env && *env) || (c->site->library && *c->site->library))
         return (!is_file || git_resolve(then, path_dir(c->arena, name), mark_none())) && app_language(then);
-    struct diag *d = err_add(then->err, mark_none(), "usage", "--compare reads runbooks from the commit '%s', but no folder with runbooks is set", c->opt.compare);
+    struct diag *d = err_add(then->err, mark_none(), "usage",
+                             "--compare reads runbooks from the commit '%s', but no folder with runbooks is set", c->opt.compare);
     diag_hint(then->err, d, "set the folder with `library` in the site, or with --library");
     return false;
 }
@@ -82,7 +84,8 @@ bool compare_with_commit(struct app *c, const char *name, const struct prepared 
         struct plan_difference *d = arena_new_of(c->arena, struct plan_difference);
         struct prepared old;
         const bool has_plan = plan_then(c, &then, name, now, &old);
-        *d = (struct plan_difference){.rev = c->opt.compare, .commit = then.commit, .problem = has_plan ? NULL : first_error(then.err)};
+        *d = (struct plan_difference){
+            .rev = c->opt.compare, .commit = then.commit, .problem = has_plan ? NULL : first_error(then.err)};
         plan_difference_find(c->arena, has_plan ? old.plan : NULL, now->plan, d);
         if (has_plan)
             prepared_free(&old);

@@ -28,11 +28,12 @@ struct listing {
 
 static void add_line(struct listing *l, size_t depth, const char *id, const char *text, size_t owner) {
     const char *indented = arena_printf(l->arena, "%*s%s", (int)(2 * depth), "", text);
-    *arena_push(l->arena, l->lines, l->n, l->cap) = (struct line){.text = indented, .key = arena_printf(l->arena, "%s\n%s", id, indented), .owner = owner};
+    *arena_push(l->arena, l->lines, l->n,
+                l->cap) = (struct line){.text = indented, .key = arena_printf(l->arena, "%s\n%s", id, indented), .owner = owner};
 }
 
-/* Splits a long text, such as a list of items. The words alone decide where a line ends, so one new item changes only one line. Returns the index + 1 of
- * the first line. */
+/* Splits a long text, such as a list of items. The words alone decide where a line ends, so one new item changes only one line.
+ * Returns the index + 1 of the first line. */
 static size_t add_text(struct listing *l, size_t depth, const char *id, const char *text, size_t owner) {
     const size_t first = l->n + 1, len = strlen(text);
     size_t from = 0;
@@ -108,7 +109,9 @@ static void pair_exactly(struct arena *a, struct comparison *c, size_t from, siz
     for (size_t i = n; i-- > 0;)
         for (size_t k = m; k-- > 0;) {
             const uint16_t below = common[(i + 1) * width + k], right = common[i * width + k + 1];
-            common[i * width + k] = are_equal(c, from + i, from + k) ? (uint16_t)(common[(i + 1) * width + k + 1] + 1) : below > right ? below : right;
+            common[i * width + k] = are_equal(c, from + i, from + k) ? (uint16_t)(common[(i + 1) * width + k + 1] + 1)
+                                    : below > right                  ? below
+                                                                     : right;
         }
     for (size_t i = 0, k = 0; i < n && k < m;)
         if (are_equal(c, from + i, from + k))

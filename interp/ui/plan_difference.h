@@ -17,7 +17,8 @@ struct plan_difference {
     size_t nlines, cap;
 };
 
-/* Sets the lines. Also compares the inputs and the limits of the steps, which the short plan does not show. then: NULL if there is no plan. */
+/* Sets the lines. Also compares the inputs and the limits of the steps, which the short plan does not show. then: NULL if there
+ * is no plan. */
 void plan_difference_find(struct arena *a, const struct plan *then, const struct plan *now, struct plan_difference *d);
 /* Returns one sentence about the result, without the name of the commit. */
 const char *plan_difference_summary(struct arena *a, const struct plan_difference *d);

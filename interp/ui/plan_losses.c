@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-/* An action names what it destroys in `losses`, and what it brings back in `restores`. Both map the ID of a thing to a text, and both can contain the
- * inputs of the action. So the plan finds the later step that restores a loss. */
+/* An action names what it destroys in `losses`, and what it brings back in `restores`. Both map the ID of a thing to a text, and
+ * both can contain the inputs of the action. So the plan finds the later step that restores a loss. */
 
 /* The lines that restore one thing, in the order of the plan. */
 struct restorers {
@@ -38,7 +38,8 @@ static void add_restorer(struct tree_builder *b, const struct plan_line *l, cons
 static void index_restorers(struct tree_builder *b) {
     b->restorers = map_new(b->arena);
     for (const struct plan_line *l = b->plan->lines; l < b->plan->lines + b->plan->nlines; l++) {
-        const struct val *restores = l->step->kind == STEP_ACTION && is_expected(l) ? val_get(l->step->def->decl, "restores") : NULL;
+        const struct val *restores = l->step->kind == STEP_ACTION && is_expected(l) ? val_get(l->step->def->decl, "restores")
+                                                                                    : NULL;
         for (size_t i = 0; i < val_len(restores); i++)
             add_restorer(b, l, val_at(restores, i));
     }
@@ -91,7 +92,9 @@ static void collect_loss(void *ud, const struct step *st) {
     if (text)
         val_map_set(c->arena, c->texts, text, val_null());
     if (st->destroys)
-        val_map_set(c->arena, c->texts, tmpl_is_const(st->destroys) ? val_cstr(tmpl_source(st->destroys)) : "data that only the run can name", val_null());
+        val_map_set(c->arena, c->texts,
+                    tmpl_is_const(st->destroys) ? val_cstr(tmpl_source(st->destroys)) : "data that only the run can name",
+                    val_null());
 }
 
 /* The inputs of the actions inside a runbook without lines are not known, so this function uses the general texts. */

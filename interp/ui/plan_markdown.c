@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-/* All text from runbooks and from the cluster stands in code blocks and code spans. A backslash before each special character would not be enough, because
- * GitHub also turns @names, #numbers and URLs into notifications and links. */
+/* All text from runbooks and from the cluster stands in code blocks and code spans. A backslash before each special character
+ * would not be enough, because GitHub also turns @names, #numbers and URLs into notifications and links. */
 
 /* The limits of the two blocks in bytes. Together they are below the 65,536 characters that GitHub accepts in a comment. */
 enum { most_plan_bytes = 40000, most_difference_bytes = 20000 };
@@ -53,7 +53,8 @@ static void add_summary(const struct plan *p, bool is_refused, struct buf *out) 
     else
         buf_printf(out, "%zu step%s can change something.", p->changes, p->changes == 1 ? "" : "s");
     if (!is_refused && destructive)
-        buf_printf(out, " **%zu can destroy data%s.**", destructive, p->no_return ? ", and the plan has a point of no return" : "");
+        buf_printf(out, " **%zu can destroy data%s.**", destructive,
+                   p->no_return ? ", and the plan has a point of no return" : "");
 }
 
 static void add_difference(const struct plan_difference *d, struct buf *out) {
@@ -76,7 +77,8 @@ static void add_difference(const struct plan_difference *d, struct buf *out) {
     arena_free(a);
 }
 
-void plan_markdown(const struct plan *p, const struct site *site, bool is_refused, const char *screen, const struct plan_difference *d, struct buf *out) {
+void plan_markdown(const struct plan *p, const struct site *site, bool is_refused, const char *screen,
+                   const struct plan_difference *d, struct buf *out) {
     buf_adds(out, "### Plan of ");
     add_span(out, p->rb->name);
     buf_adds(out, site && site->is_world ? " for the world file " : " for the site ");

@@ -5,6 +5,7 @@
 #include "ui/plan_difference.h"
 
 /* screen: the text of the plan, without colors. d can be NULL. */
-void plan_markdown(const struct plan *p, const struct site *site, bool is_refused, const char *screen, const struct plan_difference *d, struct buf *out);
+void plan_markdown(const struct plan *p, const struct site *site, bool is_refused, const char *screen,
+                   const struct plan_difference *d, struct buf *out);
 
 #endif

@@ -64,15 +64,19 @@ static void label_turns(struct arena *a, struct turn *turns, size_t n, const siz
 
 /* ---- nodes ---- */
 
-/* Returns the child for a step, and creates it if necessary. *cursor is the child that the same turn has used before. A new child comes directly after
- * it, so the children have the order of the run in each turn. shape: tells the NODE_ROW of one step apart. */
-static struct node *find_child(struct collector *c, struct node *parent, struct node **cursor, struct node wanted, const char *shape) {
+/* Returns the child for a step, and creates it if necessary. *cursor is the child that the same turn has used before. A new child
+ * comes directly after it, so the children have the order of the run in each turn. shape: tells the NODE_ROW of one step apart.
+ */
+static struct node *find_child(struct collector *c, struct node *parent, struct node **cursor, struct node wanted,
+                               const char *shape) {
     struct buf key = BUF_INIT;
-    buf_printf(&key, "%p %p %d%d%d %s", (void *)parent, (const void *)wanted.step, wanted.kind, wanted.is_spare, wanted.is_open, shape);
+    buf_printf(&key, "%p %p %d%d%d %s", (void *)parent, (const void *)wanted.step, wanted.kind, wanted.is_spare, wanted.is_open,
+               shape);
     struct node *n = map_get(c->known, key.data);
     if (!n) {
         struct node **link = *cursor ? &(*cursor)->next : &parent->first;
-        while (*link && (*link)->step == wanted.step && (*link)->kind == wanted.kind) /* the forms of one step are in the order of their first turns */
+        while (*link && (*link)->step == wanted.step &&
+               (*link)->kind == wanted.kind) /* the forms of one step are in the order of their first turns */
             link = &(*link)->next;
         n = arena_new_of(c->b->arena, struct node);
         *n = wanted;
@@ -109,7 +113,8 @@ static void add_row(struct collector *c, struct node *step, struct node **cursor
     struct buf shape = BUF_INIT;
     say_line(c->b, &in);
     add_shape(&in, &shape);
-    struct node *n = find_child(c, step, cursor, (struct node){.kind = NODE_ROW, .step = l->step, .is_spare = step->is_spare}, shape.data);
+    struct node *n = find_child(c, step, cursor, (struct node){.kind = NODE_ROW, .step = l->step, .is_spare = step->is_spare},
+                                shape.data);
     buf_done(&shape);
     *arena_push(c->b->arena, n->instances, n->ninstances, n->cap) = in;
     n->is_unpredicted |= is_unpredicted(c, l);
@@ -123,8 +128,11 @@ static void add_row(struct collector *c, struct node *step, struct node **cursor
 static void add_lines(struct collector *c, struct node *parent, struct node *cursor, struct span lines, struct turn *turn);
 
 /* Adds a step without a list, or one item of a list. */
-static void add_step(struct collector *c, struct node *parent, struct node **cursor, const struct plan_line *l, struct span inside, struct turn *turn) {
-    struct node *n = find_child(c, parent, cursor, (struct node){.kind = NODE_STEP, .step = l->step, .is_spare = line_is_spare(l)}, ""), *row = NULL;
+static void add_step(struct collector *c, struct node *parent, struct node **cursor, const struct plan_line *l,
+                     struct span inside, struct turn *turn) {
+    struct node *n = find_child(c, parent, cursor,
+                                (struct node){.kind = NODE_STEP, .step = l->step, .is_spare = line_is_spare(l)}, ""),
+                *row = NULL;
     const bool has_steps = l->step->sub && inside.at < inside.end && inside.at->step->in == l->step->sub;
     n->is_skipped = l->will == WILL_SKIP && parent->step != l->step;
     map_put(c->b->tree->nodes, l->path, n);
@@ -133,7 +141,8 @@ static void add_step(struct collector *c, struct node *parent, struct node **cur
     add_lines(c, n, row, inside, turn);
 }
 
-static struct instance *add_loop(struct collector *c, struct node *loop, const struct plan_line *l, struct turn *outer, size_t n) {
+static struct instance *add_loop(struct collector *c, struct node *loop, const struct plan_line *l, struct turn *outer,
+                                 size_t n) {
     struct instance *in = arena_push(c->b->arena, loop->instances, loop->ninstances, loop->cap);
     *in = (struct instance){.line = l, .turn = outer, .turns = arena_array(c->b->arena, struct turn, n)};
     for (size_t i = 0; i < n; i++)

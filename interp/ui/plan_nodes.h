@@ -52,7 +52,7 @@ struct node {
     bool is_shown;              /* the node is or contains a NODE_ROW */
     bool is_open;               /* NODE_LOOP: the plan has no lines for the items */
     bool is_unpredicted;        /* NODE_ROW: see plan_row.unpredicted */
-    const char *placeholder;    /* NODE_LOOP: such as "item". NULL: the loop has no heading, because it has at most one turn each time */
+    const char *placeholder;    /* NODE_LOOP: such as "item". NULL: the loop has no heading, because it has only one turn */
     struct plan_row *first_row, *last_row; /* the outermost rows of the node */
     struct node **needs;        /* the shown steps of the same list for which this step waits */
     size_t nneeds, needs_cap;

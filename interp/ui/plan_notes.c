@@ -39,7 +39,8 @@ size_t plan_readings(struct arena *a, const struct plan *p, struct plan_note **r
         notes[n++] = (struct plan_note){LOOK_PLAIN, describe_reading(a, part)};
         for (size_t i = 0; i < (has_items ? val_len(value) : 1); i++) {
             const struct val *result = has_items ? value->map.pairs[i].val : value;
-            const char *why = val_unobserved_why(val_get(result, "value") ? val_get(result, "value") : result); /* `parse` can fail alone */
+            const char *why = val_unobserved_why(val_get(result, "value") ? val_get(result, "value")
+                                                                          : result); /* `parse` can fail alone */
             if (why && unread++ < most_unread)
                 notes[n++] = (struct plan_note){LOOK_WARN, arena_printf(a, "no value%s%s: %s", has_items ? " for " : "",
                                                                         has_items ? value->map.pairs[i].key : "", why)};
@@ -62,10 +63,12 @@ size_t plan_warnings(struct arena *a, const struct plan *p, const struct plan_tr
                                                                     message_with_fixes(a, c->message, c->fixes))};
     for (const struct plan_image *im = p->images; im && im < p->images + p->nimages; im++)
         if (im->there == IMAGE_MISSING && !im->needed) /* a needed image refuses the plan, and the refusal names the image */
-            notes[n++] = (struct plan_note){LOOK_WARN, arena_printf(a, "%s does not have the image %s. Load it first. quorate does not pull images.",
-                                                                    im->node, im->image)};
+            notes[n++] = (struct plan_note){
+                LOOK_WARN, arena_printf(a, "%s does not have the image %s. Load it first. quorate does not pull images.",
+                                        im->node, im->image)};
         else if (im->there == IMAGE_UNTOLD && !im->maybe)
-            notes[n++] = (struct plan_note){LOOK_WARN, arena_printf(a, "quorate does not know whether %s has the image %s.", im->node, im->image)};
+            notes[n++] = (struct plan_note){
+                LOOK_WARN, arena_printf(a, "quorate does not know whether %s has the image %s.", im->node, im->image)};
     return n;
 }
 
@@ -83,7 +86,8 @@ static bool is_expected_and_unpredicted(const struct plan_row *row) {
     return is_unpredicted(row) && !row->spare;
 }
 
-/* Returns "step 3 ('wipe')" or "the steps 9-12 and 14", or NULL if no step passes the test. A few steps are named with their own IDs. */
+/* Returns "step 3 ('wipe')" or "the steps 9-12 and 14", or NULL if no step passes the test. A few steps are named with their own
+ * IDs. */
 static const char *name_steps(struct arena *a, const struct plan_tree *t, row_test *test, bool with_ids) {
     enum { most_ids = 3 };
     struct val *names = val_map_new(a);
@@ -115,15 +119,20 @@ struct plan_note plan_assurance(struct arena *a, const struct plan *p, const str
     if (e && e->limit)
         buf_printf(&b, " quorate did not explore everything that can go wrong. It reached the limit of %s.", e->limit);
     else if (e && e->safe && !unknown && (late || e->nleft_out))
-        buf_printf(&b, " quorate explored %zu state%s, and found no %sbroken rule so far.", e->states, e->states == 1 ? "" : "s", e->nbreaches ? "other " : "");
+        buf_printf(&b, " quorate explored %zu state%s, and found no %sbroken rule so far.", e->states, e->states == 1 ? "" : "s",
+                   e->nbreaches ? "other " : "");
     else if (e && e->safe && !unknown)
         buf_printf(&b, " quorate explored %zu state%s: %s%s.", e->states, e->states == 1 ? "" : "s",
-                   e->nbreaches ? "no other rule is broken" : harms ? "none leads to " : "no rule is broken", e->nbreaches || !harms ? "" : harms);
+                   e->nbreaches ? "no other rule is broken"
+                   : harms      ? "none leads to "
+                                : "no rule is broken",
+                   e->nbreaches || !harms ? "" : harms);
     if (unknown)
         buf_printf(&b, " quorate does not know the effect of %s, so it cannot check that the plan is safe.", unknown);
     if (late)
         buf_printf(&b, " quorate can check %s only during the run, after the earlier steps.", late);
-    const struct plan_note note = {unknown || (e && e->limit) ? LOOK_WARN : LOOK_PLAIN, b.len ? arena_strdup(a, b.data + 1) : NULL};
+    const struct plan_note note = {unknown || (e && e->limit) ? LOOK_WARN : LOOK_PLAIN,
+                                   b.len ? arena_strdup(a, b.data + 1) : NULL};
     buf_done(&b);
     return note;
 }

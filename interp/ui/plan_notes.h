@@ -14,8 +14,8 @@ struct plan_note {
 size_t plan_readings(struct arena *a, const struct plan *p, struct plan_note **ret);
 /* Returns the postconditions that are predicted to fail, and the images that may be missing. */
 size_t plan_warnings(struct arena *a, const struct plan *p, const struct plan_tree *t, struct plan_note **ret);
-/* Returns what the exploration has shown, or NULL. Claims that the plan causes no harm only if quorate knows the effect of each step.
- * harms: see struct plan_words. */
+/* Returns what the exploration has shown, or NULL. Claims that the plan causes no harm only if quorate knows the effect of each
+ * step. harms: see struct plan_words. */
 struct plan_note plan_assurance(struct arena *a, const struct plan *p, const struct plan_tree *t, const char *harms);
 /* Returns the steps that are expected to run and whose effect is not known, such as "step 3 ('wipe')"; or NULL. */
 const char *plan_unpredicted_steps(struct arena *a, const struct plan_tree *t);

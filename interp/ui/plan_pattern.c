@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-/* The short form lists all items up to this number. A longer list shows only its beginning and its end, so that the plan fits on a screen. */
+/* The short form lists all items up to this number. A longer list shows only its beginning and its end, so that the plan fits on
+ * a screen. */
 enum { most_items = 30, first_items = 5, most_variants = 3, most_preview_lines = 40 };
 
 /* ---- words ---- */
@@ -23,7 +24,8 @@ const char *quote_for_shell(struct arena *a, const char *text, bool is_first_wor
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,=";
     struct buf b = BUF_INIT;
     text = redact_str(a, text);
-    if (*text && !text[strspn(text, plain)] && !(is_first_word && strchr(text, '='))) /* the shell reads NAME=VALUE as an assignment */
+    if (*text && !text[strspn(text, plain)] &&
+        !(is_first_word && strchr(text, '='))) /* the shell reads NAME=VALUE as an assignment */
         return text;
     buf_add_visible(&b, text, strlen(text));
     const bool is_visible = !strcmp(b.data, text);
@@ -145,7 +147,8 @@ static const char *describe_unknown(const struct tree_builder *b, const struct p
     const char *field = p->text + strlen(path), *step = node_reference(b->arena, source);
     field += *field == '.';
     if (strncmp(field, outputs, strlen(outputs)) != 0)
-        return source->kind == NODE_LOOP && source->is_open ? "<known only during the run>" : arena_printf(b->arena, "<depends on %s>", step);
+        return source->kind == NODE_LOOP && source->is_open ? "<known only during the run>"
+                                                            : arena_printf(b->arena, "<depends on %s>", step);
     return arena_printf(b->arena, "<%s%s of %s>", p->is_computed ? "depends on " : "", field + strlen(outputs), step);
 }
 
@@ -185,7 +188,9 @@ static struct shown show_piece(const struct tree_builder *b, const struct node *
         other = find_loop(n, true);
         if (!other)
             break;
-        return (struct shown){strcmp(p->name, "item") ? arena_printf(a, "<%s of %s>", p->name, other->placeholder) : arena_printf(a, "<%s>", other->placeholder), false};
+        return (struct shown){strcmp(p->name, "item") ? arena_printf(a, "<%s of %s>", p->name, other->placeholder)
+                                                      : arena_printf(a, "<%s>", other->placeholder),
+                              false};
     case PIECE_VALUE:
         if (val_is_null(p->value))
             return (struct shown){"<no value>", false};
@@ -212,7 +217,11 @@ static const char *join_labels(const struct tree_builder *b, const char *const *
     const bool is_cut = b->form == TREE_SHORT && n > most_items;
     struct buf text = BUF_INIT;
     for (size_t i = 0; i < n; i = is_cut && i + 1 == first_items ? n - 1 : i + 1)
-        buf_printf(&text, "%s%s", !i ? "" : is_cut && i + 1 == n ? ", ... " : ", ", are_quoted ? labels[i] : quote_label(b->arena, labels[i]));
+        buf_printf(&text, "%s%s",
+                   !i                     ? ""
+                   : is_cut && i + 1 == n ? ", ... "
+                                          : ", ",
+                   are_quoted ? labels[i] : quote_label(b->arena, labels[i]));
     if (is_cut)
         buf_printf(&text, " (%zu items; plan -v lists them)", n);
     const char *joined = arena_strdup(b->arena, text.data);
@@ -249,12 +258,14 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
     for (size_t i = 0; loop && i < loop->ninstances; i++)
         for (struct turn *t = loop->instances[i].turns; t < loop->instances[i].turns + loop->instances[i].nturns; t++)
             if (t->is_active)
-                *arena_push(b->arena, sides[t->mark == n].labels, sides[t->mark == n].n, sides[t->mark == n].cap) = name_turn(b->arena, t);
+                *arena_push(b->arena, sides[t->mark == n].labels, sides[t->mark == n].n,
+                            sides[t->mark == n].cap) = name_turn(b->arena, t);
     if (!sides[0].n)
         return;
     const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
     struct writer w = begin_text(b->arena);
-    add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not", join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
+    add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
+                               join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
     end_text(&w, row, TEXT_DOUBT);
 }
 
@@ -429,7 +440,8 @@ static void write_block(struct tree_builder *b, struct node *n, size_t saying, s
     }
     const struct map *variants = find_variants(&(struct pattern){.b = b, .node = n, .slots = &slot, .nslots = 1});
     size_t written = 0, left = n->ninstances;
-    for (struct map_iter i = map_iter(variants); map_next(&i) && (n->ninstances <= most_items || written < most_variants); written++) {
+    for (struct map_iter i = map_iter(variants); map_next(&i) && (n->ninstances <= most_items || written < most_variants);
+         written++) {
         const struct variant *v = i.value;
         add_line(a, row, TEXT_DETAIL, arena_printf(a, "for %s:", join_labels(b, v->labels, v->n, true)));
         write_lines(a, row, slot.values[v->instance].text, most_preview_lines);

@@ -27,7 +27,9 @@ static struct plan_row *add_row(struct layout *y, struct level *at, struct node 
     struct plan_tree *t = y->b->tree;
     struct plan_row *row = arena_new_of(a, struct plan_row);
     at->count++;
-    row->number = y->b->form == TREE_FULL ? id : at->heading ? arena_printf(a, "%s.%zu", at->heading->number, at->count) : arena_printf(a, "%zu", at->count);
+    row->number = y->b->form == TREE_FULL ? id
+                  : at->heading           ? arena_printf(a, "%s.%zu", at->heading->number, at->count)
+                                          : arena_printf(a, "%zu", at->count);
     *(at->last ? &at->last->next : at->heading ? &at->heading->inside : &t->first) = row;
     at->last = row;
     row->heading = at->heading;
@@ -67,8 +69,8 @@ static void note_risks(void *ud, const struct step *st) {
         r->no_return = st->def;
 }
 
-/* Returns the first part of the state that cannot be restored after this action. Returns "" if the action names no part. Returns NULL if the action is
- * not a new point of no return. */
+/* Returns the first part of the state that cannot be restored after this action. Returns "" if the action names no part. Returns
+ * NULL if the action is not a new point of no return. */
 static const char *lose_parts(struct map *lost, const struct def *action) {
     const struct val *parts = val_get(action->decl, "changes");
     const char *first = NULL;
@@ -100,7 +102,8 @@ static void add_act(struct layout *y, struct level *at, struct node *n) {
     row->late = l->late || l->arrival;
     row->spare = n->is_spare;
     row->unpredicted = n->is_unpredicted;
-    /* The mark stands before the whole loop, because the first item has passed the point of no return when the second item begins. */
+    /* The mark stands before the whole loop, because the first item has passed the point of no return when the second item
+     * begins. */
     const char *part = risks.no_return && !n->is_spare ? lose_parts(y->lost, risks.no_return) : NULL;
     if (part && !y->top->no_return)
         y->top->no_return = part;
@@ -125,7 +128,8 @@ static void find_needs(struct arena *a, struct node *n, const struct map *by_ste
     }
 }
 
-/* Returns the first shown step from `first` up to `end` that does not wait for the shown step before it. NULL: the steps run one after the other. */
+/* Returns the first shown step from `first` up to `end` that does not wait for the shown step before it. NULL: the steps run one
+ * after the other. */
 static const struct node *find_fork(struct arena *a, struct node *first, const struct node *end) {
     struct map *by_step = map_new(a);
     const struct node *previous = NULL, *fork = NULL;
@@ -145,7 +149,8 @@ static const char *describe_needs(struct arena *a, const struct node *n) {
     struct val *numbers = val_map_new(a);
     for (size_t i = 0; i < n->nneeds; i++)
         val_map_set(a, numbers, n->needs[i]->last_row->number, val_null());
-    return n->nneeds ? arena_printf(a, "(waits only for step%s %s)", n->nneeds > 1 ? "s" : "", names_text(a, numbers)) : "(waits for no other step)";
+    return n->nneeds ? arena_printf(a, "(waits only for step%s %s)", n->nneeds > 1 ? "s" : "", names_text(a, numbers))
+                     : "(waits for no other step)";
 }
 
 /* ---- groups ---- */
@@ -190,7 +195,8 @@ static void add_as_one_row(struct layout *y, struct level *at, struct node *n) {
 static void add_list(struct layout *y, struct level *at, struct node *first, const struct node *end) {
     const struct node *fork = find_fork(y->b->arena, first, end);
     struct level inner;
-    if (fork && (at->count || (!at->heading && first->parent->parent))) { /* the remarks about the order apply only within their list */
+    /* The remarks about the order apply only within their list, so the list needs its own level. */
+    if (fork && (at->count || (!at->heading && first->parent->parent))) {
         inner = open_heading(y, at, make_group_heading(y, first->parent->step), first->parent->step->id);
         at = &inner;
     }
@@ -212,19 +218,22 @@ static bool is_rescue(const struct node *n) {
     return false;
 }
 
-static struct level open_fallback(struct layout *y, struct level *at, const struct node *failed, const char *also, const char *id) {
+static struct level open_fallback(struct layout *y, struct level *at, const struct node *failed, const char *also,
+                                  const char *id) {
     struct arena *a = y->b->arena;
     return open_heading(y, at, make_heading(a, arena_printf(a, "only if %s fails%s", node_reference(a, failed), also)), id);
 }
 
-/* Adds the alternatives of a first_of. An alternative that is not spare runs because the plan predicts that the earlier ones fail or are skipped. */
+/* Adds the alternatives of a first_of. An alternative that is not spare runs because the plan predicts that the earlier ones fail
+ * or are skipped. */
 static void add_alternatives(struct layout *y, struct level *at, struct node *first, const struct node *end) {
     const struct node *previous = NULL;
     for (struct node *n = first; n != end; n = n->next) {
         if (n->is_shown && n->is_spare && n != first) {
             const bool may_skip = previous && previous->first_row && (previous->first_row->unsure || previous->is_spare);
             const struct node *failed = previous ? previous : first;
-            const char *also = arena_printf(y->b->arena, "%s%s", failed->step->try_each ? " for all items" : "", may_skip ? " or is skipped" : "");
+            const char *also = arena_printf(y->b->arena, "%s%s", failed->step->try_each ? " for all items" : "",
+                                            may_skip ? " or is skipped" : "");
             struct level inner = open_fallback(y, at, failed, also, n->step->id);
             add_node(y, &inner, n);
         } else if (n->is_shown) {
@@ -239,7 +248,8 @@ static void set_rows(struct node *n, const struct level *at, struct plan_row *be
     n->first_row = !n->last_row ? NULL : before ? before->next : at->heading ? at->heading->inside : top_first;
 }
 
-/* Adds the rescue steps of `owner`, which begin at `first`. In some turns, they can be spare, and in other turns, the plan can predict them. */
+/* Adds the rescue steps of `owner`, which begin at `first`. In some turns, they can be spare, and in other turns, the plan can
+ * predict them. */
 static void add_rescue(struct layout *y, struct level *at, const struct node *owner, struct node *first) {
     for (struct node *end; first; first = end) {
         bool is_shown = false;
@@ -269,8 +279,11 @@ static void add_always(struct layout *y, struct level *at, const struct node *ow
     if (shown == end)
         return;
     const struct plan_row *from = y->b->form == TREE_SHORT ? owner->first_row : NULL, *to = owner->last_row;
-    const char *after = !from ? "" : from == to ? arena_printf(a, " after step %s", to->number) : arena_printf(a, " after the steps %s-%s", from->number, to->number);
-    struct level inner = open_heading(y, at, make_heading(a, arena_printf(a, "always%s, even after a failure or Ctrl-C", after)), "always");
+    const char *after = !from        ? ""
+                        : from == to ? arena_printf(a, " after step %s", to->number)
+                                     : arena_printf(a, " after the steps %s-%s", from->number, to->number);
+    struct level inner = open_heading(y, at, make_heading(a, arena_printf(a, "always%s, even after a failure or Ctrl-C", after)),
+                                      "always");
     add_list(y, &inner, first, end);
 }
 
@@ -319,7 +332,8 @@ static struct node *make_loop_heading(struct layout *y, struct node *loop, unsig
         struct instance *out = arena_push(a, heading->instances, heading->ninstances, heading->cap);
         *out = (struct instance){.turn = in->turn};
         const bool is_named = depth || loop->is_open;
-        struct phrase *p = say(a, out, TEXT_SENTENCE, is_named ? arena_printf(a, "for each <%s> of ", loop->placeholder) : "for ");
+        struct phrase *p = say(a, out, TEXT_SENTENCE,
+                               is_named ? arena_printf(a, "for each <%s> of ", loop->placeholder) : "for ");
         const struct phrase *list = loop->is_open ? &in->line->wording->list : NULL;
         if (list && list->n == 1)
             phrase_append(a, p, list, false);
@@ -340,7 +354,8 @@ static void add_spare_items(struct layout *y, struct level *at, struct node *loo
             continue;
         struct instance *out = arena_push(a, row->instances, row->ninstances, row->cap);
         *out = (struct instance){.turn = in->turn};
-        struct phrase *p = say(a, out, TEXT_SENTENCE, arena_printf(a, "only if %s fails: the same for ", node_reference(a, loop)));
+        struct phrase *p = say(a, out, TEXT_SENTENCE,
+                               arena_printf(a, "only if %s fails: the same for ", node_reference(a, loop)));
         phrase_add_value(a, p, "list", list_turns(y, in->turns + in->nturns - in->nspare, in->nspare, false));
         phrase_add_text(a, p, ", until one succeeds");
     }
@@ -377,7 +392,8 @@ static struct node *make_settings_heading(struct layout *y, const struct node *n
 static void add_node(struct layout *y, struct level *at, struct node *n) {
     struct plan_row *before = at->last;
     struct arena *a = y->b->arena;
-    struct node *heading = n->is_skipped && n->is_spare ? make_heading(a, arena_printf(a, "only if %s", n->step->cond->text)) : make_settings_heading(y, n);
+    struct node *heading = n->is_skipped && n->is_spare ? make_heading(a, arena_printf(a, "only if %s", n->step->cond->text))
+                                                        : make_settings_heading(y, n);
     struct level inner = heading ? open_heading(y, at, heading, n->step->id) : (struct level){0};
     (n->kind == NODE_ROW ? add_act : n->kind == NODE_LOOP ? add_loop : add_step)(y, heading ? &inner : at, n);
     if (heading || n->kind == NODE_ROW)

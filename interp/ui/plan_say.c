@@ -26,7 +26,8 @@ void each_hidden_step(const struct step *st, void (*see)(void *ud, const struct 
 static bool is_brief_wait(const struct plan_line *l) {
     static const int64_t brief_ms = 2 * 60 * 1000;
     const struct step *st = l->step;
-    return st->neffects && st->continue_on_failure && l->timeout_ms && l->timeout_ms <= brief_ms && (!st->timeout || tmpl_is_const(st->timeout));
+    return st->neffects && st->continue_on_failure && l->timeout_ms && l->timeout_ms <= brief_ms &&
+           (!st->timeout || tmpl_is_const(st->timeout));
 }
 
 bool line_is_shown(const struct tree_builder *b, const struct plan_line *l) {
@@ -137,7 +138,8 @@ static void say_action(struct tree_builder *b, struct instance *in) {
 
 /* ---- how it does it ---- */
 
-/* Returns NAME if the template is one expression, and inputs.NAME is the only input that this expression reads. Otherwise returns NULL. */
+/* Returns NAME if the template is one expression, and inputs.NAME is the only input that this expression reads. Otherwise returns
+ * NULL. */
 static const char *input_of(const struct tmpl *t) {
     const struct expr *e = t ? tmpl_expr(t) : NULL;
     const char *name = NULL;
@@ -151,8 +153,8 @@ static const char *input_of(const struct tmpl *t) {
     return name;
 }
 
-/* Returns the input of the main runbook that sets the timeout of this wait, as "grace=2m", or NULL. If the wait is in a sub-runbook, traces the input
- * through the `with` of each step that uses the sub-runbook. */
+/* Returns the input of the main runbook that sets the timeout of this wait, as "grace=2m", or NULL. If the wait is in a
+ * sub-runbook, traces the input through the `with` of each step that uses the sub-runbook. */
 static const char *wait_option(struct arena *a, const struct plan *p, const struct plan_line *l) {
     const char *name = input_of(l->step->timeout);
     const struct runbook *in = l->step->in;
@@ -180,8 +182,11 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
     if (st->kind == STEP_WAIT && l->timeout_ms)
         say_timeout(b, in);
     if (st->until) {
-        const char *limit = !st->timeout ? duration_text(a, step_default_timeout(st)) : tmpl_is_const(st->timeout) ? val_cstr(tmpl_source(st->timeout)) : NULL;
-        say(a, in, TEXT_REMARK, arena_printf(a, "(repeats until %s%s%s)", st->until->text, limit ? ", for up to " : "", limit ? limit : ""));
+        const char *limit = !st->timeout                 ? duration_text(a, step_default_timeout(st))
+                            : tmpl_is_const(st->timeout) ? val_cstr(tmpl_source(st->timeout))
+                                                         : NULL;
+        say(a, in, TEXT_REMARK,
+            arena_printf(a, "(repeats until %s%s%s)", st->until->text, limit ? ", for up to " : "", limit ? limit : ""));
     }
     if (st->retry.attempts > 1)
         say(a, in, TEXT_REMARK, arena_printf(a, "(up to %d attempts)", st->retry.attempts));
@@ -205,13 +210,16 @@ static void say_warnings(struct arena *a, struct instance *in) {
     if (may_attest)
         say(a, in, TEXT_WARNING, "Can need an attestation");
     if (l->late && val_len(l->attests))
-        phrase_add_value(a, say(a, in, TEXT_WARNING, "Needs an attestation for "), "machines", val_str(a, names_text(a, l->attests)));
+        phrase_add_value(a, say(a, in, TEXT_WARNING, "Needs an attestation for "), "machines",
+                         val_str(a, names_text(a, l->attests)));
     if (l->refused)
         phrase_add_value(a, say(a, in, TEXT_LOSS, "quorate would refuse this step now: "), "reason", val_str(a, l->refused));
     if (l->fails)
-        phrase_add_value(a, say(a, in, TEXT_WARNING, NULL), "failure", val_printf(a, "%c%s", toupper((unsigned char)*l->why), l->why + 1));
+        phrase_add_value(a, say(a, in, TEXT_WARNING, NULL), "failure",
+                         val_printf(a, "%c%s", toupper((unsigned char)*l->why), l->why + 1));
     if (l->step->kind == STEP_ASK && l->step->title)
-        add_request(a, say(a, in, TEXT_WARNING, NULL), l->step, l->wording, l->step->prompt ? "Asks you for a value" : "You do this, and confirm it");
+        add_request(a, say(a, in, TEXT_WARNING, NULL), l->step, l->wording,
+                    l->step->prompt ? "Asks you for a value" : "You do this, and confirm it");
     if (l->step->approve)
         phrase_append(a, say(a, in, TEXT_WARNING, "Asks you first: "), &l->wording->question, false);
 }
@@ -219,7 +227,8 @@ static void say_warnings(struct arena *a, struct instance *in) {
 /* ---- the full form ---- */
 
 void say_settings(struct tree_builder *b, struct instance *in, const struct step *st) {
-    static const char *const keys[] = {"uses", "wait_for", "timeout", "retry", "on_failure", "verify", "undo", "repeatable", "prompt"};
+    static const char *const keys[] = {"uses",   "wait_for", "timeout",    "retry", "on_failure",
+                                       "verify", "undo",     "repeatable", "prompt"};
     struct arena *a = b->arena;
     for (size_t i = 0; b->form == TREE_FULL && i < sizeof keys / sizeof *keys; i++)
         if (val_get(st->doc, keys[i]))

@@ -42,13 +42,15 @@ static void add_words(struct printer *p, enum look look, const struct row_text *
     for (size_t i = from; i < n; i++) {
         const char *word = word_at(t, i);
         const size_t len = strlen(word);
-        const bool has_period = i + 1 == n && t->role != TEXT_DETAIL && word[len - 1] == '.' && len > 1 && !strchr("./", word[len - 2]);
+        const bool has_period = i + 1 == n && t->role != TEXT_DETAIL && word[len - 1] == '.' && len > 1 &&
+                                !strchr("./", word[len - 2]);
         add_word(p, look, has_period ? arena_strndup(p->arena, word, len - 1) : word);
         p->needs_stop = has_period || !strchr("?!:", word[len - 1]);
     }
 }
 
-/* Returns a plain word in upper case if `loud` is set, or else in lower case. Does not change abbreviations and names with digits. */
+/* Returns a plain word in upper case if `loud` is set, or else in lower case. Does not change abbreviations and names with
+ * digits. */
 static const char *change_case(struct arena *a, const char *word, bool loud) {
     char *verb = arena_strdup(a, word);
     for (size_t i = 0; verb[i]; i++)
@@ -126,14 +128,16 @@ static void add_sentence(struct printer *p, const struct plan_row *row, bool is_
         add_words(p, row->line ? LOOK_PLAIN : LOOK_BOLD, t, 0);
         return;
     }
-    para_keep(&p->para, row->destroys ? LOOK_BAD : LOOK_BOLD, row->has_verb ? change_case(p->arena, word_at(t, 0), row->destroys) : word_at(t, 0));
+    para_keep(&p->para, row->destroys ? LOOK_BAD : LOOK_BOLD,
+              row->has_verb ? change_case(p->arena, word_at(t, 0), row->destroys) : word_at(t, 0));
     para_column(&p->para, p->column);
     add_words(p, LOOK_PLAIN, t, 1);
 }
 
 /* The numbers of the rows of one list end in the column `end`. */
 static void print_row(struct printer *p, const struct plan_row *row, size_t end) {
-    const bool is_wide = style_width(p->style) >= narrow, is_titled = !row->line || row->line->step->title || row->line->step->kind != STEP_COMMAND;
+    const bool is_wide = style_width(p->style) >= narrow,
+               is_titled = !row->line || row->line->step->title || row->line->step->kind != STEP_COMMAND;
     const size_t indent = end - strlen(row->number);
     size_t i = 1;
     p->column = end + 1 + (is_wide && row->line ? verb_width + 1 : row->line ? 0 : 4);
@@ -156,7 +160,8 @@ static void print_row(struct printer *p, const struct plan_row *row, size_t end)
     para_end(&p->para);
 }
 
-/* part: the part of the state that cannot be restored after this line, or "" to print no part. is_safe: no earlier step can destroy anything. */
+/* part: the part of the state that cannot be restored after this line, or "" to print no part. is_safe: no earlier step can
+ * destroy anything. */
 static void print_no_return(const struct printer *p, const char *part, bool is_safe) {
     static const char hint[] = " (stopping above this line loses nothing)";
     enum { indent = 2, before = 10 };
@@ -165,7 +170,8 @@ static void print_no_return(const struct printer *p, const char *part, bool is_s
     char *name = arena_strdup(a, part);
     for (char *c = name; *c; c++)
         *c = (char)toupper((unsigned char)*c);
-    const char *text = arena_printf(a, "NO WAY BACK %s%sFROM HERE", *name ? "FOR " : "", *name ? arena_printf(a, "%s ", name) : "");
+    const char *text = arena_printf(a, "NO WAY BACK %s%sFROM HERE", *name ? "FOR " : "",
+                                    *name ? arena_printf(a, "%s ", name) : "");
     if (is_safe && before + 2 + strlen(text) + strlen(hint) < width)
         text = arena_printf(a, "%s%s", text, hint);
     const size_t n = strlen(text) + 2, left = width > n ? width - n : 0, first = left < 2 * before ? left / 2 : before;

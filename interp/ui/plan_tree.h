@@ -1,7 +1,8 @@
-/* plan_tree.h: the steps of a plan as people read them. The screen, the HTML page and the comparison of two plans all show this tree.
+/* plan_tree.h: the steps of a plan as people read them, for the screen, the HTML page and the comparison of two plans.
  *
- * The tree follows the steps of the runbook. A loop is one row with its steps inside. A value that differs between the items becomes a name such as
- * <port>, and the row lists its values. The short form omits steps that change nothing, and short optional waits. */
+ * The tree follows the steps of the runbook. A loop is one row with its steps inside. A value that differs between the items
+ * becomes a name such as <port>, and the row lists its values. The short form omits steps that change nothing, and short optional
+ * waits. */
 #ifndef UI_PLAN_TREE_H
 #define UI_PLAN_TREE_H
 
@@ -28,15 +29,15 @@ struct row_text {
 };
 
 struct plan_row {
-    const char *number;           /* "3" or "3.1". In the full form, the ID of the step, because an inserted step would change the numbers */
+    const char *number;           /* "3" or "3.1". In the full form, the ID, because a new step would change the numbers */
     const struct plan_line *line; /* the line of the first item; NULL for a heading, such as "for node1, node2, one at a time:" */
     struct row_text *texts;
     size_t ntexts, cap;
     struct plan_row *inside, *next, *heading; /* heading: the row that contains this row, or NULL */
     bool is_loop;                 /* the row is the heading of a loop */
     enum known known;             /* the weakest mark of all items */
-    const char *no_return;        /* only at the top level: the first part of the state that cannot be restored after this row, "" if the action names
-                                     no part, or NULL */
+    const char *no_return; /* only at the top level: the first part of the state that cannot be restored after this row, "" if the
+                              action names no part, or NULL */
     bool has_verb;                /* the first word of the sentence is the author's word, not a value */
     bool destroys;
     bool unsure;                  /* quorate decides only during the run whether this step runs */

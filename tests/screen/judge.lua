@@ -1,5 +1,6 @@
--- judge.lua SCREEN STEPS: expands the loops of a short plan, and checks that the rehearsal has run the same changing steps, with the same targets, in an
--- order that the plan allows. SCREEN has one text on each line. steps.jq writes STEPS. This script knows only what the screen shows.
+-- judge.lua SCREEN STEPS: expands the loops of a short plan, and checks that the rehearsal has run the same changing steps, with
+-- the same targets, in an order that the plan allows. SCREEN has one text on each line. steps.jq writes STEPS. This script knows
+-- only what the screen shows.
 
 local function read(path) return assert(io.open(path)):read("a") end
 
@@ -32,7 +33,8 @@ local function read_word(text, at, stops, values)
       at = at + 2
       while text:sub(at, at) ~= "'" do
         local escape = text:match("^\\(%d%d%d)", at) or text:match("^\\(.)", at)
-        word = word .. (not escape and text:sub(at, at) or #escape == 3 and string.char(tonumber(escape, 8)) or ({ n = "\n", t = "\t" })[escape] or escape)
+        word = word .. (not escape and text:sub(at, at)
+          or #escape == 3 and string.char(tonumber(escape, 8)) or ({ n = "\n", t = "\t" })[escape] or escape)
         at = at + 1 + #(escape or "")
       end
       at = at + 1
@@ -130,7 +132,8 @@ local function order(before, after)
 end
 
 local function expand_step(row, turn)
-  local step = { number = row.number, after = {}, is_optional = find_remark(row, "decided during the run") or find_remark(row, "not expected to run") }
+  local step = { number = row.number, after = {} }
+  step.is_optional = find_remark(row, "decided during the run") or find_remark(row, "not expected to run")
   local command, sentence = row.text:match("^run      (.*)"), row.text
   for _, line in ipairs(row.more) do command = line:match("^%$ (.*)") or line:match("^on .*") or command end
   if not command and find_remark(row, "up to %d+ [smh][^)]*") then return {} end -- a wait
@@ -175,9 +178,12 @@ end
 function expand_list(parent, turn)
   local steps, by_number = {}, {}
   for _, row in ipairs(parent) do
-    local own, needs = expand_row(row, turn), find_remark(row, "waits only for steps? ([^)]*)") or find_remark(row, "waits for no other step") and ""
+    local own = expand_row(row, turn)
+    local needs = find_remark(row, "waits only for steps? ([^)]*)") or find_remark(row, "waits for no other step") and ""
     if not needs then order(steps, own) end
-    for number in (needs or ""):gmatch("[%d.]+") do order(by_number[number] or fail("step %s waits for %s", row.number, number), own) end
+    for number in (needs or ""):gmatch("[%d.]+") do
+      order(by_number[number] or fail("step %s waits for %s", row.number, number), own)
+    end
     by_number[row.number] = own
     join(steps, own)
   end
@@ -193,7 +199,8 @@ local function has_title(step, title)
   title = title:gsub("%s+", " "):gsub("[. ]+$", ""):lower()
   for stop in (step.title .. "."):gmatch("()[ .]") do
     local rest = step.title:sub(stop)
-    if (rest == "" or rest:match("^[. ]*%. ") or rest:match("^[. ]* %(") or rest:match("^[. ]+$")) and title:match(pattern_of(step.title:sub(1, stop - 1)) .. "$") then
+    local is_end = rest == "" or rest:match("^[. ]*%. ") or rest:match("^[. ]* %(") or rest:match("^[. ]+$")
+    if is_end and title:match(pattern_of(step.title:sub(1, stop - 1)) .. "$") then
       return true
     end
   end
@@ -212,7 +219,8 @@ end
 local actuals = {}
 for record in read(arg[2]):gmatch("(.-)\30") do
   local f = split(record, "\31")
-  actuals[#actuals + 1] = { began = tonumber(f[1]), ended = tonumber(f[2]), path = f[3], title = f[4], words = { table.unpack(f, 5) } }
+  actuals[#actuals + 1] = { began = tonumber(f[1]), ended = tonumber(f[2]), path = f[3], title = f[4],
+                            words = { table.unpack(f, 5) } }
 end
 
 expand_list(read_rows(read(arg[1])), { values = {} })

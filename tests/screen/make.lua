@@ -1,5 +1,5 @@
--- make.lua SEED: prints a random runbook with loops, groups, alternatives, and rescue, setup and always steps. Each command contains its own number and the items of its loops,
--- so that judge.lua can tell all commands of the rehearsal apart.
+-- make.lua SEED: prints a random runbook with loops, groups, alternatives, and rescue, setup and always steps. Each command
+-- contains its own number and the items of its loops, so that judge.lua can tell all commands of the rehearsal apart.
 
 math.randomseed(tonumber(arg[1]))
 local function one_in(n) return math.random(n) == 1 end
@@ -14,7 +14,8 @@ local function json(v)
   return (is_list and "[%s]" or "{%s}"):format(table.concat(parts, ", "))
 end
 
-local words = { "a", "-p", "--x=1", "old data", "", "it's", "two  spaces", "$(id)", "a\nb", "a\tb", "*", "<item>", "a,b", "for", "\\", "ü", "node1 and node2" }
+local words = { "a", "-p", "--x=1", "old data", "", "it's", "two  spaces", "$(id)", "a\nb", "a\tb", "*", "<item>",
+                "a,b", "for", "\\", "ü", "node1 and node2" }
 local names = { "a", "b", "web", "x y", "21732", "it's", "p,q", "node1" }
 local count = 0
 
@@ -23,12 +24,14 @@ local function make_items(depth)
   local items, start = {}, math.random(#names)
   for i = 1, math.random(4) do
     count = count + 1
-    items[i] = { name = names[(start + i) % #names + 1], n = math.random(3), word = pick(words), serial = count, inner = depth < 2 and make_items(depth + 1) or nil }
+    items[i] = { name = names[(start + i) % #names + 1], n = math.random(3), word = pick(words), serial = count,
+                 inner = depth < 2 and make_items(depth + 1) or nil }
   end
   return items
 end
 
--- scope.item: the expressions for the name, a word and a condition of the item, or nil outside loops. scope.source: the ID of an earlier command, or nil.
+-- scope.item: the expressions for the name, a word and a condition of the item, or nil outside loops. scope.source: the ID of an
+-- earlier command, or nil.
 local function make_command(step, scope)
   step.command = { step.id, scope.item and scope.item.unique or "-" }
   for _ = 1, math.random(0, 3) do
@@ -50,7 +53,8 @@ local function make_loop(step, scope)
     step[key] = make_items(1)
   end
   step.parallel = key == "for_each" and one_in(4) and 2 or nil
-  local item = { name = "item.name", word = "item.word", condition = "item.n ~= 2", unique = "${{ item.serial }}", has_inner = not scope.item }
+  local item = { name = "item.name", word = "item.word", condition = "item.n ~= 2", unique = "${{ item.serial }}",
+                 has_inner = not scope.item }
   if not scope.item and one_in(3) then
     for i, old in ipairs(step[key]) do step[key][i] = old.name end
     item = { name = "item", word = "index", condition = "index ~= 2", unique = "${{ item }}" }

@@ -1,10 +1,12 @@
-# Prints the first attempt of each action and command of a rehearsal: start, end, path, title, node, and the words of the command. Start and end are positions
-# in the records. The fields are separated by U+001F, and each step ends with U+001E. Waits and groups have no `with`.
+# Prints the first attempt of each action and command of a rehearsal: start, end, path, title, node, and the words of the command.
+# Start and end are positions in the records. The fields are separated by U+001F, and each step ends with U+001E. Waits and groups
+# have no `with`.
 . as $records
 | (reduce (to_entries[] | select(.value.type == "step.acted")) as $e ({}; .[$e.value.path] //= $e.key)) as $ends
 | to_entries[]
 | select(.value.type == "step.started" and .value.attempt == 1 and .value.with != null and $ends[.value.path] != null)
 | .value as $s
 | [.key, $ends[$s.path], $s.path, $s.title]
-  + if ($s.with | type) == "array" then [""] + $s.with elif ($s.with.command | type) == "array" and $s.with.on then [$s.with.on] + $s.with.command else [] end
+  + if ($s.with | type) == "array" then [""] + $s.with
+    elif ($s.with.command | type) == "array" and $s.with.on then [$s.with.on] + $s.with.command else [] end
 | (map(tostring) | join("\u001f")) + "\u001e"
