@@ -1,0 +1,159 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016
+# A runbook in YAML alone restarts an application on three hosts without engines. quorate logs in as a user who is not root, and uses sudo.
+
+bats_require_minimum_version 1.5.0
+load scenario
+
+hosts=(node1 node2 node3)
+on() { "$lab" ssh "$@"; }
+
+# The mounts are private to the node. The application is a web server. The files `hold` and `broken` delay and spoil its restart.
+prepare_host() {
+	on "$1" sh -e <<-'SH'
+		mkdir /run/etc /run/work
+		mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work overlay /etc
+		mount -t tmpfs -o mode=755 tmpfs /srv
+		mount -t tmpfs -o mode=755 tmpfs /usr/local/bin
+		echo 'deploy:*:4711:65534::/:/bin/sh' >>/etc/passwd
+		echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy
+		echo "127.0.1.1 $(hostname)" >>/etc/hosts
+		mkdir -p /srv/app /srv/www/cgi-bin
+		printf '%s\n' '#!/bin/sh' 'head -c "$CONTENT_LENGTH" >/srv/message; printf "Content-Type: text/plain\n\n"' >/srv/www/cgi-bin/hook-k3y
+		cat >/usr/local/bin/systemctl <<-'END'
+			#!/bin/sh -e
+			rm -f /srv/www/health
+			ls /srv/app/maintenance >>/srv/app/restarts
+			while [ -e /srv/app/hold ]; do sleep 0.2; done
+			[ -e /srv/app/broken ] || cp /etc/app.conf /srv/www/health
+		END
+		chmod +x /usr/local/bin/systemctl /srv/www/cgi-bin/*
+		busybox httpd -p 8080 -h /srv/www
+	SH
+}
+
+setup_file() {
+	lab_claim "$QUORATE"
+	[[ -z $WHY_NOT ]] || return 0
+	lab_up 3 --no-swarm
+	"$lab" stop "${hosts[@]}"
+	export SITE=$QUORATE_LAB/shop.yaml RUNBOOK=$QUORATE_LAB/restart.yaml WEBHOOK=http://10.99.$QUORATE_LAB_NET.1:8080/cgi-bin/hook-k3y
+	cp "$BATS_TEST_DIRNAME/rolling-restart.yaml" "$RUNBOOK"
+	echo 'port 2' >"$QUORATE_LAB/app.conf"
+	printf 'site: shop\nnodes:\n' >"$SITE"
+	local n
+	for n in 1 2 3; do
+		prepare_host "node$n"
+		echo "  node$n: { ssh: -F ssh_config deploy@node$n, address: 10.99.$QUORATE_LAB_NET.$n, groups: [app] }" >>"$SITE"
+	done
+}
+teardown_file() { lab_close; }
+setup() {
+	lab_need
+	each 'rm -f /srv/app/* /srv/message; : >/srv/app/restarts; echo port 1 >/etc/app.conf'
+}
+teardown() { lab_evidence; }
+
+each() {
+	local node
+	for node in "${hosts[@]}"; do on "$node" "$1"; done | xargs
+}
+flags() { each 'test -e /srv/app/maintenance && echo yes || echo no'; }
+restarts() { each 'wc -l </srv/app/restarts'; }
+message() { on node1 cat /srv/message | jq -r .text; }
+
+# begin ARGUMENT...: runs up to the manual step, and starts the rest in the background under the name `roll`.
+begin() {
+	quorate_as first run "$RUNBOOK" --yes "$@"
+	exits first 5
+	same '0 0 0' restarts
+	quorate_start roll resume last --yes --done confirm
+}
+
+begin_and_hold_node2() {
+	on node2 touch /srv/app/hold
+	begin
+	once roll 120 on node2 test -s /srv/app/restarts
+	same 'no yes no' flags
+}
+
+signal() { kill "-$1" "$(pgrep -P "$(<"$BATS_FILE_TMPDIR/roll.pid")")"; }
+
+resume_completes_it() {
+	quorate_as again resume last --yes
+	exits again 0
+	same 'no no no' flags
+	same 'port 2 port 2 port 2' each 'cat /srv/www/health'
+	same 'Restart: ok' message
+}
+
+@test "all hosts restart in maintenance, and undo puts the old files back" {
+	quorate_as plan plan "$RUNBOOK"
+	exits plan 0
+	says plan '\+ ?port 2'
+	begin
+	quorate_end roll
+	exits roll 0
+	says_not roll 'hook-k3y|docker|swarm'
+	same '1 1 1' restarts
+	same 'no no no' flags
+	same 'Restart: ok' message
+	quorate_as undo undo last --yes
+	exits undo 0
+	same 'port 1 port 1 port 1' each 'cat /etc/app.conf'
+	same 'no no no' flags
+}
+
+@test "a failing health check stops the restart at that host" {
+	on node2 touch /srv/app/broken
+	begin --input patience=5s
+	quorate_end roll
+	exits roll 1
+	same '1 1 0' restarts
+	same 'no no no' flags
+	same 'Restart: failed' message
+}
+
+@test "after Ctrl-C the running command ends, and the cleanup runs" {
+	begin_and_hold_node2
+	signal INT
+	until_ 20 says roll 'interrupted'
+	on node2 rm /srv/app/hold
+	quorate_end roll
+	exits roll 130
+	same '1 1 0' restarts
+	same 'no no no' flags
+	same 'Restart: interrupted' message
+	resume_completes_it
+}
+
+@test "after kill -9, resume finishes the restart and the cleanup" {
+	begin_and_hold_node2
+	signal KILL
+	quorate_end roll
+	on node2 rm /srv/app/hold
+	resume_completes_it
+	same '1 2 1' restarts
+}
+
+@test "a host that is dead at first refuses the run" {
+	"$lab" cut node2
+	quorate_as first run "$RUNBOOK" --yes
+	"$lab" heal node2
+	exits first 4
+	says first node2
+	same '0 0 0' restarts
+}
+
+@test "a host that dies during its restart keeps its flag only until it can be reached" {
+	begin_and_hold_node2
+	"$lab" cut node2
+	quorate_end roll
+	"$lab" heal node2
+	exits roll 7
+	says roll "cleanup did not succeed: roll.node2."
+	same '1 1 0' restarts
+	same 'no yes no' flags
+	on node2 rm /srv/app/hold
+	resume_completes_it
+}
