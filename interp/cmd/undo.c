@@ -115,6 +115,22 @@ static size_t list_undone(struct run *r, struct event *const *events, size_t n, 
     return steps;
 }
 
+/* Names the groups whose setup and always steps run again around the undo steps. Call this after list_undone has marked the steps. */
+static void list_guards(struct arena *a, const struct run *r, struct buf *out) {
+    struct map *listed = map_new(a);
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        for (const struct fan *f = it->outcome == OUT_UNDONE ? it->fan : NULL; f; f = f->owner->fan) {
+            const struct item *guard = f->owner;
+            if (!guard->nalways || map_get(listed, guard->path))
+                continue;
+            map_put(listed, guard->path, listed);
+            buf_printf(out, "  %s  runs its %s the undo steps inside it\n", guard->fan ? guard->path : r->rb->name,
+                       guard->nsetup ? "setup and its always steps around" : "always steps after");
+        }
+    }
+}
+
 int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct event *const *events, size_t n, struct asker *asker, const char **ret_how) {
     struct run *r = run_new(c->arena, id, rb);
     for (size_t i = 0; i < n; i++)
@@ -128,6 +144,7 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
         buf_printf(&b, "  %s  comes first, because its undo %s\n", under_way->path, r->undo_now ? "has already begun" : "has failed");
     const struct val *due = run_cleanup_left(c->arena, r, false), *failed = r->undoing ? run_cleanup_left(c->arena, r, true) : NULL;
     const size_t steps = list_undone(r, events, n, &b);
+    list_guards(c->arena, r, &b);
     for (size_t i = 0; i < val_len(due) + val_len(failed); i++)
         buf_printf(&b, "  %s  runs as cleanup\n", val_cstr(i < val_len(due) ? val_at(due, i) : val_at(failed, i - val_len(due))));
     if (!steps && !under_way && !val_len(due) && !val_len(failed)) {

@@ -108,6 +108,8 @@ struct watched {
 };
 
 static bool counts(const struct witness *w, const struct act_call *call) {
+    if (call->step->repeatable || call->step->kind == STEP_ASK)
+        return false;
     if (!call->def || !call->def->fn[FN_EFFECT] || !strcmp(val_get_str(call->def->decl, "on_unknown", ""), "again"))
         return !call->def;
     struct arena *a = arena_new();
