@@ -1,5 +1,7 @@
 #include "run/interrupt.h"
 
+#include "steps/guard.h"
+
 static const int64_t put_back_timeout_ms = 10 * 60 * 1000;
 
 /* Must not read run->stopping, which is set only in the turn after the interrupt. */
