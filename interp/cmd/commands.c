@@ -1,0 +1,139 @@
+#include "cmd/cmd.h"
+
+#include <stddef.h>
+#include <string.h>
+
+/* The tables of the commands and their options. They are not in main.c, because test programs with their own main function need them. */
+
+enum { LANGUAGE = OPT_SITE | OPT_LIBRARY, BINDING = LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_WORLD | OPT_EXPLORE };
+
+/* The commands for an emergency come first. `quorate --help` lists only the first sentence of each text. */
+const struct command_info command_infos[] = {
+    {"diagnose", "", "Show the faults of the cluster, and how to repair them. The exit status is 1 if there is a fault. With -v, also show all "
+                     "runbooks and capabilities.",
+     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose},
+    {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
+    {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
+     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN | OPT_ANSWER, 1, 1, cmd_run},
+    {"resume", "RUN", "Continue a run that has not finished or has failed. RUN is the ID of the run, or 'last' for the newest run.",
+     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME | OPT_ANSWER, 1, 1, cmd_resume},
+    {"report", "RUN", "Print a report of a run in Markdown or HTML. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
+                      "ID of the run, or 'last' for the newest run.", LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_report},
+    {"unlock", "[RUN]", "Show who holds the lock of the cluster, or remove the lock. With RUN, the command removes the lock of this run. Do this only if the run "
+                        "will never continue.",
+     OPT_SITE | OPT_STORE | OPT_YES, 0, 1, cmd_unlock},
+    {"undo", "RUN", "Roll back a run with the 'undo' steps of its runbook. The rollback starts with the last step. quorate lists the steps that it will undo, and "
+                    "asks first. RUN is the ID of the run, or 'last' for the newest run.",
+     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_ANSWER, 1, 1, cmd_undo},
+    {"runs", "", "List the runs in the journal, the newest first.", OPT_SITE | OPT_STORE | OPT_OUTPUT, 0, 0, cmd_runs},
+    {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the newest run.",
+     LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
+    {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
+    {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT, 1, -1, cmd_check},
+    {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
+     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER, 1, 1, cmd_rehearse},
+    {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
+                                      "reached.",
+     LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
+    {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows. "
+                             "With RUNBOOK, the file also has the readings of this runbook.",
+     LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT, 0, 1, cmd_capture},
+    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines the swarm has, "
+                                                "or reads an inventory of Ansible. "
+                                                "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
+     OPT_FROM | OPT_SITE, 1, 2, cmd_new},
+    {"export", "RUN", "Print a run as a file for quorate import. The file has a checksum. RUN is the ID of the run, or 'last' for the newest run.",
+     OPT_SITE | OPT_STORE, 1, 1, cmd_export},
+    {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
+     OPT_SITE | OPT_STORE, 1, 1, cmd_import},
+    {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
+    {"schema", "[runbook|test|site]", "Print the JSON Schema of runbooks, of their tests or of site files. Editors can use it.", 0, 0, 1, cmd_schema},
+    {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
+    {0},
+};
+
+const struct option_info option_infos[] = {
+    {"site", 's', "FILE", OPT_SITE, KIND_TEXT, offsetof(struct options, site), "the site file (default: $QUORATE_SITE, or ./site.yaml)"},
+    {"library", 'L', "DIR", OPT_LIBRARY, KIND_WORDS, offsetof(struct options, library),
+     "a folder with stdlib/ and runbooks/. Its files override the built-in files (default: $QUORATE_LIBRARY)"},
+    {"rev", 0, "COMMIT", OPT_REV, KIND_TEXT, offsetof(struct options, rev), "read the library's folders from this git commit, not from the work tree"},
+    {"input", 'i', "NAME=VALUE", OPT_INPUT, KIND_WORDS, offsetof(struct options, inputs),
+     "set an input. NAME=@FILE reads the value from a YAML file, or a secret from a text file"},
+    {"inputs", 'I', "FILE", OPT_INPUT, KIND_TEXT, offsetof(struct options, inputs_file), "a YAML file with inputs"},
+    {"attest", 'A', "NODE,...", OPT_ATTEST, KIND_WORDS, offsetof(struct options, attest),
+     "confirm that these machines cannot come back with their old state. --yes does not confirm this. Name a machine twice if "
+     "quorate has not tried to reach it"},
+    {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (recorded in the journal)"},
+    {"dry-run", 0, NULL, OPT_DRY_RUN, KIND_FLAG, offsetof(struct options, dry_run), "only show the plan, like quorate plan"},
+    {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (recorded in the journal)"},
+    {"retry", 0, NULL, OPT_RESUME, KIND_FLAG, offsetof(struct options, retry), "repeat the steps that made the run fail"},
+    {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. Unless the step is `manual`, the observed state must confirm this"},
+    {"answer", 0, "STEP=VALUE", OPT_ANSWER, KIND_WORDS, offsetof(struct options, answer), "the value for a step with `prompt`"},
+    {"skip", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, skip), "do not carry out this step. This option needs --because"},
+    {"because", 0, "WHY", OPT_RESUME, KIND_TEXT, offsetof(struct options, because), "the reason for --skip (recorded in the journal)"},
+    {"world", 'w', "FILE", OPT_WORLD, KIND_TEXT, offsetof(struct options, world), "a world file: use this simulated cluster instead of the real one"},
+    {"store", 'S', "URL", OPT_STORE, KIND_TEXT, offsetof(struct options, store),
+     "the journal (sqlite:PATH or etcd://HOST:PORT,...). The default is the site's journal, or a file below $XDG_STATE_HOME"},
+    {"parallel", 'j', "N", OPT_PARALLEL, KIND_TEXT, offsetof(struct options, parallel), "maximum number of actions at the same time (default 4)"},
+    {"events", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, events),
+     "maximum number of unexpected cluster events in each explored sequence (default 1)"},
+    {"max-states", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, max_states), "maximum number of states to explore (default 200000)"},
+    {"max-seconds", 0, "N", OPT_EXPLORE, KIND_TEXT, offsetof(struct options, max_seconds),
+     "maximum time for the exploration, in seconds on a machine of average speed (default 10)"},
+    {"accept-risk", 0, "RULE", OPT_EXPLORE, KIND_WORDS, offsetof(struct options, accept_risk),
+     "accept a plan that can break this rule (recorded in the journal)"},
+    {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed), "the seed for the random numbers of a rehearsal"},
+    {"save-world", 0, "FILE", OPT_SEED, KIND_TEXT, offsetof(struct options, save_world), "after the rehearsal, write the simulated cluster to this world file"},
+    {"fail", 0, "STEP[#N][:HOW]", OPT_INJECT, KIND_WORDS, offsetof(struct options, fail),
+     "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
+    {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},
+    {"out", 'O', "FILE", OPT_SAVE, KIND_TEXT, offsetof(struct options, out), "save the plan to a file, for quorate run FILE"},
+    {"compare", 0, "COMMIT", OPT_SAVE, KIND_TEXT, offsetof(struct options, compare), "show how the steps differ from those of this git commit, for the same state"},
+    {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit with status 10 if the plan changes something"},
+    {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
+    {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
+     "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
+    {"inventory", 0, "FILE", OPT_FROM, KIND_TEXT, offsetof(struct options, inventory),
+     "for 'new site': take the machines from the output of ansible-inventory --list. '-' is standard input"},
+    {"update", 0, NULL, OPT_FROM, KIND_FLAG, offsetof(struct options, update),
+     "for 'new site': add the machines that the site file lacks, and keep everything else in the file"},
+    {"ignore-run", 0, NULL, OPT_UNFINISHED, KIND_FLAG, offsetof(struct options, ignore_run),
+     "give advice although a run has not finished. Use this only if you will never continue the run"},
+    {"source", 0, NULL, OPT_SOURCE, KIND_FLAG, offsetof(struct options, source), "print the Lua or YAML text"},
+    {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format. The first format is the default"},
+    {"verbose", 'v', NULL, OPT_VERBOSE, KIND_FLAG, offsetof(struct options, verbose), "show more details"},
+    {"color", 0, "WHEN", 0, KIND_TEXT, offsetof(struct options, color), "use colors: auto (default), always or never"},
+    {"help", 'h', NULL, 0, KIND_FLAG, offsetof(struct options, help), "show this help"},
+    {0},
+};
+enum { noptions = sizeof option_infos / sizeof *option_infos - 1 };
+
+/* The output formats of each command. The last entry is the default. */
+static const struct {
+    const char *command;
+    const char *words[6];
+} outputs[] = {
+    {"check", {"text", "json", "github", "sarif", "junit", NULL}},
+    {"test", {"text", "tap", "junit", NULL}},
+    {"plan", {"text", "json", "html", "markdown", NULL}},
+    {"rehearse", {"text", "json", "html", NULL}},
+    {"report", {"markdown", "html", NULL}},
+    {"capture", {"yaml", "json", NULL}},
+    {"", {"text", "json", NULL}},
+};
+
+const char *const *output_words(const struct command_info *cmd) {
+    size_t i = 0;
+    while (*outputs[i].command && strcmp(outputs[i].command, cmd->name) != 0)
+        i++;
+    return outputs[i].words;
+}
+
+bool command_accepts(const struct command_info *cmd, const struct option_info *o) {
+    return !o->bit || (o->bit & cmd->options);
+}
+
+size_t command_summary_len(const struct command_info *cmd) {
+    const char *end = strstr(cmd->text, ". ");
+    return end ? (size_t)(end + 1 - cmd->text) : strlen(cmd->text);
+}
