@@ -106,7 +106,6 @@ const struct option_info option_infos[] = {
     {"help", 'h', NULL, 0, KIND_FLAG, offsetof(struct options, help), "show this help"},
     {0},
 };
-enum { noptions = sizeof option_infos / sizeof *option_infos - 1 };
 
 /* The output formats of each command. The last entry is the default. */
 static const struct {
@@ -136,4 +135,17 @@ bool command_accepts(const struct command_info *cmd, const struct option_info *o
 size_t command_summary_len(const struct command_info *cmd) {
     const char *end = strstr(cmd->text, ". ");
     return end ? (size_t)(end + 1 - cmd->text) : strlen(cmd->text);
+}
+
+const struct command_info *command_named(const char *name) {
+    const char *names[32];
+    size_t n = 0;
+    for (const struct command_info *i = command_infos; i->name; i++) {
+        if (!strcmp(i->name, name))
+            return i;
+        names[n++] = i->name;
+    }
+    const char *near = nearest_name(name, names, n);
+    out_printf(stderr, "quorate: unknown command '%s'.%s%s%s See quorate --help\n", name, near ? " Did you mean '" : "", near ? near : "", near ? "'?" : "");
+    return NULL;
 }

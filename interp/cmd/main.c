@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 static void print_options(FILE *out, const struct command_info *cmd) {
-    for (int i = 0; i < noptions; i++) {
+    for (int i = 0; option_infos[i].name; i++) {
         const struct option_info *o = &option_infos[i];
         if (!command_accepts(cmd, o))
             continue;
@@ -86,9 +86,12 @@ static void take_names(struct app *c, const struct command_info *cmd, const char
 
 static bool read_options(struct app *c, const struct command_info *cmd, int argc, char **argv) {
     argv[0] = arena_printf(c->arena, "quorate %s", cmd->name); /* glibc's getopt begins its messages with argv[0] (posix/getopt.c) */
-    struct option longs[noptions + 1] = {0};
-    char shorts[2 * noptions + 2] = "", *s = shorts;
-    for (int i = 0; i < noptions; i++) {
+    size_t noptions = 0;
+    while (option_infos[noptions].name)
+        noptions++;
+    struct option *longs = arena_array(c->arena, struct option, noptions + 1);
+    char *shorts = arena_array(c->arena, char, 2 * noptions + 2), *s = shorts;
+    for (int i = 0; option_infos[i].name; i++) {
         const struct option_info *o = &option_infos[i];
         longs[i] = (struct option){o->name, o->arg ? required_argument : no_argument, NULL, o->letter ? o->letter : 256 + i};
         if (o->letter) {
@@ -100,7 +103,7 @@ static bool read_options(struct app *c, const struct command_info *cmd, int argc
     const char *after_comma = NULL;
     for (int ch; (ch = getopt_long(argc, argv, shorts, longs, NULL)) != -1;) {
         const struct option_info *found = NULL;
-        for (int i = 0; i < noptions; i++)
+        for (int i = 0; option_infos[i].name; i++)
             if (longs[i].val == ch)
                 found = &option_infos[i];
         if (!found) {
@@ -116,19 +119,6 @@ static bool read_options(struct app *c, const struct command_info *cmd, int argc
     c->argv = argv + optind;
     take_names(c, cmd, after_comma);
     return true;
-}
-
-const struct command_info *command_named(const char *name) {
-    const char *names[32];
-    size_t n = 0;
-    for (const struct command_info *i = command_infos; i->name; i++) {
-        if (!strcmp(i->name, name))
-            return i;
-        names[n++] = i->name;
-    }
-    const char *near = nearest_name(name, names, n);
-    out_printf(stderr, "quorate: unknown command '%s'.%s%s%s See quorate --help\n", name, near ? " Did you mean '" : "", near ? near : "", near ? "'?" : "");
-    return NULL;
 }
 
 /* Whether the value of an option is one of the accepted words. Returns true if the user did not give the option. */
