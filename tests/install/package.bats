@@ -24,9 +24,10 @@ setup() {
 	man -M "$share/man" quorate | grep -E '^ +130 +quorate was interrupted'
 }
 
-@test "the schemas describe runbooks and tests" {
+@test "the schemas describe runbooks, tests and sites" {
 	grep -q '"preconditions"' <(jq . "$share/quorate/runbook.schema.json")
 	grep -q '"cases"' <(jq . "$share/quorate/test.schema.json")
+	grep -q '"nodes"' <(jq . "$share/quorate/site.schema.json")
 }
 
 # completes SHELL SETUP: types incomplete commands into a shell on a terminal.
