@@ -1,5 +1,7 @@
 #include "cmd/cmd.h"
 
+#include "ui/out.h"
+
 #include <stddef.h>
 #include <string.h>
 
