@@ -125,6 +125,7 @@ static bool has_words_or_alias(struct arena *a, const char *message, const char 
         const char *released, *current;
     } aliases[] = {
         {"Use dtr/restore-from-backup", "To restore a backup: quorate run dtr/restore-from-backup"},
+        {"or remove their records (docker node rm)", "or run quorate diagnose to remove them"},
         {"UCP does not take", "UCP refuses the site's credentials"},
         {"may hold DTR's data", "may have DTR's data"},
         {"the state shows that it did not happen", "The state shows that the action did not happen"},

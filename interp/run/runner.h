@@ -5,6 +5,7 @@
 #include "runbook/runbook.h"
 #include "run/event.h"
 #include "run/inject.h"
+#include "run/mock.h"
 #include "task/task.h"
 
 struct runner;
@@ -73,6 +74,8 @@ struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *
 /* Sets the outcomes and events of a rehearsal. inject_check must have accepted the injections. attested: a list of names. The runner adds these names to
  * state.attested when the first action that needs an attestation starts. The library's events read state.attested, so that attested members never come back. */
 void runner_world_inject(struct runner *r, struct injections *injections, const struct val *attested);
+/* Sets the outputs of steps. An injected outcome has priority over a mock. */
+void runner_world_mock(struct runner *r, struct mocks *mocks);
 /* Sets a value in the model. path: a path below `state`, such as "swarm.cluster.autolock". If v is null, the function removes the value. */
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err);
 const struct model *runner_world_model(const struct runner *r);

@@ -16,6 +16,7 @@ struct world {
     struct model *model;
     struct map *acts; /* path → struct act *. For a finished action, the value is the address of this struct */
     struct injections *injections; /* or NULL */
+    struct mocks *mocks;           /* or NULL */
     const struct val *attested;    /* attested members that are not in the model yet, or NULL */
     bool fail_probe;               /* the probe step that begins now must fail */
 };
@@ -174,6 +175,17 @@ static struct end go_injected(struct world *w, const struct act_call *c, struct 
     return e.outcome == OUT_OK ? (struct end){.outcome = OUT_UNKNOWN, .message = "rehearsed: the step gives no answer"} : e;
 }
 
+static struct end go_mocked(struct world *w, const struct act_call *c, struct arena *a) {
+    const char *failure;
+    const struct val *mock = mocks_next(w->mocks, a, c->step, c->path, c->with, &failure);
+    if (failure)
+        return (struct end){OUT_FAILED, mock, failure};
+    struct end e = go_well(w, c, a);
+    if (e.outcome == OUT_OK)
+        e.outputs = mock_completed(a, c->step, mock, e.outputs);
+    return e;
+}
+
 /* In a rehearsal, an action of an earlier process has always ended. The outcome is not known, so the executor settles the action (orphan_begin). */
 static void follow_due(void *ud) {
     struct act *act = ud;
@@ -190,7 +202,7 @@ static void act_due(void *ud) {
     struct injection *in = act->cancelled ? NULL : inject_outcome(w->injections, c->path, c->attempt);
     const struct end e = act->cancelled ? (struct end){.outcome = OUT_UNKNOWN, .message = "cancelled"}
                          : in           ? go_injected(w, c, in, a)
-                                        : go_well(w, c, a);
+                         : mocks_has(w->mocks, c->path) ? go_mocked(w, c, a) : go_well(w, c, a);
     c->done(c->ud, e.outcome, e.outputs, e.message);
     arena_free(a);
     map_put(w->acts, c->path, w);
@@ -302,8 +314,9 @@ static void world_begun(struct runner *r, const char *path, const struct step *s
 }
 
 static bool world_knows_outputs(struct runner *r, const char *path) {
-    const struct injection *in = inject_outcome(((struct world *)r)->injections, path, 1);
-    return in && !strcmp(in->outcome, "timeout");
+    struct world *w = (struct world *)r;
+    const struct injection *in = inject_outcome(w->injections, path, 1);
+    return (in && !strcmp(in->outcome, "timeout")) || mocks_has(w->mocks, path);
 }
 
 static void world_cancel(struct runner *r, const char *path) {
@@ -334,6 +347,10 @@ void runner_world_inject(struct runner *r, struct injections *injections, const 
     struct world *w = (struct world *)r;
     w->injections = injections;
     w->attested = val_len(attested) ? attested : NULL;
+}
+
+void runner_world_mock(struct runner *r, struct mocks *mocks) {
+    ((struct world *)r)->mocks = mocks;
 }
 
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err) {

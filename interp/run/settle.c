@@ -122,6 +122,15 @@ static bool settle_prediction(struct live *l, const char **ret_cause) {
     return true;
 }
 
+/* Whether a test has given everything that `verify` reads. A mock gives the outputs of a step, but does not predict the state. */
+static bool verifies_mock(const struct live *l) {
+    struct runner *r = l->x->spec->runner;
+    const struct step *st = l->item->fan->step;
+    struct map *parts = map_new(l->x->scratch);
+    parts_of_expr(l->x->spec->ld, st->in, st->verify, parts);
+    return r->ops->knows_outputs && r->ops->knows_outputs(r, l->item->path) && !map_count(parts);
+}
+
 static void settle(struct live *l) {
     struct exec *x = l->x;
     struct item *it = l->item;
@@ -133,7 +142,7 @@ static void settle(struct live *l) {
         struct evaluated r = live_eval(l, eval_wait); /* a wait is settled here only in a resumed run */
         if (r.ok)
             r = live_eval(l, eval_verify);
-        if (r.status == CALL_OK && !r.ok && !x->spec->runner->real && !step_is_modelled(st)) {
+        if (r.status == CALL_OK && !r.ok && !x->spec->runner->real && !step_is_modelled(st) && !verifies_mock(l)) {
             live_note(l, "quorate assumes that 'verify' holds, because no 'effect' predicts what the step changes");
         } else if (!r.ok) {
             if (may_look_again(l))

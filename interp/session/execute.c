@@ -1,7 +1,6 @@
 #include "session/picture.h"
 #include "run/step_name.h"
 #include "session/replan.h"
-#include "session/suggestion.h"
 
 #include "plan/fixes.h"
 #include "store/store.h"
@@ -83,9 +82,6 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
     const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
     if (!why && planned)
         why = arena_printf(c->arena, "quorate can plan and rehearse %s, but cannot carry it out yet", planned->name);
-    struct cut_command s;
-    if (p->refused && suggestion_parse(c, p->rb, why, c->world ? "rehearse" : "run", &s))
-        why = arena_printf(c->arena, "%s %s %s", s.reason, s.condition, s.command);
     if (why) {
         struct buf b = BUF_INIT;
         buf_adds(&b, "quorate: the run is refused, and nothing was changed.\n  ");

@@ -44,7 +44,7 @@ struct trial {
     struct loop *loop;
     struct runner *runner;
     struct injections *injections;
-    const struct val *world, *site, *run;
+    const struct val *world, *site, *run, *answers;
     struct prepared prepared;
     /* the result */
     bool refused;

@@ -64,16 +64,34 @@ static bool change_world(struct trial *x, const struct val *set, struct err *err
     return ok;
 }
 
+/* Returns a simulated cluster that has the nodes of the site, and no state. */
+static const struct val *world_of_site(struct arena *a, const struct site *site) {
+    struct val *world = val_map_new(a);
+    val_map_set(a, world, "world", val_str(a, site->name));
+    val_map_set(a, world, "nodes", site->src ? site_nodes_val(site, a) : val_map_new(a));
+    val_map_set(a, world, "state", val_map_new(a));
+    return world;
+}
+
+/* Returns the entries of the file for a key, and then those of the case. */
+static const struct val *entries_of(struct trial *x, const char *key) {
+    const struct val *all = val_get(x->f->doc, key), *own = val_get(x->kase, key);
+    struct val *entries = val_map_new(x->arena);
+    for (size_t i = 0; i < val_len(all) + val_len(own); i++) {
+        const struct val_pair *p = i < val_len(all) ? &all->map.pairs[i] : &own->map.pairs[i - val_len(all)];
+        val_map_set_marked(x->arena, entries, p->key, p->mark, p->val);
+    }
+    return entries;
+}
+
 /* Creates the site, the simulated cluster, the loop and the clock. If the test file has an error, returns false with the error in x->t->c->err. */
 static bool set_up(struct trial *x) {
     struct app *c = x->t->c;
     struct arena *a = x->arena;
     const struct val *written = test_value(x->f, x->kase, "world"), *world;
-    if (!written) {
-        err_add(c->err, x->kase->mark, "missing-key", "neither the case nor the file has a 'world'");
-        return false;
-    }
-    if (!test_world(x->t, x->f, written, &world))
+    if (!written)
+        world = world_of_site(a, c->site);
+    else if (!test_world(x->t, x->f, written, &world))
         return false;
     const struct val *attest = test_value(x->f, x->kase, "attest");
     struct site *site = world_site(a, world, NULL);
@@ -92,8 +110,12 @@ static bool set_up(struct trial *x) {
     ok = add_events(x, c->err) && ok;
     ok = inject_check(x->injections, x->f->rb, c->lib, c->err) && ok;
     ok = test_expects(x, c->err) && ok;
+    x->answers = entries_of(x, "answer");
+    ok = exec_answers_check(a, x->f->rb, site, x->answers, c->err) && ok;
+    struct mocks *mocks = mocks_new(a, x->f->rb, entries_of(x, "mock"), c->err);
+    runner_world_mock(x->runner, mocks);
     runner_world_inject(x->runner, x->injections, attest);
-    return ok;
+    return ok && mocks;
 }
 
 static void tear_down(struct trial *x) {
@@ -154,7 +176,7 @@ static void answer_due(void *ud) {
 static void answer(struct asker *k, const struct question *q, answer_fn *done, void *ud) {
     struct answerer *me = (struct answerer *)k;
     struct answer *an = arena_new_of(me->trial->arena, struct answer);
-    *an = (struct answer){.done = done, .ud = ud, .yes = me->approve && !q->attest};
+    *an = (struct answer){.done = done, .ud = ud, .yes = q->manual || (me->approve && !q->attest && !q->prompt)};
     loop_timer(me->trial->loop, 0, answer_due, an);
 }
 
@@ -199,7 +221,7 @@ static void rehearse(struct trial *x) {
     const struct val *run = val_map_with(a, x->run, "id", val_str(a, "test"));
     const struct exec_spec spec = {.ld = &x->ld, .loop = x->loop, .store = store, .runner = x->runner, .asker = &answerer.asker, .screens = screens,
                                    .run_id = "test", .plan = x->prepared.plan, .state = x->prepared.state, .site = x->site, .run = run,
-                                   .about = val_map_new(a), .parallel = 4};
+                                   .about = val_map_new(a), .parallel = 4, .answers = x->answers};
     x->status = x->t->carry_out ? x->t->carry_out(x, &spec, err) : exec_run(a, &spec, err);
     store->ops->close(store);
     test_faults_of(x, err);

@@ -28,8 +28,11 @@ static const struct field expect_fields[] = {
 };
 
 #define COMMON                                                                                                                         \
-    {"world", F_STRING | F_MAP, false, "The simulated cluster: a world file beside this file or in the library, or the content of a world file.", NULL, NULL}, \
+    {"world", F_STRING | F_MAP, false, "The simulated cluster: a world file beside this file or in the library, or the content of a world file. " \
+                                     "Default: the nodes of the site, with no state.", NULL, NULL}, \
         {"set", F_MAP, false, "Changes of the state before the test starts: path → value.", NULL, NULL},                           \
+        {"mock", F_MAP, false, "Outputs of commands and actions: STEP → {stdout, status, …}, or a list for successive tries.", NULL, NULL}, \
+        {"answer", F_MAP, false, "Values for prompts: STEP → value.", NULL, NULL}, \
         {"inputs", F_MAP, false, "Inputs of the runbook.", NULL, NULL},                                                                \
         {"attest", F_LIST, false, "Members that cannot come back with their old state.", NULL, NULL},                                  \
         {"approve", F_BOOL, false, "Whether the case gives the approvals. Default: true.", NULL, NULL},                                          \

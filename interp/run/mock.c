@@ -1,0 +1,151 @@
+#include "run/mock.h"
+
+#include "base/map.h"
+#include "run/step_name.h"
+#include "value/json.h"
+#include "value/schema.h"
+
+#include <string.h>
+
+struct mocks {
+    struct arena *arena;
+    const struct val *written;
+    struct map *tries; /* path → size_t, the number of tries so far */
+};
+
+static const char http_action[] = "host.http";
+
+/* ---- checking ---- */
+
+static bool check_outputs(const struct step *st, const char *name, const struct val *outputs, struct err *err) {
+    static const struct field command_fields[] = {{"stdout", F_STRING | F_NUMBER | F_INT | F_BOOL, false, "the output", NULL, NULL},
+                                                  {"stderr", F_STRING, false, "the error output", NULL, NULL},
+                                                  {"status", F_INT, false, "the exit status", NULL, NULL},
+                                                  {"value", F_ANY, false, "the output as JSON", NULL, NULL},
+                                                  {0}};
+    const char *what = arena_printf(err->arena, "the mock of '%s'", name);
+    if (st->kind == STEP_COMMAND)
+        return schema_check(outputs, command_fields, NULL, what, err);
+    const struct val *declared = val_get(st->def->decl, "outputs");
+    struct field *fields = arena_array(err->arena, struct field, val_len(declared) + 1);
+    for (size_t i = 0; i < val_len(declared); i++) {
+        const char *type = val_get_str(declared->map.pairs[i].val, "type", "");
+        fields[i] = (struct field){.key = declared->map.pairs[i].key, .kind = !strcmp(type, "integer") ? F_INT : !strcmp(type, "boolean") ? F_BOOL : F_ANY};
+    }
+    return schema_check(outputs, fields, NULL, what, err);
+}
+
+static bool check_mock(struct arena *a, const struct runbook *rb, const struct val_pair *p, struct err *err) {
+    const struct named_step *named;
+    const size_t nsteps = step_name_resolve(a, rb, p->key, true, p->mark, &named, err);
+    const size_t ntries = val_is(p->val, VAL_LIST) ? val_len(p->val) : 1;
+    bool ok = nsteps && ntries;
+    if (!ntries)
+        err_add(err, p->val->mark, "wrong-type", "the mock of '%s' needs the outputs of at least one try", p->key);
+    for (size_t i = 0; ok && i < nsteps; i++) {
+        if (named[i].step->kind != STEP_COMMAND && named[i].step->kind != STEP_ACTION) {
+            struct diag *d = err_add(err, p->mark, "no-outputs", "'%s' is not a command or an action, so it cannot have a mock", named[i].path);
+            diag_hint(err, d, "to change the state that a step reads, use 'set' or 'happen'");
+            return false;
+        }
+        for (size_t k = 0; k < ntries; k++)
+            ok &= check_outputs(named[i].step, p->key, val_is(p->val, VAL_LIST) ? val_at(p->val, k) : p->val, err);
+    }
+    return ok;
+}
+
+struct mocks *mocks_new(struct arena *a, const struct runbook *rb, const struct val *written, struct err *err) {
+    bool ok = true;
+    for (size_t i = 0; i < val_len(written); i++)
+        ok &= check_mock(a, rb, &written->map.pairs[i], err);
+    struct mocks *m = arena_new_of(a, struct mocks);
+    *m = (struct mocks){.arena = a, .written = written, .tries = map_new(a)};
+    return ok ? m : NULL;
+}
+
+/* ---- applying ---- */
+
+/* A name with an [ITEM] has priority over a name without one. Otherwise the later entry has priority. */
+static const struct val_pair *step_entry(const struct val *by_name, const char *path) {
+    const struct val_pair *found = NULL;
+    for (size_t i = 0; i < val_len(by_name); i++) {
+        const struct val_pair *p = &by_name->map.pairs[i];
+        if (step_name_fits(p->key, path) && (!found || strchr(p->key, '[') || !strchr(found->key, '[')))
+            found = p;
+    }
+    return found;
+}
+
+bool mocks_has(const struct mocks *m, const char *path) {
+    return m && step_entry(m->written, path);
+}
+
+static const struct val *next_try(struct mocks *m, const char *path) {
+    const struct val *mock = step_entry(m->written, path)->val;
+    size_t *tries = map_get(m->tries, path);
+    if (!tries) {
+        tries = arena_new_of(m->arena, size_t);
+        map_put(m->tries, arena_strdup(m->arena, path), tries);
+    }
+    const size_t i = (*tries)++;
+    return val_is(mock, VAL_LIST) ? val_at(mock, i < val_len(mock) ? i : val_len(mock) - 1) : mock;
+}
+
+/* A real step returns a text under `key`, and also returns `value` if this text is JSON. A mock needs only one of both. */
+static void add_text_and_value(struct arena *a, const struct val *mock, const char *key, struct val *out) {
+    const struct val *text = val_as_text(a, val_get(mock, key) ? val_get(mock, key) : val_null()), *value = val_get(mock, "value");
+    if (!val_cstr(text) && (value || val_len(text))) { /* a body can be a list or a map */
+        struct buf b = BUF_INIT;
+        json_print(value ? value : text, JSON_COMPACT, &b);
+        text = val_str(a, b.data);
+        buf_done(&b);
+    }
+    val_map_set(a, out, key, val_cstr(text) ? text : val_str(a, ""));
+    if (value || (val_cstr(text) && json_parse(a, key, text->string.s, text->string.len, &value, err_new(a))))
+        val_map_set(a, out, "value", value);
+}
+
+static bool accepts_status(const struct val *accepted, int64_t status) {
+    bool is_listed = val_is(accepted, VAL_INT) && accepted->integer == status;
+    for (size_t i = 0; val_at(accepted, i); i++)
+        is_listed |= accepts_status(val_at(accepted, i), status);
+    return is_listed || (status >= 200 && status < 300);
+}
+
+static bool is_http(const struct step *st) {
+    return st->def && !strcmp(st->def->name, http_action);
+}
+
+static struct val *merged(struct arena *a, const struct val *below, const struct val *above) {
+    const struct val *both[] = {below, above};
+    struct val *out = val_map_new(a);
+    for (size_t k = 0; k < 2; k++)
+        for (size_t i = 0; i < val_len(both[k]); i++)
+            val_map_set(a, out, both[k]->map.pairs[i].key, both[k]->map.pairs[i].val);
+    return out;
+}
+
+const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with, const char **ret_failure) {
+    const struct val *mock = next_try(m, path);
+    struct val *out = merged(a, NULL, mock);
+    const long long status = val_get_int(mock, "status", is_http(st) ? 200 : 0);
+    *ret_failure = NULL;
+    if (st->kind == STEP_COMMAND) {
+        add_text_and_value(a, mock, "stdout", out);
+        val_map_set(a, out, "stderr", val_str(a, val_get_str(mock, "stderr", "")));
+        val_map_set(a, out, "status", val_int(a, status));
+        *ret_failure = status ? arena_printf(a, "rehearsed: the command ended with status %lld", status) : NULL;
+    } else if (is_http(st)) {
+        const bool is_accepted = accepts_status(val_get(with, "status"), status);
+        add_text_and_value(a, mock, "body", out);
+        val_map_set(a, out, "status", val_int(a, status));
+        val_map_set(a, out, "ok", val_bool(a, is_accepted));
+        if (!is_accepted && !val_get_bool(with, "any_status", false))
+            *ret_failure = arena_printf(a, "rehearsed: the request was answered with status %lld", status);
+    }
+    return out;
+}
+
+const struct val *mock_completed(struct arena *a, const struct step *st, const struct val *mock, const struct val *rehearsed) {
+    return st->kind == STEP_COMMAND || is_http(st) ? mock : merged(a, rehearsed, mock);
+}
