@@ -162,16 +162,14 @@ const struct field runbook_fields[] = {
     {0},
 };
 
+/* foreign.c has the keys of Ansible and GitHub Actions. */
 const struct field_alias step_aliases[] = {
-    {"when", "if"},          {"loop", "for_each"},     {"with_items", "for_each"}, {"foreach", "for_each"}, {"register", "outputs"},
-    {"name", "title"},       {"depends_on", "needs"},  {"after", "needs"},         {"finally", "always"},   {"wait", "wait_for"},
-    {"script", "shell"},     {"cmd", "command"},       {"run", "command"},         {"exec", "command"},     {"args", "with"},
-    {"params", "with"},      {"inputs", "with"},       {"ignore_errors", "on_failure"}, {"continue_on_error", "on_failure"},
-    {"action", "uses"},      {"use", "uses"},          {"retries", "retry"},       {"delay", "retry"},      {"interval", "every"},
-    {"block", "steps"},      {"check", "verify"},        {"confirm", "approve"},  {0},
+    {"foreach", "for_each"}, {"depends_on", "needs"}, {"after", "needs"},    {"finally", "always"}, {"wait", "wait_for"}, {"script", "shell"},
+    {"cmd", "command"},      {"exec", "command"},     {"args", "with"},      {"params", "with"},    {"inputs", "with"},   {"action", "uses"},
+    {"use", "uses"},         {"delay", "retry"},      {"interval", "every"}, {"check", "verify"},   {"confirm", "approve"},
+    {"continue_on_error", "on_failure"}, {0},
 };
 
 const struct field_alias runbook_aliases[] = {
-    {"name", "runbook"}, {"tasks", "steps"}, {"vars", "inputs"},        {"parameters", "inputs"},       {"params", "inputs"},
-    {"probes", "state"}, {"checks", "preconditions"}, {"pre", "preconditions"}, {"post", "postconditions"}, {0},
+    {"parameters", "inputs"}, {"params", "inputs"}, {"probes", "state"}, {"checks", "preconditions"}, {"pre", "preconditions"}, {"post", "postconditions"}, {0},
 };

@@ -1,6 +1,7 @@
 #include "runbook/load.h"
 
 #include "base/sha256.h"
+#include "runbook/foreign.h"
 #include "value/file.h"
 #include "value/yaml.h"
 
@@ -356,6 +357,7 @@ static bool load(struct loader *l, const char *name, struct mark at, const struc
     sha256_hex(src->text, src->len, ld.rb->digest);
     if (types_fit(&ld, doc))
         read_whole(&ld, doc);
+    foreign_explain(&ld, doc, since);
     if (err->nerrors != errors) {
         if (outer)
             err_while(err, since, "while loading the runbook %s, which is used in %s:%u", name, at.src->name, at.line);

@@ -1,7 +1,10 @@
-runbook: demo/case
-version: 1.0.0
-title: A case
-vars: { x: 1 }
+name: A case
+hosts: app
+vars: { port: 8080 }
+tasks: []
 steps:
-  - { id: a, when: "true", command: [echo], register: out }
-  - { name: b, shell: echo }
+  - { id: a, when: ["out.rc != 0", "port is defined"], command: [echo], register: out }
+  - { name: "Open {{ port }}", run: "echo ${{ inputs.port }} >/tmp/port", ignore_errors: true }
+  - { command: [echo, "{{ item }}"], loop: "{{ groups['db'] }}", retries: 3, timeout-minutes: 5 }
+  - { shell: "ping {{ inventory_hostname }}", hosts: localhost }
+  - { command: [docker, ps, --format, "{{.Names}} {{json .State}} {{range .Mounts}}{{.Name}}{{end}}", "${{ '{' }}{ port }}"] }

@@ -1,0 +1,3 @@
+- hosts: app
+  tasks:
+    - command: /bin/true
