@@ -19,9 +19,11 @@ struct secret {
 
 static const char key_unknown[] = "$unknown", key_unobserved[] = "$unobserved";
 
+/* Reserves no room for further keys, because a plan has four unknown values for each command. key must be static. */
 static const struct val *single(struct arena *a, const char *key, const char *text) {
     struct val *m = val_map_new(a);
-    val_map_set(a, m, key, val_str(a, text));
+    m->map.pairs = arena_new_of(a, struct val_pair);
+    m->map.pairs[m->map.n++] = (struct val_pair){.key = key, .mark = mark_none(), .val = val_str(a, text)};
     return m;
 }
 

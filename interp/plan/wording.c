@@ -6,7 +6,7 @@
 
 void phrase_add(struct arena *a, struct phrase *p, struct piece piece) {
     if (!p->pieces) { /* most phrases are very short, and a plan can have many thousand lines */
-        p->cap = 2;
+        p->cap = 1;
         p->pieces = arena_array(a, struct piece, p->cap);
     }
     *arena_push(a, p->pieces, p->n, p->cap) = piece;
@@ -182,6 +182,8 @@ static struct phrase split_command(const struct writer *w, const struct tmpl *t,
     const struct val *list = val_is(words, VAL_LIST) ? words : t ? tmpl_source(t) : NULL;
     if (!val_is(list, VAL_LIST))
         return split(w, t, words, NULL);
+    p.cap = 2 * val_len(list) + 1; /* the words and the spaces */
+    p.pieces = arena_array(w->arena, struct piece, p.cap);
     for (size_t i = 0; i < val_len(list); i++) {
         const struct phrase word = split(w, tmpl_item(t, i), val_at(words, i), NULL);
         if (i)

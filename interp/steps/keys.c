@@ -260,8 +260,8 @@ static const struct val *unknown_output(struct arena *a, const struct item *it, 
 struct evaluated eval_outputs(const struct evaluator *ev, struct origin o, const struct val *base) {
     const struct step *st = o.fan->step;
     struct evaluated all = absent;
-    struct val *out = val_map_new(ev->arena);
-    for (size_t i = 0; i < val_len(base); i++)
+    struct val *out = st->noutputs ? val_map_new(ev->arena) : NULL;
+    for (size_t i = 0; out && i < val_len(base); i++)
         val_map_set(ev->arena, out, base->map.pairs[i].key, base->map.pairs[i].val);
     for (size_t i = 0; i < st->noutputs && all.status != CALL_ERROR; i++) {
         const struct evaluated r = eval_template(ev, o, NULL, st->outputs[i].value);
