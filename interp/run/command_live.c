@@ -65,6 +65,8 @@ const char *command_prepare(struct arena *a, const struct val *with, struct shel
 
 static const char *last_words(struct arena *a, const struct buf *said) {
     struct buf masked = BUF_INIT, *b = &masked;
+    if (said->over) /* `said` has only the beginning of the output */
+        return "see the last lines of its output";
     redact_text(said->data, said->len, &masked); /* mask secrets first, because masking cannot find a truncated secret */
     size_t end = b->len;
     while (end && (b->data[end - 1] == '\n' || b->data[end - 1] == ' '))

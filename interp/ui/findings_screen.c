@@ -74,7 +74,8 @@ static void print_finding(const struct finding *f, const struct findings_words *
 }
 
 static void print_run(const struct findings_words *w, struct style s, struct buf *out) {
-    buf_addc(out, '\n');
+    if (out->data[out->len - 2] != '\n') /* without findings and layers, the empty line after the verdict is the last line */
+        buf_addc(out, '\n');
     entry(out, s, LOOK_WARN, "RUN", w->run.text, false);
     entry(out, s, LOOK_BOLD, w->run.ignore ? "NEXT" : "", w->run.command, true);
     if (w->run.ignore && w->first) {

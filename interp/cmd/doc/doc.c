@@ -297,12 +297,16 @@ int cmd_doc(struct app *c) {
     return app_report(c);
 }
 
-/* The library declares some keys of a site. The site's own library is not read, because the site file may not be valid yet. */
+/* The library declares some keys of a site. Errors in the site are ignored, because the schema helps to correct them. */
 static int print_site_schema(struct app *c) {
-    c->files = files_new(c->arena);
-    files_add_embedded(c->files, embedded_files);
-    c->sandbox = sandbox_new(NULL);
-    const struct field *declared = settings_fields(c->arena, library_new(c->arena, c->sandbox, c->files), site_fields);
+    (void)app_language(c);
+    if (!c->lib) {
+        c->files = files_new(c->arena);
+        files_add_embedded(c->files, embedded_files);
+        c->sandbox = sandbox_new(NULL);
+        c->lib = library_new(c->arena, c->sandbox, c->files);
+    }
+    const struct field *declared = settings_fields(c->arena, c->lib, site_fields);
     size_t n = 0;
     while (declared[n].key)
         n++;

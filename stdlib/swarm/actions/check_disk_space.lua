@@ -12,12 +12,12 @@ return action {
   effect = function() end,
 
   run = function(ctx, with)
-    local used = ctx.exec{ argv = { "du", "-sk", with.root .. "/swarm" }, on = with.node, timeout = 120 }
+    local used = ctx.exec{ argv = { "du", "-sk", with.root .. "/swarm" }, on = with.node, timeout = 120, reads = true }
     local need = used.ok and tonumber(string.match(used.stdout, "^(%d+)"))
     if not need then return ctx.fail(with.node .. ": quorate could not read the size of " .. with.root .. "/swarm: " .. tostring(used.message or used.stderr)) end
     local folder = string.match(with.file, "^(.*)/[^/]*$")
     if folder == "" then folder = "/" end
-    local here = ctx.exec{ argv = { "df", "-Pk", folder or "." }, timeout = 60 }
+    local here = ctx.exec{ argv = { "df", "-Pk", folder or "." }, timeout = 60, reads = true }
     local free = here.ok and tonumber(string.match(here.stdout, "\n%S+%s+%d+%s+%d+%s+(%d+)"))
     if not free then return ctx.fail("quorate could not read the free disk space in " .. (folder or "the working directory") .. ": " .. tostring(here.message or here.stdout)) end
     if free < need + need // 10 + 1024 then
