@@ -76,7 +76,7 @@ static const struct host {
       "ends the task with the outcome failed. With `unknown`, the outcome is unknown, because a change may have happened", TASK_READ}, host_fail},
     {{"ctx.nodes", "", "{name = {name, address, labels, shell}}: the nodes of the site", TASK_READ}, NULL},
     {{"ctx.site", "", "the site, with the same fields as in expressions. The settings of a family also have its secrets and TLS settings: quorate doc family", TASK_READ}, NULL},
-    {{"ctx.run", "", "the run, with the same fields as in expressions. In actions, it also has step and attempt", TASK_READ}, NULL},
+    {{"ctx.run", "", "the run, with the same fields as in expressions. In actions, it also has step, attempt, and timeout in seconds if the step has one", TASK_READ}, NULL},
 };
 enum { nhosts = sizeof hosts / sizeof *hosts };
 
@@ -189,6 +189,10 @@ void ctx_push(lua_State *L, struct task *t) {
         lua_setfield(L, -2, "step");
         lua_pushinteger(L, t->spec.attempt);
         lua_setfield(L, -2, "attempt");
+    }
+    if (t->spec.step && t->spec.timeout_ms) {
+        lua_pushnumber(L, (lua_Number)t->spec.timeout_ms / 1000);
+        lua_setfield(L, -2, "timeout");
     }
     lua_setfield(L, -2, "run");
     lua_createtable(L, 0, 2);

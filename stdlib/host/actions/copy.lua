@@ -1,4 +1,4 @@
--- The new file is written beside the old file, checked, and then renamed. The old file stays as a hard link, which needs no space.
+-- The new file is written beside the old file, checked, and then renamed. The old file stays as a hard link.
 -- Both names begin with a dot, so that patterns such as conf.d/* do not match them.
 
 local max_compared = 256 * 1024 -- bytes
@@ -9,7 +9,8 @@ f=$1
 if [ -d "$f" ] && [ -n "$2" ]; then f=${f%/}/$2; fi
 d=$(dirname -- "$f")
 case $f in */) d=$f ;; esac
-if [ -d "$d" ]; then f=$(readlink -f -- "$f") || fail "$1 is a link to a missing folder"; d=${f%/*}; has_folder=yes; else has_folder=; fi
+has_folder=
+if [ -d "$d" ]; then f=$(readlink -f -- "$f") || fail "$1 is a link to a missing folder"; d=${f%/*}; has_folder=yes; fi
 if [ -e "$f" ] && [ ! -f "$f" ]; then fail "$f is not a regular file"; fi
 if [ -e "$f" ] && [ ! -r "$f" ]; then fail "$f cannot be read. The step may need 'become'"; fi
 old_mode= old_owner=
@@ -42,7 +43,8 @@ fi
 ]]
 
 -- More arguments: size, checksum, the tag of the step, the mode of a new file, and "again" in a repeated attempt.
--- The work is in a subshell, which survives kill -9 of quorate and removes the temporary file. Its `echo` then fails, so it renames nothing.
+-- The work is in a subshell, which survives kill -9 of quorate and removes the temporary file.
+-- Its `echo` then fails, so it renames nothing.
 local write = find_target .. [[
 [ -n "$has_folder" ] || fail "the folder $d does not exist"
 b=$d/.$(printf %.160s "${f##*/}").$7~
@@ -66,7 +68,8 @@ if has_content "$5" "$6" && has_settings; then echo; report same; exit; fi
   if [ -e "$f" ]; then
     how=replaced
     if [ -z "$9" ] || [ ! -e "$b" ]; then
-      ln -- "$f" "$b" 2>/dev/null || { [ ! -e "$b" ] && [ ! -L "$b" ] && cp -p -- "$f" "$b"; } || fail "quorate cannot keep the old file as $b"
+      ln -- "$f" "$b" 2>/dev/null || { [ ! -e "$b" ] && [ ! -L "$b" ] && cp -p -- "$f" "$b"; } ||
+        fail "quorate cannot keep the old file as $b"
     fi
   fi
   mv -f -- "$t" "$f" || exit
@@ -109,7 +112,8 @@ end
 
 return action {
   summary = "Write a file atomically, on this machine or on a node. The short form is the step `copy`",
-  description = "The old file stays beside the new file, under a name that begins with a dot. The node needs sh and the usual core utilities.",
+  description = "The old file stays beside the new file, under a name that begins with a dot. " ..
+    "The node needs sh and the usual core utilities.",
   describe = "write ${dest}",
   details = { "src", "mode", "owner" },
   inputs = {
@@ -144,8 +148,8 @@ return action {
     local text = shown_content(ctx, with)
     words[7] = text and "diff" or ""
     local result = lib.run_script(ctx, with, compare, words, { stdin = text, reads = true })
-    return { digest = with.src and words[6],
-             text = result.ok and result.stdout:gsub("\n$", "") or "quorate cannot compare the files: " .. lib.reason(with, result) }
+    text = result.ok and result.stdout:gsub("\n$", "") or "quorate cannot compare the files: " .. lib.reason(with, result)
+    return { digest = with.src and words[6], text = text }
   end,
 
   run = function(ctx, with)
@@ -160,6 +164,7 @@ return action {
     if backup then ctx.log("the old file is kept as " .. backup) end
     if how == "same" and not is_repeated then ctx.log(path .. " is unchanged") end
     -- An earlier attempt may have written the file, so later steps must treat it as changed.
-    return { changed = how ~= "same" or is_repeated, created = how == "created", path = path, stamp = stamp, backup = backup, old_stamp = old_stamp }
+    return { changed = how ~= "same" or is_repeated, created = how == "created", path = path, stamp = stamp,
+             backup = backup, old_stamp = old_stamp }
   end,
 }

@@ -1,4 +1,5 @@
--- A log can grow during the transfer, so the script sends as many bytes as the file had at first. Files in /proc report the size 0.
+-- A log can grow during the transfer, so the script sends as many bytes as the file had at first.
+-- Files in /proc report the size 0.
 local script = [[
 [ -e "$1" ] || fail "$1 does not exist, or its folder cannot be entered"
 [ -f "$1" ] || fail "$1 is not a regular file"
@@ -14,7 +15,7 @@ return action {
   inputs = {
     src = { type = "path", required = true, description = "the file on the node" },
     dest = { type = "path", required = true,
-             description = "the file or folder on this machine. quorate creates missing folders, and replaces an existing file atomically" },
+             description = "the file or folder on this machine. quorate creates missing folders, and replaces an old file" },
     on = { type = "node", description = "the node (default: this machine)" },
     become = { type = "string", description = "the user as whom quorate accesses the file, through sudo" },
     cwd = { type = "string", description = "the folder in which a relative `src` begins" },
@@ -44,7 +45,8 @@ return action {
     local result = lib.run_script(ctx, with, script, { with.src }, { stdout = part })
     local size, why = result.sent and tonumber(result.stderr:match("^%d+")), nil
     if size and size > 0 and result.bytes and result.bytes ~= size and not result.failure then
-      why = string.format("quorate has stored %d bytes, but %s had %d. Check the free space for %s", result.bytes, with.src, size, path)
+      why = string.format("quorate has stored %d bytes, but %s had %d. Check the free space for %s",
+        result.bytes, with.src, size, path)
     elseif not result.ok then
       why = lib.reason(with, result)
     else

@@ -20,16 +20,18 @@ return action {
   describe = "${method} ${url}",
   details = { "body" },
   inputs = {
-    url = { type = "string", required = true, pattern = "https?://[^[:space:]]+", description = "the URL. quorate follows no redirects" },
+    url = { type = "string", required = true, pattern = "https?://[^[:space:]]+",
+            description = "the URL. quorate follows no redirects" },
     method = { type = "string", default = "GET", pattern = "[A-Za-z]+", description = "the method" },
     headers = { type = "map", description = "the headers, as NAME: VALUE" },
     body = { description = "a text, or a list or map that is sent as JSON" },
     status = { description = "a status or a list of statuses that are accepted in addition to 2xx" },
-    ca = { type = "path", exists = true, description = "file with the only certificates that are trusted (default: those of the system)" },
+    ca = { type = "path", exists = true,
+           description = "file with the only certificates that are trusted (default: those of the system)" },
     cert = { type = "path", exists = true, description = "file with the client certificate" },
     key = { type = "path", exists = true, description = "file with the key of the client certificate" },
     verify = { type = "boolean", description = "false: quorate does not check the server's certificate" },
-    timeout = { type = "duration", description = "how long the server may need for its answer (default: 30s)" },
+    timeout = { type = "duration", description = "the time limit of one request (default: that of the step, or 30s)" },
     any_status = { type = "boolean", description = "true: each status and a refused connection are results, not failures" },
   },
   outputs = {
@@ -45,11 +47,14 @@ return action {
     local answer = ctx.http {
       url = with.url, method = method, headers = headers_of(with), body = with.body, raw = true,
       ca = with.ca, cert = with.cert, key = with.key, insecure = with.verify == false,
-      timeout = with.timeout and math.max(lib.seconds(with.timeout), 0.001),
+      -- With `until`, the timeout of the step is for all requests together.
+      timeout = with.timeout and math.max(lib.seconds(with.timeout), 0.001) or not with.any_status and ctx.run.timeout or nil,
     }
     local request = method .. " " .. tostring(with.url)
     if answer.closed and with.any_status then return { ok = false, status = 0, body = "", error = answer.message } end
-    if not answer.status then ctx.fail(request .. " failed: " .. answer.message, { unknown = answer.unknown and not with.any_status }) end
+    if not answer.status then
+      ctx.fail(request .. " failed: " .. answer.message, { unknown = answer.unknown and not with.any_status })
+    end
     local ok = answer.ok or accepted[answer.status] == true
     if not ok and not with.any_status then
       local said = answer.text == "" and "" or ": " .. answer.message:match("[^\r\n]*")

@@ -8,7 +8,7 @@ steps() {
     printf '  - %s\n' "$@" >>t.yaml
     TOKEN=s3cret-t0ken quorate run t.yaml --yes >out 2>&1
     local status=$?
-    grep -E '^.{10}(\||FAILED|unknown)| error: ' out | tidy
+    grep -E '^.{10}(\||FAILED|unknown)| error: | cannot be read| is a folder' out | tidy
     return $status
 }
 
