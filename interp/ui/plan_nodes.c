@@ -134,7 +134,6 @@ static void add_step(struct collector *c, struct node *parent, struct node **cur
                                 (struct node){.kind = NODE_STEP, .step = l->step, .is_spare = line_is_spare(l)}, ""),
                 *row = NULL;
     const bool has_steps = l->step->sub && inside.at < inside.end && inside.at->step->in == l->step->sub;
-    n->is_skipped = l->will == WILL_SKIP && parent->step != l->step;
     map_put(c->b->tree->nodes, l->path, n);
     if (!has_steps && line_is_shown(c->b, l))
         add_row(c, n, &row, l, turn);
@@ -179,8 +178,7 @@ static void add_lines(struct collector *c, struct node *parent, struct node *cur
             add_step(c, parent, &cursor, l, inside, turn);
             continue;
         }
-        const struct node wanted = {.kind = NODE_LOOP, .step = l->step, .is_spare = line_is_spare(l), .is_open = !l->items,
-                                    .is_skipped = l->will == WILL_SKIP};
+        const struct node wanted = {.kind = NODE_LOOP, .step = l->step, .is_spare = line_is_spare(l), .is_open = !l->items};
         struct node *loop = find_child(c, parent, &cursor, wanted, ""), *first = NULL;
         if (l->items) {
             add_items(c, loop, l, inside, turn);

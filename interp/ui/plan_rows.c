@@ -389,11 +389,20 @@ static struct node *make_settings_heading(struct layout *y, const struct node *n
     return heading->instances->nsayings > 1 ? heading : NULL;
 }
 
+/* Rescue steps and later alternatives get their headings from their lists. Each other spare step needs its own heading. */
+static bool is_spare_by_condition(const struct node *n) {
+    if (!n->is_spare || n->parent->is_spare || is_rescue(n))
+        return false;
+    return n->parent->step->kind != STEP_FIRST_OF || n == n->parent->first;
+}
+
+static struct node *make_condition_heading(struct arena *a, const struct step *st) {
+    return make_heading(a, arena_printf(a, "only if %s", st->cond ? st->cond->text : "another step fails"));
+}
+
 static void add_node(struct layout *y, struct level *at, struct node *n) {
     struct plan_row *before = at->last;
-    struct arena *a = y->b->arena;
-    struct node *heading = n->is_skipped && n->is_spare ? make_heading(a, arena_printf(a, "only if %s", n->step->cond->text))
-                                                        : make_settings_heading(y, n);
+    struct node *heading = is_spare_by_condition(n) ? make_condition_heading(y->b->arena, n->step) : make_settings_heading(y, n);
     struct level inner = heading ? open_heading(y, at, heading, n->step->id) : (struct level){0};
     (n->kind == NODE_ROW ? add_act : n->kind == NODE_LOOP ? add_loop : add_step)(y, heading ? &inner : at, n);
     if (heading || n->kind == NODE_ROW)

@@ -83,6 +83,7 @@ local function make_step(scope, depth)
   if depth < 3 and one_in(8) then step.rescue = make_list(scope, depth + 1) end
   if depth < 3 and one_in(10) then step.setup = make_list(scope, depth + 2) end
   if depth < 3 and one_in(10) then step.always = make_list(scope, depth + 2) end
+  if step.always and one_in(2) then step.always[1]["if"] = pick { 'outcome ~= "ok"', 'outcome == "ok"' } end
   return step
 end
 
