@@ -16,9 +16,10 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose},
     {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
     {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
-     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN | OPT_ANSWER, 1, 1, cmd_run},
+     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_run},
     {"resume", "RUN", "Continue a run that has not finished or has failed. RUN is the ID of the run, or 'last' for the newest run.",
-     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME | OPT_ANSWER, 1, 1, cmd_resume},
+     LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME | OPT_ANSWER |
+         OPT_BECAUSE, 1, 1, cmd_resume},
     {"report", "RUN", "Print a report of a run in Markdown or HTML. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
                       "ID of the run, or 'last' for the newest run.", LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_report},
     {"unlock", "[RUN]", "Show who holds the lock of the cluster, or remove the lock. With RUN, the command removes the lock of this run. Do this only if the run "
@@ -33,7 +34,7 @@ const struct command_info command_infos[] = {
     {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
     {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT, 1, -1, cmd_check},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
-     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER, 1, 1, cmd_rehearse},
+     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
                                       "reached.",
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
@@ -72,7 +73,8 @@ const struct option_info option_infos[] = {
     {"done", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, done), "you did this step by hand. Unless the step is `manual`, the observed state must confirm this"},
     {"answer", 0, "STEP=VALUE", OPT_ANSWER, KIND_WORDS, offsetof(struct options, answer), "the value for a step with `prompt`"},
     {"skip", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, skip), "do not carry out this step. This option needs --because"},
-    {"because", 0, "WHY", OPT_RESUME, KIND_TEXT, offsetof(struct options, because), "the reason for --skip (recorded in the journal)"},
+    {"because", 0, "WHY", OPT_BECAUSE, KIND_TEXT, offsetof(struct options, because),
+     "a reason or a ticket number for the journal and the report. With resume: the reason for --skip"},
     {"world", 'w', "FILE", OPT_WORLD, KIND_TEXT, offsetof(struct options, world), "a world file: use this simulated cluster instead of the real one"},
     {"store", 'S', "URL", OPT_STORE, KIND_TEXT, offsetof(struct options, store),
      "the journal (sqlite:PATH or etcd://HOST:PORT,...). The default is the site's journal, or a file below $XDG_STATE_HOME"},

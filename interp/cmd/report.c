@@ -97,6 +97,7 @@ static void add_head(struct app *c, struct event *const *events, size_t n, struc
     if (resumed)
         buf_printf(b, "- continued or rolled back: %zu time%s\n", resumed, resumed == 1 ? "" : "s");
     add_entry(b, "started by", val_get_str(about, "user", NULL));
+    add_entry(b, "reason", val_get_str(about, "because", NULL));
     add_entry(b, "started on", val_get_str(about, "host", NULL));
     add_value(b, "inputs", val_get(d, "inputs"));
     add_value(b, "attested machines, which cannot come back with their old state", val_get(d, "attested"));

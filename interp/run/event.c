@@ -24,7 +24,8 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"accepted", "accepted risks of the plan: {rule: how the rule can be broken}"},
                          {"risks", "all rules that --accept-risk named"},
                          {"plan", "ID and SHA-256 of the saved plan; absent without a saved plan"},
-                         {"about", "the program, its user, and the commit of the runbook: {version, host, user, uid, pid, yes, git}. yes: whether --yes was given"},
+                         {"about", "the program, its user, and the commit of the runbook: {version, host, user, uid, pid, yes, because, git}. "
+                                   "yes: whether --yes was given. because: the text of --because"},
                          {"real", "false for a rehearsal"},
                          {"asked", "the name or file of the runbook on the command line"},
                          {"folder", "the working directory, to which relative paths refer"},

@@ -32,6 +32,8 @@ static const struct val *about(struct app *c, const struct runbook *rb) {
     val_map_set(c->arena, m, "uid", val_int(c->arena, getuid()));
     val_map_set(c->arena, m, "pid", val_int(c->arena, getpid()));
     val_map_set(c->arena, m, "yes", val_bool(c->arena, c->opt.yes));
+    if (c->opt.because)
+        val_map_set(c->arena, m, "because", val_str(c->arena, c->opt.because));
     const struct val *git = git_of(c, rb);
     if (git)
         val_map_set(c->arena, m, "git", git);

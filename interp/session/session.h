@@ -49,6 +49,7 @@ enum {
     OPT_UNFINISHED = 524288,
     OPT_DRY_RUN = 1048576,
     OPT_ANSWER = 1 << 24,
+    OPT_BECAUSE = 1 << 27,
 };
 
 /* One invocation of the program. app_language, app_world and app_engines initialize the fields that a command needs. app_close frees these fields. */

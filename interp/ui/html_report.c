@@ -113,6 +113,8 @@ static void add_result(const struct report *r) {
     html_add(a, r->page, "facts", "Began", arena_printf(a, "%s %s UTC", history_day(a, first->at), history_clock(a, first->at)));
     html_add(a, r->page, "facts", r->status == no_status ? "Last record after" : "Took", duration_text(a, history_elapsed(first, last)));
     html_add(a, r->page, "facts", "Account", val_get_str(about, "user", "not recorded"));
+    if (val_get_str(about, "because", NULL))
+        html_add(a, r->page, "facts", "Reason", val_get_str(about, "because", NULL));
     if (r->is_real)
         html_add(a, r->page, "facts", "Machine", val_get_str(about, "host", "not recorded"));
     html_add(a, r->page, "facts", "Run", val_get_str(d, "run", "?"));

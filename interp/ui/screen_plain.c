@@ -38,6 +38,8 @@ static struct event_words line_run_started(struct arena *a, const struct event *
     const struct val *git = real ? val_get(val_get(d, "about"), "git") : NULL;
     const char *from = git ? arena_printf(a, ", git %.12s%s", val_get_str(git, "commit", "?"),
                                           val_get_bool(git, "clean", false) ? "" : " with uncommitted changes") : "";
+    const char *because = val_get_str(val_get(d, "about"), "because", NULL);
+    from = because ? arena_printf(a, "%s, because: %s", from, because) : from;
     return (struct event_words){real ? "run" : "rehearse", LOOK_BOLD,
                                 arena_printf(a, "%s%s%s, site %s, run %s%s%s%s", val_get_str(d, "runbook", "?"), val_get(d, "version") ? " " : "",
                                              val_get_str(d, "version", ""),
