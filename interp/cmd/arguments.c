@@ -15,8 +15,9 @@ static bool takes_next_word(const char *word) {
             if (o->letter == *letter && o->arg)
                 return !letter[1];
     const struct option_info *found = NULL;
+    const char *name = word + 2;
     for (const struct option_info *o = option_infos; is_long && o->name; o++)
-        if (!strcmp(o->name, word + 2) || (!found && word[2] && !strncmp(o->name, word + 2, strlen(word + 2))))
+        if (!strcmp(o->name, name) || (!found && *name && !strncmp(o->name, name, strlen(name))))
             found = o; /* getopt_long accepts the beginning of a name */
     return found && found->arg;
 }

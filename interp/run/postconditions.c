@@ -34,7 +34,8 @@ static void looked(struct live *l) {
     if (!l->announced) {
         l->announced = true;
         l->deadline = now_ms(x) + (int64_t)patience_s * 1000;
-        live_note(l, arena_printf(x->scratch, "not all postconditions hold yet. quorate keeps checking for up to %ds", patience_s));
+        live_note(l, arena_printf(x->scratch, "not all postconditions hold yet. quorate keeps checking for up to %ds",
+                                  patience_s));
     }
     live_timer(l, look_every_ms, look);
 }

@@ -34,8 +34,8 @@ void step_log_add(void *ud, const char *line) {
         return;
     }
     if (!log->tail) {
-        record_line(log->live, arena_printf(a, "(the journal keeps only the first %d lines of this attempt, and its last %d lines)",
-                                            head_lines, tail_lines));
+        record_line(log->live, arena_printf(a, "(the journal keeps only the first %d lines of this attempt, "
+                                               "and its last %d lines)", head_lines, tail_lines));
         log->tail = arena_array(a, struct buf, tail_lines);
         for (size_t i = 0; i < tail_lines; i++)
             buf_init(&log->tail[i], 0);

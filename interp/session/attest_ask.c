@@ -33,8 +33,10 @@ static int ask_all(struct app *c, const char *word, const struct plan *p, struct
         if (w->yes)
             continue;
         struct buf b = BUF_INIT;
-        lock_visible(&b, arena_printf(c->arena, "quorate: you did not attest %s (%s), so nothing was changed.", q->attest, w->how));
-        buf_printf(&b, "\n%s Then plan again: %s\n", q->disk ? "Keep a copy of its old data." : "If the machine can start again, start it.",
+        lock_visible(&b, arena_printf(c->arena, "quorate: you did not attest %s (%s), so nothing was changed.",
+                                      q->attest, w->how));
+        buf_printf(&b, "\n%s Then plan again: %s\n",
+                   q->disk ? "Keep a copy of its old data." : "If the machine can start again, start it.",
                    typed_as(c, "plan", word, NULL));
         lock_say(&b);
         buf_done(&b);

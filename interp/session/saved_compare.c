@@ -140,7 +140,8 @@ static void tell_same_after_upgrade(const struct app *c) {
     }
     tell_upgrade(c, &b);
     buf_adds(&b, "Planning again gives the same steps.");
-    buf_adds(&b, has_unchecked ? " The plan lacks the inputs of its alternatives and rescue steps, so quorate cannot compare them.\n"
+    buf_adds(&b, has_unchecked ? " The plan lacks the inputs of its alternatives and rescue steps, "
+                                 "so quorate cannot compare them.\n"
                                : "\n");
     out_buf(stderr, &b);
     buf_done(&b);
@@ -166,7 +167,8 @@ static int moved(struct app *c, const struct saved *then, const struct prepared 
     const size_t most = is_old ? max_told_after_upgrade : max_told;
     if (is_old)
         saved_lines_across_releases(c->arena, &lines, &now);
-    const size_t nchanges = p->plan->refused ? refusals(c, p->plan, &changes) : saved_changes(c->arena, lines, now, attested, &changes);
+    const size_t nchanges = p->plan->refused ? refusals(c, p->plan, &changes)
+                                             : saved_changes(c->arena, lines, now, attested, &changes);
     if (!nchanges && is_old)
         tell_same_after_upgrade(c);
     if (!nchanges)

@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* People abandon runs without telling quorate. So an old run is no longer the likely cause of a fault, and later it is not named. */
+/* People abandon runs without telling quorate. So an old run is no longer the likely cause of a fault,
+ * and later it is not named. */
 static const int64_t day_ms = 24 * 3600 * 1000, midway_ms = day_ms, named_ms = 7 * day_ms;
 
 /* The journal cannot record that a run was abandoned, because `unlock` must also work without the journal. */
@@ -82,7 +83,8 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
         u.is_midway = true;
     } else if (run_can_go_on(status)) {
         u.state = has_ended ? "stopped" : "died";
-        what = has_ended ? "has stopped before its end. To continue it" : "has not ended, but its process has died. To continue it";
+        what = has_ended ? "has stopped before its end. To continue it"
+                         : "has not ended, but its process has died. To continue it";
         u.command = suggest(a, "resume", u.id, NULL);
         u.is_midway = age <= midway_ms && (made.has_changed || !has_ended); /* a dead process has left its lock */
     } else if (made.can_retry) {

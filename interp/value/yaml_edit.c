@@ -67,8 +67,8 @@ static const char *skip_quoted(const char *s) {
     return s;
 }
 
-/* Returns the bracket that closes the flow map at `s`, or NULL. *ret_last: the last byte before it that is neither white space nor
- * part of a comment. */
+/* Returns the bracket that closes the flow map at `s`, or NULL. *ret_last: the last byte before it that is neither white
+ * space nor part of a comment. */
 static const char *find_closing(const char *s, const char **ret_last) {
     *ret_last = s;
     for (int depth = 0; *s; s++) {
@@ -116,8 +116,8 @@ static const struct val *joined(struct arena *a, const struct val *map, const st
     return all;
 }
 
-bool yaml_add_entries(struct arena *a, const struct source *src, const struct val *doc, const char *key, const struct val *entries,
-                      struct buf *out) {
+bool yaml_add_entries(struct arena *a, const struct source *src, const struct val *doc, const char *key,
+                      const struct val *entries, struct buf *out) {
     const struct val *map = val_get(doc, key), *now;
     if (!val_is(map, VAL_MAP))
         return false;

@@ -64,7 +64,8 @@ static bool is_names(const struct val *list) {
 }
 
 static bool read_group(struct reader *r, const struct val_pair *p) {
-    const struct val *hosts = val_is(p->val, VAL_LIST) ? p->val : val_get(p->val, "hosts"), *children = val_get(p->val, "children");
+    const struct val *hosts = val_is(p->val, VAL_LIST) ? p->val : val_get(p->val, "hosts");
+    const struct val *children = val_get(p->val, "children");
     if (!is_names(hosts) || !is_names(children) || !(hosts || val_is(p->val, VAL_MAP))) {
         err_add(r->err, mark_none(), "bad-inventory", "the group '%s' does not have lists of names under 'hosts' and 'children'",
                 p->key);
@@ -150,7 +151,8 @@ static const char *text_of(struct reader *r, const char *host, const char *prefe
     const struct val *v = variable(r, host, name);
     const char *text = v ? val_cstr(val_as_text(r->arena, v)) : NULL;
     if (v && (!text || strstr(text, "{{") || strstr(text, "{%"))) {
-        warn(r, host, arena_printf(r->arena, "%s is a template or is encrypted, so quorate has left it out. Add it by hand", name));
+        warn(r, host, arena_printf(r->arena, "%s is a template or is encrypted, so quorate has left it out. Add it by hand",
+                                   name));
         return NULL;
     }
     return text && *text ? text : NULL;
@@ -181,7 +183,8 @@ static const struct val *ssh_of(struct reader *r, const char *name, const char *
         const char *more = text_of(r, name, NULL, options[i]);
         words = more ? arena_printf(a, "%s %s", more, words) : words;
     }
-    if (variable(r, name, "ansible_password") || variable(r, name, "ansible_ssh_pass") || variable(r, name, "ansible_ssh_password"))
+    if (variable(r, name, "ansible_password") || variable(r, name, "ansible_ssh_pass") ||
+        variable(r, name, "ansible_ssh_password"))
         warn(r, name, "quorate logs in only with a key or an ssh agent, so it has left out the password");
     if (!port && !key && words == host)
         return user ? val_printf(a, "%s@%s", user, host) : val_str(a, host);

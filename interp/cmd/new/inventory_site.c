@@ -36,7 +36,8 @@ static const struct val *read_inventory(struct app *c) {
     return NULL;
 }
 
-/* Returns the folder for relative paths of keys. They begin at the working directory in Ansible, but at the site's folder here. */
+/* Returns the folder for relative paths of keys. They begin at the working directory in Ansible, but at the folder of
+ * the site file in quorate. */
 static const char *key_folder(struct arena *a, const char *target) {
     char *here = strcmp(path_dir(a, target), ".") ? realpath(".", NULL) : NULL;
     const char *folder = here ? arena_strdup(a, here) : ".";

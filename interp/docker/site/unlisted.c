@@ -8,7 +8,8 @@ enum { max_names = 5 };
 
 const char *unlisted_text(struct app *c, const struct model *state) {
     const struct val *swarm = NULL;
-    if (c->world || !c->site->src || !model_has(state, "swarm") || !model_get(state, "swarm", c->arena, &swarm, err_new(c->arena)))
+    if (c->world || !c->site->src || !model_has(state, "swarm") ||
+        !model_get(state, "swarm", c->arena, &swarm, err_new(c->arena)))
         return NULL;
     const struct val *nodes = val_get(swarm, "nodes");
     struct buf names = BUF_INIT;

@@ -47,7 +47,8 @@ static bool add_to_file(const struct search *s, const struct machines *added) {
     struct buf text = BUF_INIT;
     bool ok = yaml_add_entries(c->arena, src, doc, "nodes", nodes, &text);
     if (!ok) {
-        struct diag *d = err_add(c->err, mark_whole(src), "file", "quorate cannot add nodes to this file, and has not changed it");
+        struct diag *d = err_add(c->err, mark_whole(src), "file",
+                                 "quorate cannot add nodes to this file, and has not changed it");
         diag_hint(c->err, d, "add the nodes above by hand, below the key 'nodes'");
         yaml_print_entries(nodes, "  ", "\n", &text);
         out_buf(stdout, &text);
