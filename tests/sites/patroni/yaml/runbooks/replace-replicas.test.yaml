@@ -1,0 +1,24 @@
+inputs: { replicas: [p3], replace: true, issue: "prod#1", webhook: "https://chat.example/x" }
+set:
+  members:
+    ok: true
+    value:
+      - { name: p1, role: leader, state: running }
+      - { name: p2, role: replica, state: running, lag: 0 }
+      - { name: p3, role: replica, state: running, lag: 20323500032 }
+cases:
+  - name: a replica is drained, removed, and comes back
+    mock: { clients: [{ stdout: "3" }, { stdout: "0" }] }
+    expect: { verdict: safe, exit: 0, order: [drained, clients, stop, machine, terraform, healthy] }
+  - name: a replica is only drained
+    inputs: { replicas: [p3], replace: false, issue: "prod#1", webhook: "https://chat.example/x" }
+    expect: { exit: 0, order: [clients], never: [stop, machine] }
+  - name: the leader stays
+    inputs: { replicas: [p1], replace: true, issue: "prod#1", webhook: "https://chat.example/x" }
+    expect: { verdict: refused, message: Switch over first }
+  - name: the last healthy replica stays
+    inputs: { replicas: [p2], replace: true, issue: "prod#1", webhook: "https://chat.example/x" }
+    expect: { verdict: refused, message: Add replicas first }
+  - name: a machine with clients is not deleted
+    mock: { clients: { stdout: "3" } }
+    expect: { exit: 1, never: [stop] }
