@@ -192,8 +192,6 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
         say(a, in, TEXT_REMARK, arena_printf(a, "(up to %d attempts)", st->retry.attempts));
     if (st->continue_on_failure && st->kind != STEP_WAIT)
         say(a, in, TEXT_REMARK, "(the run continues after a failure)");
-    if (l->will == WILL_ELSE && st->role == ROLE_ALWAYS && st->cond)
-        say(a, in, TEXT_DOUBT, arena_printf(a, "(only if %s)", st->cond->text));
     if (l->will == WILL_NOT)
         say(a, in, TEXT_DOUBT, "(not expected to run)");
     else if (line_is_unsure(l) && !l->refused)
