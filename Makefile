@@ -144,7 +144,7 @@ portable deb: packages
 packages: deps-package
 	@+$(MAKE) $(if $(filter portable,$(MAKECMDGOALS)),build/portable/quorate) $(if $(filter deb,$(MAKECMDGOALS)),build/quorate.deb)
 
-build/quorate.deb: $(BIN) LICENSE $(wildcard interp/packaging/* *.md runbooks/*.md stdlib/*.md)
+build/quorate.deb: $(BIN) LICENSE $(wildcard interp/packaging/* *.md runbooks/*.md runbooks/*/*.md stdlib/*.md)
 	$(call say,DEB,$@)
 	$(Q)interp/packaging/deb $(BIN) $@
 
