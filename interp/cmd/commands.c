@@ -41,7 +41,7 @@ const struct command_info command_infos[] = {
     {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
      LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT, 0, 1, cmd_capture},
-    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines the swarm has, "
+    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines its cluster has, "
                                                 "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
      OPT_FROM | OPT_SITE, 1, 2, cmd_new},
@@ -96,7 +96,7 @@ const struct option_info option_infos[] = {
     {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit with status 10 if the plan changes something"},
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),
-     "for 'new site': an engine of the swarm, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
+     "for 'new site': an engine of the cluster, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
     {"inventory", 0, "FILE", OPT_FROM, KIND_TEXT, offsetof(struct options, inventory),
      "for 'new site': take the machines from the output of ansible-inventory --list. '-' is standard input"},
     {"update", 0, NULL, OPT_FROM, KIND_FLAG, offsetof(struct options, update),

@@ -13,7 +13,7 @@ static enum known part_known(const struct prediction *w, const char *part) {
     return k ? *k : KNOWN_PROBED;
 }
 
-/* The mark of an expression that reads the whole state, such as swarm.best_survivor(state). */
+/* The mark of an expression that reads the whole state, such as db.best_survivor(state). */
 static enum known any_part_known(const struct prediction *w) {
     enum known worst = KNOWN_PREDICTED;
     for (struct map_iter it = map_iter(w->parts); map_next(&it);)

@@ -76,7 +76,7 @@ struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *
 void runner_world_inject(struct runner *r, struct injections *injections, const struct val *attested);
 /* Sets the outputs of steps. An injected outcome has priority over a mock. */
 void runner_world_mock(struct runner *r, struct mocks *mocks);
-/* Sets a value in the model. path: a path below `state`, such as "swarm.cluster.autolock". If v is null, the function removes the value. */
+/* Sets a value in the model. path: a path below `state`, such as "db.cluster.autolock". If v is null, the function removes the value. */
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err);
 const struct model *runner_world_model(const struct runner *r);
 /* Calls a probe and runs the loop until the probe has answered. Use this only before a run begins. The value is copied to the arena `a`. */

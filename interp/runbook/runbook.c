@@ -137,7 +137,7 @@ static void read_requires(struct loading *ld, const struct val *v) {
     for (size_t i = 0; i < val_len(v); i++) {
         const struct val *name = val_at(v, i);
         if (!val_cstr(name)) {
-            err_add(ld->err, name->mark, "wrong-type", "a capability must be a name such as swarm.quorum");
+            err_add(ld->err, name->mark, "wrong-type", "a capability must be a name such as db.quorum");
             continue;
         }
         const struct def *cap = library_get(ld->ld->lib, val_cstr(name), DEF_CAPABILITY, name->mark, ld->err);

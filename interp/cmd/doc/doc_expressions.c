@@ -7,7 +7,7 @@
 static const struct {
     const char *name, *text;
 } values[] = {
-    {"state.PART", "the result of a probe under `state` in the runbook, such as state.swarm.quorum.held. `quorate doc swarm.cluster` lists the keys of state.swarm"},
+    {"state.PART", "the result of a probe under `state` in the runbook, such as state.db.leader. `quorate doc PROBE` lists the keys"},
     {"state.READING", "the outputs of a reading, and `ok`. With for_each: a map of them by item"},
     {"inputs.NAME", "an input"},
     {"item, index", "in a step with for_each or try_each: the current item of the list, and its number in the list, from 1"},
@@ -17,9 +17,10 @@ static const struct {
                          "stdout is JSON"},
     {"outputs", "in `until`: the outputs of the last try"},
     {"outcome", "in steps under `always`: ok, failed, unknown or interrupted"},
-    {"site", "{name, nodes, groups, ucp, dtr}. nodes.NAME has {name, address, hosts, groups, labels, shell}. groups.NAME is a sorted list of nodes"},
+    {"site", "{name, nodes, groups}, and the keys of the families. nodes.NAME has {name, address, hosts, groups, labels, "
+             "engine, shell}. groups.NAME is a sorted list of nodes"},
     {"run", "{id, attested, rehearsal}. `attested` lists the members that cannot come back with their old state"},
-    {"FAMILY.NAME(…)", "a function or a capability of the library, such as swarm.quorum(). `quorate doc swarm` lists the functions of this family"},
+    {"FAMILY.NAME(…)", "a function or a capability of the library. `quorate doc FAMILY` lists the functions of a family"},
 };
 
 #define EACH "a function(value, key) or the name of a key"
