@@ -8,7 +8,7 @@ local names_text, plural = library "common/text".few_names, library "common/text
 
 local function has_quorum(s) return seen(s.quorum, "held") == true and not s.split end
 
-local is_broken = lib.is_broken
+local is_broken = library "swarm/identity".is_broken
 
 local function reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
 

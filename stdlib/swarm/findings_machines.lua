@@ -29,6 +29,8 @@ findings.certificate = finding {
                         fix = { runbook = "swarm/renew-certificates" } }
         if leaderless.has_no_manager(s) then
           found.advice, found.fix = leaderless.restore_advice(state, now)
+        elseif swarm.obstacle_to_joining(s) ~= "" then
+          found.advice, found.fix = swarm.obstacle_to_joining(s), nil
         elseif swarm.has_quorum(s) and #swarm.node_records(s, list{ name }) ~= 1 then -- its certificate belongs to no record of this swarm
           found.fix = { runbook = "swarm/reset-node", inputs = { nodes = list{ name } } }
         end

@@ -136,7 +136,7 @@ findings.stale_record = finding {
       elseif n.ghost then
         r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
                       advice = not clean and not_yet or nil }
-      elseif n.role == "manager" and not n.in_raft and not (e and lib.is_broken(e)) and not contains(outside, name) then
+      elseif n.role == "manager" and not n.in_raft and not (e and library "swarm/identity".is_broken(e)) and not contains(outside, name) then
         local runs = lib.engine_of(s, id) ~= nil
         local advice = runs and "A promotion can take a minute. Wait, and run quorate diagnose again" or
           e and e.refuses and library "swarm/leaderless".access_advice(list{ name }) or

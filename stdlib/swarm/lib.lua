@@ -64,9 +64,6 @@ function lib.state_text(name, e)
   return name .. (e.local_state == "error" and " has an error" or " is " .. tostring(e.local_state))
 end
 
--- Whether an engine answers, but cannot take part in its swarm now.
-function lib.is_broken(e) return e.answers and (e.local_state == "error" or e.local_state == "pending" or e.local_state == "locked") end
-
 -- Only these words get a capital letter, because a text can also begin with the name of a node or a file.
 local first_words = { the = "The", no = "No", two = "Two", service = "Service", services = "Services" }
 

@@ -64,15 +64,23 @@ resetting.reset_items = func {
   end,
 }
 
-resetting.obstacle_to_reset = func {
-  summary = "obstacle_to_reset(swarm, names) → why quorate cannot reset these machines, and what to do; or \"\"",
-  call = function(s, names)
+resetting.obstacle_to_joining = func {
+  summary = "obstacle_to_joining(swarm) → why a machine that leaves could not join again, and what to do; or \"\"",
+  call = function(s)
     local leader, advertised = lib.engine_of(s, s.leader or ""), address.host((s.managers[s.leader or ""] or {}).addr)
     if leader and advertised and leader.address and not address.same_host(advertised, leader.address) and
         not address.same_host(advertised, leader.site_address) then
       return "No machine can join, because the swarm advertises its leader at " .. advertised .. ". Give " ..
         swarm.leader_name(s) .. " this old address"
     end
+    return ""
+  end,
+}
+
+resetting.obstacle_to_reset = func {
+  summary = "obstacle_to_reset(swarm, names) → why quorate cannot reset these machines, and what to do; or \"\"",
+  call = function(s, names)
+    if swarm.obstacle_to_joining(s) ~= "" then return swarm.obstacle_to_joining(s) end
     for _, name in ipairs(names) do
       local e = s.engines[name]
       if not e.answers then

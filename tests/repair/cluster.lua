@@ -139,7 +139,7 @@ function M.to_world(c)
     if id then leaders[id] = { name = swarm.records[id].machine.name, named_by = keys(filter(engines, function(e) return e.leader == id end)) } end
   end
   local led = filter(c.swarms, function(swarm) return M.leader(swarm) ~= nil end)
-  local first, second = led[1] or c.swarms[1], led[2]
+  local first, second = led[1] or E.find(c.swarms, function(swarm) return M.count_members(swarm) > 0 end) or c.swarms[1], led[2]
   local s = describe_swarm(c, first)
   s.engines, s.leader, s.leaders, s.split = engines, M.leader(first), leaders, second ~= nil and second.id == first.id
   s.others = second and { [M.leader(second)] = describe_swarm(c, second) }

@@ -99,7 +99,7 @@ end)
 -- Returns the finding about the expired certificate of node2. `error`: the error that node2's engine reports. `state`: the state of the node in the swarm.
 local function expired(state, error)
   local s = { engines = { node2 = { answers = true, local_state = error and "error" or "active", error = error, cert_expires = "2026-02-28T00:00:00Z" } },
-              nodes = { id2 = { name = "node2", state = state } }, quorum = { held = true } }
+              nodes = { id2 = { name = "node2", state = state } }, quorum = { held = true }, managers = {} }
   return swarm.certificate.when({ swarm = s }, "2026-03-01T12:00:00Z")[1]
 end
 

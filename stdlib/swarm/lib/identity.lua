@@ -19,4 +19,7 @@ function lib.may_be(s, e, id)
   return host == nil or e.host == nil or host == e.host
 end
 
+-- Whether an engine answers, but cannot take part in its swarm now.
+function lib.is_broken(e) return e.answers and (e.local_state == "error" or e.local_state == "pending" or e.local_state == "locked") end
+
 return lib
