@@ -119,6 +119,11 @@ static void read_answer(struct reader *r, const struct history_step *step, const
     const char *how = val_get_str(e->data, "how", ""), *member = val_get_str(e->data, "attest", NULL);
     if (!val_get_bool(e->data, "yes", false)) {
         add_decision(r, e, !strcmp(how, "no") ? "Answered no" : "Not confirmed", question, !strcmp(how, "no") ? NULL : how);
+    } else if (val_get(e->data, "value")) {
+        struct buf b = BUF_INIT;
+        val_show(val_get(e->data, "value"), &b, 300);
+        add_decision(r, e, "Answered", arena_printf(r->arena, "%s: %s", question, b.data), how);
+        buf_done(&b);
     } else if (member) {
         if (val_get_bool(step->question, "disk", false))
             html_set(r->arena, r->disks, member, "");
