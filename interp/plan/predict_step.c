@@ -3,6 +3,7 @@
 #include "plan/attest.h"
 #include "runbook/reading.h"
 #include "steps/context.h"
+#include "plan/fixes.h"
 
 #include <string.h>
 
@@ -109,7 +110,7 @@ static const char *false_postcondition(struct prediction *w, struct frame inner,
         return NULL;
     for (size_t i = 0; i < n; i++)
         if (!post[i].held && !post[i].untold && known_expr(w, &inner, it->rb->post[i].expr) != KNOWN_UNKNOWN)
-            return post[i].message;
+            return message_with_fixes(w->arena, post[i].message, post[i].fixes);
     return NULL;
 }
 
@@ -166,7 +167,7 @@ static const char *preview_runbook(struct prediction *w, struct frame f, struct 
     f.bind = bind_known(w, it->fan->step, with);
     it->inputs = f.bind ? bind_inputs(f.bind) : NULL;
     const struct plan_check *check = f.bind ? find_refusal(w, it) : NULL;
-    const char *refused = check && !check->untold ? check->message : NULL;
+    const char *refused = check && !check->untold ? message_with_fixes(w->arena, check->message, check->fixes) : NULL;
     const struct val *after = NULL; /* `after` can have parts that only this runbook observes. These parts are not copied to `kept` */
     item_enter(&w->agenda, it);
     if (!f.bind || refused || predict_inside(w, f, it) == OUT_NONE || !model_all(w->ev.state, w->arena, &after, w->ev.err))
@@ -209,7 +210,8 @@ static struct result predict_sub(struct prediction *w, const struct frame *f, st
                             n ? arena_printf(w->arena, "state.%s was not observed yet", wants[0].part->name) : "the state was not observed yet");
     it->inputs = bind_inputs(b);
     const struct plan_check *refusal = find_refusal(w, it);
-    return refusal ? predict_late(w, f, it, with, refusal->message) : predict_group(w, f, it, b, with);
+    return refusal ? predict_late(w, f, it, with, message_with_fixes(w->arena, refusal->message, refusal->fixes))
+                   : predict_group(w, f, it, b, with);
 }
 
 /* ---- actions, probes and commands ---- */

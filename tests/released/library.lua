@@ -5,6 +5,7 @@ for _, kind in ipairs{ "action", "probe", "func", "capability", "finding", "rule
   env[kind] = function(decl) return { kind = kind, decl = type(decl) == "table" and decl or {} } end
 end
 function env.list(t) return t or {} end
+function env.suggest() return "" end
 function env.library() -- a definition can wrap its functions in library functions
   return setmetatable({}, { __index = function() return function(f) return f end end })
 end
