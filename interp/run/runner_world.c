@@ -95,14 +95,16 @@ static bool effects(struct world *w, const struct val *effect, struct err *err) 
     return ok;
 }
 
-/* Returns the outputs of a rehearsed action: the values that its effect predicts, and "rehearsed-NAME" for all other outputs. */
+/* Returns the outputs of a rehearsed action: the values that its effect predicts, true for other booleans, so that
+ * conditions can read them, and "rehearsed-NAME" for all other outputs. */
 static const struct val *outputs_of(struct arena *a, const struct def *d, const struct val *predicted) {
     struct val *out = val_map_new(a);
     const struct val *declared = val_get(d->decl, "outputs");
     for (size_t i = 0; i < val_len(declared); i++) {
         const char *name = declared->map.pairs[i].key;
         const struct val *v = val_get(predicted, name);
-        val_map_set(a, out, name, v ? v : val_printf(a, "rehearsed-%s", name));
+        const bool is_boolean = !strcmp(val_get_str(declared->map.pairs[i].val, "type", ""), "boolean");
+        val_map_set(a, out, name, v ? v : is_boolean ? val_bool(a, true) : val_printf(a, "rehearsed-%s", name));
     }
     return out;
 }
