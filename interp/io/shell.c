@@ -13,6 +13,7 @@ enum { max_line = 128 * 1024 - 1 }; /* the remote shell receives the command as 
 
 struct way {
     struct ssh_host *host;
+    bool is_used, is_reached; /* a command has needed a login; a login has succeeded */
 };
 
 struct shells {
@@ -28,6 +29,7 @@ struct shell_job {
     struct shell_job *next, *prev;
     struct arena *arena;
     struct shell_spec spec;
+    struct way *way;  /* to spec.node, or NULL */
     const char *line; /* the command for ssh */
     struct process *process;
     struct ssh_request *request;
@@ -81,6 +83,11 @@ const struct ssh_failure *shells_failure(const struct shells *s, const char *nod
     return w && w->host ? ssh_host_failure(w->host) : NULL;
 }
 
+enum shell_contact shells_contact(const struct shells *s, const char *node) {
+    const struct way *w = map_get(s->ways, node);
+    return !w || !w->is_used ? SHELL_UNTRIED : w->is_reached ? SHELL_REACHED : SHELL_UNREACHED;
+}
+
 const char *shell_stage_name(enum shell_stage stage) {
     static const char *const names[] = {NULL, "connect", "become", "start"};
     return names[stage];
@@ -112,6 +119,8 @@ void shell_drop(struct shell_job *j) {
 static void finish(struct shell_job *j, const struct process_result *p) {
     struct shell_result r = {.process = *p, .stage = j->stage, .is_broken = j->is_broken && !j->stage};
     stop_work(j);
+    if (j->way && j->stage != SHELL_CONNECT && j->way->is_used)
+        j->way->is_reached = true;
     if (j->stage) {
         r.process = (struct process_result){.error = j->failure.text, .exit_status = -1, .out = BUF_INIT, .err = BUF_INIT};
         r.cause = j->stage == SHELL_CONNECT ? j->failure.cause : SSH_OK;
@@ -332,6 +341,8 @@ static void start_script(struct shell_job *j) {
     } else if (strlen(j->line) > max_line) {
         fail_soon(j, SHELL_START, "its arguments are longer than 128 KiB. Pass long texts in stdin");
     } else {
+        if (j->way)
+            j->way->is_used = true;
         j->request = ssh_start(j->spec.host,
                                &(struct ssh_spec){.command = j->line, .open_streams = open_streams, .done = on_ssh_end, .ud = j});
     }
@@ -340,8 +351,8 @@ static void start_script(struct shell_job *j) {
 struct shell_job *shell_start(struct shells *s, const struct shell_spec *spec) {
     struct arena *a = arena_new();
     struct shell_job *j = arena_new_of(a, struct shell_job);
-    const struct way *w = spec->node ? map_get(s->ways, spec->node) : NULL;
-    *j = (struct shell_job){.shells = s, .next = s->jobs, .arena = a, .spec = *spec};
+    struct way *w = spec->node ? map_get(s->ways, spec->node) : NULL;
+    *j = (struct shell_job){.shells = s, .next = s->jobs, .arena = a, .spec = *spec, .way = w};
     if (s->jobs)
         s->jobs->prev = j;
     s->jobs = j;

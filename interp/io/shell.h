@@ -19,6 +19,9 @@ void shells_add(struct shells *s, const char *node, struct ssh_host *host);
 enum shell_kind shells_kind(const struct shells *s, const char *node);
 /* Returns the failure of the last login to the node, or NULL. */
 const struct ssh_failure *shells_failure(const struct shells *s, const char *node);
+/* Whether a command has logged in to the node. SHELL_UNREACHED also covers a login that was slower than the command's timeout. */
+enum shell_contact { SHELL_UNTRIED, SHELL_UNREACHED, SHELL_REACHED };
+enum shell_contact shells_contact(const struct shells *s, const char *node);
 
 /* The stage that has prevented the start of a command. */
 enum shell_stage { SHELL_STARTED, SHELL_CONNECT, SHELL_BECOME, SHELL_START };

@@ -14,17 +14,24 @@ bool attest_untried(const struct site *s, const char *member) {
 
 const char *attest_untried_text(struct arena *a, const struct site *s, const char *members) {
     const bool several = strchr(members, ',') != NULL;
+    if (!site_has_engines(s))
+        return arena_printf(a, "quorate never tried to reach %s: no probe has used ssh or HTTP for %s", members,
+                            several ? "these machines" : "this machine");
     return arena_printf(a, "quorate never tried to reach %s: %s the engine%s of %s", members,
                         s->src ? arena_printf(a, "%s does not name", s->src->name) : "no site file names", several ? "s" : "",
                         several ? "these machines" : "this machine");
 }
 
+const char *attest_untried_remedy(const struct site *s) {
+    return site_has_engines(s) ? "add the engine to the site file" : "let a probe connect to the machine";
+}
+
 const char *attest_second_question(struct arena *a, const struct site *s, const char *member) {
     if (!attest_untried(s, member))
         return NULL;
-    return arena_printf(a, "%s. It is better to stop here, add the engine to the site file, and plan again. "
+    return arena_printf(a, "%s. It is better to stop here, %s, and plan again. "
                            "Is it still certain that %s cannot come back with its old state?",
-                        attest_untried_text(a, s, member), member);
+                        attest_untried_text(a, s, member), attest_untried_remedy(s), member);
 }
 
 static bool in_word(char c) {

@@ -12,6 +12,8 @@ bool attest_untried(const struct site *s, const char *member);
 /* Returns a text for the operator: "quorate never tried to reach node3: site.yaml does not name the engine of this machine". members: one name,
  * or several names separated by commas. */
 const char *attest_untried_text(struct arena *a, const struct site *s, const char *members);
+/* Returns what the operator can do so that quorate tries to reach a machine: "add the engine to the site file". */
+const char *attest_untried_remedy(const struct site *s);
 /* Returns the question that follows the attestation of a machine that quorate never tried to reach. NULL for other machines. */
 const char *attest_second_question(struct arena *a, const struct site *s, const char *member);
 /* Returns "MEMBER (ADDRESS): WHY. quorate tried URL: REASON". why: the reason in the action's `attests`. Omits the address if it is unknown, equals the

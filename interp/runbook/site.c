@@ -218,6 +218,13 @@ const struct site_node *site_node(const struct site *s, const char *name) {
     return NULL;
 }
 
+bool site_has_engines(const struct site *s) {
+    for (size_t i = 0; i < s->nnodes; i++)
+        if (s->nodes[i].engines && s->nodes[i].engines[0])
+            return true;
+    return !s->src;
+}
+
 const struct val *site_nodes_val(const struct site *s, struct arena *a) {
     struct val *all = val_map_new(a);
     for (size_t i = 0; i < s->nnodes; i++) {

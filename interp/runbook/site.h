@@ -51,6 +51,8 @@ void site_rights_check(const struct val *rights, struct err *err);
 /* Returns the site that quorate uses if it has no site file. This site has only the node "local", without a URL. */
 struct site *site_none(struct arena *a);
 const struct site_node *site_node(const struct site *s, const char *name);
+/* Whether a node has an engine. Without a site file, the only node is the engine that the docker client would use. */
+bool site_has_engines(const struct site *s);
 /* The value of site.nodes for tasks and expressions: {name → {name, address, hosts, groups, become, engine, labels}}. This value has no URLs and no secrets. */
 const struct val *site_nodes_val(const struct site *s, struct arena *a);
 

@@ -245,10 +245,7 @@ bool app_engines(struct app *c) {
 }
 
 bool app_require_http(struct app *c) {
-    bool has_engine = !c->site->src;
-    for (size_t i = 0; i < c->site->nnodes; i++)
-        has_engine |= c->site->nodes[i].engines && *c->site->nodes[i].engines;
-    if (c->world || !has_engine || http_load_library(c->http))
+    if (c->world || !site_has_engines(c->site) || http_load_library(c->http))
         return true;
     diag_hint(c->err, err_add(c->err, mark_none(), "no-library", HTTP_LIBRARY_MISSING), "or use quorate's portable file, which needs no libraries");
     return false;

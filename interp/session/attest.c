@@ -136,23 +136,27 @@ const struct val *attest_given(struct app *c) {
     return counted(c, &all);
 }
 
-/* Finds out whether the probes have tried to reach a node, through its engine, ssh or HTTP, and why they failed. */
+/* Finds out whether the probes have tried to reach a node, through its engine, ssh or HTTP, and why they failed. In a site with
+ * engines, an answer does not count: the machine runs, and the user should add its engine instead of attesting it. */
 static void note_attempts(struct app *c, struct site_node *n) {
     const struct ssh_failure *login = shells_failure(c->task_world.shells, n->name);
     const char *why = engines_unreached(c->engines, n->name);
-    if (!why && login)
-        why = login->text;
-    n->is_tried = login != NULL;
+    const enum shell_contact contact = shells_contact(c->task_world.shells, n->name);
+    bool has_answered = contact == SHELL_REACHED, has_failed = login || contact == SHELL_UNREACHED;
+    if (!why && has_failed)
+        why = login ? login->text : "ssh: no login before the timeout";
     const char *own[] = {n->name, n->address};
     for (size_t i = 0; i < 2 + val_len(n->hosts); i++) {
         const char *host = i < 2 ? own[i] : val_cstr(val_at(n->hosts, i - 2));
         for (struct map_iter it = map_iter(c->task_world.contacted); host && map_next(&it);) {
             if (!attest_same_name(without_port(c->arena, it.key), without_port(c->arena, host)))
                 continue;
-            n->is_tried = true;
+            has_failed |= *(const char *)it.value != 0;
+            has_answered |= !*(const char *)it.value;
             why = why || n->engines[0] || !*(const char *)it.value ? why : it.value;
         }
     }
+    n->is_tried = has_answered ? !site_has_engines(c->site) : has_failed;
     n->unreached = why ? arena_strdup(c->arena, why) : NULL;
 }
 
@@ -188,7 +192,7 @@ static void refuse(struct app *c, const struct names *all, const char *word, con
 
 static void once(struct app *c, const char *label) {
     struct diag *d = err_warn(c->err, mark_none(), "attest-once", "--attest %s does not count yet. %s", label, attest_untried_text(c->arena, c->site, label));
-    diag_hint(c->err, d, "add the engine to the site file, or give the name twice: --attest %s,%s", label, label);
+    diag_hint(c->err, d, "%s, or give the name twice: --attest %s,%s", attest_untried_remedy(c->site), label, label);
 }
 
 bool attest_known(struct app *c, const struct runbook *rb, const struct model *state, const struct plan *plan, const struct val *asked) {

@@ -195,7 +195,11 @@ static void print_untried(const struct val *members, const struct site *site, st
     for (size_t i = 0; i < val_len(members); i++)
         if (attest_untried(site, members->map.pairs[i].key))
             buf_printf(&names, "%s%s", n++ ? ", " : "", members->map.pairs[i].key);
-    if (n) {
+    if (n && !site_has_engines(site)) {
+        buf_adds(out, "No probe has tried to reach ");
+        style_add(out, s, LOOK_WARN, names.data, 0);
+        buf_printf(out, ", so give the name%s twice in --attest.\n", n == 1 ? "" : "s");
+    } else if (n) {
         buf_printf(out, "Recommended: name the engine%s of ", n == 1 ? "" : "s");
         style_add(out, s, LOOK_WARN, names.data, 0);
         buf_adds(out, " in ");

@@ -256,6 +256,10 @@ static void print_untried(struct arena *a, const struct val *members, const stru
     if (!val_len(untried))
         return;
     const char *names = names_text(a, untried);
+    if (!site_has_engines(site)) {
+        note(out, s, LOOK_WARN, arena_printf(a, "%s.", attest_untried_text(a, site, names)));
+        return;
+    }
     note(out, s, LOOK_WARN, arena_printf(a, "quorate never tried to reach %s, because %s %s. Name %s in the site file and plan again, if you can.", names,
                                          site->src ? arena_printf(a, "%s does not name", site->src->name) : "no site file names", val_len(untried) == 1 ? "its engine" : "their engines",
                                          val_len(untried) == 1 ? "it" : "them"));
