@@ -32,9 +32,7 @@ static const struct val *without_secrets(struct arena *a, const struct val *v) {
 
 /* Returns the nodes with only their addresses, groups and labels. In a site with engines, marks the nodes without one. */
 static const struct val *nodes(struct app *c) {
-    bool has_engines = c->world != NULL;
-    for (size_t i = 0; i < c->site->nnodes; i++)
-        has_engines |= c->site->nodes[i].engines[0] != NULL;
+    const bool has_engines = c->world || site_has_engines(c->site);
     struct val *out = val_map_new(c->arena);
     for (size_t i = 0; i < c->site->nnodes; i++) {
         const struct site_node *n = &c->site->nodes[i];
@@ -159,6 +157,9 @@ int cmd_capture(struct app *c) {
         if (s->how == SEEN_UNOBSERVED)
             err_warn(c->err, mark_none(), "unobserved", "quorate could not observe state.%s, so the file marks it as unobserved: %s", s->part.name, s->why);
     }
+    if (!rb && !c->world && !val_len(parts))
+        diag_hint(c->err, err_warn(c->err, mark_none(), "unobserved", "nothing was probed, so the file has no state"),
+                  "to save the readings of a runbook: quorate capture RUNBOOK");
     if (prints_json(c)) {
         out_json(stdout, world, JSON_INDENT);
     } else {

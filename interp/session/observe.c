@@ -241,11 +241,13 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
         if (d->severity == SEV_ERROR)
             err_warn(c->err, d->mark, "broken-definition", "quorate ignores the declaration of a family: %s", d->message);
     struct seen *all = arena_array(c->arena, struct seen, n + 1);
-    bool any_applies = false;
-    for (size_t i = 0; for_plans && i < n && !any_applies; i++)
-        any_applies = !absent(c, &choices[i], false);
+    bool is_described = false; /* the site says what it is, so no plan needs the probes of other systems */
+    for (size_t i = 0; i < c->site->nnodes; i++)
+        is_described |= c->site->nodes[i].ssh != NULL;
+    for (size_t i = 0; for_plans && i < n && !is_described; i++)
+        is_described = !absent(c, &choices[i], false);
     for (size_t i = 0; i < n; i++) {
-        const char *why = absent(c, &choices[i], for_plans && (choices[i].is_read_by_site || !any_applies));
+        const char *why = absent(c, &choices[i], for_plans && (choices[i].is_read_by_site || !is_described));
         all[i] = (struct seen){.part = choices[i].part, .why = why, .how = why ? SEEN_ABSENT : SEEN_UNASKED};
     }
     struct observed o = {.app = c, .state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
