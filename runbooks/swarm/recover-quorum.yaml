@@ -78,7 +78,9 @@ preconditions:
     message: ${{ swarm.obstacle_to_forcing(state.swarm) }}.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: survivor
-    check: state.swarm.engines[inputs.survivor].answers and state.swarm.engines[inputs.survivor].control
+    check: >-
+      (state.swarm.engines[inputs.survivor] or {}).answers == true and
+      state.swarm.engines[inputs.survivor].control
     message: >-
       ${{ swarm.describe_engine(state.swarm, inputs.survivor) }}. A new cluster can be forced only
       on a manager that answers. Start the engine of an old manager.

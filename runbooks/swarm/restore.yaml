@@ -91,7 +91,7 @@ preconditions:
     message: "The state of a manager still exists on ${{ table.concat(swarm.survivors(state.swarm), ', ') }}. This state is probably newer than the backup. ${{ swarm.quorum_problem(state.swarm) }}."
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: engine-answers
-    check: state.swarm.engines[inputs.node].answers
+    check: (state.swarm.engines[inputs.node] or {}).answers == true
     message: ${{ swarm.describe_engine(state.swarm, inputs.node) }}. Start the engine first, because quorate must read its version and its data folder.
   - id: shell
     check: run.rehearsal or site.nodes[inputs.node].shell ~= nil

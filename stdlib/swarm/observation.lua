@@ -12,8 +12,9 @@ end
 observation.describe_engine = func {
   summary = "describe_engine(swarm, name) → one line with the known facts about that engine",
   call = function(s, name)
+    if next(s.engines) == nil then return "No node of the site has an engine" end
     local e = s.engines[name]
-    if not e then return name .. " is not in the site" end
+    if not e then return name .. " has no engine in the site" end
     if not e.answers then return name .. " " .. lib.no_report(e) end
     local manager = e.control or e.local_state == "locked" -- only managers can be locked (see actions/unlock.lua)
     local role = manager and (e.local_state == "error" and " and has" or " with") .. " the state of a manager" or (e.local_state == "active" or e.local_state == "inactive") and ", not a manager" or ""

@@ -83,7 +83,9 @@ resetting.obstacle_to_reset = func {
     if swarm.obstacle_to_joining(s) ~= "" then return swarm.obstacle_to_joining(s) end
     for _, name in ipairs(names) do
       local e = s.engines[name]
-      if not e.answers then
+      if not e then
+        return name .. " has no engine in the site. Add its engine to the site file"
+      elseif not e.answers then
         return name .. " " .. lib.no_report(e) ..
           (e.refuses and ". Give quorate access to its engine" or ". Start its engine first")
       elseif swarm.is_leader(s, name) then
