@@ -99,7 +99,9 @@ steps:
         title: >-
           Make the worker ${{ item.name }} leave the swarm, because it joined through a manager that
           is gone or unknown.
-          ${{ swarm.task_loss(state.swarm, item.name) .. (item.risk and ". " .. item.risk or "") }}
+          ${{ swarm.task_loss(state.swarm, item.name) .. (item.risk and
+          not string.find(swarm.task_loss(state.swarm, item.name), item.risk, 1, true) and
+          ". " .. item.risk or "") }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
         timeout: 5m

@@ -51,8 +51,7 @@ local function find_risk(s, name, id, way, tasks)
   for service_name in pairs(tasks) do
     local service = s.services[service_name]
     if way == "rejoin" and placement.needs_id(service, id) then
-      return "The service " .. service_name .. " is bound to the node ID of " .. name ..
-        ", so it stops until you change this constraint"
+      return placement.describe_bound_services(s, name, id)
     elseif service.local_volume and placement.needs_worker(service) and service.mode ~= "global" then
       return "The service " .. service_name .. " runs only on workers, so it loses access to its local volume on " .. name
     elseif way == "rejoin" and service.local_volume and not placement.is_pinned(s, service, id) then

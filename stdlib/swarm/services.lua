@@ -1,6 +1,7 @@
 -- Functions about the health of services. lib/health.lua judges a service.
 
 local health, text = library "swarm/health", library "common/text"
+local identity, placement = library "swarm/identity", library "swarm/placement"
 local services = {}
 
 services.service_health = func {
@@ -43,8 +44,12 @@ services.task_loss = func {
       if n then tasks[#tasks + 1] = n .. text.plural(n, " task of ", " tasks of ") .. service end
       if n and x.local_volume then with_volumes[#with_volumes + 1] = service end
     end
-    if #tasks == 0 then return "This stops all tasks on the node" end
-    return "This stops " .. text.names(tasks) .. (#with_volumes > 0 and ". The local volumes of " .. text.names(with_volumes) .. " stay on " .. name or "")
+    local own = identity.node_id(s.engines[name] or {})
+    local sentences = list{ "This stops " .. (#tasks > 0 and text.names(tasks) or "all tasks on the node") }
+    if #with_volumes > 0 then sentences[2] = "The local volumes of " .. text.names(with_volumes) .. " stay on " .. name end
+    -- The ID of a node that joins in the same plan is only a placeholder.
+    sentences[#sentences + 1] = type(own) == "string" and placement.describe_bound_services(s, name, own) or nil
+    return table.concat(sentences, ". ")
   end,
 }
 

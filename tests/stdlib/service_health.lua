@@ -213,4 +213,13 @@ test("many services with one kind of problem do not hide another kind", function
   has(found[2].what, "s40 0/1") has(found[11].what, "and 16 more")
 end)
 
+test("a node that leaves stops the services that are bound to its ID, even if it reports the ID only in its error", function()
+  local s = observe{ running(1) }
+  s.services.web.constraints = list{ "node.id == id1" }
+  has(swarm.task_loss(s, "node1"), "The service web is bound to the node ID of node1, so it stops")
+  same("This stops all tasks on the node", swarm.task_loss(s, "node2"))
+  s.engines.node1.node_id, s.engines.node1.error = nil, "certificate (1 - id1) not valid after Mon, 01 Jun 2026"
+  has(swarm.task_loss(s, "node1"), "web is bound to the node ID of node1")
+end)
+
 H.run()

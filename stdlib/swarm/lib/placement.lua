@@ -2,12 +2,13 @@
 -- and joins again gets a new ID, but keeps its host name and its labels. Constraints ignore the case of values
 -- (https://github.com/moby/swarmkit/blob/master/manager/constraint/constraint.go).
 
+local text = library "common/text"
 local lib = {}
 
 -- The constraints of a service, as a list of { key, equal, value }.
 local function parse(service)
-  return map(service.constraints or list{}, function(text)
-    local key, operator, value = string.match(text, "^%s*(.-)%s*([=!]=)%s*(.-)%s*$")
+  return map(service.constraints or list{}, function(source)
+    local key, operator, value = string.match(source, "^%s*(.-)%s*([=!]=)%s*(.-)%s*$")
     return { key = key or "", equal = operator == "==", value = string.lower(value or "") }
   end)
 end
@@ -20,6 +21,15 @@ end
 -- Whether the service runs only on the node with this ID.
 function lib.needs_id(service, id)
   return any(parse(service), function(c) return string.lower(c.key) == "node.id" and c.equal and c.value == string.lower(id) end)
+end
+
+-- What happens to the services that are bound to `id` if the node `name` leaves, as a sentence without a full stop; or nil.
+function lib.describe_bound_services(s, name, id)
+  local bound = keys(filter(seen(s, "services") or {}, function(x) return x.constraints ~= nil and lib.needs_id(x, id) end))
+  if #bound == 0 then return nil end
+  return text.plural(#bound, "The service ", "The services ") .. text.few_names(bound) .. text.plural(#bound, " is", " are") ..
+    " bound to the node ID of " .. name .. text.plural(#bound, ", so it stops", ", so they stop") ..
+    " until you change this constraint"
 end
 
 -- Whether the host name or a label of the record `n` certainly violates a constraint.
