@@ -49,6 +49,12 @@ cases:
     set: { swarm.engines.node3: { <<: *foreign, error: broken log, host: staging1 } }
     expect: { verdict: refused, check: foreign-state }
 
+  - name: a manager that refuses quorate is not lost, even if it is named and attested
+    set: { swarm.engines.node3.refuses: true }
+    inputs: { managers: [node3] }
+    attest: [node3]
+    expect: { verdict: refused, check: no-refusal, message: "node3 runs, but does not report" }
+
   - name: if the planned machine does not come, no worker is changed in its place
     inputs: { make_odd: true }
     fail: { "replace[node3].machine": timeout }

@@ -53,6 +53,12 @@ preconditions:
   - id: leader
     check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
     message: "${{ swarm.leader_name(state.swarm) }} leads the swarm, so this runbook cannot replace it. If the other managers have a majority without it, stop its engine. Wait until they have elected a new leader, and plan again."
+  - id: no-refusal
+    check: not any(inputs.managers, function(x) return (state.swarm.engines[x] or {}).refuses end)
+    message: >-
+      ${{ swarm.describe_engine(state.swarm, find(inputs.managers,
+      function(x) return (state.swarm.engines[x] or {}).refuses end)) }}. This manager is not lost.
+      Give quorate access to its engine, or switch it off.
   - id: foreign-state
     check: count(swarm.with_foreign_state(state.swarm, inputs.managers)) == 0
     message: >-
