@@ -26,6 +26,7 @@ inputs:
     description: Copy the swarm folder of each manager before it is cleared
   data_path_addr:
     type: map
+    keys: node
     default: ${{ swarm.data_path_addresses(state.swarm) }}
     description: >-
       The address or network interface that each node uses for container traffic, such as
