@@ -64,6 +64,8 @@ preconditions:
       function(x) return swarm.can_copy_directory(state.swarm, x.name) end)
     message: >-
       quorate cannot copy the swarm folders of all managers. Add ssh:// URLs to the site file.
+      Without these URLs, quorate also cannot confirm that it has cleared the folders. It then asks
+      you to attest the other managers. Leave these machines running, because they join again.
     fix:
       advice: If you have copied the folders yourself
       runbook: swarm/rebuild
