@@ -158,6 +158,15 @@ static void predict_after_failures(struct prediction *w, const struct frame *f, 
 
 enum { most_lines = 200000 }; /* nested loops multiply their items, so a short runbook could fill all memory */
 
+/* Makes room for more lines at once, because an array that grows in steps leaves its old copies in the arena. */
+static void reserve_lines(struct prediction *w, size_t more) {
+    const size_t wanted = w->nlines + (more < most_lines ? more : most_lines);
+    if (wanted <= 2 * w->cap)
+        return;
+    w->lines = memcpy(arena_array(w->arena, struct plan_line, 2 * wanted), w->lines, w->nlines * sizeof *w->lines);
+    w->cap = 2 * wanted;
+}
+
 static enum known predict_items(struct prediction *w, const struct frame *outer, struct fan *fan) {
     const struct step *st = fan->step;
     if (w->nlines + fan->count > most_lines) {
@@ -170,12 +179,15 @@ static enum known predict_items(struct prediction *w, const struct frame *outer,
     enum known weakest = f.known;
     const char **paths = path_items(w->arena, fan->path, fan->list_recorded);
     line_add(w, outer, WILL_EACH, f.known, NULL)->items = fan->count;
+    const size_t first_line = w->nlines;
     f.item_known = f.known;
     f.depth++;
     f.untried = st->try_each ? model_clone(w->ev.state) : NULL;
     for (size_t i = 0; i < fan->count && !predict_has_errors(w); i++) {
         struct item *it = &fan->items[fan->nitems++];
         struct result r = {OUT_SKIPPED, f.known};
+        if (i == 1) /* the other items probably have as many lines as the first item */
+            reserve_lines(w, (w->nlines - first_line) * (fan->count - 1));
         *it = fan_make_item(fan, i, paths[i]);
         f.at = origin_of_item(it);
         if (i && i % (size_t)st->parallel == 0 && step_checks_again(st)) /* the items of a parallel batch begin in the same state */

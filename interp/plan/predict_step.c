@@ -283,6 +283,13 @@ static enum known known_inputs(const struct prediction *w, const struct frame *f
     return known;
 }
 
+/* The unknown outputs of a command need 1.5 kB, which is too much for long loops if no expression reads them. */
+static bool needs_outputs(const struct step *st) {
+    const struct map *read = st->in->read_steps;
+    const char *id = st->parent && st->parent->wrapped == st ? st->parent->id : st->id;
+    return st->kind != STEP_COMMAND || st->noutputs || map_get(read, id) || map_get(read, st->id) || map_get(read, "");
+}
+
 static struct result predict_act(struct prediction *w, const struct frame *f, struct item *it) {
     const struct step *st = it->fan->step;
     const size_t at = w->nlines;
@@ -305,7 +312,7 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
         if (st->kind == STEP_COMMAND && !st->neffects)
             l->why = "assumed to change nothing in the state, because it has no 'effect'";
     }
-    it->outputs = outputs_predicted(w->arena, it, outputs);
+    it->outputs = needs_outputs(st) ? outputs_predicted(w->arena, it, outputs) : NULL;
     predict_effects(w, l, effects);
     if (!st->neffects && st->kind != STEP_PROBE && !st->prompt)
         assume_readings(w, it);

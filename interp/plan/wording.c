@@ -1,5 +1,6 @@
 #include "plan/wording.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- phrases ---- */
@@ -157,6 +158,8 @@ static struct phrase split(const struct writer *w, const struct tmpl *t, const s
     const size_t n = t && !tmpl_is_const(t) && !(is_known && tmpl_expr(t))
                          ? tmpl_split(w->sandbox, t, &w->scope, w->arena, &parts)
                          : 0;
+    p.cap = n;
+    p.pieces = n ? arena_array(w->arena, struct piece, n) : NULL;
     for (size_t i = 0; i < n; i++)
         add_part(w, &p, parts[i]);
     if (n && (!is_known || joins_to(&p, actual)))
@@ -182,14 +185,18 @@ static struct phrase split_command(const struct writer *w, const struct tmpl *t,
     const struct val *list = val_is(words, VAL_LIST) ? words : t ? tmpl_source(t) : NULL;
     if (!val_is(list, VAL_LIST))
         return split(w, t, words, NULL);
-    p.cap = 2 * val_len(list) + 1; /* the words and the spaces */
-    p.pieces = arena_array(w->arena, struct piece, p.cap);
+    struct phrase *parts = mem_alloc(val_len(list) * sizeof *parts);
     for (size_t i = 0; i < val_len(list); i++) {
-        const struct phrase word = split(w, tmpl_item(t, i), val_at(words, i), NULL);
+        parts[i] = split(w, tmpl_item(t, i), val_at(words, i), NULL);
+        p.cap += parts[i].n + (i > 0); /* an array that grows would leave its old copy in the arena */
+    }
+    p.pieces = p.cap ? arena_array(w->arena, struct piece, p.cap) : NULL;
+    for (size_t i = 0; i < val_len(list); i++) {
         if (i)
             phrase_add_text(w->arena, &p, " ");
-        phrase_append(w->arena, &p, &word, true);
+        phrase_append(w->arena, &p, &parts[i], true);
     }
+    free(parts);
     return p;
 }
 

@@ -191,6 +191,8 @@ static void see(void *ud, const struct expr *e) {
     for (size_t i = 0; e && i < e->nrefs; i++) {
         const struct expr_ref *r = &e->refs[i];
         size_t k = 0;
+        if (!strcmp(r->names[0], "steps"))
+            map_put(p->ld->rb->read_steps, r->n > 1 ? r->names[1] : "", p->ld->rb);
         while (k < nroots && strcmp(roots[k], r->names[0]))
             k++;
         if (k < nroots)
@@ -360,6 +362,7 @@ static void check_reading(struct loading *ld, const struct reading *r) {
 void refs_check(struct loading *ld) {
     const struct runbook *rb = ld->rb;
     struct place outside = {.ld = ld};
+    ld->rb->read_steps = map_new(ld->arena);
     for (size_t i = 0; i < rb->ninputs; i++)
         see_all(&outside, rb->inputs[i].def);
     for (size_t i = 0; i < rb->nparts; i++)

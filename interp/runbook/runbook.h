@@ -150,6 +150,7 @@ struct runbook {
     struct step *root;        /* a group with the ID "" that has the top-level steps */
     struct step **all;        /* all steps of this file, depth first: a step, its children, its rescue steps, its undo steps */
     size_t nall;
+    struct map *read_steps;   /* the IDs of the steps that an expression reads. "": an expression can read all steps */
 };
 
 extern const struct field runbook_fields[], step_fields[], input_fields[], state_fields[], reading_fields[], prompt_fields[], check_fields[], retry_fields[], hook_fields[];
