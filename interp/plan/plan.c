@@ -80,7 +80,9 @@ const char *text_with(struct arena *a, const char *text, const struct val *value
             break;
         }
         buf_add(&b, p, (size_t)(open - p));
-        const struct val *v = val_get(values, arena_strndup(a, open + 2, (size_t)(close - open - 2)));
+        const struct val *v = NULL;
+        for (const char *name = open + 2; val_is_null(v) && name < close; name += strcspn(name, "|}") + 1)
+            v = val_get(values, arena_strndup(a, name, strcspn(name, "|}")));
         if (val_unknown_provider(v))
             buf_printf(&b, "(not known yet: %s)", val_unknown_provider(v));
         else if (!val_is_null(v))

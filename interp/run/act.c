@@ -1,3 +1,4 @@
+#include "plan/losses.h"
 #include "run/interrupt.h"
 #include "run/step_log.h"
 
@@ -75,6 +76,9 @@ void attempt(struct live *l, const struct val *with) {
         val_map_set(x->scratch, d, "with", with);
     if (before.value)
         val_map_set(x->scratch, d, "before", before.value);
+    const struct val *restores = step_restores(x->scratch, st, with);
+    if (restores)
+        val_map_set(x->scratch, d, "restores", restores);
     const struct val *effects = val_copy(x->arena, live_eval(l, eval_effects).value);
     predict(l, with, effects);
     record_event(x, EV_STARTED, it->path, it->attempt + 1, d);

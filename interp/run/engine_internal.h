@@ -90,6 +90,7 @@ struct exec {
     size_t ncommands, capcommands;
     struct map *lives;       /* path → struct live * */
     struct map *lines;       /* path → const struct plan_line * */
+    struct map *restorers;   /* see plan_find_restorer */
     struct map *asked;       /* part → struct asked *. A part without an entry was last probed for the plan */
     struct map *members;     /* membership → struct holder * */
     struct live **queue;     /* items that wait for a slot, in order */

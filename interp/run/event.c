@@ -46,6 +46,7 @@ const struct event_info event_infos[EV_COUNT] = {
                   {{"question", "the text"},
                    {"subject", "for an approval: the text without the site and the loss"},
                    {"destroys", "for an approval: the data that the action destroys"},
+                   {"losses", "this data as a list of {text, id}, if a later step can restore a part of it"},
                    {"permanent", "true if this data cannot be restored"},
                    {"disk", "for an attestation: true if the operator attests that nothing needs the old data of the machine. "
                             "Otherwise the operator attests that the member cannot come back with its old state"},
@@ -65,6 +66,7 @@ const struct event_info event_infos[EV_COUNT] = {
     [EV_STARTED] = {"step.started", "An attempt begins. The journal stores this event before the action begins.",
                     {{"title", "the title of the step, for people"},
                      {"with", "the values that the action gets"},
+                     {"restores", "the IDs of the losses (see approval.asked) that the action brings back if it succeeds"},
                      {"before", "the result of the action's function `before`, which is later an argument of `done`"}}},
     [EV_ACTED] = {"step.acted", "The action or the wait is over, or its outcome is unknown.",
                   {{"outcome", "ok, failed or unknown"}, {"outputs", "the values that the action returned"}, {"message", "the reason, if the outcome is not ok"}}},

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "plan/attest.h"
+#include "plan/losses.h"
 
 #include <string.h>
 
@@ -86,6 +87,23 @@ static bool is_approved(const struct live *l, const struct val *with) {
     return l->item->approved && (l->yes_to_any || (l->shown && val_equal(with ? with : val_null(), l->shown)));
 }
 
+/* Returns `destroys`, or the losses in detail if the plan has a later step that restores some of them. */
+static const char *describe_losses(struct live *l, const struct val *losses, const char *destroys) {
+    struct exec *x = l->x;
+    const struct plan *p = x->spec->plan;
+    const struct plan_line *line = NULL;
+    const char *lost = NULL, *restored = NULL;
+    for (size_t i = 0; losses && !line && i < p->nlines; i++)
+        line = strcmp(p->lines[i].path, l->item->path) ? NULL : &p->lines[i];
+    for (size_t i = 0; line && i < val_len(losses); i++) {
+        const char **to = plan_find_restorer(x->arena, p, &x->restorers, line, val_at(losses, i)) ? &restored : &lost;
+        const char *text = val_get_str(val_at(losses, i), "text", "");
+        *to = *to ? arena_printf(x->scratch, "%s and %s", *to, text) : text;
+    }
+    return restored ? arena_printf(x->scratch, "%s; a later step restores %s", lost ? lost : restored, lost ? restored : "this data")
+                    : destroys;
+}
+
 bool request_approval(struct live *l, const struct val *with, const char *title) {
     struct exec *x = l->x;
     const struct step *st = l->item->fan->step;
@@ -120,6 +138,10 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     struct val *d = event_data(x);
     field_str(x, d, "subject", text);
     field_str(x, d, "destroys", destroys);
+    const struct val *losses = destroys ? step_losses(x->scratch, st, with) : NULL;
+    if (losses)
+        val_map_set(x->scratch, d, "losses", losses);
+    destroys = describe_losses(l, losses, destroys);
     if (no_return)
         val_map_set(x->scratch, d, "permanent", val_bool(x->scratch, true));
     text = destroys ? arena_printf(x->scratch, "%s (site %s; %sdestroys %s)", text, site, no_return ? "permanently " : "", destroys)

@@ -111,6 +111,7 @@ static void read_question(struct history_step *step, const struct val *d) {
         return;
     step->title = step->title ? step->title : val_get_str(d, "subject", NULL);
     step->destroys = val_get_str(d, "destroys", NULL);
+    step->losses = val_get(d, "losses");
     step->is_permanent = val_get_bool(d, "permanent", false);
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/exits.h"
 #include "plan/fixes.h"
+#include "plan/losses.h"
 #include "ui/html.h"
 #include "ui/screens.h"
 #include "value/suggest.h"
@@ -123,23 +124,38 @@ static void add_result(const struct report *r) {
 
 /* ---- losses, warnings and remaining work ---- */
 
+static const struct val *find_restored(const struct report *r) {
+    struct val *restored = val_map_new(r->arena);
+    for (struct map_iter it = map_iter(r->h->steps); map_next(&it);) {
+        const struct history_step *s = it.value;
+        if (s->has_succeeded && history_outcome(s->last) == OUT_OK && !s->is_rescued)
+            losses_mark_restored(r->arena, restored, val_get(s->last->event->data, "restores"), (int64_t)s->last->number);
+    }
+    return restored;
+}
+
 /* A step that began and did not succeed may still have destroyed the data. */
 static void add_losses(const struct report *r) {
     struct arena *a = r->arena;
     struct map *losses = map_new(a);
-    bool is_certain = false;
+    const struct val *restored = find_restored(r);
+    bool has_acted = false, is_certain = false;
     for (struct map_iter it = map_iter(r->h->steps); map_next(&it);) {
         const struct history_step *s = it.value;
         if (!s->destroys || !s->acted_number)
             continue;
-        const char *label = s->has_succeeded ? "Destroyed" : "Possibly destroyed";
-        const char *key = arena_printf(a, "%s %s", label, s->destroys);
-        if (!map_get(losses, key))
-            map_put(losses, key, html_add(a, r->page, "losses", label, html_sentence(a, s->destroys)));
-        html_add_link(a, map_get(losses, key), s->acted_number);
+        has_acted = true;
         is_certain |= s->has_succeeded;
+        const char *text = losses_remaining(a, s->losses, s->destroys, restored, (int64_t)s->acted_number);
+        if (!text)
+            continue;
+        const char *label = s->has_succeeded ? "Destroyed" : "Possibly destroyed";
+        const char *key = arena_printf(a, "%s %s", label, text);
+        if (!map_get(losses, key))
+            map_put(losses, key, html_add(a, r->page, "losses", label, html_sentence(a, text)));
+        html_add_link(a, map_get(losses, key), s->acted_number);
     }
-    if (map_count(losses) && val_len(r->h->attested))
+    if (has_acted && val_len(r->h->attested))
         html_add(a, r->page, "warnings", NULL,
                  arena_printf(a, is_certain ? "Never start %s with the old data again. The old cluster could continue beside the new one."
                                             : "Do not start %s with the old data. The run may have changed the members already.", names_text(a, r->h->attested)));

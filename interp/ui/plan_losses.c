@@ -1,68 +1,13 @@
 #include "ui/plan_nodes.h"
 
-#include <string.h>
-
-/* An action names what it destroys in `losses`, and what it brings back in `restores`. Both map the ID of a thing to a text, and
- * both can contain the inputs of the action. So the plan finds the later step that restores a loss. */
-
-/* The lines that restore one thing, in the order of the plan. */
-struct restorers {
-    const struct plan_line **lines;
-    size_t n, cap;
-};
-
-static bool is_expected(const struct plan_line *l) {
-    return l->with && !l->fails && !l->unsure && (l->will == WILL_RUN || (l->late && l->will == WILL_MAYBE));
-}
-
-/* Returns NULL if the ID contains an input that has no value, or whose value is only known during the run. */
-static const char *fill_id(struct arena *a, const char *id, const struct plan_line *l) {
-    for (const char *open = id, *close; (open = strstr(open, "${")) && (close = strchr(open, '}')); open = close) {
-        const struct val *value = val_get(l->with, arena_strndup(a, open + 2, (size_t)(close - open - 2)));
-        if (val_is_null(value) || plan_has_unknown(value))
-            return NULL;
-    }
-    return text_with(a, id, l->with);
-}
-
-static void add_restorer(struct tree_builder *b, const struct plan_line *l, const struct val *entry) {
-    const char *id = fill_id(b->arena, val_get_str(entry, "id", ""), l), *input = val_get_str(entry, "from", NULL);
-    if (!id || (input && !tmpl_at(l->step->with, input)))
-        return;
-    struct restorers *r = map_get(b->restorers, id);
-    if (!r)
-        map_put(b->restorers, id, r = arena_new_of(b->arena, struct restorers));
-    *arena_push(b->arena, r->lines, r->n, r->cap) = l;
-}
-
-static void index_restorers(struct tree_builder *b) {
-    b->restorers = map_new(b->arena);
-    for (const struct plan_line *l = b->plan->lines; l < b->plan->lines + b->plan->nlines; l++) {
-        const struct val *restores = l->step->kind == STEP_ACTION && is_expected(l) ? val_get(l->step->def->decl, "restores")
-                                                                                    : NULL;
-        for (size_t i = 0; i < val_len(restores); i++)
-            add_restorer(b, l, val_at(restores, i));
-    }
-}
-
-/* Returns the first later line that restores the loss, or NULL. */
-static const struct plan_line *find_restorer(struct tree_builder *b, const struct plan_line *l, const struct val *loss) {
-    const char *id = is_expected(l) && val_get(loss, "id") ? fill_id(b->arena, val_get_str(loss, "id", ""), l) : NULL;
-    if (id && !b->restorers)
-        index_restorers(b);
-    const struct restorers *r = id ? map_get(b->restorers, id) : NULL;
-    for (size_t i = 0; r && i < r->n; i++)
-        if (r->lines[i] > l && (l->late || !r->lines[i]->late))
-            return r->lines[i];
-    return NULL;
-}
+#include "plan/losses.h"
 
 static void say_named_losses(struct tree_builder *b, struct instance *in, const struct val *losses, const char *verb) {
     struct arena *a = b->arena;
     const struct plan_line *l = in->line;
     struct phrase *lost = NULL;
     for (size_t i = 0; i < val_len(losses); i++) {
-        if (find_restorer(b, l, val_at(losses, i)))
+        if (plan_find_restorer(a, b->plan, &b->restorers, l, val_at(losses, i)))
             continue;
         if (lost)
             phrase_add_text(a, lost, " and ");
@@ -71,7 +16,7 @@ static void say_named_losses(struct tree_builder *b, struct instance *in, const 
         phrase_add_filled(a, lost, val_get_str(val_at(losses, i), "text", ""), l->wording);
     }
     for (size_t i = 0; i < val_len(losses); i++) {
-        const struct plan_line *restorer = find_restorer(b, l, val_at(losses, i));
+        const struct plan_line *restorer = plan_find_restorer(a, b->plan, &b->restorers, l, val_at(losses, i));
         if (!restorer)
             continue;
         struct phrase *p = say(a, in, TEXT_NOTE, "Step ");

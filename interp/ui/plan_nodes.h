@@ -63,7 +63,7 @@ struct tree_builder {
     const struct plan *plan;
     enum tree_form form;
     struct plan_tree *tree;
-    struct map *restorers; /* see plan_losses.c */
+    struct map *restorers; /* see plan_find_restorer */
 };
 
 /* ---- plan_say.c, plan_losses.c ---- */

@@ -1,6 +1,7 @@
 #include "ui/screen_summary.h"
 
 #include "plan/advise.h"
+#include "plan/losses.h"
 #include "ui/out.h"
 #include "ui/para.h"
 #include "ui/plan_screen.h"
@@ -65,11 +66,22 @@ static void print_pictures(struct arena *a, const char *label, const struct map 
         }
 }
 
+static const struct val *find_restored(struct arena *a, const struct run *r) {
+    struct val *restored = val_map_new(a);
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        if (it->fan && it->attempt && it->outcome == OUT_OK && !it->failure && !it->undoing)
+            losses_mark_restored(a, restored, step_restores(a, it->fan->step, it->with), it->started_at);
+    }
+    return restored;
+}
+
 /* Prints the data that the run has destroyed, or may have destroyed. Includes failed steps, because an engine could report an error after it has made the
  * change. *ret_final: at least one loss is permanent. *ret_all_failed: all steps with a permanent loss have failed. */
 static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
     struct buf texts = BUF_INIT;
     struct val *named = val_map_new(a);
+    const struct val *restored = find_restored(a, r);
     *ret_final = false;
     *ret_all_failed = true;
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
@@ -82,6 +94,9 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
             *ret_final = true;
             *ret_all_failed &= it->outcome == OUT_FAILED;
         }
+        text = losses_remaining(a, step_losses(a, it->fan->step, it->with), text, restored, it->started_at);
+        if (!text)
+            continue;
         text = it->outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
         if (!val_get(named, text))
             buf_printf(&texts, "%s%s", texts.len ? "; " : "", text);

@@ -82,7 +82,7 @@ return action {
                addresses = { type = "map", description = "former {listen_addr, data_path_addr} of the node, as far as quorate could read them" } },
   changes  = { "swarm" },
   targets  = { "node", "node_id" },
-  destroys = "the node's swarm state, labels and identity",
+  destroys = "the node's swarm state and identity",
   losses   = { { text = "the swarm state and the node ID of ${node}" } },
   on_unknown = "check",
   membership = "swarm",

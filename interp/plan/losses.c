@@ -1,0 +1,109 @@
+#include "plan/losses.h"
+
+#include <string.h>
+
+/* Returns NULL if the entry has no ID, or if the ID contains an input that has no value or is only known during the run. */
+static const char *fill_id(struct arena *a, const struct val *entry, const struct val *with) {
+    const char *id = val_get_str(entry, "id", NULL);
+    for (const char *open = id, *close; open && (open = strstr(open, "${")) && (close = strchr(open, '}')); open = close) {
+        const struct val *value = val_get(with, arena_strndup(a, open + 2, (size_t)(close - open - 2)));
+        if (val_is_null(value) || value->secret || plan_has_unknown(value))
+            return NULL;
+    }
+    return id ? text_with(a, id, with) : NULL;
+}
+
+static const struct val *declared(const struct step *st, const char *key) {
+    return st && st->kind == STEP_ACTION ? val_get(st->def->decl, key) : NULL;
+}
+
+const struct val *step_restores(struct arena *a, const struct step *st, const struct val *with) {
+    const struct val *entries = declared(st, "restores");
+    struct val *ids = NULL;
+    for (size_t i = 0; i < val_len(entries); i++) {
+        const char *id = fill_id(a, val_at(entries, i), with), *input = val_get_str(val_at(entries, i), "from", NULL);
+        if (!id || (input && !tmpl_at(st->with, input)))
+            continue;
+        ids = ids ? ids : val_list_new(a);
+        val_list_add(a, ids, val_str(a, id));
+    }
+    return ids;
+}
+
+const struct val *step_losses(struct arena *a, const struct step *st, const struct val *with) {
+    const struct val *entries = st->destroys ? NULL : declared(st, "losses"); /* the list lacks the step's own text */
+    struct val *losses = val_list_new(a);
+    bool has_id = false;
+    for (size_t i = 0; i < val_len(entries); i++) {
+        const char *id = fill_id(a, val_at(entries, i), with);
+        struct val *loss = val_map_new(a);
+        val_map_set(a, loss, "text", val_str(a, text_with(a, val_get_str(val_at(entries, i), "text", ""), with)));
+        if (id)
+            val_map_set(a, loss, "id", val_str(a, id));
+        val_list_add(a, losses, loss);
+        has_id |= id != NULL;
+    }
+    return has_id ? losses : NULL;
+}
+
+/* ---- in a plan ---- */
+
+/* The lines that restore one thing, in the order of the plan. */
+struct restorers {
+    const struct plan_line **lines;
+    size_t n, cap;
+};
+
+static bool is_expected(const struct plan_line *l) {
+    return l->with && !l->fails && !l->unsure && (l->will == WILL_RUN || (l->late && l->will == WILL_MAYBE));
+}
+
+static struct map *index_restorers(struct arena *a, const struct plan *p) {
+    struct map *index = map_new(a);
+    for (const struct plan_line *l = p->lines; l < p->lines + p->nlines; l++) {
+        const struct val *ids = is_expected(l) ? step_restores(a, l->step, l->with) : NULL;
+        for (size_t i = 0; i < val_len(ids); i++) {
+            struct restorers *r = map_get(index, val_cstr(val_at(ids, i)));
+            if (!r)
+                map_put(index, val_cstr(val_at(ids, i)), r = arena_new_of(a, struct restorers));
+            *arena_push(a, r->lines, r->n, r->cap) = l;
+        }
+    }
+    return index;
+}
+
+const struct plan_line *plan_find_restorer(struct arena *a, const struct plan *p, struct map **index, const struct plan_line *l,
+                                           const struct val *loss) {
+    const char *id = is_expected(l) ? fill_id(a, loss, l->with) : NULL;
+    if (id && !*index)
+        *index = index_restorers(a, p);
+    const struct restorers *r = id ? map_get(*index, id) : NULL;
+    for (size_t i = 0; r && i < r->n; i++)
+        if (r->lines[i] > l && (l->late || !r->lines[i]->late))
+            return r->lines[i];
+    return NULL;
+}
+
+/* ---- after a run ---- */
+
+void losses_mark_restored(struct arena *a, struct val *restored, const struct val *ids, int64_t position) {
+    for (size_t i = 0; i < val_len(ids); i++) {
+        const char *id = val_cstr(val_at(ids, i));
+        if (id && val_get_int(restored, id, INT64_MIN) < position)
+            val_map_set(a, restored, id, val_int(a, position));
+    }
+}
+
+const char *losses_remaining(struct arena *a, const struct val *losses, const char *all, const struct val *restored,
+                             int64_t position) {
+    const char *text = NULL;
+    bool has_restored = false;
+    for (size_t i = 0; i < val_len(losses); i++) {
+        const char *id = val_get_str(val_at(losses, i), "id", NULL), *own = val_get_str(val_at(losses, i), "text", "");
+        if (id && val_get_int(restored, id, INT64_MIN) > position)
+            has_restored = true;
+        else
+            text = text ? arena_printf(a, "%s and %s", text, own) : own;
+    }
+    return has_restored ? text : all;
+}

@@ -1,0 +1,23 @@
+/* losses.h: an action names what it destroys in `losses`, and what it brings back in `restores`. Both identify a thing by an ID,
+ * which can contain the inputs of the action. So plans, runs and reports can find the later step that restores a loss. */
+#ifndef PLAN_LOSSES_H
+#define PLAN_LOSSES_H
+
+#include "plan/plan.h"
+
+/* Returns the first later line that is expected to restore the loss, or NULL. loss: an entry of the action's `losses`.
+ * *index is a cache for this plan, and is NULL before the first call. */
+const struct plan_line *plan_find_restorer(struct arena *a, const struct plan *p, struct map **index, const struct plan_line *l,
+                                           const struct val *loss);
+/* Returns the losses of a step with these inputs as a list of {text, id}. Returns NULL if no loss has an ID. */
+const struct val *step_losses(struct arena *a, const struct step *st, const struct val *with);
+/* Returns the IDs of the things that a step with these inputs restores, or NULL. */
+const struct val *step_restores(struct arena *a, const struct step *st, const struct val *with);
+/* Notes in `restored` (ID → position) that a step has restored these IDs. Later steps have higher positions. */
+void losses_mark_restored(struct arena *a, struct val *restored, const struct val *ids, int64_t position);
+/* Returns the text of the losses that no step after `position` has restored, or NULL if none remains. Returns `all` if no loss
+ * was restored. */
+const char *losses_remaining(struct arena *a, const struct val *losses, const char *all, const struct val *restored,
+                             int64_t position);
+
+#endif
