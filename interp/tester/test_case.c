@@ -90,7 +90,7 @@ static bool set_up(struct trial *x) {
     struct arena *a = x->arena;
     const struct val *written = test_value(x->f, x->kase, "world"), *world;
     if (!written)
-        world = world_of_site(a, c->site);
+        world = world_of_site(a, c->site ? c->site : site_none(a));
     else if (!test_world(x->t, x->f, written, &world))
         return false;
     const struct val *attest = test_value(x->f, x->kase, "attest");
