@@ -173,6 +173,10 @@ void refs_check_steps(const struct place *p, const struct expr_ref *r) {
     } else if (r->n > 2 && !is_one(r->names[2], fields, sizeof fields / sizeof *fields)) {
         struct diag *d = err_add(ld->err, r->marks[2], "unknown-field", "a step has no field '%s'", r->names[2]);
         diag_accepted(ld->err, d, r->names[2], fields, sizeof fields / sizeof *fields);
+    } else if (r->n > 2 && !strcmp(r->names[2], "with") && st->kind == STEP_GROUP && val_get(st->doc, "uses")) {
+        struct diag *d = err_add(ld->err, r->marks[2], "unknown-field",
+                                 "'with' cannot be read, because '%s' has 'rescue' or 'undo' and uses a runbook with 'always'", st->id);
+        diag_hint(ld->err, d, "repeat the value from the step's 'with' here");
     } else {
         check_output(p, r, st);
     }

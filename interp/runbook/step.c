@@ -312,7 +312,7 @@ static void step_broken(struct loading *ld, const struct val *v, const struct st
  * undo steps of a step must have different IDs. If the step uses a runbook, the steps of this runbook count as children. */
 static const struct step *same_id(const struct loading *ld, const struct step *parent, const char *id) {
     const struct step *other = step_find(ld, parent, id, NULL);
-    const struct step *used = parent && parent->sub ? parent->sub->root : NULL;
+    const struct step *used = !parent ? NULL : parent->sub ? parent->sub->root : val_get(parent->doc, "uses") ? parent : NULL;
     for (size_t i = 0; !other && used && i < used->nchildren; i++)
         if (!strcmp(used->children[i]->id, id))
             other = used->children[i];
@@ -370,6 +370,27 @@ void group_load(struct loading *ld, const struct val *v, struct step *parent, st
     ld->in_guard = outer;
 }
 
+/* Rescue and undo steps replace the steps inside their item, but a rollback needs the setup and always steps of a used runbook. So the step
+ * becomes a group, and a step with the same ID inside it uses the runbook. Returns the keys that stay with the group. */
+static const struct val *move_call_inside(struct loading *ld, const struct val *v, struct step *st) {
+    struct val *outer = val_map_new(ld->arena), *inner = val_map_new(ld->arena);
+    for (size_t i = 0; i < val_len(v); i++) {
+        const struct val_pair *p = &v->map.pairs[i];
+        val_map_set_marked(ld->arena, !strcmp(p->key, "uses") || !strcmp(p->key, "with") ? inner : outer, p->key, p->mark, p->val);
+    }
+    struct step *call = arena_new_of(ld->arena, struct step);
+    *call = *st;
+    call->parent = st;
+    call->doc = inner;
+    step_add(ld, call); /* not in ld->ids, so that the ID still means the group in expressions */
+    read_common(ld, inner, call);
+    st->kind = STEP_GROUP;
+    st->sub = NULL;
+    st->children = arena_array(ld->arena, struct step *, 1);
+    st->children[st->nchildren++] = call;
+    return outer;
+}
+
 /* Adds the step to `all` before it reads the nested steps. So `all` is in depth-first order. */
 static struct step *step_load(struct loading *ld, const struct val *written, struct step *parent, const char *role, size_t position) {
     const bool whole = schema_check(written, step_fields, step_aliases, "a step", ld->err);
@@ -402,8 +423,10 @@ static struct step *step_load(struct loading *ld, const struct val *written, str
     else if (st->kind == STEP_ASK)
         read_prompt(ld, v, st);
     check_keys(ld, is_wrapper ? v : written, st);
+    if (st->sub && st->sub->root->nalways && (val_get(v, "rescue") || val_get(v, "undo")))
+        v = move_call_inside(ld, v, st);
     read_common(ld, v, st);
-    if (st->kind == STEP_GROUP)
+    if (st->kind == STEP_GROUP && !st->nchildren)
         group_load(ld, v, st, st);
     else if (st->kind == STEP_FIRST_OF)
         steps_load(ld, val_get(v, "first_of"), st, "", &st->children, &st->nchildren);
