@@ -64,6 +64,9 @@ struct runner {
     struct loop *loop;
     bool real; /* the runner is allowed to change a real cluster */
     const bool *stopped; /* runner_probe_wait stops when *stopped is true; or NULL */
+    /* Called after each item of a reading, or NULL */
+    void (*items_read)(void *ud, const char *name, size_t ended, size_t total);
+    void *items_read_ud;
 };
 
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);

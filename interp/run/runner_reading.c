@@ -78,6 +78,8 @@ static void call_done(void *ud, enum outcome outcome, const struct val *outputs,
     struct observing *o = one->all;
     o->values[one->index] = value_of(o, val_at(o->calls, one->index), outcome, outputs, message);
     o->ended++;
+    if (o->runner->items_read)
+        o->runner->items_read(o->runner->items_read_ud, o->call.def->name, o->ended, val_len(o->calls));
     begin_calls(o);
 }
 

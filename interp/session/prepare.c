@@ -186,7 +186,10 @@ bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {
                        : c->choice.source ? arena_printf(c->arena, "Probing %s (%s)", c->choice.endpoints[0], c->choice.source)
                                           : arena_printf(c->arena, "Probing %zu engine%s and planning", n, n == 1 ? "" : "s");
     progress_begin(&progress, c->loop, text);
+    c->runner->items_read = progress_count;
+    c->runner->items_read_ud = &progress;
     const bool ok = prepare(c, name, ret);
+    c->runner->items_read = NULL;
     progress_end(&progress);
     return ok;
 }

@@ -28,6 +28,22 @@ void progress_begin(struct progress *p, struct loop *l, const char *text) {
         p->timer = loop_timer(l, 0, show, p);
 }
 
+void progress_count(void *progress, const char *name, size_t ended, size_t total) {
+    struct progress *p = progress;
+    if (total < 2 || !screen_is_live(stderr))
+        return;
+    if (p->timer)
+        loop_timer_stop(p->loop, p->timer);
+    p->timer = 0;
+    p->shown = true;
+    out_record(stderr, erase, strlen(erase));
+    if (ended < total)
+        out_printf(stderr, "Reading %s: %zu of %zu ...", name, ended, total);
+    else
+        out_printf(stderr, "%s ...", p->text);
+    fflush(stderr);
+}
+
 void progress_end(struct progress *p) {
     if (p->timer)
         loop_timer_stop(p->loop, p->timer);

@@ -15,6 +15,8 @@ struct progress {
 /* Shows the text in the next iteration of the loop, because quorate may have to ask for a password first. If the loop has a virtual clock, shows the text at
  * once. Shows nothing if standard error is not a terminal. text must stay valid until progress_end. */
 void progress_begin(struct progress *p, struct loop *l, const char *text);
+/* Shows "Reading NAME: ENDED of TOTAL" in place of the text, until all have ended. Does nothing if the terminal cannot erase. */
+void progress_count(void *progress, const char *name, size_t ended, size_t total);
 void progress_end(struct progress *p);
 
 #endif
