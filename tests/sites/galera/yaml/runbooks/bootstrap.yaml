@@ -37,3 +37,6 @@ steps:
     steps:
       - { id: start, on: "${{ item }}", command: [systemctl, start, mariadb] }
       - { id: synced, wait_for: "state.check[item].ok", timeout: 60m }
+postconditions:
+  - check: all(state.check, "ok")
+    message: Not every node is synced.

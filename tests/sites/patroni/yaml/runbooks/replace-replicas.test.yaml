@@ -22,3 +22,6 @@ cases:
   - name: a machine with clients is not deleted
     mock: { clients: { stdout: "3" } }
     expect: { exit: 1, never: [stop] }
+  - name: the replica is missing at the end
+    happen: { healthy: { members.value: [{ name: p1, role: leader, state: running }] } }
+    expect: { exit: 11, message: Not every replica is back }

@@ -66,3 +66,8 @@ steps:
               any(state.members.value, function(m) return m.name == item
                 and m.state == "running" and (tonumber(m.lag) or inputs.lag) < inputs.lag end)
             timeout: 6h
+postconditions:
+  - check: >-
+      not inputs.replace or all(inputs.replicas, function(r)
+        return any(state.members.value, function(m) return m.name == r end) end)
+    message: Not every replica is back.
