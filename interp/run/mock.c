@@ -132,9 +132,10 @@ const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step
     *ret_failure = NULL;
     if (st->kind == STEP_COMMAND) {
         add_text_and_value(a, mock, "stdout", out);
-        val_map_set(a, out, "stderr", val_str(a, val_get_str(mock, "stderr", "")));
+        const char *said = val_get_str(mock, "stderr", "");
+        val_map_set(a, out, "stderr", val_str(a, said));
         val_map_set(a, out, "status", val_int(a, status));
-        *ret_failure = status ? arena_printf(a, "rehearsed: the command ended with status %lld", status) : NULL;
+        *ret_failure = status ? arena_printf(a, "rehearsed: the command ended with status %lld%s%s", status, *said ? ": " : "", said) : NULL;
     } else if (is_http(st)) {
         const bool is_accepted = accepts_status(val_get(with, "status"), status);
         add_text_and_value(a, mock, "body", out);

@@ -51,7 +51,7 @@ const struct field reading_fields[] = {
 
 const struct field prompt_fields[] = {
     {"description", F_STRING | F_TEMPLATE, true, "the value that the operator must type", NULL, NULL},
-    {"type", F_STRING, false, "the type of the value (default: string)", NULL, value_type_names},
+    {"type", F_STRING, false, "the type of the value (default: string). For a secret, declare an input instead", NULL, value_type_names},
     {"enum", F_LIST, false, "the accepted values", NULL, NULL},
     {"pattern", F_STRING, false, "a POSIX extended regular expression that the whole value must match", NULL, NULL},
     {"min", F_NUMBER | F_STRING, false, "the smallest value or length", NULL, NULL},

@@ -85,7 +85,7 @@ static void refuse_expressions(struct loading *ld, const struct val *script) {
     buf_adds(&text, rest);
     struct diag *d = err_add(ld->err, script->mark, "template-in-script", "a script cannot contain ${{ }}, because the shell would run the value as code");
     if (env.len && !strchr(text.data, '\n'))
-        diag_hint(ld->err, d, "pass the value in the environment:\nenv: { %s }\nshell: %s", env.data, text.data);
+        diag_hint(ld->err, d, "add env: { %s } to the step, and write shell: %s", env.data, text.data);
     else if (env.len)
         diag_hint(ld->err, d, "add env: { %s } to the step, and write \"$%s\" in the script", env.data, names->map.pairs[0].key);
     buf_done(&text);

@@ -32,8 +32,11 @@ const struct val *step_expand(struct loading *ld, const struct val *v) {
         if (!p)
             continue;
         const struct val *with = form->input ? one_key(a, form->input, p->mark, p->val) : p->val;
-        if (!strcmp(form->key, "copy"))
+        if (!strcmp(form->key, "copy")) {
+            if (!val_get(with, "src") == !val_get(with, "content"))
+                err_add(ld->err, p->mark, "copy-source", "'copy' needs exactly one of 'src' and 'content'");
             with = with_own_folder(ld, with, p->mark);
+        }
         if (!strcmp(form->key, "http") && val_get(v, "until")) /* the condition judges the answer */
             with = val_map_with(a, with, "any_status", val_bool(a, true));
         return val_map_with(a, val_map_with(a, v, "uses", val_marked(a, val_str(a, form->action), p->mark)), "with", with);
