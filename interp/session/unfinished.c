@@ -99,24 +99,37 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
     return u;
 }
 
+/* runs: the newest first. A later repair replaces an unfinished run, and so does a later run of the same runbook. A routine run,
+ * such as a nightly backup, does not. */
+static struct unfinished find_in(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
+    struct map *is_routine = map_new(c->arena);
+    for (size_t i = 0; i < n; i++) {
+        const struct event *first = parsed(c->arena, runs[i].summary);
+        const char *name = first ? val_get_str(first->data, "runbook", "?") : NULL;
+        if (!is_of_site(c, first) || map_get(is_routine, name))
+            continue;
+        const struct unfinished u = describe(c, s, &runs[i], first);
+        const struct runbook *rb = u.id ? NULL : runbook_then(c, first);
+        if (!rb || !rb->routine)
+            return u;
+        map_put(is_routine, name, c);
+    }
+    return (struct unfinished){0};
+}
+
 struct unfinished unfinished_find(struct app *c) {
     struct unfinished u = {0};
     struct store *s = NULL;
-    struct store_run *runs;
+    struct store_run *runs = NULL;
     size_t n = 0;
     if (c->world)
         return u;
     struct err *outer = c->err, *errors = c->err = err_new(c->arena);
     const bool ok = journal_open(c, JOURNAL_LOOK, &s) && (!s || s->ops->runs(s, c->arena, &runs, &n, errors));
     c->err = outer;
-    for (size_t i = 0; ok && i < n; i++) {
-        const struct event *first = parsed(c->arena, runs[i].summary);
-        if (is_of_site(c, first)) {
-            u = describe(c, s, &runs[i], first);
-            break;
-        }
-    }
-    if (!ok)
+    if (ok)
+        u = find_in(c, s, runs, n);
+    else
         u.unread = errors->first ? errors->first->message : "no reason is known";
     if (s)
         s->ops->close(s);

@@ -121,7 +121,7 @@ static void each_error_has_its_place_and_its_code(void **state) {
         {"steps: [ { wait_for: 1 == 2 } ]\n", "[endless-wait]"},
         {"steps: [ { command: [a], if: '${{ true }}' } ]\n", "[needless-template]"},
         {"steps: [ { command: [a], if: 1 != 2 } ]\n", "[expr-syntax]"},
-        {"steps: [ { command: [a], when: true } ]\n", "use 'if'"},
+        {"steps: [ { command: [a], when: true } ]\n", "write if: "},
         {"steps: [ { command: [a], timeout: 30 } ]\n", "add a unit, such as 30s"},
         {"state: { demo: { probe: demo.cluster } }\nsteps: [ { command: [a], effect: { demo.nn: 1 } } ]\n", "state.demo has no key 'nn'"},
         {"state: { demo: { probe: demo.cluster } }\nsteps: [ { command: [a], effect: { demo.members.x.nam: 1 } } ]\n", "x has no key 'nam'"},

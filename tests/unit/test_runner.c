@@ -22,6 +22,7 @@ static int setup(void **state) {
     lab->k = kit;
     lab->world.loop = loop_new(clock_system());
     lab->world.sandbox = lab->k->sandbox;
+    lab->world.shells = shells_new(lab->world.loop, "/nonexistent"); /* only ssh needs the folder */
     lab->runner = runner_live(lab->k->a, &lab->world, true);
     *state = lab;
     return 0;
@@ -29,6 +30,7 @@ static int setup(void **state) {
 
 static int teardown(void **state) {
     struct lab *lab = *state;
+    shells_free(lab->world.shells);
     loop_free(lab->world.loop);
     void *kit = lab->k;
     kit_teardown(&kit);
