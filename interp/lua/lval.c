@@ -1,6 +1,7 @@
 #include "lua/lval.h"
 
 #include "lua/sandbox_priv.h"
+#include "value/json.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -75,6 +76,26 @@ static void push(lua_State *L, const struct val *v, int depth) {
 
 void lval_push(struct lua_State *L, const struct val *v) {
     push(L, v, 0);
+}
+
+bool lval_push_json_maps(struct lua_State *L, const char *text, size_t len) {
+    luaL_checkstack(L, 5, NULL);
+    struct scratch *x = scratch_push(L);
+    struct json_maps maps = {.text = text, .len = len};
+    const struct val *map;
+    lua_newtable(L);
+    for (lua_Integer i = 1; (map = json_next_map(x->arena, &maps)); i++) {
+        push(L, map, 1);
+        lua_rawseti(L, -2, i);
+        arena_clear(x->arena);
+    }
+    scratch_done(x);
+    lua_remove(L, -2);
+    if (maps.is_complete)
+        lval_mark_list(L, -1);
+    else
+        lua_pop(L, 1);
+    return maps.is_complete;
 }
 
 /* --- Lua → val --- */

@@ -70,10 +70,17 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op) {
     struct arena *a = op->arena;
     const bool answered = r->failure == HTTP_OK, ok = answered && r->status >= 200 && r->status < 300;
     const struct val *body = NULL;
-    if (!answered || !r->len || !json_parse(a, "answer", r->body, r->len, &body, err_new(a)))
-        body = NULL;
-    know_tokens(L, body);
     lua_createtable(L, 0, 9);
+    if (!ok || !lval_push_json_maps(L, r->body, r->len)) {
+        if (!answered || !r->len || !json_parse(a, "answer", r->body, r->len, &body, err_new(a)))
+            body = NULL;
+        know_tokens(L, body);
+        if (body)
+            lval_push(L, body);
+        else
+            lua_pushlstring(L, r->body, answered ? r->len : 0);
+    }
+    lua_setfield(L, -2, "body");
     lua_pushboolean(L, ok);
     lua_setfield(L, -2, "ok");
     if (answered) {
@@ -83,11 +90,6 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op) {
         lua_pushstring(L, http_failure_name(r->failure));
         lua_setfield(L, -2, "failure");
     }
-    if (body)
-        lval_push(L, body);
-    else
-        lua_pushlstring(L, r->body, answered ? r->len : 0);
-    lua_setfield(L, -2, "body");
     if (!ok) {
         lua_pushstring(L, words_of(a, ans, body));
         lua_setfield(L, -2, "message");

@@ -149,6 +149,37 @@ bool json_parse(struct arena *a, const char *name, const char *text, size_t len,
     return true;
 }
 
+/* Skips white space (RFC 8259 section 2). Returns the next character, or NUL at the end of the text. */
+static char peek(struct json_maps *m) {
+    while (m->position < m->len && m->text[m->position] && strchr(" \t\r\n", m->text[m->position]))
+        m->position++;
+    return m->position < m->len ? m->text[m->position] : (char)0;
+}
+
+const struct val *json_next_map(struct arena *a, struct json_maps *m) {
+    const bool is_first = m->position == 0;
+    const char separator = peek(m);
+    if (!is_first && separator == ']') {
+        m->position++;
+        m->is_complete = !peek(m) && m->position == m->len;
+        return NULL;
+    }
+    if (separator != (is_first ? '[' : ',') || (is_first && has_too_many(m->text, m->len)))
+        return NULL;
+    m->position++;
+    if (peek(m) != '{')
+        return NULL;
+    /* After a success, e.position is the number of bytes that jansson has read (see json_loads in its API reference). */
+    json_error_t e;
+    json_t *j = json_loadb(m->text + m->position, m->len - m->position, JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, &e);
+    if (!j)
+        return NULL;
+    m->position += (size_t)e.position;
+    const struct val *map = from_json(a, j, false);
+    json_decref(j);
+    return map;
+}
+
 /* ---- writing ---- */
 
 static void print_string(const char *s, size_t len, struct buf *out) {

@@ -9,6 +9,16 @@
  * values, and counts an empty list or map as 2. */
 bool json_parse(struct arena *a, const char *name, const char *text, size_t len, const struct val **ret, struct err *err);
 
+/* Reads a JSON list of maps one map at a time, so that only one map is in memory. Start with {.text = …, .len = …}. */
+struct json_maps {
+    const char *text;
+    size_t len, position;
+    bool is_complete; /* the list and the text have ended after the last map */
+};
+/* Returns the next map, or NULL. If the result is NULL and is_complete is false, the text is anything else, and only json_parse can
+ * read it or report its error. */
+const struct val *json_next_map(struct arena *a, struct json_maps *maps);
+
 enum json_flags { JSON_COMPACT = 0, JSON_INDENT = 1, JSON_SORTED = 2, JSON_SHOW_SECRETS = 4 };
 /* Appends v as JSON. Secrets become "***" unless JSON_SHOW_SECRETS is set. Invalid UTF-8 becomes U+FFFD. */
 void json_print(const struct val *v, unsigned flags, struct buf *out);

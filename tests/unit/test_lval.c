@@ -22,6 +22,24 @@ static void values_are_the_same_after_conversion_to_lua_and_back(void **state) {
         assert_string_equal(kit_text(k, round_trip(k, kit_json(k, texts[i]))), texts[i]);
 }
 
+static void a_json_list_of_maps_is_pushed_like_its_parsed_value(void **state) {
+    struct kit *k = *state;
+    lua_State *L = sandbox_lua(k->sandbox);
+    const int top = lua_gettop(L);
+    static const char *const lists[] = {"[{}]", " [ {\"a\":\"ä}],\\u0000\"} ,\r\n{\"b\":[1.0,null,{}],\"c\":null}\t]\n"};
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        assert_true(lval_push_json_maps(L, lists[i], strlen(lists[i])));
+        assert_string_equal(kit_text(k, back(k, -1)), kit_text(k, round_trip(k, kit_json(k, lists[i]))));
+        lua_pop(L, 1);
+    }
+    static const char *const others[] = {"", "]", "[", "[]", "{}", "[{}", "[{},", "[{},]", "[{}{}]", "[{}]x", "[{},1]", ",{}]", "[{}[{}]",
+                                         "[{},{\"a\"", "[{\"a\":18446744073709551615}]"};
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        assert_false(lval_push_json_maps(L, others[i], strlen(others[i])));
+    assert_false(lval_push_json_maps(L, "[{}]", 5));
+    assert_int_equal(lua_gettop(L), top);
+}
+
 static void null_in_a_map_is_removed(void **state) {
     struct kit *k = *state;
     assert_string_equal(kit_text(k, round_trip(k, kit_json(k, "{\"a\":null,\"b\":1}"))), "{\"b\":1}");
@@ -121,7 +139,7 @@ static void a_view_can_only_be_read(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         KIT_TEST(values_are_the_same_after_conversion_to_lua_and_back), KIT_TEST(null_in_a_map_is_removed), KIT_TEST(null_in_a_list_is_an_unobserved_value),
-        KIT_TEST(unknown_and_unobserved_values_are_kept),
+        KIT_TEST(unknown_and_unobserved_values_are_kept), KIT_TEST(a_json_list_of_maps_is_pushed_like_its_parsed_value),
         KIT_TEST(secrets_stay_secret), KIT_TEST(values_that_are_not_data_are_refused_with_their_place), KIT_TEST(a_view_can_only_be_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
