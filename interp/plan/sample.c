@@ -17,8 +17,9 @@ static const struct val *ask_family(struct arena *a, const struct explore_spec *
         add_targets(a, targets, spec->plan->lines[i].with, spec->plan->lines[i].step->id);
     val_map_set(a, given, "all", bind_inputs(spec->bind));
     val_map_set(a, given, "targets", targets);
+    val_map_set(a, given, "attested", names_as_set(a, val_get(spec->run, "attested")));
     const struct scope scope = {.lib = spec->ld->lib, .state = spec->state, .inputs = given};
-    const char *text = arena_printf(a, "%s.sample(state, inputs.all, inputs.targets)", part);
+    const char *text = arena_printf(a, "%s.sample(state, inputs.all, inputs.targets, inputs.attested)", part);
     struct call_signal sig = {0};
     struct expr *e;
     const struct val *r = NULL;

@@ -4,7 +4,7 @@
 -- has the first and the last few of each kind, because a step can go through a list from either end. A new rule that reads another
 -- fact must add this fact to the kind.
 
-local health = library "swarm/health"
+local health, placement = library "swarm/health", library "swarm/placement"
 
 local few_services, few_workers = 8, 12 -- smaller swarms are explored as they are
 local planned_workers = 3 -- at each end of the list. A plan can choose six workers as new managers
@@ -27,8 +27,12 @@ local function describe_service(service, step)
   end
   local kind = (step or "") .. " " .. service.mode .. (service.local_volume and " volume" or "") .. (most > 1 and " crowded" or "") ..
     (service.running == 0 and " idle" or "")
+  if service.constraints then kind = kind .. (placement.needs_worker(service) and " workers" or " constraints") end
   if service.problems or service.update or service.running < service.desired then
-    kind = kind .. " " .. health.judge(service) .. (health.can_restart(service) and " restart" or "")
+    local causes = {}
+    for _, p in ipairs(health.problems(service)) do causes[p.kind] = true end
+    kind = kind .. " " .. health.judge(service) .. (service.running < service.desired and " short" or "") ..
+      (health.lacks_tasks(service) and " lacking " or " ") .. table.concat(keys(causes), " ")
   end
   return kind, busiest
 end
@@ -42,10 +46,11 @@ local function describe(parts, record, facts)
 end
 
 -- The machines of a swarm: a list of { name, id, kind }. A machine has an engine, a record, or both. Managers have no kind.
-local function list_machines(s, loads, targets)
+local function list_machines(s, loads, targets, attested)
   local r, has_engine = {}, {}
   local function add_machine(name, e, id)
     local n, parts = id and s.nodes[id], { targets[name] or targets[id or ""] or "", loads[id or ""] or "" }
+    if attested[name] then parts[#parts + 1] = "attested" end
     describe(parts, e, engine_facts)
     describe(parts, n, record_facts)
     if e then parts[#parts + 1] = (e.error and "error " or "") .. tostring(e.address == e.site_address) end
@@ -132,9 +137,9 @@ local function reduce(s, kept, left_out)
 end
 
 return func {
-  summary = "sample(state, inputs, targets) → {state, left_out}: the swarm with a few workers and services of each kind, for the " ..
-    "exploration; nil for a small swarm",
-  call = function(state, inputs, targets)
+  summary = "sample(state, inputs, targets, attested) → {state, left_out}: the swarm with a few workers and services of each kind, " ..
+    "for the exploration; nil for a small swarm",
+  call = function(state, inputs, targets, attested)
     local s, kept, left_out = state.swarm, {}, {}
     local services = seen(s, "services") or {}
     if count(services) <= few_services and math.max(count(s.engines), count(s.nodes)) <= few_workers then return nil end
@@ -149,7 +154,7 @@ return func {
     for _, other in pairs(s.others or {}) do
       for _, names in pairs((sort_services(seen(other, "services") or {}, targets))) do keep_ends(kept, names, 1) end
     end
-    local machines = list_machines(s, loads, targets)
+    local machines = list_machines(s, loads, targets, attested)
     for _, m in ipairs((seen(state, "ucp") or seen(state, "dtr")) and machines or {}) do kept[m.name] = true end -- they name workers, too
     choose_machines(s, machines, kept)
     add_tasks_of_machines(services, kinds, targets, kept)

@@ -77,6 +77,20 @@ function faults.stuck()
   end)
 end
 
+-- In the next two faults, only an item in the middle of similar items breaks the rule swarm.local_volume.
+function faults.three_workers_down()
+  silence(size) silence(size - 1) silence(size - 2)
+  s.services.svc10.running, s.services.svc10.spread = 3, { [id(4)] = 3 }
+end
+
+function faults.paused()
+  silence(size)
+  for k = 10, 50, 10 do
+    local service, n = s.services["svc" .. k], k == 30 and 3 or 4
+    service.update, service.running, service.spread = "paused", n, { [id(4)] = n }
+  end
+end
+
 function faults.locked()
   silence(3)
   local e = s.engines.node3
