@@ -39,6 +39,21 @@ cases:
     inputs: { services: [web] }
     expect: { order: ["update[web]"] }
 
+  - name: a service whose update was not paused in the plan is skipped if it is paused at its step
+    set: { swarm.services.web.update: paused }
+    inputs: { services: [web], continue_paused: [] }
+    expect: { never: ["update[web]"], state: state.swarm.services.web.update == "paused" }
+
+  - name: a paused restart can be repeated
+    set: { swarm.services.web.update: paused, swarm.services.web.restart_paused: true }
+    inputs: { services: [web], continue_paused: [] }
+    expect: { order: ["update[web]"] }
+
+  - name: a service whose update was paused after the plan is not scaled
+    set: { swarm.services.web.update: paused }
+    inputs: { services: [web], by: scale, continue_paused: [] }
+    expect: { never: ["scale[web-5].set", "scale[web-back].set"] }
+
   - name: a node that cannot take a task does not make a service uneven
     set: { swarm.services.web.unsuitable_nodes: 1 }
     expect: { verdict: refused, message: there is nothing to rebalance }

@@ -24,6 +24,14 @@ inputs:
     default: ${{ swarm.rebalance_method(state.swarm) }}
     description: "'force' restarts the tasks, and needs Docker 1.13 or later. 'scale' adds replicas in at most three small steps, until the tasks are spread evenly. Then it removes the additional replicas"
 
+  continue_paused:
+    type: list
+    items: string
+    default: ${{ swarm.paused_services(state.swarm, inputs.services) }}
+    description: >-
+      The services whose paused update quorate may continue. The default is every named service
+      whose update is paused in the plan. quorate skips a service whose update is paused later
+
 state:
   swarm: { probe: swarm.cluster }
 
@@ -50,6 +58,7 @@ steps:
   - id: update
     title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service${{ swarm.restart_loss(state.swarm, item) }}
     for_each: ${{ inputs.by == "force" and inputs.services or list{} }}
+    unless: swarm.has_paused_update(state.swarm, item, inputs.continue_paused)
     uses: swarm.force_update
     with: { service: "${{ item }}" }
     verify: swarm.has_all_tasks(state.swarm, item)
@@ -61,7 +70,7 @@ steps:
     steps:
       - id: set
         title: Set ${{ item.service }} to ${{ item.to }} replicas${{ swarm.restart_loss(state.swarm, item.service) }}
-        if: item.back or swarm.is_spread_unevenly(state.swarm, item.service)
+        if: swarm.needs_scale_step(state.swarm, item, inputs.continue_paused)
         uses: swarm.scale
         with: { service: "${{ item.service }}", replicas: "${{ item.to }}" }
         timeout: 2m

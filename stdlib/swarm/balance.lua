@@ -64,6 +64,30 @@ balance.left_unbalanced = func {
   end,
 }
 
+local function is_paused(s, name) return s.services[name] ~= nil and health.judge(s.services[name]) == "paused" end
+
+balance.paused_services = func {
+  summary = "paused_services(swarm, names) → the services in `names` that have a paused update",
+  call = function(s, names) return filter(names, function(name) return is_paused(s, name) end) end,
+}
+
+-- A paused restart does not count, so that `resume --retry` can repeat a restart that has failed.
+balance.has_paused_update = func {
+  summary = "has_paused_update(swarm, name, accepted) → whether the service has a paused update, and is not in the list `accepted`",
+  call = function(s, name, accepted)
+    return is_paused(s, name) and not s.services[name].restart_paused and not contains(accepted, name)
+  end,
+}
+
+-- Each change of a service continues its paused update. But additional replicas must never stay.
+balance.needs_scale_step = func {
+  summary = "needs_scale_step(swarm, step, accepted) → whether this item of scale_steps must run. `accepted`: see has_paused_update",
+  call = function(s, step, accepted)
+    if swarm.has_paused_update(s, step.service, accepted) then return step.back and s.services[step.service].desired ~= step.to end
+    return step.back or swarm.is_spread_unevenly(s, step.service)
+  end,
+}
+
 -- Docker 1.13 and later can restart the tasks of a service with `docker service update --force`. With an earlier version, the service has to be scaled up and
 -- down again (https://docs.docker.com/engine/swarm/admin_guide/#force-the-swarm-to-rebalance).
 balance.rebalance_method = func {

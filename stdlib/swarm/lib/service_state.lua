@@ -43,6 +43,13 @@ local function add_last_service(nodes, name, tasks)
   end
 end
 
+-- Whether the paused update of a service is a forced update with the same image.
+local function is_restart_paused(service)
+  local old, new = (service.PreviousSpec or {}).TaskTemplate, service.Spec.TaskTemplate or {}
+  return (service.UpdateStatus or {}).State == "paused" and old ~= nil and (new.ForceUpdate or 0) > (old.ForceUpdate or 0) and
+         (new.ContainerSpec or {}).Image == (old.ContainerSpec or {}).Image
+end
+
 -- The engine's ServiceStatus is not used, because it also counts tasks on nodes that are down (seen on Docker Engine 20.10.24).
 local function describe(view, service)
   local mode, template = service.Spec.Mode or {}, service.Spec.TaskTemplate or {}
@@ -54,6 +61,7 @@ local function describe(view, service)
               constraints = #(placement.Constraints or {}) > 0 and copy(placement.Constraints) or nil,
               overlay = #(template.Networks or service.Spec.Networks or {}) > 0 or subnets.uses_ingress(service),
               force_update = template.ForceUpdate or 0, update = service.UpdateStatus and service.UpdateStatus.State or nil }
+  r.restart_paused = is_restart_paused(service) or nil
   if r.mode == "job" then -- expressions such as `running >= desired` must stay true for a job that has completed
     r.completions, r.desired, r.running, r.spread = r.desired, 0, 0, {}
   elseif r.running + found.completed < r.desired then

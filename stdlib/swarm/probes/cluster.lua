@@ -310,6 +310,7 @@ local one_swarm = {
       tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do"),
       since = text("time of the oldest evidence"), nodes = { type = "list", of = text("name"), description = "the nodes of these tasks" } } } },
     force_update = number("counter ForceUpdate of the service"), update = moving(text("state of the last update")),
+    restart_paused = evidence(flag("the paused update is a forced update with the same image")),
     spread = moving{ type = "map", of = number("running tasks"), description = "by node ID" } },
     "by name; empty without a quorum. swarm.service_health judges a service"),
 }
