@@ -115,6 +115,7 @@ static bool on_asked(struct run *r, const struct event *e, struct err *err) {
     it->asked_after = it->status == ITEM_ACTED;
     it->status = ITEM_ASKED;
     it->question = val_get_str(e->data, "question", "");
+    it->destroys = val_get_str(e->data, "destroys", it->destroys);
     if (!it->asked_after && !val_get(e->data, "attest"))
         it->approval = val_get(e->data, "with");
     return true;

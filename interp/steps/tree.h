@@ -60,6 +60,7 @@ struct item {
     bool claimed;            /* the operator named the item with --done or --skip when the run was resumed */
     const char *question;    /* the text of the question in ITEM_ASKED */
     const struct val *approval; /* the values in the last request for approval. After a resume, secrets in them are masked. NULL: no request, or not recorded */
+    const char *destroys;    /* the loss that the last request for approval has named, or NULL */
     const struct val *with, *before, *outputs;
     const struct val *answer; /* the value for a prompt, or NULL */
     bool masked;             /* secrets are masked in the values that were read from the journal */
