@@ -83,6 +83,16 @@ static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec)
     SET(CURLOPT_SSL_VERIFYHOST, spec->tls.insecure ? 0L : 2L);
 }
 
+/* libcurl groups its connections by host name. For each request, it polls all idle connections of the group (seen with libcurl 7.88),
+ * which is slow with 1,000 sockets. So each socket gets its own name from this hash (FNV-1a). libcurl neither resolves nor sends the name,
+ * and still compares the paths before it reuses a connection. */
+static unsigned hash_path(const char *path) {
+    uint32_t hash = 2166136261U;
+    for (; *path; path++)
+        hash = (hash ^ (unsigned char)*path) * 16777619U;
+    return hash;
+}
+
 void http_set_options(struct http_request *r, const struct http_spec *spec) {
     const struct curl *c = &r->http->curl;
     CURL *e = r->easy;
@@ -118,9 +128,12 @@ void http_set_options(struct http_request *r, const struct http_spec *spec) {
     SET(CURLOPT_HEADERDATA, r);
     if (spec->unix_socket)
         SET(CURLOPT_UNIX_SOCKET_PATH, spec->unix_socket);
-    if (spec->connect_to) {
+    if (spec->connect_to || spec->unix_socket) {
         struct buf b = BUF_INIT;
-        buf_printf(&b, "::%s", spec->connect_to);
+        if (spec->connect_to)
+            buf_printf(&b, "::%s", spec->connect_to);
+        else
+            buf_printf(&b, "::socket-%08x.invalid:", hash_path(spec->unix_socket));
         r->connect_to = list_add(c, NULL, b.data);
         buf_done(&b);
         SET(CURLOPT_CONNECT_TO, r->connect_to);
