@@ -35,6 +35,7 @@ local function observe(tasks, o)
     s.engines["node" .. i] = { answers = true, node_id = n.ID }
   end
   local service = { ID = "s1", UpdatedAt = ago(o.changed or 9000), UpdateStatus = o.update, JobStatus = o.job,
+                    PreviousSpec = o.previous and { TaskTemplate = o.previous },
                     Spec = { Name = "web", Mode = o.mode or { Replicated = { Replicas = 1 } }, TaskTemplate = template,
                              EndpointSpec = { Ports = o.ports } } }
   local answers = { ["/services"] = list{ service }, ["/tasks"] = list(tasks), ["/networks"] = o.networks or list{} }
@@ -107,6 +108,18 @@ test("a paused update is a fault only if tasks fail, and a rollback is reported 
   same("paused fault", judged({ task(1, "ready", "ready", 1), crashed(9) }, { update = { State = "paused" } }))
   same("rolled_back", judged({ running(1) }, { update = { State = "rollback_completed", CompletedAt = ago(600) } }))
   same("healthy", judged({ running(1) }, { update = { State = "rollback_completed", CompletedAt = ago(90000) } }))
+end)
+
+test("a paused update is a paused restart only if it was forced and has the same image", function()
+  local function is_restart(state, force, image)
+    local o = { update = { State = state }, template = { ForceUpdate = 1 },
+                previous = { ForceUpdate = force, ContainerSpec = { Image = image } } }
+    return observe({ running(1) }, o).services.web.restart_paused
+  end
+  same(true, is_restart("paused", 0, "web:2"))
+  same(nil, is_restart("paused", 1, "web:2"))
+  same(nil, is_restart("paused", 0, "web:1"))
+  same(nil, is_restart("completed", 0, "web:2"))
 end)
 
 test("a task is starting at first, and hangs after five minutes and the time of its health check", function()
