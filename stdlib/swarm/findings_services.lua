@@ -78,6 +78,7 @@ local function fault_heading(service)
   if service.mode == "job" then return "This job does not complete", "These jobs do not complete" end
   if health.judge(service) == "restarting" then return "This service is in a crash loop", "These services are in a crash loop" end
   if health.lacks_tasks(service) then return "This service lacks tasks", "These services lack tasks" end
+  if health.judge(service) == "updating" then return "The update of this service hangs", "The updates of these services hang" end
   return "This service cannot start its new tasks", "These services cannot start their new tasks"
 end
 

@@ -37,7 +37,7 @@ local function observe(tasks, o)
   local service = { ID = "s1", UpdatedAt = ago(o.changed or 9000), UpdateStatus = o.update, JobStatus = o.job,
                     PreviousSpec = o.previous and { TaskTemplate = o.previous },
                     Spec = { Name = "web", Mode = o.mode or { Replicated = { Replicas = 1 } }, TaskTemplate = template,
-                             EndpointSpec = { Ports = o.ports } } }
+                             EndpointSpec = { Ports = o.ports }, UpdateConfig = o.config, RollbackConfig = o.rollback } }
   local answers = { ["/services"] = list{ service }, ["/tasks"] = list(tasks), ["/networks"] = o.networks or list{} }
   local ctx = { now = function() return now * 1000 end, all = function(calls) return E.map(calls, function(f) return f() end) end }
   function ctx.docker() return { get = function(_, path) return { ok = true, body = answers[path] } end } end
@@ -101,6 +101,24 @@ test("an update that finds no room is a fault although all old tasks run", funct
   local text = told({ running(1, 1, 90000), running(2, 2), running(3, 3), full },
     { mode = replicas(3), template = { Placement = { MaxReplicas = 1 } }, update = { State = "updating", StartedAt = ago(10800) } })
   has(text, "(for 3 hours)") has(text, "--update-order stop-first web")
+end)
+
+test("an update hangs if no task has changed for longer than its settings allow", function()
+  local hours = 3 * 3600 * 1000000000
+  local function tasks(age) return { running(1, 1, age), running(2, 2, 90000) } end
+  local function options(state, config, rollback)
+    return { mode = replicas(2), update = { State = state, StartedAt = ago(10800) }, config = config, rollback = rollback }
+  end
+  same("updating fault", judged(tasks(90000), options("updating")))
+  local text = told(tasks(10790), options("updating"))
+  has(text, "The update of this service hangs: web 2/2 | web: its update makes no progress (for 2 hours)")
+  has(text, "docker service rollback web")
+  same("updating", judged(tasks(120), options("updating")))
+  same("updating", judged(tasks(10790), options("updating", { Delay = hours })))
+  same("updating", judged(tasks(10790), options("updating", { Monitor = hours })))
+  same("updating", judged(tasks(10790), options("rollback_started", nil, { Delay = hours })))
+  same("updating fault", judged(tasks(10790), options("rollback_started", { Delay = hours })))
+  same("updating", judged(tasks(90000), { mode = replicas(2), update = { State = "updating", StartedAt = ago(30) } }))
 end)
 
 test("a paused update is a fault only if tasks fail, and a rollback is reported for a day", function()

@@ -320,6 +320,26 @@ local updates = {
   rollback_completed = { "its update was rolled back" },
 }
 
+-- An update replaces one batch of tasks after the other. So the time without a change of any task has a limit that does not depend
+-- on the replicas or the parallelism (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/orchestrator/update/updater.go).
+local function stalled_update(view, service)
+  local status, name = service.UpdateStatus or {}, service.Spec.Name
+  local is_rollback = status.State == "rollback_started"
+  if status.State ~= "updating" and not is_rollback then return nil end
+  local last = status.StartedAt
+  for _, t in ipairs(view.tasks[service.ID]) do
+    local time = t.Status.Timestamp or t.CreatedAt
+    if not last or (between(last, time) or 0) > 0 then last = time end
+  end
+  local config = service.Spec[is_rollback and "RollbackConfig" or "UpdateConfig"] or {}
+  local limit = milliseconds(config.Delay) + milliseconds(config.Monitor) + patience(service, "ready") + patience(service, "starting")
+  if is_recent(view, last, limit) ~= false or is_recent(view, service.UpdatedAt, limit) then return nil end
+  return { kind = "stalled", tasks = 0, since = last,
+           what = (is_rollback and "the rollback of its update" or "its update") .. " makes no progress",
+           next = see_tasks(service) .. ". Then replace all its tasks (docker service update --force " .. name .. ")" ..
+             (is_rollback and "" or ", or undo the update: docker service rollback " .. name) }
+end
+
 -- The status of the last update stays until the next one, so a completed rollback is only reported for a day.
 local function update_problem(view, service)
   local status = service.UpdateStatus or {}
@@ -383,7 +403,7 @@ function lib.examine(view, id)
   end
   local is_calm = r.running >= desired and waiting == 0 and endings < loop_length -- most services need no look at their slots
   r.problems = is_calm and list{} or judge_slots(view, service, r, nodes, is_job)
-  r.problems[#r.problems + 1] = update_problem(view, service)
+  r.problems[#r.problems + 1] = #r.problems == 0 and stalled_update(view, service) or update_problem(view, service)
   return r
 end
 
