@@ -128,6 +128,19 @@ test("a paused update is a fault only if tasks fail, and a rollback is reported 
   same("healthy", judged({ running(1) }, { update = { State = "rollback_completed", CompletedAt = ago(90000) } }))
 end)
 
+test("a paused update shows the error of its new task while the old task runs", function()
+  local function warning(age)
+    local tasks = { running(1), task(2, "rejected", "shutdown", age, { err = "No such image: web:2" }) }
+    local s = observe(tasks, { update = { State = "paused", StartedAt = ago(600) } })
+    return swarm.services_changing.when({ swarm = s }, ago(0))[1]
+  end
+  local found = warning(590)
+  has(found.evidence[1], "its update is paused, because node2 does not have the image web:2")
+  has(found.evidence[1], "No such image")
+  has(found.advice, "--with-registry-auth web") has(found.advice, "docker service rollback web")
+  same("web: its update is paused (for 10 min)", warning(700).evidence[1], "an error from before the update is not its cause")
+end)
+
 test("a paused update is a paused restart only if it was forced and has the same image", function()
   local function is_restart(state, force, image)
     local o = { update = { State = state }, template = { ForceUpdate = 1 },

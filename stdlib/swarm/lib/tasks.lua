@@ -340,13 +340,34 @@ local function stalled_update(view, service)
              (is_rollback and "" or ", or undo the update: docker service rollback " .. name) }
 end
 
+-- Why the newest task of a paused update has ended. With the order start-first, the old task still runs, so its slot has no problem.
+local function pause_cause(view, service, is_global)
+  local newest
+  for _, tasks in ipairs(read_slots(view, service, is_global, false)) do
+    local endings = last_endings(service, tasks)
+    if endings[1] and (not newest or (between(newest[1].CreatedAt, endings[1].CreatedAt) or 0) > 0) then newest = endings end
+  end
+  if not newest then return nil end
+  local problem = failure(view, service, newest)
+  problem.tasks = 0
+  return summarize(view, { problem })[1], newest[1].Status.Err or ""
+end
+
 -- The status of the last update stays until the next one, so a completed rollback is only reported for a day.
-local function update_problem(view, service)
+-- `is_explained`: the slots have problems that show the cause of a pause.
+local function update_problem(view, service, is_explained)
   local status = service.UpdateStatus or {}
   local words, since = updates[status.State or ""], status.CompletedAt or status.StartedAt
   if not words or status.State == "rollback_completed" and is_recent(view, since, 24 * 60 * minute) == false then return nil end
-  return { kind = "update", tasks = 0, what = words[1], since = since,
-           next = words[2] and (string.gsub(words[2], "NAME", service.Spec.Name)) or see_tasks(service) }
+  local r = { kind = "update", tasks = 0, what = words[1], since = since,
+              next = words[2] and (string.gsub(words[2], "NAME", service.Spec.Name)) or see_tasks(service) }
+  if is_explained or status.State ~= "paused" and status.State ~= "rollback_paused" then return r end
+  local cause, err = pause_cause(view, service, (service.Spec.Mode or {}).Global ~= nil)
+  if cause then
+    r.what = r.what .. ", because " .. cause.what .. (string.find(cause.what, err, 1, true) and "" or " (" .. err .. ")")
+    r.next, r.nodes = cause.next .. ". " .. r.next, cause.nodes
+  end
+  return r
 end
 
 -- Whether the orchestrator may not have had the time to create the tasks that are missing.
@@ -403,7 +424,8 @@ function lib.examine(view, id)
   end
   local is_calm = r.running >= desired and waiting == 0 and endings < loop_length -- most services need no look at their slots
   r.problems = is_calm and list{} or judge_slots(view, service, r, nodes, is_job)
-  r.problems[#r.problems + 1] = #r.problems == 0 and stalled_update(view, service) or update_problem(view, service)
+  local is_explained = #r.problems > 0
+  r.problems[#r.problems + 1] = not is_explained and stalled_update(view, service) or update_problem(view, service, is_explained)
   return r
 end
 
