@@ -101,8 +101,16 @@ findings.tasks_missing = finding {
         found.fix = { runbook = "swarm/repair-services", inputs = { services = names } }
       end
     end)
-    local has_traffic = count(s.nodes) > 1 and any(services, "overlay")
-    return r, has_traffic and list{ "the traffic of overlay networks, because no engine reports lost packets" } or nil
+    local unchecked = list{}
+    local taskless = filter(health.survey(s).notable, function(name) return health.is_taskless(services[name]) end)
+    if #taskless > 0 then
+      unchecked[1] = "why the global " .. plural(#taskless, "service ", "services ") .. names_text(taskless) ..
+        plural(#taskless, " has", " have") .. " no task, although nodes seem to fit (docker service inspect " .. taskless[1] .. ")"
+    end
+    if count(s.nodes) > 1 and any(services, "overlay") then
+      unchecked[#unchecked + 1] = "the traffic of overlay networks, because no engine reports lost packets"
+    end
+    return r, #unchecked > 0 and unchecked or nil
   end,
 }
 
@@ -120,7 +128,10 @@ findings.services_changing = finding {
   when = function(state, now)
     local s = state.swarm
     if not has_services(s) then return nil end
-    local names = filter(health.survey(s).notable, function(name) return not select(2, health.judge(s.services[name])) end)
+    local names = filter(health.survey(s).notable, function(name)
+      local judgement, is_fault = health.judge(s.services[name])
+      return not is_fault and judgement ~= "unknown"
+    end)
     local function heading(service)
       local words = change_headings[health.judge(service)]
       return words[1], words[2]

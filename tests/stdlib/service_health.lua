@@ -174,6 +174,19 @@ test("a global service needs a task on each ready, active node that fits its con
   same(2, desired(function(n) n.Description.Platform.OS = "windows" end, { Platforms = list{ { OS = "linux" } } }))
 end)
 
+test("a global service without any task is not known if nodes fit, and no wait includes it", function()
+  local global = { Global = {} }
+  same("unknown", judged({}, { mode = global }))
+  same("starting", judged({}, { mode = global, changed = 2 }))
+  same("healthy", judged({}, { mode = global, template = { Placement = { Platforms = list{ { OS = "windows" } } } } }))
+  local state = { swarm = observe({}, { mode = global }) }
+  local found, unchecked = swarm.tasks_missing.when(state, ago(0))
+  same(0, #found)
+  has(unchecked[1], "why the global service web has no task")
+  same(0, #swarm.services_changing.when(state, ago(0)))
+  same(0, #swarm.underreplicated_services(state.swarm))
+end)
+
 test("a global service that each node rejects is a fault", function()
   local err, tasks = { err = 'invalid mount config for type "bind": bind source path does not exist: /srv/x' }, {}
   for i = 1, 3 do tasks[i] = task(i, "rejected", "ready", 1, err) end

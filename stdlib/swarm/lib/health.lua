@@ -34,6 +34,11 @@ function health.causes(service)
   return filter(problems, function(p) return health.is_fault(p) or p.kind == "update" and service.update ~= "updating" end)
 end
 
+-- Whether a global service has no task at all, although nodes seem to fit. quorate then does not know how many tasks it needs.
+function health.is_taskless(service)
+  return service.running == 0 and any(service.problems or no_problems, function(p) return p.kind == "taskless" end)
+end
+
 -- → the judgement, and whether it is a fault. The judgement is one of healthy, finished, starting, updating, paused, rolled_back,
 -- restarting, unplaceable, rejected, failed and unknown.
 function health.judge(service)
@@ -49,6 +54,7 @@ function health.judge(service)
   if update then return update, false end
   if unexplained > 0 then return "unknown", true end
   if missing > 0 and service.mode ~= "job" then return "starting", false end
+  if health.is_taskless(service) then return "unknown", false end
   if is_rolled_back then return "rolled_back", false end
   local is_done = missing <= 0 and (service.completed or 0) > 0 and (service.mode == "job" or service.running == 0)
   return is_done and "finished" or "healthy", false

@@ -274,7 +274,8 @@ local function read_slots(view, service, is_global, is_job)
   return slots
 end
 
--- The number of tasks that must run or complete, and for a global service or job the IDs of their nodes.
+-- The number of tasks that must run or complete, and for a global service or job the IDs of their nodes. The third result
+-- is true if nodes seem to fit, but the service has no task at all.
 local function count_wanted(view, service, mode)
   if mode.Replicated then return mode.Replicated.Replicas or 0 end
   if mode.ReplicatedJob then return mode.ReplicatedJob.TotalCompletions or mode.ReplicatedJob.MaxConcurrent or 1 end
@@ -285,8 +286,9 @@ local function count_wanted(view, service, mode)
   end
   local nodes = scheduler.global_nodes(view, service, placed)
   for _, id in ipairs(running) do nodes[id] = true end
-  -- The orchestrator creates the tasks at once. If it has never created one, it has found no node, and its result has priority.
-  if #view.tasks[service.ID] == 0 and not is_recent(view, service.UpdatedAt, placing) then nodes = {} end
+  -- The orchestrator creates the tasks at once. If it has never created one, it may have rejected the nodes for a reason
+  -- that quorate does not see. So no wait expects these tasks.
+  if #view.tasks[service.ID] == 0 and not is_recent(view, service.UpdatedAt, placing) then return 0, {}, count(nodes) > 0 end
   return count(nodes), nodes
 end
 
@@ -411,7 +413,7 @@ function lib.examine(view, id)
   local service = view.services[id]
   local mode = service.Spec.Mode or { Replicated = {} }
   local is_job = not mode.Replicated and not mode.Global
-  local desired, nodes = count_wanted(view, service, mode)
+  local desired, nodes, is_taskless = count_wanted(view, service, mode)
   local r, waiting, endings = { desired = desired, running = 0, completed = 0, spread = {} }, 0, 0
   for _, t in ipairs(view.tasks[id]) do
     if runs(view, t) then
@@ -424,6 +426,9 @@ function lib.examine(view, id)
   end
   local is_calm = r.running >= desired and waiting == 0 and endings < loop_length -- most services need no look at their slots
   r.problems = is_calm and list{} or judge_slots(view, service, r, nodes, is_job)
+  if is_taskless then
+    r.problems[1] = { kind = "taskless", tasks = 0, what = "it has no task, although nodes seem to fit", next = see_tasks(service) }
+  end
   local is_explained = #r.problems > 0
   r.problems[#r.problems + 1] = not is_explained and stalled_update(view, service) or update_problem(view, service, is_explained)
   return r

@@ -306,7 +306,7 @@ local one_swarm = {
     problems = evidence{ type = "list", description = "why tasks are missing or fail, and the state of an update", of = { type = "map", keys = {
       kind = { type = "string", description = "stuck: the tasks wait although nothing is missing, so a restart can help",
                enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop", "mount",
-                        "overlap", "rejected", "stalled" } },
+                        "overlap", "rejected", "stalled", "taskless" } },
       tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do"),
       since = text("time of the oldest evidence"), nodes = { type = "list", of = text("name"), description = "the nodes of these tasks" } } } },
     force_update = number("counter ForceUpdate of the service"), update = moving(text("state of the last update")),
