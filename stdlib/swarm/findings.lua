@@ -256,15 +256,15 @@ findings.worker_unavailable = finding {
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
-    local s, silent, cut, places, r, outside = state.swarm, list{}, list{}, list{}, list{}, swarm.outside_engines(state.swarm)
+    local s, outside = state.swarm, swarm.outside_engines(state.swarm)
+    local silent, cut, refusing, places, r = list{}, list{}, list{}, list{}, list{}
     for id, n in pairs(has_quorum(s) and s.nodes or {}) do
       local e = n.name and s.engines[n.name]
       if n.role ~= "manager" and not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
-        local names = e and (e.answers and e.node_id == id or e.refuses) and cut or silent
+        local names = e and (e.answers and e.node_id == id and cut or e.refuses and refusing) or silent
         if names == cut and e.address and e.site_address and not address.same_host(e.address, e.site_address) then
           places[#places + 1] = n.name .. " advertises " .. e.address .. ", but the site has " .. e.site_address
         end
-        if e and e.refuses then places[#places + 1] = n.name .. " " .. lib.no_report(e) end
         -- swarm.other_swarm reports engines that are managers
         if not (e and e.answers and e.control) and not contains(outside, n.name) then names[#names + 1] = lib.label(n, id) end
       end
@@ -274,10 +274,15 @@ findings.worker_unavailable = finding {
                     advice = "If you can, start " .. names_text(silent), fix = { runbook = "swarm/clean-nodes", inputs = { nodes = silent } } }
     end
     if #cut > 0 then
-      local answering = filter(cut, function(name) return s.engines[name].answers end)
       r[#r + 1] = { what = "The leader cannot reach " .. names_text(cut) .. ", although " .. plural(#cut, "its engine answers", "their engines answer") ..
                       " quorate", evidence = #places > 0 and take(places, 5) or nil, advice = "Repair the network between the managers and " .. names_text(cut),
-                    fix = #answering > 0 and reset(answering) or nil }
+                    fix = reset(cut) }
+    end
+    if #refusing > 0 then
+      r[#r + 1] = { what = "The leader cannot reach " .. names_text(refusing) .. ", although " ..
+                      plural(#refusing, "its machine runs", "their machines run"),
+                    evidence = map(take(refusing, 5), function(name) return name .. " " .. lib.no_report(s.engines[name]) end),
+                    advice = leaderless.access_advice(refusing) }
     end
     return r
   end,

@@ -50,6 +50,21 @@ local function reported_names(s)
   return r
 end
 
+-- The advice for the engines `names`. A machine that refuses quorate is known to run.
+local function advice_for_engines(s, names)
+  local refusing = filter(names, function(name) return s.engines[name].refuses end)
+  local silent, r = filter(names, function(name) return not s.engines[name].refuses end), list{}
+  if #refusing > 0 then
+    r[1] = "Give quorate access to " .. plural(#refusing, "the engine of ", "the engines of ") .. names_text(refusing)
+  end
+  if #silent > 0 then
+    local which = #refusing > 0 and "the other" or plural(#silent, "this", "these")
+    r[#r + 1] = "Check that " .. which ..
+      plural(#silent, " engine runs, and that its URL is", " engines run, and that their URLs are") .. " right in the site file"
+  end
+  return table.concat(r, ". ")
+end
+
 findings.not_asked = finding {
   summary = "quorate could not ask the engine of a machine",
   description = "quorate does not know which swarm this machine is in, and runbooks cannot change it.",
@@ -62,8 +77,7 @@ findings.not_asked = finding {
     if #names == 0 or not any(s.engines, "answers") then return nil end -- without any answer, swarm.quorum_unknown lists all machines
     return list{ { what = "quorate could not ask " .. plural(#names, "the engine of ", "the engines of ") .. text.names(names),
                    evidence = map(take(names, 5), function(name) return name .. " " .. lib.no_report(s.engines[name]) end),
-                   advice = "Check that " .. plural(#names, "this engine runs, and that its URL is", "these engines run, and that their URLs are") ..
-                     " right in the site file" } }
+                   advice = advice_for_engines(s, names) } }
   end,
 }
 

@@ -153,6 +153,18 @@ test("a manager that refuses quorate is not replaced", function()
   same("Give quorate access to the engine of node3, or switch it off", repair("manager_unavailable", refusing))
 end)
 
+test("a worker that refuses quorate needs access, and is not said to answer", function()
+  local function refusing(node_state)
+    return function(s)
+      s.engines.w1 = { answers = false, refuses = true, why = "403", members = {} }
+      s.nodes.w1 = { name = "w1", role = "worker", state = node_state }
+    end
+  end
+  same("worker_unavailable fault: The leader cannot reach w1, although its machine runs", only(refusing("down")))
+  same("Give quorate access to the engine of w1, or switch it off", repair("worker_unavailable", refusing("down")))
+  same("Give quorate access to the engine of w1", repair("not_asked", refusing("ready")))
+end)
+
 test("a removed manager with its old disk is told from the last manager of another swarm", function()
   local function returned(members)
     return function(s)
