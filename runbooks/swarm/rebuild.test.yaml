@@ -48,11 +48,8 @@ cases:
     expect:
       verdict: refused
       check: can-copy
-      fix: { runbook: swarm/rebuild, inputs: { copy: false } }
-
-  - name: the copies can be left out
-    inputs: { copy: false }
-    expect: { order: ["leave[node2]", recover.force], never: ["copy[node2]"] }
+      message: Add ssh:// URLs
+      fix: { runbook: swarm/recover-quorum, inputs: { survivor: node1 } }
 
   - name: if a copy fails, no manager loses its state
     fail: { "copy[node3]": failed }

@@ -20,10 +20,6 @@ inputs:
     enum: ["on", "off", unknown]
     default: unknown
     description: Whether the swarm is autolocked. Only needed if quorate cannot detect autolock
-  copy:
-    type: boolean
-    default: true
-    description: Copy the swarm folder of each manager before it is cleared
   data_path_addr:
     type: map
     keys: node
@@ -60,20 +56,21 @@ preconditions:
       inputs: { autolock: "off" }
   - id: can-copy
     check: >-
-      not inputs.copy or all(swarm.other_managers(state.swarm, inputs.survivor),
+      all(swarm.other_managers(state.swarm, inputs.survivor),
       function(x) return swarm.can_copy_directory(state.swarm, x.name) end)
     message: >-
-      quorate cannot copy the swarm folders of all managers. Add ssh:// URLs to the site file.
-      Without these URLs, quorate also cannot confirm that it has cleared the folders. It then asks
-      you to attest the other managers. Leave these machines running, because they join again.
+      quorate cannot read the swarm folders of all managers, so it can neither copy them nor confirm
+      that they are cleared. Add ssh:// URLs to the site file, and plan again.
     fix:
-      advice: If you have copied the folders yourself
-      runbook: swarm/rebuild
-      inputs: { copy: false }
+      advice: >-
+        Without ssh, switch off all managers except ${{ inputs.survivor }}, and keep them off. Then
+      runbook: swarm/recover-quorum
+      inputs:
+        survivor: ${{ inputs.survivor }}
+        autolock: ${{ inputs.autolock ~= "unknown" and inputs.autolock or nil }}
 
 steps:
   - id: copy
-    if: inputs.copy
     title: >-
       Copy ${{ item.name }}'s swarm folder to
       ${{ state.swarm.engines[item.name].root_dir }}/swarm.quorate-*
