@@ -128,6 +128,11 @@ cases:
       never: ["promote[node1]"]
       state: [ state.swarm.quorum.voters == 3 ]
 
+  - name: an additional machine without an engine is refused
+    set: { swarm.engines.node4: null }
+    inputs: { join: [node4] }
+    expect: { verdict: refused, check: join-engines, message: Add the engine of node4 }
+
   - name: additional machines that make the number of managers even are refused
     set: { swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} } }
     inputs: { managers: 1, join: [node4] }

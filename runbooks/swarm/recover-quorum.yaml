@@ -107,6 +107,12 @@ preconditions:
       advice: If you know that the swarm is not autolocked
       runbook: swarm/recover-quorum
       inputs: { autolock: "off" }
+  - id: join-engines
+    check: count(swarm.without_engine(state.swarm, site.nodes, inputs.join)) == 0
+    message: >-
+      quorate cannot join a machine without its engine. Add the engine of
+      ${{ table.concat(swarm.without_engine(state.swarm, site.nodes, inputs.join), ", ") }} to the
+      site file, or change the input join.
   - id: odd-input
     check: inputs.managers % 2 == 1
     message: >-

@@ -133,6 +133,15 @@ functions.can_join = func {
   end,
 }
 
+-- The probe also lists a member without a URL under `engines`, so the site decides. Only the site of a world file has no URLs.
+functions.without_engine = func {
+  summary = "without_engine(swarm, nodes, names) → the names for which the site has no engine. nodes: site.nodes",
+  call = function(s, nodes, names)
+    local has_urls = any(nodes, "engine")
+    return filter(names, function(name) return not s.engines[name] or has_urls and not (nodes[name] or {}).engine end)
+  end,
+}
+
 -- An attested manager will not come back, so it is enough to wait until the loss of the quorum is confirmed.
 functions.default_grace = func {
   summary = "default_grace(swarm, attested) → how long to wait for missing managers: \"30s\" if all of them are attested, otherwise \"2m\"",

@@ -157,7 +157,7 @@ end
 function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]
   local where = record.addr and record.addr ~= "" and "at " .. record.addr or "at an unknown address"
-  if not e then return where .. ". It is not in the site, so quorate never tried to reach it" end
+  if not e then return where .. ". The site has no engine for it, so quorate never tried to reach it" end
   if e.refuses then return where .. ". Its engine " .. lib.no_report(e) end
   if not e.answers then return where .. ". It does not answer (" .. tostring(e.why) .. ")" end
   return where .. ". Its engine answers (" .. tostring(e.error or e.local_state) .. "), and its old state may be on its disk"

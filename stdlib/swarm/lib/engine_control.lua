@@ -458,7 +458,9 @@ function lib.attests(state, with)
     end
   end
   for id, m in pairs(s.managers) do
-    if not m.name and not m.answers then r[swarm.label(m, id)] = "it is a manager of the swarm, and is not in the site, so quorate never tried to reach it" end
+    if not m.name and not m.answers then
+      r[swarm.label(m, id)] = "it is a manager of the swarm. The site has no engine for it, so quorate never tried to reach it"
+    end
   end
   return r
 end
