@@ -202,3 +202,10 @@ cases:
     happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }
+
+  - name: a service that does not get its tasks back after the last worker is reported
+    set: *two_leave
+    inputs: { nodes: [node3, node4] }
+    happen: { services: { swarm.services.web.running: 1 } }
+    fail: { services: timeout }
+    expect: { exit: 11, message: "fewer tasks than before: web" }

@@ -121,7 +121,8 @@ steps:
     title: Add a manager, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
     unplanned: ${{ swarm.manager_fixes(state.swarm) }}
     uses: runbook:swarm/add-managers
-    with: { data_path_addr: "${{ inputs.data_path_addr }}" }
+    # Missing tasks must not fail this step, because the next steps would not run.
+    with: { data_path_addr: "${{ inputs.data_path_addr }}", running_tasks: {} }
 
   - id: demote
     if: inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil and (state.swarm.quorum.voters > 2 or swarm.managers_agree(state.swarm)) and count(swarm.lost_managers(state.swarm)) == 0

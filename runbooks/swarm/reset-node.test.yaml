@@ -155,6 +155,16 @@ cases:
     fail: { reset.services: timeout }
     expect: { exit: 11, message: "not ready or not reachable: node4" }
 
+  - name: a service that does not get its tasks back is reported
+    happen: { reset.services: { swarm.services.web.running: 3 } }
+    fail: { reset.services: timeout }
+    expect: { exit: 11, message: "fewer tasks than before: web" }
+
+  - name: a service that lacked the same tasks before the run is not reported
+    set: { swarm.services.web.running: 3 }
+    fail: { reset.services: timeout }
+    expect: { exit: 0, state: state.swarm.services.web.running == 3 }
+
   - name: the state of a manager is not cleared without a copy
     set: &unreadable
       swarm.engines.node3.swarm_dir: unknown

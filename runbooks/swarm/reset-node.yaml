@@ -35,6 +35,12 @@ inputs:
     description: >-
       The address or network interface that each node uses for container traffic, such as
       {node2: eth1}. By default, each node keeps its address if quorate can read this address
+  running_tasks:
+    type: map
+    default: ${{ swarm.running_tasks(state.swarm) }}
+    description: >-
+      How many tasks each service must run at the end, such as {web: 3}. The default is the number
+      at the start
 
 state:
   swarm: { probe: swarm.cluster }
@@ -148,3 +154,9 @@ postconditions:
       These machines have joined, but are not ready or not reachable:
       ${{ table.concat(swarm.not_joined(state.swarm, inputs.nodes), ", ") }}. Check the network
       between them and the managers (TCP port 2377), and read the logs of their engines.
+  - id: result-tasks-back
+    check: count(swarm.services_with_lost_tasks(state.swarm, inputs.running_tasks)) == 0
+    message: >-
+      These services run fewer tasks than before:
+      ${{ table.concat(swarm.services_with_lost_tasks(state.swarm, inputs.running_tasks), ", ") }}.
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -1,6 +1,7 @@
 -- Functions for runbooks that add managers.
 
 local address, placement = library "common/address", library "swarm/placement"
+local health = library "swarm/health"
 local promotion = {}
 
 promotion.next_manager_count = func {
@@ -145,6 +146,25 @@ promotion.services_behind = func {
     return keys(filter(before, function(n, name)
       local service = s.services[name]
       return service ~= nil and service.running < math.min(n, service.desired)
+    end))
+  end,
+}
+
+promotion.running_tasks = func {
+  summary = "running_tasks(swarm) → the number of running tasks of each service, without jobs",
+  call = function(s)
+    return map(filter(seen(s, "services") or {}, function(x) return x.mode ~= "job" end), function(x) return x.running end)
+  end,
+}
+
+-- A service whose tasks have finished runs fewer tasks, but is not underreplicated.
+promotion.services_with_lost_tasks = func {
+  summary = "services_with_lost_tasks(swarm, before) → the names of the underreplicated services that run fewer tasks than in " ..
+    "`before` (from running_tasks)",
+  call = function(s, before)
+    return keys(filter(before, function(n, name)
+      local service = s.services[name]
+      return service ~= nil and service.running < n and health.lacks_tasks(service)
     end))
   end,
 }
