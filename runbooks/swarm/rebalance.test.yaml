@@ -26,6 +26,25 @@ cases:
     set: { swarm.services.web.local_volume: true }
     expect: { verdict: refused, message: leaves out web (local volumes) }
 
+  - name: a service with local volumes is restarted if the input names it
+    set: { swarm.services.web.local_volume: true }
+    inputs: { services: [web] }
+    expect: { verdict: safe, order: ["update[web]"] }
+
+  - name: a service with local volumes is scaled if the input names it
+    set: { swarm.services.web.local_volume: true }
+    inputs: { services: [web], by: scale }
+    expect: { verdict: safe, order: ["scale[web-5].set", "scale[web-back].set"] }
+
+  - name: a service with local volumes is refused while a silent node may run its missing task
+    set:
+      swarm.services.web.local_volume: true
+      swarm.services.web.desired: 5
+      swarm.engines.node4: { answers: false, why: timeout, members: {} }
+      swarm.nodes.dddd4node4ddddddddddddddd.state: down
+    inputs: { services: [web] }
+    expect: { verdict: refused, check: no-second-start, message: node4 (down) may still run }
+
   - name: a service with a paused update is left out
     set: { swarm.services.web.update: paused }
     expect: { verdict: refused, message: leaves out web (a paused update) }

@@ -46,6 +46,11 @@ preconditions:
   - id: services-exist
     check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
     message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
+  - id: no-second-start
+    check: swarm.second_start_risk(state.swarm, inputs.services, run.attested) == ""
+    message: >-
+      ${{ swarm.second_start_risk(state.swarm, inputs.services, run.attested) }}. First start this
+      node, or remove it from the swarm. For the command, run ${{ suggest('diagnose') }}
   - id: services-unbalanced
     check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
     message: "quorate found no unbalanced services, so there is nothing to rebalance.${{ swarm.left_unbalanced(state.swarm) }}"
@@ -58,7 +63,9 @@ steps:
   - id: update
     title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service${{ swarm.restart_loss(state.swarm, item) }}
     for_each: ${{ inputs.by == "force" and inputs.services or list{} }}
-    unless: swarm.has_paused_update(state.swarm, item, inputs.continue_paused)
+    unless: >-
+      swarm.has_paused_update(state.swarm, item, inputs.continue_paused) or
+      swarm.second_start_risk(state.swarm, list{item}, run.attested) ~= ""
     uses: swarm.force_update
     with: { service: "${{ item }}" }
     verify: swarm.has_all_tasks(state.swarm, item)
@@ -70,7 +77,9 @@ steps:
     steps:
       - id: set
         title: Set ${{ item.service }} to ${{ item.to }} replicas${{ swarm.restart_loss(state.swarm, item.service) }}
-        if: swarm.needs_scale_step(state.swarm, item, inputs.continue_paused)
+        if: >-
+          swarm.needs_scale_step(state.swarm, item, inputs.continue_paused) and (item.back or
+          swarm.second_start_risk(state.swarm, list{item.service}, run.attested) == "")
         uses: swarm.scale
         with: { service: "${{ item.service }}", replicas: "${{ item.to }}" }
         timeout: 2m

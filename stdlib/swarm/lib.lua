@@ -153,6 +153,16 @@ function lib.is_replaced(s, id, record)
   return e ~= nil and e.answers and e.node_id ~= id and (e.node_id ~= nil or e.swarm_dir == "empty")
 end
 
+-- Finds a node that may still run tasks, although it is not ready and does not answer. `attested`: a set of labels.
+-- → its record and its ID, or nil
+function lib.hidden_node(s, nodes, attested)
+  local names = lib.engine_names(s)
+  for id, n in pairs(nodes) do
+    if n.state ~= "ready" and not n.ghost and not names[id] and not attested[lib.label(n, id)] then return n, id end
+  end
+  return nil
+end
+
 -- Describes a machine that may still have its old state. The text gives the machine's address, and reports whether its engine answered.
 function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]

@@ -51,15 +51,6 @@ rules.last_manager = rule {
   end,
 }
 
--- Finds a node that may still run tasks, although it is not ready and does not answer. → its record and its ID, or nil
-local function hidden(state, nodes)
-  local names, attested = lib.engine_names(state.swarm), state.attested
-  for id, n in pairs(nodes) do
-    if n.state ~= "ready" and not n.ghost and not names[id] and not (attested and attested[lib.label(n, id)]) then return n, id end
-  end
-  return nil
-end
-
 -- Returns true if a service has a local volume, or if quorate could not observe the services.
 local function may_have_volumes(s)
   local services = seen(s, "services")
@@ -78,7 +69,7 @@ end
 -- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs on this node.
 local function second_start(before, old, new)
   local node, lost
-  if may_have_volumes(new) then node, lost = hidden(before, old.nodes) end
+  if may_have_volumes(new) then node, lost = lib.hidden_node(before.swarm, old.nodes, before.attested or {}) end
   for name, service in pairs(node and new.services or {}) do
     local was = service.local_volume and old.services[name]
     if was and was.running < was.desired then

@@ -108,6 +108,26 @@ services.restart_loss = func {
   end,
 }
 
+-- This is the state in which a new task would break the rule swarm.local_volume.
+services.second_start_risk = func {
+  summary = "second_start_risk(swarm, names, attested) → why a new task of one of these services could run beside its old " ..
+    "task, with another volume; or \"\"",
+  call = function(s, names, attested)
+    for _, name in ipairs(names) do
+      local service = s.services[name]
+      if service and service.running < service.desired and seen(service, "local_volume") then
+        local is_attested = {}
+        for _, label in ipairs(attested) do is_attested[label] = true end
+        local node, id = lib.hidden_node(s, s.nodes, is_attested)
+        if node then
+          return name .. " has local volumes and lacks tasks, which " .. lib.label(node, id) .. " (" .. node.state .. ") may still run"
+        end
+      end
+    end
+    return ""
+  end,
+}
+
 local most_causes = 30
 
 -- Services with the same cause share a line, so that people read each cause only once.

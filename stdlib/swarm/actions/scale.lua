@@ -37,6 +37,11 @@ return action {
     if not s or s.mode ~= "replicated" or not lib.decides(state.swarm) then
       return false, lib.refusal(state.swarm, not s and "the service does not exist" or s.mode ~= "replicated" and "the service has no number of replicas")
     end
+    -- A lower number does not start tasks that are missing already.
+    if type(with.replicas) == "number" and s.running < with.replicas and with.replicas <= s.desired then
+      s.desired = with.replicas
+      return
+    end
     s.desired, s.running = with.replicas, with.replicas
     if type(with.replicas) == "number" and with.replicas < 10000 then respread(state.swarm, s, with.replicas) end
   end,
