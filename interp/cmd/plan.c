@@ -31,6 +31,7 @@ static void add_text(struct app *c, const struct prepared *p, const char *comman
         return;
     }
     plan_print_text(p->plan, c->site, style, out);
+    add_refusal_fixes(c, p->plan, out);
     if (c->difference)
         plan_difference_print(c->difference, style, out);
 }

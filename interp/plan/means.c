@@ -111,5 +111,7 @@ void plan_means(struct arena *a, const struct here *here, const struct val *site
         const char *why = kind == STEP_COMMAND ? of_command(&q, i, &made) : kind == STEP_ACTION ? of_action(&q, i, &made) : NULL;
         if (why)
             plan_lacks(a, p, i, why, made);
+        if (why && made)
+            l->why = arena_printf(a, "an earlier step must provide this: %s", why);
     }
 }

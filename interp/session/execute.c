@@ -54,7 +54,7 @@ static bool parallel_of(struct app *c, int *ret) {
     return true;
 }
 
-static void add_fixes(struct app *c, const struct plan *p, struct buf *b) {
+void add_refusal_fixes(struct app *c, const struct plan *p, struct buf *b) {
     const struct plan_check *failed = p->refused ? first_failed_check(p->pre, p->npre) : NULL;
     for (size_t i = 0; failed && i < val_len(failed->fixes); i++) {
         const struct val *fix = val_at(failed->fixes, i);
@@ -89,7 +89,7 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
         buf_adds(&b, "quorate: the run is refused, and nothing was changed.\n  ");
         buf_add_lines(&b, why, strlen(why), 2);
         buf_addc(&b, '\n');
-        add_fixes(c, p, &b);
+        add_refusal_fixes(c, p, &b);
         out_buf(stderr, &b);
         buf_done(&b);
         return EXIT_REFUSED;

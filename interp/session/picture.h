@@ -13,6 +13,11 @@ bool prepare_watched(struct app *c, const char *name, struct prepared *ret);
  * details: diagnose, or plan with -v. word: the runbook or the saved plan, as the user typed it. */
 const char *next_command(struct app *c, const struct plan *p, const char *word);
 
+/* ---- execute.c ---- */
+
+/* Appends a line for each fix of the precondition that has refused the plan. */
+void add_refusal_fixes(struct app *c, const struct plan *p, struct buf *b);
+
 /* ---- picture.c ---- */
 
 /* Calls the library's function PART.picture, which describes a part of the state in one line. Returns NULL if the library does not have this

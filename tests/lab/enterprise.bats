@@ -51,7 +51,7 @@ not_ready() { docker_on node1 node ls --format '{{.Hostname}} {{.Status}}' | awk
 	says diagnose 'ELSE .*swarm/recover-quorum'
 	quorate_as plan plan docker-enterprise/recover --attest node2,node3,node6
 	exits plan 0
-	says plan 'none leads to'
+	said plan | paste -sd ' ' | tr -s ' ' | grep -F 'found no broken rule so far. quorate can check the steps'
 	same "" "$lab" changes
 	quorate_as unattested run docker-enterprise/recover --yes
 	exits unattested 5

@@ -234,7 +234,8 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 @test "resume refuses a run that may still be active on another machine" {
 	printf '#!/bin/sh\nexec unshare --pid --fork --kill-child --mount-proc "%s" "$@"\n' "$QUORATE" >"$W/elsewhere"
 	chmod +x "$W/elsewhere"
-	QUORATE=$W/elsewhere start_as alice one run lab/touch --input name=a --input rounds=200
+	# The engine rejects a name of one letter. The action would then change nothing, and would end at the first signal.
+	QUORATE=$W/elsewhere start_as alice one run lab/touch --input name=aa --input rounds=200
 	until_ 20 grep -q ' start ' "$W/one.out"
 	"$QUORATE" export last --store "sqlite:$W/alice/journal.db" >"$W/run.jsonl" 2>"$W/export.err"
 	grep -q 'the run is still in use by' "$W/export.err"

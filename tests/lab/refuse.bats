@@ -21,7 +21,7 @@ teardown() { lab_evidence; }
 refused() {
 	exits "$1" 4
 	same "" "$lab" changes
-	said "$1" | grep -iE 'quorum' | grep -oE '(swarm|ucp|dtr)/[a-z-]+|repair the network between .*' | grep -v '^swarm/recover-quorum$' ||
+	said "$1" | grep -iE -A 3 'quorum' | grep -oE '(swarm|ucp|dtr)/[a-z-]+|repair the network between .*' | grep -v '^swarm/recover-quorum$' ||
 		{ echo "$1: no line names the reason and the next step"; return 1; }
 }
 

@@ -26,7 +26,9 @@ wrong() {
 	shift 3
 	"$lab" mark
 	quorate_as "$name" "$@"
-	exits "$name" "$status" && says "$name" "$what" && same "" "$lab" changes
+	exits "$name" "$status" || return
+	said "$name" | paste -sd ' ' | grep -qiE -- "$what" || { echo "$name: the output does not have '$what'"; return 1; }
+	same "" "$lab" changes
 }
 
 # site SED-SCRIPT: applies the sed script to a copy of the lab's site, and prints the path of the copy.
