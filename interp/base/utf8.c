@@ -112,5 +112,6 @@ bool utf8_hidden(const char *s, size_t len, uint32_t c) {
     for (size_t i = 0; i < sizeof ranges / sizeof *ranges && c >= ranges[i].from; i++)
         if (c <= ranges[i].to)
             return true;
-    return (len >= 3 && !memcmp(s, "##[", 3)) || (len >= 6 && !memcmp(s, "##vso[", 6)); /* the second form is for Azure Pipelines */
+    /* the second form is for Azure Pipelines */
+    return (len >= 3 && !memcmp(s, "##[", 3)) || (len >= 6 && !memcmp(s, "##vso[", 6));
 }

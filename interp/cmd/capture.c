@@ -136,7 +136,8 @@ int cmd_capture(struct app *c) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;
     }
-    struct observed o = rb && !has_probes(rb) ? (struct observed){.state = model_new(c->sandbox)} : observe_all(c, advise_load(&c->loader), true);
+    struct observed o =
+        rb && !has_probes(rb) ? (struct observed){.state = model_new(c->sandbox)} : observe_all(c, advise_load(&c->loader), true);
     const struct val *parts = state(c, &o);
     if (rb && !add_readings(c, rb, &parts)) {
         model_free(o.state);

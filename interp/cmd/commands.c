@@ -5,7 +5,8 @@
 #include <stddef.h>
 #include <string.h>
 
-/* The tables of the commands and their options. They are not in main.c, because test programs with their own main function need them. */
+/* The tables of the commands and their options. They are not in main.c, because test programs with their own main function need
+ * them. */
 
 enum { LANGUAGE = OPT_SITE | OPT_LIBRARY, BINDING = LANGUAGE | OPT_REV | OPT_INPUT | OPT_ATTEST | OPT_VERBOSE | OPT_OUTPUT | OPT_WORLD | OPT_EXPLORE };
 
@@ -38,7 +39,8 @@ const struct command_info command_infos[] = {
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
                                       "reached.",
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
-    {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate leaves out all secrets that it knows. "
+    {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate "
+                             "leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
      LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT, 0, 1, cmd_capture},
     {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines its cluster has, "
@@ -50,7 +52,8 @@ const struct command_info command_infos[] = {
     {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
      OPT_SITE | OPT_STORE, 1, 1, cmd_import},
     {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
-    {"schema", "[runbook|test|site]", "Print the JSON Schema of runbooks, of their tests or of site files. Editors can use it.", 0, 0, 1, cmd_schema},
+    {"schema", "[runbook|test|site]", "Print the JSON Schema of runbooks, of their tests or of site files. Editors can use it.",
+     0, 0, 1, cmd_schema},
     {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
     {0},
 };
@@ -92,7 +95,8 @@ const struct option_info option_infos[] = {
      "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
     {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},
     {"out", 'O', "FILE", OPT_SAVE, KIND_TEXT, offsetof(struct options, out), "save the plan to a file, for quorate run FILE"},
-    {"compare", 0, "COMMIT", OPT_SAVE, KIND_TEXT, offsetof(struct options, compare), "show how the steps differ from those of this git commit, for the same state"},
+    {"compare", 0, "COMMIT", OPT_SAVE, KIND_TEXT, offsetof(struct options, compare),
+     "show how the steps differ from those of this git commit, for the same state"},
     {"detailed-exitcode", 0, NULL, OPT_SAVE, KIND_FLAG, offsetof(struct options, detailed), "exit with status 10 if the plan changes something"},
     {"min-coverage", 0, "N", OPT_COVERAGE, KIND_TEXT, offsetof(struct options, min_coverage), "fail if the cases reach less than N % of a runbook's branches"},
     {"from", 0, "ENGINE", OPT_FROM, KIND_TEXT, offsetof(struct options, from),

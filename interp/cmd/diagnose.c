@@ -170,7 +170,8 @@ static bool is_healthy(const struct diagnosis *d, const char *layer) {
 static void print_screen(struct app *c, const struct diagnosis *d, struct buf *b) {
     struct layer_line *layers = arena_array(c->arena, struct layer_line, d->seen.n + 1);
     struct findings_words w = {.site = c->site->name, .probed = d->anything, .layers = layers, .first = d->first, .command = repair_command(c, d, d->first),
-                               .first_title = d->first ? layer_name(c->lib, d->first->layer) : NULL, .in_doubt = val_len(d->wrong) > 0};
+                               .first_title = d->first ? layer_name(c->lib, d->first->layer) : NULL,
+                                   .in_doubt = val_len(d->wrong) > 0};
     for (size_t i = 0; i < d->seen.n; i++) {
         const struct seen *s = &d->seen.parts[i];
         if (s->how == SEEN_UNOBSERVED || (s->how == SEEN_PROBED && !is_unneeded(d, s->part.name) && (picture_text(c, d->seen.state, s->part.name) || val_get(s->val, "quorum"))))

@@ -40,7 +40,8 @@ static void add_head(struct arena *a, struct buf *b, const char *page, const cha
 
 static void add_main_page(struct arena *a, struct buf *b) {
     add_head(a, b, "quorate", "runbooks for clusters that have lost their quorum", "COMMAND [WORD...] [OPTION...]");
-    buf_adds(b, "quorate checks runbooks against a cluster, shows their plan, and runs them. Its library recovers Docker clusters.\n"
+    buf_adds(b, "quorate checks runbooks against a cluster, shows their plan, and runs them. Its library recovers Docker "
+                "clusters.\n"
                 "It shows a plan before it changes anything, and records each step in a journal.\n"
                 ".PP\nIf a cluster is down, begin with these commands. They change nothing in the cluster.\n.PP\n.RS\n.EX\n");
     add_line(b, "", "quorate new site --from ssh://root@MANAGER\nquorate diagnose");

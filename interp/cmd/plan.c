@@ -51,7 +51,9 @@ static void print_plan(struct app *c, const struct prepared *p, const char *comm
     if (prints_json(c)) {
         const struct val *plan = plan_val(c->arena, p->plan, c->site);
         json_version(stdout);
-        out_json(stdout, c->difference ? val_map_with(c->arena, plan, "compared", plan_difference_val(c->arena, c->difference)) : plan, JSON_COMPACT);
+        out_json(stdout,
+            c->difference ? val_map_with(c->arena, plan, "compared", plan_difference_val(c->arena, c->difference)) : plan,
+            JSON_COMPACT);
     } else if (prints_html(c)) {
         html_print_plan(c, p->plan, command);
     } else if (c->opt.output && !strcmp(c->opt.output, "markdown")) {

@@ -115,7 +115,8 @@ static size_t list_undone(struct run *r, struct event *const *events, size_t n, 
     return steps;
 }
 
-/* Names the groups whose setup and always steps run again around the undo steps. Call this after list_undone has marked the steps. */
+/* Names the groups whose setup and always steps run again around the undo steps. Call this after list_undone has marked the
+ * steps. */
 static void list_guards(struct arena *a, const struct run *r, struct buf *out) {
     struct map *listed = map_new(a);
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
@@ -142,7 +143,8 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
     const struct item *under_way = r->undo_now ? r->undo_now : r->undo_bad;
     if (under_way)
         buf_printf(&b, "  %s  comes first, because its undo %s\n", under_way->path, r->undo_now ? "has already begun" : "has failed");
-    const struct val *due = run_cleanup_left(c->arena, r, false), *failed = r->undoing ? run_cleanup_left(c->arena, r, true) : NULL;
+    const struct val *due = run_cleanup_left(c->arena, r, false),
+                     *failed = r->undoing ? run_cleanup_left(c->arena, r, true) : NULL;
     const size_t steps = list_undone(r, events, n, &b);
     list_guards(c->arena, r, &b);
     for (size_t i = 0; i < val_len(due) + val_len(failed); i++)

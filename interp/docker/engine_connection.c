@@ -24,7 +24,8 @@ void connection_init(struct connection *w) {
     w->current = w->n;
     for (struct endpoint *e = w->endpoints; e < w->endpoints + w->n; e++)
         if (e->kind == ENDPOINT_SSH)
-            e->tunnel = (struct tunnel){.loop = w->loop, .shells = w->shells, .arena = w->arena, .remote = e->path, .done = on_tunnel, .ud = w,
+            e->tunnel = (struct tunnel){.loop = w->loop, .shells = w->shells, .arena = w->arena, .remote = e->path,
+                                        .done = on_tunnel, .ud = w,
                                         .host = endpoint_ssh_host(e, shells_ssh(w->shells), w->ssh_config)};
 }
 

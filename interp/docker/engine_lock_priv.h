@@ -1,4 +1,5 @@
-/* engine_lock_priv.h: declarations that engine_lock.c and engine_lock_ask.c share. engine_lock_ask.c sends the requests, and engine_lock.c decides. */
+/* engine_lock_priv.h: declarations that engine_lock.c and engine_lock_ask.c share. engine_lock_ask.c sends the requests, and
+ * engine_lock.c decides. */
 #ifndef DOCKER_ENGINE_LOCK_PRIV_H
 #define DOCKER_ENGINE_LOCK_PRIV_H
 
@@ -73,7 +74,8 @@ struct engine_lock {
 /* Starts an operation on an engine that is not busy. The operation sends any further requests automatically. */
 void engine_lock_ask(struct site_engine *e, enum op op);
 /* A round is an operation on several engines. The round calls `next` when the operation has ended on each engine, with or without an answer. First call
- * engine_lock_round_begin. Then call engine_lock_round_ask or engine_lock_round_clear for each engine. Finally, call engine_lock_round_one_over once. */
+ * engine_lock_round_begin. Then call engine_lock_round_ask or engine_lock_round_clear for each engine. Finally, call
+ * engine_lock_round_one_over once. */
 void engine_lock_round_begin(struct engine_lock *k, void (*next)(struct engine_lock *k));
 void engine_lock_round_ask(struct site_engine *e, enum op op);
 void engine_lock_round_clear(struct site_engine *e); /* can also be called while the engine is busy */

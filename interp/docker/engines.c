@@ -62,7 +62,8 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
     *n = (struct node){.engines = e, .name = arena_strdup(e->arena, spec->name)};
     struct connection *w = &n->way;
     *w = (struct connection){.loop = e->loop, .http = e->http, .arena = e->arena, .shells = e->shells, .tls = tls_copy(e->arena, &spec->tls),
-                             .ssh_config = kept(e, spec->ssh_config), .source = kept(e, spec->source), .settled = on_settled, .ud = n};
+                             .ssh_config = kept(e, spec->ssh_config), .source = kept(e, spec->source), .settled = on_settled,
+                                 .ud = n};
     size_t count = 0;
     while (spec->endpoints && spec->endpoints[count])
         count++;

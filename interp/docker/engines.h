@@ -23,7 +23,8 @@ struct engine_spec {
 
 struct engines;
 
-/* engines_add also registers a node's unix:// or ssh:// URL in `shells`, as its way for commands. shells may be NULL if no URL begins with ssh://. */
+/* engines_add also registers a node's unix:// or ssh:// URL in `shells`, as its way for commands. shells may be NULL if no URL
+ * begins with ssh://. */
 struct engines *engines_new(struct loop *l, struct http *h, struct shells *shells);
 void engines_free(struct engines *e); /* call this before shells_free */
 void engines_add(struct engines *e, const struct engine_spec *spec); /* copies everything in spec */

@@ -109,7 +109,8 @@ static void finish(struct http_request *r, enum http_failure failure, const char
     finish_as(r, failure, message, false);
 }
 
-/* In TLS 1.3, a server rejects a client certificate only after the handshake, so libcurl reports the alert as an error in reading or writing. */
+/* In TLS 1.3, a server rejects a client certificate only after the handshake, so libcurl reports the alert as an error in reading
+ * or writing. */
 static bool is_tls_alert(const struct http_request *r, CURLcode code) {
     return (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR) && strstr(r->error, " alert ");
 }
@@ -215,7 +216,8 @@ static void finished(struct http_request *r, CURLcode code) {
     if (code != CURLE_OK)
         message_of(r, code, text, sizeof text);
     const enum http_failure failure = failure_of(r, code);
-    /* libcurl 7.88 reports an answer without a status line as an unsupported protocol (Curl_http_readwrite_headers in lib/http.c) */
+    /* libcurl 7.88 reports an answer without a status line as an unsupported protocol (Curl_http_readwrite_headers in
+     * lib/http.c) */
     const bool is_not_http = r->sent && (code == CURLE_WEIRD_SERVER_REPLY || code == CURLE_UNSUPPORTED_PROTOCOL);
     finish_as(r, failure, is_not_http ? "the answer is not HTTP" : text, failure == HTTP_TLS || is_not_http);
 }

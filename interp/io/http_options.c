@@ -67,7 +67,8 @@ static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec)
     const struct ca_paths machine = linkage_find_ca();
     if (spec->tls.ca || machine.file)
         SET(CURLOPT_CAINFO, spec->tls.ca ? spec->tls.ca : machine.file);
-    if (spec->tls.ca || machine.folder) /* NULL also removes the folder that was chosen when libcurl was built (CURLOPT_CAPATH(3)) */
+    /* NULL also removes the folder that was chosen when libcurl was built (CURLOPT_CAPATH(3)) */
+    if (spec->tls.ca || machine.folder)
         SET(CURLOPT_CAPATH, spec->tls.ca ? NULL : machine.folder);
     if (spec->tls.cert)
         SET(CURLOPT_SSLCERT, spec->tls.cert);
@@ -83,9 +84,9 @@ static void set_tls(const struct curl *c, CURL *e, const struct http_spec *spec)
     SET(CURLOPT_SSL_VERIFYHOST, spec->tls.insecure ? 0L : 2L);
 }
 
-/* libcurl groups its connections by host name. For each request, it polls all idle connections of the group (seen with libcurl 7.88),
- * which is slow with 1,000 sockets. So each socket gets its own name from this hash (FNV-1a). libcurl neither resolves nor sends the name,
- * and still compares the paths before it reuses a connection. */
+/* libcurl groups its connections by host name. For each request, it polls all idle connections of the group (seen with libcurl
+ * 7.88), which is slow with 1,000 sockets. So each socket gets its own name from this hash (FNV-1a). libcurl neither resolves nor
+ * sends the name, and still compares the paths before it reuses a connection. */
 static unsigned hash_path(const char *path) {
     uint32_t hash = 2166136261U;
     for (; *path; path++)

@@ -20,7 +20,8 @@ struct process_result {
      * or quorate could not read all of it. */
     struct buf out, err;
     int out_errno, err_errno; /* why quorate could not read all of this stream, or 0 */
-    int in_errno;             /* why quorate could not read all of in_path, or 0. The command has seen an early end of its input */
+    /* why quorate could not read all of in_path, or 0. The command has seen an early end of its input */
+    int in_errno;
 };
 
 struct process_spec {
@@ -50,9 +51,9 @@ void process_drop(struct process *p);
 void process_release_input(struct process *p);
 int process_pid(const struct process *p); /* 0 if the process could not be started */
 
-/* Like process_start, for a command that another program runs. Only opens the streams, and ignores argv, env, cwd and timeout_ms. The caller
- * passes on and closes ret_fds (stdin, stdout, stderr), and later calls process_set_ended or process_drop. If the streams cannot be opened,
- * ret_fds[0] is -1, and `done` receives the error. */
+/* Like process_start, for a command that another program runs. Only opens the streams, and ignores argv, env, cwd and timeout_ms.
+ * The caller passes on and closes ret_fds (stdin, stdout, stderr), and later calls process_set_ended or process_drop. If the
+ * streams cannot be opened, ret_fds[0] is -1, and `done` receives the error. */
 struct process *process_open_streams(struct loop *l, const struct process_spec *spec, int ret_fds[3]);
 /* Calls `done` after the streams were read to their end, possibly during this call. */
 void process_set_ended(struct process *p, int exit_status);

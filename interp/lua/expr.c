@@ -221,7 +221,8 @@ struct model *expr_state(struct sandbox *sandbox, const struct expr *e, const st
     return run(&v, s, &sig) == CALL_OK ? v.model : NULL;
 }
 
-bool expr_edit(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct model *state, const char *part, struct arena *a) {
+bool expr_edit(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct model *state, const char *part,
+    struct arena *a) {
     if (sandbox->has_unknown) /* `copy` must raise the signal of an unknown value, but a draft does not look at all values */
         return false;
     struct eval v = {.sandbox = sandbox, .e = (struct expr *)e, .a = a, .err = err_new(a), .part = part, .model = state, .edits = true};

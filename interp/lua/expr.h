@@ -65,9 +65,10 @@ enum call_result expr_eval(struct sandbox *sandbox, const struct expr *e, const 
 /* Returns a copy of s->state in which `part` has the value of the expression. Returns NULL if the expression fails, or if its value is neither a map nor a
  * list. */
 struct model *expr_state(struct sandbox *sandbox, const struct expr *e, const struct scope *s, const char *part, struct arena *a, struct err *err);
-/* Like expr_state, but changes `state`, which must be s->state. The time depends only on the values that the expression reads. Returns
- * false and changes nothing if this fast way is not possible. */
-bool expr_edit(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct model *state, const char *part, struct arena *a);
+/* Like expr_state, but changes `state`, which must be s->state. The time depends only on the values that the expression reads.
+ * Returns false and changes nothing if this fast way is not possible. */
+bool expr_edit(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct model *state, const char *part,
+               struct arena *a);
 /* Evaluates a condition. A result that is not a boolean is an error with the code not-boolean. */
 enum call_result expr_test(struct sandbox *sandbox, const struct expr *e, const struct scope *s, struct arena *a, bool *ret, struct call_signal *sig,
                            struct err *err);
@@ -85,7 +86,8 @@ struct tmpl_value {
     const struct expr *expr; /* NULL: the part is literal text */
     const struct val *value; /* can be unknown or unobserved. NULL: the evaluation has failed */
 };
-/* Evaluates each part of a string with ${{ … }}, and reports no errors. Returns the number of parts, which is 0 for other templates. */
+/* Evaluates each part of a string with ${{ … }}, and reports no errors. Returns the number of parts, which is 0 for other
+ * templates. */
 size_t tmpl_split(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a, struct tmpl_value **ret);
 
 #endif

@@ -24,8 +24,8 @@ bool family_has_settings(const struct def *family);
 bool family_shows_secrets(struct arena *a, const struct def *family, const char *url, const struct def *hook,
                           const struct val *asked, const struct val *granted);
 
-/* Compares two layers as strcmp does. Layers with a title come first, each after the layers below it. Other layers follow by name.
- * NULL is last. */
+/* Compares two layers as strcmp does. Layers with a title come first, each after the layers below it. Other layers follow by
+ * name. NULL is last. */
 int layer_cmp(struct library *lib, const char *a, const char *b);
 /* Returns the name of a layer for people. */
 const char *layer_name(struct library *lib, const char *layer);

@@ -80,8 +80,8 @@ const struct def *library_condition(struct library *lib, const char *name, struc
 /* Stores all definitions of a kind in *ret, sorted by name. Loads only the files that can contain definitions of this kind. If a definition cannot be loaded,
  * returns false. *ret then has the definitions that could be loaded. */
 bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *const **ret, size_t *ret_n, struct err *err);
-/* Returns the shipped func that had this name in an older release, or NULL. For C functions that scripts call: raises a Lua error in
- * L if the func cannot be loaded. */
+/* Returns the shipped func that had this name in an older release, or NULL. For C functions that scripts call: raises a Lua error
+ * in L if the func cannot be loaded. */
 const struct def *library_moved_function(struct library *lib, struct lua_State *L, const char *old_name);
 /* Whether a definition has this name, or had it in an older release. Does not load the definition. */
 bool library_has(const struct library *lib, const char *name);

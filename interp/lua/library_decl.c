@@ -75,7 +75,8 @@ static const struct field loss_fields[] = {
 
 static const struct field restore_fields[] = {
     {"id", F_STRING, true, "the `id` of an entry in the `losses` of another action", NULL, NULL},
-    {"from", F_STRING, false, "the input that has the data. The action restores the data only if the step sets this input", NULL, NULL},
+    {"from", F_STRING, false, "the input that has the data. The action restores the data only if the step sets this input", NULL,
+     NULL},
     {0},
 };
 
@@ -84,16 +85,21 @@ static const struct field action_fields[] = {
     INPUTS,
     {"outputs", F_MAP, false, "the values that `run` returns, as NAME = { type = …, … }. See quorate doc schema", NULL, NULL},
     {"describe", F_STRING, false, "the text of the step in a plan. ${NAME} becomes the value of the input NAME", NULL, NULL},
-    {"details", F_LIST, false, "further inputs that a plan shows. With this key, the plan shows `describe` even if the step has a title", NULL, NULL},
+    {"details", F_LIST, false,
+     "further inputs that a plan shows. With this key, the plan shows `describe` even if the step has a title", NULL, NULL},
     {"needs", F_LIST, false, "the parts of the state that the action reads but does not change", NULL, NULL},
     {"changes", F_LIST, false, "the parts of the state that the action changes. quorate probes them again after the action", NULL, NULL},
     {"destroys", F_STRING, false, "the data that the action destroys. quorate asks for approval before the action", NULL, NULL},
-    {"targets", F_LIST, false, "the inputs and outputs that name the machine, record or service that the action changes. See `unplanned` in quorate doc step",
+    {"targets", F_LIST, false, "the inputs and outputs that name the machine, record or service that the action changes. See "
+                               "`unplanned` in quorate doc step",
      NULL, NULL},
-    {"losses", F_LIST, false, "the data in `destroys` in detail, as { text = …, id = … }. The short plan shows these texts instead", loss_fields, NULL},
-    {"restores", F_LIST, false, "the losses of earlier steps that the action brings back, as { id = …, from = … }. The plan does not call them lost", restore_fields, NULL},
+    {"losses", F_LIST, false,
+     "the data in `destroys` in detail, as { text = …, id = … }. The short plan shows these texts instead", loss_fields, NULL},
+    {"restores", F_LIST, false, "the losses of earlier steps that the action brings back, as { id = …, from = … }. The plan "
+                                "does not call them lost", restore_fields, NULL},
     {"leaves", F_STRING, false, "describes data that the action leaves for the operator, such as a copy. quorate prints this text at the end of the run. ${NAME} becomes the value of an input or output", NULL, NULL},
-    {"undo", F_STRING, false, "the action that `quorate undo` runs for a step without `undo`. It gets the inputs and outputs of this action", NULL, NULL},
+    {"undo", F_STRING, false,
+     "the action that `quorate undo` runs for a step without `undo`. It gets the inputs and outputs of this action", NULL, NULL},
     {"no_return", F_BOOL, false, "true: the destroyed data cannot be restored. To approve the action, the operator must type the name of the site", NULL, NULL},
     {"on_unknown", F_STRING, false, "how `quorate resume` continues if the outcome of the action is unknown. check: call `done`. "
      "again: repeat the action. ask: ask the operator. The default is check for actions with `done`, and ask for other actions", NULL, words_on_unknown},
@@ -117,8 +123,10 @@ static const struct field action_fields[] = {
     {"put_back", F_ANY, false, "function(ctx, with): ends a temporary change of the action, such as a stopped service. "
      "quorate calls it after the first Ctrl-C if the action has run. It must do nothing if a later step has ended the change",
      NULL, NULL},
-    {"preview", F_ANY, false, "function(ctx, with): reads what the action would change, with the permissions of a probe. Returns { text } for the plan. "
-     "It can add `digest`, the checksum of a file that a saved plan depends on, or `missing`, the reason why this file cannot be read", NULL, NULL},
+    {"preview", F_ANY, false,
+     "function(ctx, with): reads what the action would change, with the permissions of a probe. Returns { text } for the plan. "
+     "It can add `digest`, the checksum of a file that a saved plan depends on, or `missing`, the reason why this file cannot "
+     "be read", NULL, NULL},
     {"images", F_ANY, false, "function(state, with): returns the images from which the action starts containers, as { NODE = IMAGE or a list }", NULL, NULL},
     {"run", F_ANY, false, "function(ctx, with): carries out the action. Required, unless `planned` is true", NULL, NULL},
     {0},
@@ -203,7 +211,8 @@ static const struct field family_fields[] = {
     {"members", F_LIST, false, "the keys of the family's state that list members, each as { ID = { name, host, addr } }. "
      "--attest accepts these names. Default: managers, nodes and gone", NULL, NULL},
     {"member", F_STRING, false, "the word for a member that votes (default: member)", NULL, NULL},
-    {"engines", F_BOOL, false, "true: the actions change Docker engines. They need the lock on the engine even without a site file",
+    {"engines", F_BOOL, false,
+     "true: the actions change Docker engines. They need the lock on the engine even without a site file",
      NULL, NULL},
     {0},
 };
@@ -377,7 +386,8 @@ static bool check_targets(struct decl *d, const struct val *decl) {
     for (size_t i = 0; i < val_len(targets); i++) {
         const char *name = val_cstr(val_at(targets, i));
         if (!name || !(val_get(val_get(decl, "inputs"), name) || val_get(val_get(decl, "outputs"), name))) {
-            err_add(d->err, d->marked ? scan_key_mark(d->src, &key, 1) : mark_none(), "bad-target", "'targets' must list names of inputs or outputs");
+            err_add(d->err, d->marked ? scan_key_mark(d->src, &key, 1) : mark_none(), "bad-target",
+                "'targets' must list names of inputs or outputs");
             return false;
         }
     }

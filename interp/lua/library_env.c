@@ -46,7 +46,8 @@ static int library_of(lua_State *L) {
 static int call_condition(lua_State *L) {
     const struct def *d = lua_touserdata(L, lua_upvalueindex(1));
     struct sandbox *b = sandbox_of(L);
-    const bool can_change = lua_istable(L, 1); /* the script has its own table, so `once` must not keep results for the view of it */
+    /* the script has its own table, so `once` must not keep results for the view of it */
+    const bool can_change = lua_istable(L, 1);
     if (can_change)
         parts_forget_all(L);
     if (lua_isnoneornil(L, 1)) {

@@ -13,8 +13,8 @@
 struct lua_State;
 
 void lval_push(struct lua_State *L, const struct val *v);
-/* Pushes the value of a JSON text that is a list of maps. For a long list, this needs much less memory than json_parse and lval_push.
- * For any other text, returns false and pushes nothing. */
+/* Pushes the value of a JSON text that is a list of maps. For a long list, this needs much less memory than json_parse and
+ * lval_push. For any other text, returns false and pushes nothing. */
 bool lval_push_json_maps(struct lua_State *L, const char *text, size_t len);
 /* Pushes a read-only view of the table at idx. #, pairs, ipairs and == work. Reading an unknown or unobserved value raises the signal of this
  * value (see enum call_result), and writing raises an error. Other values are pushed unchanged. */

@@ -1,7 +1,7 @@
 #include "lua/model_priv.h"
 
-/* Writes the changes of a draft into its original. The time depends on the number of changes, and not on the size of the state. So a
- * plan can predict thousands of effects on a large state. */
+/* Writes the changes of a draft into its original. The time depends on the number of changes, and not on the size of the state.
+ * So a plan can predict thousands of effects on a large state. */
 
 enum { deepest = 64 };
 
@@ -27,8 +27,8 @@ static bool is_in_place(lua_State *L, int original) {
     return same;
 }
 
-/* Appends the table, the key and the value of each change to the array at `edits`, which has *n entries. Changes no original, because
- * other drafts can still refer to it, and because an error must leave the state as it is. */
+/* Appends the table, the key and the value of each change to the array at `edits`, which has *n entries. Changes no original,
+ * because other drafts can still refer to it, and because an error must leave the state as it is. */
 static void collect(lua_State *L, int draft, int edits, lua_Integer *n, int depth) {
     if (depth > deepest)
         luaL_error(L, "the state is nested deeper than %d levels, or contains itself", deepest);

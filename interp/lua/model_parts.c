@@ -220,8 +220,8 @@ void parts_forget_all(lua_State *L) {
     b->viewed = 0;
 }
 
-/* Like `remembered`, for the tables of models that can change. Argument 1 must be a view, or a draft that was not used yet. A draft is
- * replaced by a view, so that the function cannot change it. */
+/* Like `remembered`, for the tables of models that can change. Argument 1 must be a view, or a draft that was not used yet. A
+ * draft is replaced by a view, so that the function cannot change it. */
 static bool remembered_view(lua_State *L) {
     struct sandbox *b = sandbox_of(L);
     if (is_draft(L, 1) && !draft_unpack(L, 1)) {
@@ -248,8 +248,8 @@ static bool remembered_view(lua_State *L) {
     return true;
 }
 
-/* once(part, fn): returns fn(part), and caches the result until the part changes. `once` does not cache nil, and does not cache results
- * for the tables that a script has built. */
+/* once(part, fn): returns fn(part), and caches the result until the part changes. `once` does not cache nil, and does not cache
+ * results for the tables that a script has built. */
 static int f_once(lua_State *L) {
     lua_settop(L, 2);
     luaL_checktype(L, 2, LUA_TFUNCTION);

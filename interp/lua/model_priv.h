@@ -24,7 +24,8 @@ void model_trusted(struct sandbox *b, lua_CFunction fn, void *ud);
 struct model *model_take(lua_State *L, const struct model *from, const char *part);
 /* Like model_take, but changes m itself. Returns false if the value is not a table. */
 bool model_replace(lua_State *L, struct model *m, const char *part);
-/* Pops a draft of m's table, and makes its changes in m. Raises an error, and changes nothing, if the draft contains anything except data. */
+/* Pops a draft of m's table, and makes its changes in m. Raises an error, and changes nothing, if the draft contains anything
+ * except data. */
 void model_commit(lua_State *L, struct model *m);
 
 #endif

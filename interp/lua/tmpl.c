@@ -335,7 +335,8 @@ const char *tmpl_text(struct sandbox *sandbox, const struct tmpl *t, const struc
     return text;
 }
 
-size_t tmpl_split(struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a, struct tmpl_value **ret) {
+size_t tmpl_split(
+    struct sandbox *sandbox, const struct tmpl *t, const struct scope *s, struct arena *a, struct tmpl_value **ret) {
     struct tmpl_value *values = *ret = arena_array(a, struct tmpl_value, t->nparts);
     struct err *quiet = err_new(a);
     for (size_t i = 0; i < t->nparts; i++) {

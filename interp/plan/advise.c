@@ -140,7 +140,8 @@ static struct bind *bind_offline(struct arena *a, const struct advisor *ad, cons
 }
 
 /* A fix that names the refused runbook itself changes only some inputs, so its command also needs the other inputs. */
-static const struct val *keep_inputs(struct arena *a, const struct runbook *rb, const struct val *fixes, const struct val *inputs) {
+static const struct val *keep_inputs(
+    struct arena *a, const struct runbook *rb, const struct val *fixes, const struct val *inputs) {
     struct val *list = val_list_new(a);
     for (size_t i = 0; i < val_len(fixes); i++) {
         const struct val *fix = val_at(fixes, i), *changed = val_get(fix, "inputs"), *all = inputs;

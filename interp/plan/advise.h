@@ -44,7 +44,8 @@ struct advise_spec {
      * parts. NULL: probes are not compared. */
     const struct part *parts;
     size_t nparts;
-    /* Optional. Returns a copy of `state` with the parts whose probes need these inputs of the runbook, or NULL. The caller frees the copy. */
+    /* Optional. Returns a copy of `state` with the parts whose probes need these inputs of the runbook, or NULL. The caller frees
+     * the copy. */
     struct model *(*observe_with)(void *ud, const struct runbook *rb, const struct val *inputs);
     void *ud;
 };

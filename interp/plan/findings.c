@@ -97,7 +97,8 @@ static const struct advice *advice_for(const struct look *k, const char *name, c
         if (!strcmp(k->all[i].name, name))
             return &k->all[i];
     const struct advice *a = advise_one(k->arena, k->advisor, k->spec, name, inputs);
-    struct model *more = a && a->kind == ADVICE_UNTOLD && k->spec->observe_with ? k->spec->observe_with(k->spec->ud, a->rb, inputs) : NULL;
+    struct model *more =
+        a && a->kind == ADVICE_UNTOLD && k->spec->observe_with ? k->spec->observe_with(k->spec->ud, a->rb, inputs) : NULL;
     if (!more)
         return a;
     struct advise_spec spec = *k->spec;

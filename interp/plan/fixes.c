@@ -4,7 +4,8 @@
 
 #include <string.h>
 
-/* Adds the results of one entry of `fix`. An expression can return one fix, a list of fixes, or nothing. Returns the reason for a failure, or NULL. */
+/* Adds the results of one entry of `fix`. An expression can return one fix, a list of fixes, or nothing. Returns the reason for a
+ * failure, or NULL. */
 static const char *add_fix(struct arena *a, struct loader *ld, const struct fix *fix, const struct scope *scope, struct val *to) {
     struct call_signal sig = {0};
     struct err *errors = err_new(a);
@@ -89,8 +90,9 @@ const char *message_with_fixes(struct arena *a, const char *message, const struc
         const char *advice = fix_advice(a, val_at(fixes, i)), *command = fix_command(a, val_at(fixes, i));
         const char *stop = *message && strchr(".!?", message[strlen(message) - 1]) ? "" : ".";
         advice = advice ? advice : i ? "Or:" : "Next:";
-        message = i + 1 == val_len(fixes) ? arena_printf(a, "%s%s %s %s", message, stop, advice, command)
-                                          : arena_printf(a, "%s%s %.*s (%s)", message, stop, (int)strlen(advice) - 1, advice, command);
+        message = i + 1 == val_len(fixes)
+                      ? arena_printf(a, "%s%s %s %s", message, stop, advice, command)
+                      : arena_printf(a, "%s%s %.*s (%s)", message, stop, (int)strlen(advice) - 1, advice, command);
     }
     return message;
 }

@@ -4,7 +4,8 @@
 
 #include "plan/plan.h"
 
-/* Sets result->fixes for a false check. Omits each fix that cannot be evaluated, so that the user still gets the message. Adds the reason to this message. */
+/* Sets result->fixes for a false check. Omits each fix that cannot be evaluated, so that the user still gets the message. Adds
+ * the reason to this message. */
 void fixes_eval(struct arena *a, struct loader *ld, const struct check *c, const struct scope *scope, struct plan_check *result);
 /* Returns a list with {id, check, message, unknown, fix} for each check that does not hold. */
 const struct val *failed_checks_val(struct arena *a, const struct plan_check *checks, size_t n);
@@ -14,7 +15,8 @@ const struct plan_check *first_failed_check(const struct plan_check *checks, siz
 const struct val *fixes_of_checks(struct arena *a, const struct val *checks);
 /* Returns the fixes, each with the further key `command`. */
 const struct val *fixes_with_commands(struct arena *a, const struct val *fixes);
-/* Returns the message, followed by the advice and the command of each fix. Use this where the commands cannot have their own lines. */
+/* Returns the message, followed by the advice and the command of each fix. Use this where the commands cannot have their own
+ * lines. */
 const char *message_with_fixes(struct arena *a, const char *message, const struct val *fixes);
 
 #endif

@@ -67,7 +67,8 @@ static const char *of_command(const struct asked *q, size_t i, bool *ret_made) {
     if (on)
         return val_cstr(on) ? of_node(q, val_cstr(on)) : NULL; /* if `on` is not a string, the node is only known during the run */
     const char *program = val_cstr(val_at(command_words(with), 0));
-    if (!program || (strchr(program, '/') && val_get(with, "cwd")) || val_get(val_get(with, "env"), "PATH") || val_get(with, "become"))
+    if (!program || (strchr(program, '/') && val_get(with, "cwd")) || val_get(val_get(with, "env"), "PATH") ||
+        val_get(with, "become"))
         return NULL; /* the program is looked up in other folders than quorate's own */
     if (q->here->has_program(program))
         return NULL;

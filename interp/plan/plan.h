@@ -58,7 +58,8 @@ struct plan_line {
     const char *refused;      /* only with `arrival`: the precondition that does not hold in the predicted state, or NULL */
     bool unsure;              /* WILL_MAYBE because of a condition or a list, and not only because the line is `late` */
     bool unpredicted;         /* the step has an `effect`, but its result is only known during the run */
-    const struct wording *wording; /* the texts of the line in pieces (wording.h). NULL: the step is skipped, or the lines of its items follow */
+    /* the texts of the line in pieces (wording.h). NULL: the step is skipped, or the lines of its items follow */
+    const struct wording *wording;
     bool holds;               /* the condition of the wait_for is true already */
     bool fails;               /* the step is predicted to fail. `why` has the reason */
     int64_t timeout_ms;       /* the timeout of a wait_for whose condition is not true yet. 0: the timeout is only known during the run */

@@ -28,7 +28,9 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late, .unsure = f->unsure,
                             .title = untitled ? st->id : step_title(w->arena, w->ev.ld, st, &sc, with)};
-    l->wording = will == WILL_EACH || will == WILL_ELSE ? NULL : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);
+    l->wording = will == WILL_EACH || will == WILL_ELSE
+                     ? NULL
+                     : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);
     return l;
 }
 
@@ -170,7 +172,8 @@ static void reserve_lines(struct prediction *w, size_t more) {
 static enum known predict_items(struct prediction *w, const struct frame *outer, struct fan *fan) {
     const struct step *st = fan->step;
     if (w->nlines + fan->count > most_lines) {
-        struct diag *d = err_add(w->ev.err, st->mark, "too-many-steps", "with the items of its loops, the plan has more than %d steps", most_lines);
+        struct diag *d = err_add(
+            w->ev.err, st->mark, "too-many-steps", "with the items of its loops, the plan has more than %d steps", most_lines);
         diag_hint(w->ev.err, d, "use shorter lists or fewer nested loops, or divide the work into several runs");
         return KNOWN_UNKNOWN;
     }
@@ -241,7 +244,8 @@ static bool reads_outcome(const struct expr *e) {
     return false;
 }
 
-/* An `if` gets the predicted `outcome`, so that the plan follows one path. In all other keys, `outcome` is only known during the run. */
+/* An `if` gets the predicted `outcome`, so that the plan follows one path. In all other keys, `outcome` is only known during the
+ * run. */
 static struct evaluated predict_if(struct prediction *w, const struct frame *f) {
     struct item *guard = (struct item *)(uintptr_t)fan_cleaned_guard(f->at.fan);
     if (guard)

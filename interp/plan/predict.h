@@ -73,7 +73,8 @@ struct result predict_item(struct prediction *w, const struct frame *f, struct i
 
 /* ---- predict_spare.c ---- */
 
-/* Returns plan_line.spare_inputs for the step or item f.at, in the state f.untried. Changes neither the prediction nor the tree. */
+/* Returns plan_line.spare_inputs for the step or item f.at, in the state f.untried. Changes neither the prediction nor the
+ * tree. */
 const struct val *predict_spare_inputs(const struct prediction *w, struct frame f);
 
 /* ---- predict_step.c ---- */

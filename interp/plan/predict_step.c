@@ -49,7 +49,8 @@ static void assume_readings(struct prediction *w, const struct item *it);
 
 /* ---- waits and groups ---- */
 
-/* An effect such as { db: "${{ … }}" } replaces a whole part. For a large part, converting the result would take most of the time. */
+/* An effect such as { db: "${{ … }}" } replaces a whole part. For a large part, converting the result would take most of the
+ * time. */
 static void predict_wait_effects(struct prediction *w, const struct frame *f, struct plan_line *l) {
     const struct step_effect *e = l->step->effects;
     const struct expr *whole = l->step->neffects == 1 && model_has(w->ev.state, e->path) ? tmpl_expr(e->value) : NULL;
@@ -275,7 +276,8 @@ static void assume_readings(struct prediction *w, const struct item *it) {
 
 static enum known known_inputs(const struct prediction *w, const struct frame *f, const struct item *it) {
     enum known known = known_tmpl(w, f, it->fan->step->destroys ? step_inputs(it->fan->step) : it->fan->step->with);
-    for (const struct item *c = context_first(it); c && (it->fan->step->def || it->fan->step->destroys); c = context_next(it, c)) {
+    for (const struct item *c = context_first(it); c && (it->fan->step->def || it->fan->step->destroys);
+         c = context_next(it, c)) {
         struct frame outer = *f;
         outer.at = origin_of_item(c);
         known = known_worst(known, known_tmpl(w, &outer, c->fan->step->context));
@@ -307,7 +309,8 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
             return predict_failure(w, at, refusal, known);
     } else if (known < KNOWN_ASSUMED) { /* the plan assumes that the program succeeds, or that the probe answers */
         known = KNOWN_ASSUMED;
-        if (st->kind == STEP_COMMAND && !st->destroys) /* the run refuses a destructive step whose values differ from a reliable line */
+        /* the run refuses a destructive step whose values differ from a reliable line */
+        if (st->kind == STEP_COMMAND && !st->destroys)
             l->known = KNOWN_ASSUMED;
         if (st->kind == STEP_COMMAND && !st->neffects)
             l->why = "assumed to change nothing in the state, because it has no 'effect'";

@@ -7,8 +7,8 @@ static void add_targets(struct arena *a, struct val *targets, const struct val *
         add_targets(a, targets, val_is(v, VAL_LIST) ? val_at(v, i) : v->map.pairs[i].val, step);
 }
 
-/* Returns the result of PART.sample, or NULL. If the func cannot decide, for example because a fact was not observed, the exploration
- * uses the whole part. */
+/* Returns the result of PART.sample, or NULL. If the func cannot decide, for example because a fact was not observed, the
+ * exploration uses the whole part. */
 static const struct val *ask_family(struct arena *a, const struct explore_spec *spec, const char *part, struct err *err) {
     if (!model_has(spec->state, part) || !library_has(spec->ld->lib, arena_printf(a, "%s.sample", part)))
         return NULL;

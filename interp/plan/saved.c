@@ -46,7 +46,8 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {"why", F_STRING, false, "an explanation", NULL, NULL},
                                        {"with", F_ANY, false, "the inputs of the step", NULL, NULL},
                                        {"digest", F_STRING, false, "the SHA-256 of the file that the step reads", NULL, NULL},
-                                       {"spare", F_MAP, false, "for a step that runs only after a failure: path → inputs", NULL, NULL},
+                                       {"spare", F_MAP, false, "for a step that runs only after a failure: path → inputs", NULL,
+                                        NULL},
                                        {"destroys", F_STRING, false, "the data that the step destroys", NULL, NULL},
                                        {"attests", F_MAP, false, "member → why the member needs an attestation", NULL, NULL},
                                        {0}};

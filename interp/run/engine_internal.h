@@ -39,7 +39,8 @@ struct command {
 struct live {
     struct exec *x;
     struct item *item;
-    struct fan *opening;     /* the step inside `item` that waits for readings before it opens. NULL: the data belongs to `item` itself */
+    /* the step inside `item` that waits for readings before it opens. NULL: the data belongs to `item` itself */
+    struct fan *opening;
     bool setting_up;         /* for a guard: steps that have begun earlier wait for the end of its setup */
     struct act_call *call;   /* for a step with `until`: the call that is repeated */
     bool acting;             /* the item occupies a slot (slot.c), from the beginning of an attempt until the attempt is settled */
@@ -179,19 +180,21 @@ bool readings_refresh_fan(struct exec *x, struct fan *f);
 
 /* ---- guards.c: `setup` and `always` ---- */
 
-/* Whether the run is stopping for this step. Always steps continue until the second interrupt or the loss of the lock. f == NULL stands for an always step. */
+/* Whether the run is stopping for this step. Always steps continue until the second interrupt or the loss of the lock. f == NULL
+ * stands for an always step. */
 bool is_stopped(const struct exec *x, const struct fan *f);
-/* Whether the steps inside the item wait for the operator's answer, so that its always steps do not run now. A run with an unknown
- * outcome does not only pause. */
+/* Whether the steps inside the item wait for the operator's answer, so that its always steps do not run now. A run with an
+ * unknown outcome does not only pause. */
 bool guard_pauses(const struct run *r, const struct item *it);
 /* Call this in a resumed run, before the steps continue. */
 void guards_resume(struct exec *x);
-/* Begins the setup and always steps that are due. Returns true if the caller must call `advance`, and then this function again. */
+/* Begins the setup and always steps that are due. Returns true if the caller must call `advance`, and then this function
+ * again. */
 bool guards_advance(struct exec *x);
 /* Whether always steps are running, so that the run must not end. */
 bool guards_are_busy(const struct exec *x);
-/* In a rollback, runs the setup of the guards around `next`, and the always steps of all other guards. next: the item to undo, or NULL.
- * Returns true until these steps have ended. */
+/* In a rollback, runs the setup of the guards around `next`, and the always steps of all other guards. next: the item to undo, or
+ * NULL. Returns true until these steps have ended. */
 bool guards_roll_back(struct exec *x, const struct item *next);
 /* Returns a guard whose setup or always steps did not succeed in the rollback, or NULL. */
 const struct item *guards_failed(const struct run *r);
@@ -200,7 +203,8 @@ const struct item *guards_failed(const struct run *r);
 
 /* Call this before the first try of a step with `until`. */
 void until_begin(struct live *l, struct act_call *call);
-/* Handles the result of a try. Returns false if the caller must record h as the result of the attempt. This function can change h. */
+/* Handles the result of a try. Returns false if the caller must record h as the result of the attempt. This function can change
+ * h. */
 bool until_continues(struct live *l, struct pending_event *h);
 
 /* ---- person.c: `manual` and `prompt` ---- */

@@ -124,7 +124,8 @@ const struct event_info event_infos[EV_COUNT] = {
                  {{"title", "the title of the step, for people"}}},
     [EV_CLEANUP] = {"step.cleanup", "The always steps of a step begin. Without a path: those of the runbook.",
                     {{"outcome", "ok, failed, unknown or interrupted"}}},
-    [EV_SETUP] = {"step.setup", "A resume or a rollback enters a step after its always steps. Its setup and always steps run again, under the same paths.",
+    [EV_SETUP] = {"step.setup", "A resume or a rollback enters a step after its always steps. Its setup and always steps run "
+                                "again, under the same paths.",
                   {{0}}},
 };
 

@@ -76,7 +76,8 @@ struct exec_spec {
     struct engine_lock *lock;          /* the run must hold the lock, and engine_lock_watch must have been called. NULL: the run has no lock on engines */
     bool *broke_off;              /* can be NULL. exec_run sets it to true if an outcome is unknown or may be missing from the journal */
     const struct val *locked;     /* data for EV_LOCK, or NULL: how quorate acquired the lock, or why the run has no lock */
-    const struct val *answers;    /* the values for prompts: name of a step (step_name.h) → value; or NULL. See exec_answers_check */
+    /* the values for prompts: name of a step (step_name.h) → value; or NULL. See exec_answers_check */
+    const struct val *answers;
     const struct resume *resume;  /* NULL: a new run */
     const char *asked, *folder;   /* asked: the runbook as the command line names it. folder: the working directory. A later `quorate resume` reads both values
                                      from the journal */
@@ -89,7 +90,8 @@ struct exec_spec {
 int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err);
 
 /* Checks that each answer names a step with `prompt`, and that this step accepts the value. */
-bool exec_answers_check(struct arena *a, const struct runbook *rb, const struct site *site, const struct val *answers, struct err *err);
+bool exec_answers_check(struct arena *a, const struct runbook *rb, const struct site *site, const struct val *answers,
+                        struct err *err);
 
 /* Returns a run ID that no other run of this machine has: "20260301-120000-3f9a". The alphabetical order of run IDs is the order of their times. */
 const char *exec_run_id(struct arena *a, struct clock *c);

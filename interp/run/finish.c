@@ -106,8 +106,10 @@ static struct verdict of_undo(struct exec *x) {
         const struct fan *f = guard->fans;
         while (f->step->role == ROLE_WORK || f->status != FAN_OVER || !fan_blocks(f))
             f++;
-        return (struct verdict){.outcome = OUT_FAILED, .status = EXIT_STEP, .step = f->path,
-                                .message = arena_printf(x->scratch, "%s. The rollback stopped, because '%s' did not succeed", done, f->path)};
+        return (struct verdict){.outcome = OUT_FAILED,
+            .status = EXIT_STEP,
+            .step = f->path,
+            .message = arena_printf(x->scratch, "%s. The rollback stopped, because '%s' did not succeed", done, f->path)};
     }
     if (!r->undo_bad)
         return (struct verdict){.outcome = OUT_UNDONE, .status = EXIT_DONE, .message = arena_printf(x->scratch, "rolled back: %s", done)};

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-/* Decides when the always steps of a guard (steps/guard.h) begin, and when its setup runs again. In run.guards, each guard comes before
- * the guards inside it. */
+/* Decides when the always steps of a guard (steps/guard.h) begin, and when its setup runs again. In run.guards, each guard comes
+ * before the guards inside it. */
 
 bool is_stopped(const struct exec *x, const struct fan *f) {
     const bool may_clean = x->interrupts < 2 && !(x->spec->lock && engine_lock_lost(x->spec->lock));
@@ -56,7 +56,8 @@ static bool has_unclean_inner(const struct run *r, size_t at) {
     return false;
 }
 
-/* Whether the run, or a guard around this guard, ends for another reason than a pause. A guard inside a running cleanup continues. */
+/* Whether the run, or a guard around this guard, ends for another reason than a pause. A guard inside a running cleanup
+ * continues. */
 static bool is_abandoned(const struct run *r, const struct item *it) {
     while (it->fan && (it->fan->step->role != ROLE_ALWAYS || it->fan->status == FAN_OVER)) {
         it = it->fan->owner;
@@ -170,7 +171,8 @@ const struct item *guards_failed(const struct run *r) {
     return NULL;
 }
 
-/* Whether an open guard can stay open for the undo steps of `next`. A setup that the run has left incomplete must be cleaned up first. */
+/* Whether an open guard can stay open for the undo steps of `next`. A setup that the run has left incomplete must be cleaned up
+ * first. */
 static bool serves(const struct item *guard, const struct item *next) {
     return next && is_inside(next, guard) && guard_has_ended(guard, ROLE_SETUP) && !guard_has_failed(guard, ROLE_SETUP);
 }
@@ -187,7 +189,8 @@ bool guards_roll_back(struct exec *x, const struct item *next) {
         if (!is_open(guard) || run_in_undo(guard->fan) || serves(guard, next))
             continue;
         const bool has_failed = guards_failed(r) || (r->undo_bad && is_inside(r->undo_bad, guard));
-        record_guard_event(x, EV_CLEANUP, guard, !guard->for_undo ? "interrupted" : r->unknown ? "unknown" : has_failed ? "failed" : "ok");
+        record_guard_event(x, EV_CLEANUP, guard,
+                           !guard->for_undo ? "interrupted" : r->unknown ? "unknown" : has_failed ? "failed" : "ok");
         return true;
     }
     for (size_t i = 0; next && i < r->nguards; i++)

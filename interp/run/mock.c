@@ -18,11 +18,10 @@ static const char http_action[] = "host.http";
 /* ---- checking ---- */
 
 static bool check_outputs(const struct step *st, const char *name, const struct val *outputs, struct err *err) {
-    static const struct field command_fields[] = {{"stdout", F_STRING | F_NUMBER | F_INT | F_BOOL, false, "the output", NULL, NULL},
-                                                  {"stderr", F_STRING, false, "the error output", NULL, NULL},
-                                                  {"status", F_INT, false, "the exit status", NULL, NULL},
-                                                  {"value", F_ANY, false, "the output as JSON", NULL, NULL},
-                                                  {0}};
+    static const struct field command_fields[] = {
+        {"stdout", F_STRING | F_NUMBER | F_INT | F_BOOL, false, "the output", NULL, NULL},
+        {"stderr", F_STRING, false, "the error output", NULL, NULL}, {"status", F_INT, false, "the exit status", NULL, NULL},
+        {"value", F_ANY, false, "the output as JSON", NULL, NULL}, {0}};
     const char *what = arena_printf(err->arena, "the mock of '%s'", name);
     if (st->kind == STEP_COMMAND)
         return schema_check(outputs, command_fields, NULL, what, err);
@@ -30,7 +29,10 @@ static bool check_outputs(const struct step *st, const char *name, const struct 
     struct field *fields = arena_array(err->arena, struct field, val_len(declared) + 1);
     for (size_t i = 0; i < val_len(declared); i++) {
         const char *type = val_get_str(declared->map.pairs[i].val, "type", "");
-        fields[i] = (struct field){.key = declared->map.pairs[i].key, .kind = !strcmp(type, "integer") ? F_INT : !strcmp(type, "boolean") ? F_BOOL : F_ANY};
+        fields[i] = (struct field){.key = declared->map.pairs[i].key,
+            .kind = !strcmp(type, "integer")   ? F_INT
+                    : !strcmp(type, "boolean") ? F_BOOL
+                                               : F_ANY};
     }
     return schema_check(outputs, fields, NULL, what, err);
 }
@@ -44,7 +46,8 @@ static bool check_mock(struct arena *a, const struct runbook *rb, const struct v
         err_add(err, p->val->mark, "wrong-type", "the mock of '%s' needs the outputs of at least one try", p->key);
     for (size_t i = 0; ok && i < nsteps; i++) {
         if (named[i].step->kind != STEP_COMMAND && named[i].step->kind != STEP_ACTION) {
-            struct diag *d = err_add(err, p->mark, "no-outputs", "'%s' is not a command or an action, so it cannot have a mock", named[i].path);
+            struct diag *d = err_add(
+                err, p->mark, "no-outputs", "'%s' is not a command or an action, so it cannot have a mock", named[i].path);
             diag_hint(err, d, "to change the state that a step reads, use 'set' or 'happen'");
             return false;
         }
@@ -93,7 +96,8 @@ static const struct val *next_try(struct mocks *m, const char *path) {
 
 /* A real step returns a text under `key`, and also returns `value` if this text is JSON. A mock needs only one of both. */
 static void add_text_and_value(struct arena *a, const struct val *mock, const char *key, struct val *out) {
-    const struct val *text = val_as_text(a, val_get(mock, key) ? val_get(mock, key) : val_null()), *value = val_get(mock, "value");
+    const struct val *text = val_as_text(a, val_get(mock, key) ? val_get(mock, key) : val_null()),
+                     *value = val_get(mock, "value");
     if (!val_cstr(text) && (value || val_len(text))) { /* a body can be a list or a map */
         struct buf b = BUF_INIT;
         json_print(value ? value : text, JSON_COMPACT, &b);
@@ -125,7 +129,8 @@ static struct val *merged(struct arena *a, const struct val *below, const struct
     return out;
 }
 
-const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with, const char **ret_failure) {
+const struct val *mocks_next(
+    struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with, const char **ret_failure) {
     const struct val *mock = next_try(m, path);
     struct val *out = merged(a, NULL, mock);
     const long long status = val_get_int(mock, "status", is_http(st) ? 200 : 0);
@@ -135,7 +140,8 @@ const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step
         const char *said = val_get_str(mock, "stderr", "");
         val_map_set(a, out, "stderr", val_str(a, said));
         val_map_set(a, out, "status", val_int(a, status));
-        *ret_failure = status ? arena_printf(a, "rehearsed: the command ended with status %lld%s%s", status, *said ? ": " : "", said) : NULL;
+        *ret_failure = status ? arena_printf(a, "rehearsed: the command ended with status %lld%s%s", status, *said ? ": " : "",
+                                             said) : NULL;
     } else if (is_http(st)) {
         const bool is_accepted = accepts_status(val_get(with, "status"), status);
         add_text_and_value(a, mock, "body", out);

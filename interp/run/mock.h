@@ -6,13 +6,16 @@
 
 struct mocks;
 
-/* written: name of a step → its outputs, or a list of outputs for successive tries; or NULL. Returns NULL after an error, for example about an unknown step. */
+/* written: name of a step → its outputs, or a list of outputs for successive tries; or NULL. Returns NULL after an error, for
+ * example about an unknown step. */
 struct mocks *mocks_new(struct arena *a, const struct runbook *rb, const struct val *written, struct err *err);
 /* Whether the test gives the outputs of the step instance at this path. m can be NULL. */
 bool mocks_has(const struct mocks *m, const char *path);
-/* Returns the outputs for the next try of a step instance that has a mock. The last entry of a list applies to all later tries. with: the inputs of the step.
+/* Returns the outputs for the next try of a step instance that has a mock. The last entry of a list applies to all later tries.
+ * with: the inputs of the step.
  * *ret_failure: why a real step with these outputs would fail, or NULL. */
-const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with, const char **ret_failure);
+const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with,
+                             const char **ret_failure);
 /* Returns the result of mocks_next with the other outputs of the rehearsed action. */
 const struct val *mock_completed(struct arena *a, const struct step *st, const struct val *mock, const struct val *rehearsed);
 

@@ -4,7 +4,8 @@
 
 #include <string.h>
 
-/* Updates some items of a reading. The journal gets only the changed items, so that its size does not grow with the square of the items. */
+/* Updates some items of a reading. The journal gets only the changed items, so that its size does not grow with the square of the
+ * items. */
 static void take_items(struct exec *x, const struct pending_event *h) {
     const struct val *old = map_get(x->run->state, h->part->name);
     struct val *d = event_data(x), *items = event_data(x);

@@ -44,25 +44,33 @@ static const struct val *question_fields(struct arena *a, const struct val *d) {
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
         const char *loss = after_prefix(site + strcspn(site, ";"), forms[i].words);
         if (loss)
-            return with_flag(a, with_text(a, d, "destroys", loss, strlen(loss) - 1), "permanent", forms[i].is_permanent || val_get(d, "word"));
+            return with_flag(
+                a, with_text(a, d, "destroys", loss, strlen(loss) - 1), "permanent", forms[i].is_permanent || val_get(d, "word"));
     }
     return d;
 }
 
 static const struct val *note_fields(struct arena *a, const struct val *d) {
-    const char *text = val_get_str(d, "text", ""), *disk = after_prefix(text, "attested that nothing needs the old data of this machine: ");
+    const char *text = val_get_str(d, "text", ""),
+               *disk = after_prefix(text, "attested that nothing needs the old data of this machine: ");
     const char *member = disk ? disk : after_prefix(text, "attested that this member cannot come back with its old state: ");
-    const char *rule = after_prefix(text, "accepted risk, "), *failure = after_prefix(text + (after_prefix(text, "a ") ? 2 : 0), "postcondition does not hold: ");
+    const char *rule = after_prefix(text, "accepted risk, "),
+               *failure = after_prefix(text + (after_prefix(text, "a ") ? 2 : 0), "postcondition does not hold: ");
     if (member) { /* "NAME: " or "NAME (ADDRESS): " */
         const size_t len = strcspn(member, " ");
-        return with_flag(a, with_text(a, with_word(a, d, "kind", "attested"), "member", member, len - (len && member[len - 1] == ':')), "disk", disk);
+        return with_flag(a,
+            with_text(a, with_word(a, d, "kind", "attested"), "member", member, len - (len && member[len - 1] == ':')), "disk",
+            disk);
     }
     if (rule)
         return with_text(a, with_word(a, d, "kind", "risk"), "rule", rule, strcspn(rule, ":"));
     if (!failure)
-        return after_prefix(text, "quorate cannot determine whether '") ? with_word(a, with_word(a, d, "kind", "postcondition"), "message", text) : d;
+        return after_prefix(text, "quorate cannot determine whether '")
+                   ? with_word(a, with_word(a, d, "kind", "postcondition"), "message", text)
+                   : d;
     const char *check = val_get(d, "check") ? find_last(failure, arena_printf(a, " (%s)", val_get_str(d, "check", ""))) : NULL;
-    return with_text(a, with_word(a, d, "kind", "postcondition"), "message", failure, check ? (size_t)(check - failure) : strlen(failure));
+    return with_text(
+        a, with_word(a, d, "kind", "postcondition"), "message", failure, check ? (size_t)(check - failure) : strlen(failure));
 }
 
 static const char *skip_cause(const struct val *d) {
@@ -150,5 +158,6 @@ static bool has_inputs(struct arena *a, const char *message, const char *words) 
 
 bool message_has_words(struct arena *a, const char *message, const struct val *fixes, const char *words) {
     message = message_with_fixes(a, message, fixes);
-    return has_words_or_alias(a, message, words) || has_words_or_alias(a, with_run(a, message), words) || has_inputs(a, message, words);
+    return has_words_or_alias(a, message, words) || has_words_or_alias(a, with_run(a, message), words) ||
+           has_inputs(a, message, words);
 }

@@ -56,7 +56,8 @@ static void answered(void *ud, bool yes, const char *how) {
 static void ask_go(struct live *l, void *arg) {
     (void)arg;
     const bool is_prompt = l->item->fan->step->prompt != NULL;
-    const struct question q = {.path = l->item->path, .text = l->item->question, .fact = true, .manual = !is_prompt, .prompt = is_prompt};
+    const struct question q = {
+        .path = l->item->path, .text = l->item->question, .fact = true, .manual = !is_prompt, .prompt = is_prompt};
     l->x->spec->asker->ask(l->x->spec->asker, &q, answered, l);
 }
 
@@ -94,8 +95,10 @@ const char *person_refusal(struct live *l) {
     struct arena *a = l->x->scratch;
     const struct item *it = l->item;
     if (it->fan->step->prompt)
-        return arena_printf(a, "the step needs a value (%s). Resume the run with --answer %s=VALUE", it->message, arena_shell_word(a, it->path));
-    return arena_printf(a, "a person must do this step (%s). When it is done, resume the run with --done %s", it->message, arena_shell_word(a, it->path));
+        return arena_printf(
+            a, "the step needs a value (%s). Resume the run with --answer %s=VALUE", it->message, arena_shell_word(a, it->path));
+    return arena_printf(a, "a person must do this step (%s). When it is done, resume the run with --done %s", it->message,
+        arena_shell_word(a, it->path));
 }
 
 const struct val *person_outputs(struct arena *a, const struct item *it) {

@@ -100,8 +100,9 @@ static const char *describe_losses(struct live *l, const struct val *losses, con
         const char *text = val_get_str(val_at(losses, i), "text", "");
         *to = *to ? arena_printf(x->scratch, "%s and %s", *to, text) : text;
     }
-    return restored ? arena_printf(x->scratch, "%s; a later step restores %s", lost ? lost : restored, lost ? restored : "this data")
-                    : destroys;
+    return restored
+               ? arena_printf(x->scratch, "%s; a later step restores %s", lost ? lost : restored, lost ? restored : "this data")
+               : destroys;
 }
 
 bool request_approval(struct live *l, const struct val *with, const char *title) {

@@ -93,7 +93,8 @@ static void see_effects(const struct step *st, struct needs *n) {
         if (!strcmp(path, n->part->name))
             n->keys = NULL;
         else if (!strncmp(path, n->part->name, len) && path[len] == '.')
-            val_map_set(n->x->scratch, n->keys, arena_strndup(n->x->scratch, path + len + 1, strcspn(path + len + 1, ".")), val_null());
+            val_map_set(
+                n->x->scratch, n->keys, arena_strndup(n->x->scratch, path + len + 1, strcspn(path + len + 1, ".")), val_null());
     }
 }
 

@@ -50,7 +50,8 @@ bool parts_are_stale(const struct exec *x, const struct item *home, const struct
         /* A part without an entry was last probed for the plan. The state from the plan can be old, because exploring the plan takes time. */
         if (!x->spec->runner->real || !a || now_ms(x) - a->at > fresh_ms)
             return true;
-        if (((const struct part *)it.value)->reading && (a->order < x->changed || a->home != home)) /* no step declares that it changes a reading */
+        /* no step declares that it changes a reading */
+        if (((const struct part *)it.value)->reading && (a->order < x->changed || a->home != home))
             return true;
     }
     return false;

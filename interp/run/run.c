@@ -214,7 +214,8 @@ static bool on_ended(struct run *r, const struct event *e, struct err *err) {
     it->ended_at = e->at;
     it->cause = val_get_str(e->data, "cause", NULL);
     if (val_get(e->data, "checks") || map_get(r->step_checks, it->path))
-        map_put(r->step_checks, it->path, (void *)(uintptr_t)(val_get(e->data, "checks") ? val_get(e->data, "checks") : val_null()));
+        map_put(
+            r->step_checks, it->path, (void *)(uintptr_t)(val_get(e->data, "checks") ? val_get(e->data, "checks") : val_null()));
     if (it->cause && !strcmp(it->cause, "prediction"))
         r->cause = it->cause;
     if (val_get_bool(e->data, "again", false)) {

@@ -95,7 +95,8 @@ bool run_undecided(const struct run *r, const struct fan *f);
 /* Returns the item to undo next, or NULL. Candidates are successful items with `undo` steps that are not undone yet. quorate first undoes the item that was
  * completed last. */
 struct item *run_undo_next(const struct run *r);
-/* Whether a rollback lets the step run: it is an undo step, an always step, a setup step for undo steps, or is inside one of them. */
+/* Whether a rollback lets the step run: it is an undo step, an always step, a setup step for undo steps, or is inside one of
+ * them. */
 bool run_in_undo(const struct fan *f);
 /* Returns the paths of the always steps that are still due. has_ended: of the always steps that have run and did not succeed. */
 const struct val *run_cleanup_left(struct arena *a, const struct run *r, bool has_ended);

@@ -50,8 +50,8 @@ struct runner_ops {
     void (*begun)(struct runner *r, const char *path, const struct step *st, int attempt);
     /* Called if the condition of a wait_for is not true at the first check. A rehearsal then applies the step's effects. NULL for a real cluster. */
     void (*waited)(struct runner *r, const char *path, const struct step *st, const struct val *effect);
-    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` and conditions on readings
-     * hold. NULL for a real cluster. */
+    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` and conditions
+     * on readings hold. NULL for a real cluster. */
     bool (*knows_outputs)(struct runner *r, const char *path);
     void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path. The runner still calls `done` */
     /* Ends the action of the item with this path, unless the action has sent a change. May be NULL. */

@@ -108,7 +108,8 @@ static void refuse(void *ud) {
 
 static void start_command(struct act *act) {
     struct arena *a = arena_new();
-    struct shell_spec spec = {.process = {.timeout_ms = act->call.timeout_ms, .line = command_line, .ud = act}, .done = command_done};
+    struct shell_spec spec = {
+        .process = {.timeout_ms = act->call.timeout_ms, .line = command_line, .ud = act}, .done = command_done};
     act->refusal = command_prepare(a, act->call.with, &spec);
     if (act->refusal)
         loop_timer(act->runner->runner.loop, 0, refuse, act);

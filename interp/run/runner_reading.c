@@ -24,8 +24,11 @@ struct one_call {
 
 static const struct val *parsed(const struct observing *o, const struct val *call, const struct val *outputs) {
     const struct expr *parse = o->call.reading->parse;
-    const struct scope scope = {.inputs = val_get(o->call.with, "inputs"), .site = val_get(o->call.with, "site"), .names = outputs,
-                                .item = val_get(call, "item"), .index = val_get_int(call, "index", 0)};
+    const struct scope scope = {.inputs = val_get(o->call.with, "inputs"),
+        .site = val_get(o->call.with, "site"),
+        .names = outputs,
+        .item = val_get(call, "item"),
+        .index = val_get_int(call, "index", 0)};
     struct call_signal sig = {0};
     struct err *errors = err_new(o->arena);
     const struct val *v = NULL;
@@ -34,26 +37,30 @@ static const struct val *parsed(const struct observing *o, const struct val *cal
         return v;
     const char *why = r == CALL_OK ? "the result is nil" : errors->first ? errors->first->message : sig.text;
     const char *key = val_get_str(call, "key", NULL);
-    return val_unobserved(o->arena, arena_printf(o->arena, "the 'parse' of state.%s%s%s failed: %s", o->call.part, key ? "." : "", key ? key : "", why));
+    return val_unobserved(o->arena,
+        arena_printf(o->arena, "the 'parse' of state.%s%s%s failed: %s", o->call.part, key ? "." : "", key ? key : "", why));
 }
 
-/* Whether the result says something about the system. The shell uses 126 and 127 for a program that it cannot start (POSIX, Shell Command
- * Language, 2.8.2). */
+/* Whether the result says something about the system. The shell uses 126 and 127 for a program that it cannot start (POSIX, Shell
+ * Command Language, 2.8.2). */
 static bool is_observation(const struct observing *o, enum outcome outcome, const struct val *outputs) {
     const int64_t status = val_get_int(outputs, "status", -1);
     if (o->call.reading->step.def)
         return outcome == OUT_OK;
-    return outcome == OUT_OK || (outcome == OUT_FAILED && !val_get(outputs, "failure") && status > 0 && status != 126 && status != 127);
+    return outcome == OUT_OK ||
+           (outcome == OUT_FAILED && !val_get(outputs, "failure") && status > 0 && status != 126 && status != 127);
 }
 
-static const struct val *value_of(const struct observing *o, const struct val *call, enum outcome outcome, const struct val *outputs,
-                                  const char *message) {
+static const struct val *value_of(
+    const struct observing *o, const struct val *call, enum outcome outcome, const struct val *outputs, const char *message) {
     struct arena *a = o->arena;
     if (!is_observation(o, outcome, outputs))
         return val_unobserved(a, message ? message : "there was no answer");
     const struct val *v = val_copy(a, outputs);
     v = val_map_with(a, v, "ok", val_bool(a, val_get_bool(outputs, "ok", outcome == OUT_OK)));
-    return o->call.reading->parse ? val_map_with(a, v, "value", parsed(o, call, val_get(v, "value") ? v : val_map_with(a, v, "value", val_null()))) : v;
+    return o->call.reading->parse
+               ? val_map_with(a, v, "value", parsed(o, call, val_get(v, "value") ? v : val_map_with(a, v, "value", val_null())))
+               : v;
 }
 
 static void report(void *ud) {
@@ -89,7 +96,8 @@ static void begin_calls(struct observing *o) {
         struct one_call *one = arena_new_of(o->arena, struct one_call);
         *one = (struct one_call){.all = o, .index = o->begun++};
         const struct act_call call = {.step = st, .def = st->def, .path = o->call.def->name, .attempt = 1, .reading = true,
-                                      .with = val_get(val_at(o->calls, one->index), "with"), .timeout_ms = o->call.reading->timeout_ms,
+                                      .with = val_get(val_at(o->calls, one->index), "with"),
+                                          .timeout_ms = o->call.reading->timeout_ms,
                                       .log = ignore_line, .done = call_done, .ud = one};
         o->runner->ops->act(o->runner, &call);
     }

@@ -6,7 +6,8 @@
 
 bool run_in_undo(const struct fan *f) {
     for (; f; f = f->owner->fan)
-        if ((f->owner->undoing && f->list == f->owner->fans) || f->step->role == ROLE_ALWAYS || (f->step->role == ROLE_SETUP && f->owner->for_undo))
+        if ((f->owner->undoing && f->list == f->owner->fans) || f->step->role == ROLE_ALWAYS ||
+            (f->step->role == ROLE_SETUP && f->owner->for_undo))
             return true;
     return false;
 }

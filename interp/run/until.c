@@ -3,7 +3,8 @@
 #include "base/clock.h"
 #include "value/redacted.h"
 
-/* Repeats a command or a request until the step's `until` holds. All tries belong to one attempt, so the journal has only the last result. */
+/* Repeats a command or a request until the step's `until` holds. All tries belong to one attempt, so the journal has only the
+ * last result. */
 
 static const int64_t least_try_ms = 2000; /* the last try begins at the end of the wait, and gets this time */
 
@@ -37,7 +38,8 @@ static void try_again(struct live *l) {
 static const char *describe_try(struct arena *a, const struct pending_event *h, struct evaluated r) {
     if (h->outcome != OUT_OK && h->text)
         return h->text;
-    const struct val *error = val_get(h->value, "error"), *text = val_get(h->value, val_get(h->value, "stdout") ? "stdout" : "body");
+    const struct val *error = val_get(h->value, "error"),
+                     *text = val_get(h->value, val_get(h->value, "stdout") ? "stdout" : "body");
     if (val_cstr(error))
         return val_cstr(error);
     struct buf b = BUF_INIT;
@@ -59,7 +61,8 @@ bool until_continues(struct live *l, struct pending_event *h) {
     struct exec *x = l->x;
     const struct step *st = l->item->fan->step;
     const bool has_run = h->value && val_get_int(h->value, "status", -1) >= 0 && !val_get(h->value, "failure");
-    const struct evaluated r = has_run ? eval_until(&x->ev, origin_of_item(l->item), h->value) : (struct evaluated){.status = CALL_OK};
+    const struct evaluated r =
+        has_run ? eval_until(&x->ev, origin_of_item(l->item), h->value) : (struct evaluated){.status = CALL_OK};
     if (r.ok || is_assumed(l, h)) {
         if (!r.ok)
             live_note(l, "quorate assumes that 'until' holds, because a rehearsal runs no commands");
@@ -78,7 +81,8 @@ bool until_continues(struct live *l, struct pending_event *h) {
         struct buf b = BUF_INIT;
         duration_print(&b, l->settle_ms);
         h->outcome = OUT_FAILED;
-        h->text = arena_printf(h->arena, "waited %s, but this did not become true: %s. The last try gave: %s", b.data, st->until->text, l->message);
+        h->text = arena_printf(
+            h->arena, "waited %s, but this did not become true: %s. The last try gave: %s", b.data, st->until->text, l->message);
         buf_done(&b);
         return false;
     }

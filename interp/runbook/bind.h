@@ -29,7 +29,8 @@ struct bind_spec {
 };
 
 struct bind *bind_new(struct arena *a, const struct bind_spec *spec);
-/* Makes bind_step ask for all readings, even if the state has them. The state can have the readings of a use of the runbook with other inputs. */
+/* Makes bind_step ask for all readings, even if the state has them. The state can have the readings of a use of the runbook with
+ * other inputs. */
 void bind_forget_readings(struct bind *b);
 /* Computes all inputs that can be computed now. If bind_step returns BIND_WANTS, *ret has the probes to run next. bind_step returns each probe only once.
  * If *ret_n is 0, the caller must first pass the results of earlier probes to bind_observed. Errors: missing-input, unknown-input, unobserved, and the errors

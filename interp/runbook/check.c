@@ -84,7 +84,8 @@ void checks_load(struct loading *ld, const struct val *list, struct check **ret,
         }
         struct check check = {.id = read_id(ld, val_get(c, "id")), .mark = condition ? condition->mark : c->mark};
         read_fixes(ld, val_get(c, "fix"), &check);
-        if (read_condition(ld, condition, &check.expr) && (!message || tmpl_parse(ld->ld->sandbox, ld->arena, message, &check.message, ld->err)))
+        if (read_condition(ld, condition, &check.expr) &&
+            (!message || tmpl_parse(ld->ld->sandbox, ld->arena, message, &check.message, ld->err)))
             (*ret)[(*ret_n)++] = check;
     }
 }

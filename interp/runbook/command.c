@@ -26,7 +26,8 @@ static const char *not_text(struct arena *a, const char *what, const struct val 
 }
 
 bool command_is_env_name(const char *name) {
-    return *name && !isdigit((unsigned char)*name) && !name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")];
+    return *name && !isdigit((unsigned char)*name) &&
+           !name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")];
 }
 
 static const char *context_unfit(struct arena *a, const struct val *with, const struct val **ret_at) {
@@ -98,7 +99,8 @@ static const struct val *texts_of(struct arena *a, const struct val *env) {
     return texts;
 }
 
-const struct val *context_add(struct arena *a, const struct def *def, const struct val *with, const struct val *context, const struct val *site) {
+const struct val *context_add(
+    struct arena *a, const struct def *def, const struct val *with, const struct val *context, const struct val *site) {
     const struct val *on = val_get(context, "on"), *become = val_get(context, "become"), *env = val_get(context, "env");
     const struct val *node = val_cstr(on) ? val_get(val_get(site, "nodes"), val_cstr(on)) : NULL;
     if (val_cstr(on) && !node && !strcmp(val_cstr(on), "localhost"))
@@ -106,9 +108,9 @@ const struct val *context_add(struct arena *a, const struct def *def, const stru
     become = become ? become : val_get(node, "become");
     if (val_is(become, VAL_BOOL))
         become = become->boolean ? val_str(a, "root") : NULL;
-    const struct val_pair keys[] = {{.key = "on", .val = on}, {.key = "become", .val = become}, {.key = "cwd", .val = val_get(context, "cwd")},
-                                    {.key = "env", .val = val_len(env) ? texts_of(a, env) : NULL},
-                                    {.key = "stdin", .val = val_get(with, "stdin") ? val_as_text(a, val_get(with, "stdin")) : NULL}};
+    const struct val_pair keys[] = {{.key = "on", .val = on}, {.key = "become", .val = become},
+        {.key = "cwd", .val = val_get(context, "cwd")}, {.key = "env", .val = val_len(env) ? texts_of(a, env) : NULL},
+        {.key = "stdin", .val = val_get(with, "stdin") ? val_as_text(a, val_get(with, "stdin")) : NULL}};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (!keys[i].val || (def && !val_get(val_get(def->decl, "inputs"), keys[i].key)))
             continue;

@@ -1,7 +1,7 @@
 /* command.h: the evaluated inputs of a command.
  *
- * These inputs are the list of words, or a map {command, on, become, env, cwd, stdin} in which only `command` is required. `become` is
- * the name of a user. A script is the command [sh, -e, -c, TEXT]. */
+ * These inputs are the list of words, or a map {command, on, become, env, cwd, stdin} in which only `command` is required.
+ * `become` is the name of a user. A script is the command [sh, -e, -c, TEXT]. */
 #ifndef RUNBOOK_COMMAND_H
 #define RUNBOOK_COMMAND_H
 
@@ -20,8 +20,9 @@ bool command_is_env_name(const char *name);
 
 /* Combines two maps {on, become, env, cwd}. The keys and variables of `inner` win. inner can be NULL. */
 const struct val *context_merge(struct arena *a, const struct val *outer, const struct val *inner);
-/* Returns the inputs of a command or an action with a context, which can be NULL. def: the action, which gets only the keys that it
- * declares; NULL for a command. site: the value of `site` in expressions, for the `become` of the node. */
-const struct val *context_add(struct arena *a, const struct def *def, const struct val *with, const struct val *context, const struct val *site);
+/* Returns the inputs of a command or an action with a context, which can be NULL. def: the action, which gets only the keys that
+ * it declares; NULL for a command. site: the value of `site` in expressions, for the `become` of the node. */
+const struct val *context_add(struct arena *a, const struct def *def, const struct val *with, const struct val *context,
+                              const struct val *site);
 
 #endif

@@ -41,7 +41,8 @@ static void condition(struct rewriting *w) {
         const char *text = val_cstr(val_as_text(w->arena, val_is(w->value, VAL_LIST) ? val_at(w->value, i) : w->value));
         if (!text)
             return;
-        all = arena_printf(w->arena, n > 1 && strstr(text, " or ") ? "%s%s(%s)" : "%s%s%s", all, i ? " and " : "", foreign_expr(w->names, text));
+        all = arena_printf(
+            w->arena, n > 1 && strstr(text, " or ") ? "%s%s(%s)" : "%s%s%s", all, i ? " and " : "", foreign_expr(w->names, text));
     }
     put(w, w->ours, val_str(w->arena, all));
     w->note = "conditions are Lua expressions. See quorate doc expressions";
@@ -72,7 +73,8 @@ static void script(struct rewriting *w) {
 static void result_name(struct rewriting *w) {
     same_value(w);
     if (val_cstr(w->value))
-        w->note = arena_printf(w->arena, "later steps then read steps.%s.outputs.stdout and steps.%s.outputs.status", val_cstr(w->value), val_cstr(w->value));
+        w->note = arena_printf(w->arena, "later steps then read steps.%s.outputs.stdout and steps.%s.outputs.status",
+            val_cstr(w->value), val_cstr(w->value));
 }
 
 static void hosts(struct rewriting *w) {
@@ -86,21 +88,24 @@ static void hosts(struct rewriting *w) {
     if (name && site && site_node(site, name)) {
         put(w, "on", w->value);
     } else {
-        put(w, "for_each", !name                 ? foreign_value(w->names, w->value)
-                           : !strcmp(name, "all") ? val_str(w->arena, "${{ keys(site.nodes) }}")
-                                                  : val_printf(w->arena, is_group ? "${{ site.groups.%s }}" : "${{ site.groups['%s'] }}", name));
+        put(w, "for_each",
+            !name                  ? foreign_value(w->names, w->value)
+            : !strcmp(name, "all") ? val_str(w->arena, "${{ keys(site.nodes) }}")
+                                   : val_printf(w->arena, is_group ? "${{ site.groups.%s }}" : "${{ site.groups['%s'] }}", name));
         put(w, "on", val_str(w->arena, "${{ item }}"));
     }
     w->note = w->is_top ? "these keys belong in a step. A step with its own 'steps' passes 'on' to them" : NULL;
 }
 
 static void variables(struct rewriting *w) {
-    static const char *const types[] = {[VAL_BOOL] = "boolean", [VAL_INT] = "integer", [VAL_STRING] = "string", [VAL_LIST] = "list", [VAL_MAP] = "map"};
+    static const char *const types[] = {
+        [VAL_BOOL] = "boolean", [VAL_INT] = "integer", [VAL_STRING] = "string", [VAL_LIST] = "list", [VAL_MAP] = "map"};
     struct val *inputs = val_map_new(w->arena);
     for (size_t i = 0; val_is(w->value, VAL_MAP) && i < val_len(w->value); i++) {
         const struct val *v = w->value->map.pairs[i].val;
         struct val *input = val_map_new(w->arena);
-        val_map_set(w->arena, input, "type", val_str(w->arena, v->kind < sizeof types / sizeof *types && types[v->kind] ? types[v->kind] : "number"));
+        val_map_set(w->arena, input, "type",
+            val_str(w->arena, v->kind < sizeof types / sizeof *types && types[v->kind] ? types[v->kind] : "number"));
         val_map_set(w->arena, input, "default", foreign_value(w->names, v));
         val_map_set(w->arena, inputs, w->value->map.pairs[i].key, input);
     }
@@ -109,7 +114,8 @@ static void variables(struct rewriting *w) {
 }
 
 static void tolerated(struct rewriting *w) {
-    const bool is_off = (val_is(w->value, VAL_BOOL) && !w->value->boolean) || (val_cstr(w->value) && !strcmp(val_cstr(w->value), "no"));
+    const bool is_off =
+        (val_is(w->value, VAL_BOOL) && !w->value->boolean) || (val_cstr(w->value) && !strcmp(val_cstr(w->value), "no"));
     put(w, w->ours, val_str(w->arena, is_off ? "stop" : "continue"));
 }
 
@@ -202,7 +208,8 @@ static void explain_key(struct walk *k, const struct val_pair *p, bool is_top) {
     struct diag *d = f < end && k->has_errors ? find_error(ld->err, k->since, "unknown-key", p->mark) : NULL;
     if (!d)
         return;
-    struct rewriting w = {.names = &k->names, .arena = ld->arena, .ours = f->ours, .value = p->val, .is_top = is_top, .lines = val_map_new(ld->arena)};
+    struct rewriting w = {.names = &k->names, .arena = ld->arena, .ours = f->ours, .value = p->val, .is_top = is_top,
+                          .lines = val_map_new(ld->arena)};
     f->rewrite(&w);
     if (!val_len(w.lines) && !w.note) {
         diag_hint(ld->err, d, "use '%s'", f->ours);
@@ -216,7 +223,8 @@ static void explain_key(struct walk *k, const struct val_pair *p, bool is_top) {
         diag_note(ld->err, d, "%s", w.note);
 }
 
-/* A runbook of an earlier release always has a version, and can pass {{ NAME }} to another program on purpose. So an unknown name is only a warning there. */
+/* A runbook of an earlier release always has a version, and can pass {{ NAME }} to another program on purpose. So an unknown name
+ * is only a warning there. */
 static void check_text(struct walk *k, const struct val *v, bool is_script) {
     struct loading *ld = k->names.ld;
     size_t len;
@@ -224,9 +232,10 @@ static void check_text(struct walk *k, const struct val *v, bool is_script) {
     if (!open)
         return;
     const char *start = open + 2 + strspn(open + 2, " "), *name = arena_strndup(ld->arena, start, foreign_name_len(start));
-    const bool is_ours = !strcmp(name, "item") || !strcmp(name, "inputs") || !strcmp(name, "steps") || val_get(k->names.inputs, name);
-    struct diag *d = (is_ours || !val_get(k->doc, "version") ? err_add : err_warn)(
-        ld->err, v->mark, "foreign-template", "quorate does not replace %.*s, because its expressions begin with $", (int)(len < 80 ? len : 80), open);
+    const bool is_ours =
+        !strcmp(name, "item") || !strcmp(name, "inputs") || !strcmp(name, "steps") || val_get(k->names.inputs, name);
+    struct diag *d = (is_ours || !val_get(k->doc, "version") ? err_add : err_warn)(ld->err, v->mark, "foreign-template",
+        "quorate does not replace %.*s, because its expressions begin with $", (int)(len < 80 ? len : 80), open);
     struct rewriting w = {.names = &k->names, .arena = ld->arena, .ours = "shell", .value = v, .lines = val_map_new(ld->arena)};
     if (is_script) {
         script(&w);
@@ -264,7 +273,8 @@ static void find_registered(struct walk *k, const struct val *step) {
 }
 
 static void explain_step(struct walk *k, const struct val *step, bool is_top) {
-    static const char *const templates[] = {"command", "shell", "with", "on", "for_each", "try_each", "title", "env", "cwd", "http", "fetch", NULL};
+    static const char *const templates[] = {
+        "command", "shell", "with", "on", "for_each", "try_each", "title", "env", "cwd", "http", "fetch", NULL};
     for (size_t i = 0; val_is(step, VAL_MAP) && i < val_len(step); i++) {
         const struct val_pair *p = &step->map.pairs[i];
         explain_key(k, p, is_top);
@@ -306,7 +316,8 @@ static void explain_list(struct walk *k) {
 
 void foreign_explain(struct loading *ld, const struct val *doc, const struct diag *since) {
     const struct val *inputs = val_get(doc, "inputs") ? val_get(doc, "inputs") : val_get(doc, "vars");
-    struct walk k = {.names = {ld, inputs, val_map_new(ld->arena)}, .doc = doc, .since = since, .has_errors = ld->err->last != since};
+    struct walk k = {
+        .names = {ld, inputs, val_map_new(ld->arena)}, .doc = doc, .since = since, .has_errors = ld->err->last != since};
     if (val_is(doc, VAL_LIST)) {
         explain_list(&k);
     } else if (!ld->head) {

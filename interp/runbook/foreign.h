@@ -1,10 +1,12 @@
-/* foreign.h: helps authors who know Ansible or GitHub Actions. An error about the syntax of these tools shows the line in quorate's syntax. */
+/* foreign.h: helps authors who know Ansible or GitHub Actions. An error about the syntax of these tools shows the line in
+ * quorate's syntax. */
 #ifndef RUNBOOK_FOREIGN_H
 #define RUNBOOK_FOREIGN_H
 
 #include "runbook/load.h"
 
-/* Call this after the runbook was read. Adds the correct line to each error after `since` about a key of another tool, and reports {{ NAME }} in texts. */
+/* Call this after the runbook was read. Adds the correct line to each error after `since` about a key of another tool, and
+ * reports {{ NAME }} in texts. */
 void foreign_explain(struct loading *ld, const struct val *doc, const struct diag *since);
 
 /* ---- foreign_expr.c ---- */
@@ -16,12 +18,13 @@ struct foreign_names {
     struct val *registered;   /* keys: the names in `register` */
 };
 
-/* Translates the usual forms of Jinja and of GitHub's expressions to Lua. Other forms stay unchanged, so the loader reports them after the user's edit. */
+/* Translates the usual forms of Jinja and of GitHub's expressions to Lua. Other forms stay unchanged, so the loader reports them
+ * after the user's edit. */
 const char *foreign_expr(const struct foreign_names *names, const char *text);
 /* Returns v with ${{ … }} in place of each {{ … }} of Jinja. */
 const struct val *foreign_value(const struct foreign_names *names, const struct val *v);
-/* Finds the next {{ … }} that begins with a variable of Jinja. Go's templates, as in docker ps --format '{{.Names}}', never begin with a variable. Returns
- * NULL if there is none. *ret_len includes the braces. */
+/* Finds the next {{ … }} that begins with a variable of Jinja. Go's templates, as in docker ps --format '{{.Names}}', never begin
+ * with a variable. Returns NULL if there is none. *ret_len includes the braces. */
 const char *foreign_find(const char *text, size_t *ret_len);
 /* The length of the name at the beginning of the text, or 0. */
 size_t foreign_name_len(const char *text);

@@ -3,7 +3,8 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Sources: https://docs.ansible.com/ansible/latest/playbook_guide/playbooks_conditionals.html and https://pkg.go.dev/text/template */
+/* Sources: https://docs.ansible.com/ansible/latest/playbook_guide/playbooks_conditionals.html and
+ * https://pkg.go.dev/text/template */
 
 size_t foreign_name_len(const char *text) {
     size_t n = 0;
@@ -31,7 +32,8 @@ static size_t add_form(const char *text, bool is_result, struct buf *out) {
                  {"False", "false", false},        {"inventory_hostname", "item", false}, {"groups", "site.groups", false}};
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
         const size_t n = strlen(forms[i].theirs);
-        if (forms[i].is_result != is_result || strncmp(text, forms[i].theirs, n) != 0 || (isalpha((unsigned char)text[n - 1]) && foreign_name_len(text + n)))
+        if (forms[i].is_result != is_result || strncmp(text, forms[i].theirs, n) != 0 ||
+            (isalpha((unsigned char)text[n - 1]) && foreign_name_len(text + n)))
             continue;
         buf_adds(out, forms[i].ours);
         return n;
@@ -41,7 +43,8 @@ static size_t add_form(const char *text, bool is_result, struct buf *out) {
 
 /* Appends a name that does not follow a dot. Returns the number of bytes that were read. */
 static size_t add_name(const struct foreign_names *names, const char *text, struct buf *out) {
-    static const char *const ours[] = {"and", "or", "not", "in", "is", "nil", "true", "false", "item", "index", "inputs", "state", "steps", "site", "run", NULL};
+    static const char *const ours[] = {
+        "and", "or", "not", "in", "is", "nil", "true", "false", "item", "index", "inputs", "state", "steps", "site", "run", NULL};
     struct arena *a = names->ld->arena;
     const size_t n = foreign_name_len(text), dotted = text[n] == '.' ? n + 1 + foreign_name_len(text + n + 1) : n;
     const char *name = arena_strndup(a, text, n);
@@ -49,7 +52,8 @@ static size_t add_name(const struct foreign_names *names, const char *text, stru
         buf_printf(out, "steps.%s", name);
         return n + add_form(text + n, true, out);
     }
-    const bool is_ours = is_word(text, n, ours) || text[dotted] == '(' || library_has(names->ld->ld->lib, arena_strndup(a, text, dotted));
+    const bool is_ours =
+        is_word(text, n, ours) || text[dotted] == '(' || library_has(names->ld->ld->lib, arena_strndup(a, text, dotted));
     buf_printf(out, "%s%s", is_ours ? "" : "inputs.", name);
     return n;
 }
@@ -62,7 +66,9 @@ const char *foreign_expr(const struct foreign_names *names, const char *text) {
     for (size_t n; *text; text += n) {
         const bool is_member = before == '.' || before == ':' || before == '|' || isdigit((unsigned char)before);
         const char *quote = *text == '"' || *text == '\'' ? strchr(text + 1, *text) : NULL;
-        n = quote || (is_member && foreign_name_len(text) && before != '|' && !isdigit((unsigned char)before)) ? 0 : add_form(text, false, &out);
+        n = quote || (is_member && foreign_name_len(text) && before != '|' && !isdigit((unsigned char)before))
+                ? 0
+                : add_form(text, false, &out);
         if (n) {
             before = 0;
             continue;
@@ -88,7 +94,8 @@ const char *foreign_find(const char *text, size_t *ret_len) {
         const size_t n = foreign_name_len(name);
         const char next = name[n + strspn(name + n, " ")];
         /* in Go, a name with an argument is a function, as in {{json .State}} */
-        const bool is_variable = n && !is_word(name, n, go_words) && (next == '}' || next == '|' || name[n] == '.' || name[n] == '[');
+        const bool is_variable =
+            n && !is_word(name, n, go_words) && (next == '}' || next == '|' || name[n] == '.' || name[n] == '[');
         if (is_variable && (open == text || open[-1] != '$')) {
             *ret_len = (size_t)(close + 2 - open);
             return open;
@@ -105,7 +112,8 @@ static const struct val *translate_text(const struct foreign_names *names, const
         const char *inside = open + 2 + strspn(open + 2, " "), *end = open + len - 2;
         while (end[-1] == ' ')
             end--;
-        buf_printf(&out, "%.*s${{ %s }}", (int)(open - text), text, foreign_expr(names, arena_strndup(a, inside, (size_t)(end - inside))));
+        buf_printf(&out, "%.*s${{ %s }}", (int)(open - text), text,
+            foreign_expr(names, arena_strndup(a, inside, (size_t)(end - inside))));
     }
     const struct val *v = val_printf(a, "%s%s", out.data, text);
     buf_done(&out);

@@ -24,7 +24,8 @@ static bool check_keys(struct loading *ld, const struct val_pair *p) {
         err_add(ld->err, p->mark, "two-forms", "a reading can have only one of 'command', 'shell' and 'http'");
     for (size_t i = 0; val_get(v, "http") && i < sizeof of_commands / sizeof *of_commands; i++)
         if (val_get(v, of_commands[i]))
-            err_add(ld->err, val_pair(v, of_commands[i])->mark, "misplaced-key", "'%s' can only be used with 'command' or 'shell'", of_commands[i]);
+            err_add(ld->err, val_pair(v, of_commands[i])->mark, "misplaced-key",
+                "'%s' can only be used with 'command' or 'shell'", of_commands[i]);
     const int64_t parallel = val_get_int(v, "parallel", default_parallel);
     if (parallel < 1 || parallel > most_parallel)
         err_add(ld->err, val_get(v, "parallel")->mark, "out-of-range", "'parallel' must be between 1 and %d", most_parallel);
@@ -55,13 +56,15 @@ bool reading_load(struct loading *ld, const struct val_pair *p, struct part *ret
     struct reading *r = arena_new_of(a, struct reading);
     *r = (struct reading){.timeout_ms = duration_or(val_get_str(v, "timeout", NULL), default_timeout_ms), .text = text_of(a, v)};
     struct step *st = &r->step;
-    *st = (struct step){.id = p->key, .mark = p->mark, .doc = v, .kind = STEP_COMMAND, .in = ld->rb, .context = context_load(ld, v),
+    *st = (struct step){.id = p->key, .mark = p->mark, .doc = v, .kind = STEP_COMMAND, .in = ld->rb,
+                        .context = context_load(ld, v),
                         .parallel = (int)val_get_int(v, "parallel", default_parallel)};
     if (val_get(v, "http")) {
         const struct val *expanded = step_expand(ld, v);
         st->kind = STEP_ACTION;
         step_uses_load(ld, expanded, st);
-        (void)tmpl_parse(ld->ld->sandbox, a, val_map_with(a, val_get(expanded, "with"), "any_status", val_bool(a, true)), &st->with, ld->err);
+        (void)tmpl_parse(
+            ld->ld->sandbox, a, val_map_with(a, val_get(expanded, "with"), "any_status", val_bool(a, true)), &st->with, ld->err);
     } else {
         command_load(ld, v, st);
     }
@@ -108,8 +111,10 @@ static void check_names(struct loading *ld, const struct runbook *rb, struct mar
         if (!other)
             map_put(owners, p->name, (void *)(uintptr_t)rb);
         else if (other != rb && (p->reading || runbook_part(other, p->name)->reading))
-            diag_hint(ld->err, err_add(ld->err, at, "duplicate-state", "the runbooks %s and %s both have state.%s", other->name, rb->name, p->name),
-                      "rename one of them, because all runbooks of a run share one state");
+            diag_hint(ld->err,
+                err_add(
+                    ld->err, at, "duplicate-state", "the runbooks %s and %s both have state.%s", other->name, rb->name, p->name),
+                "rename one of them, because all runbooks of a run share one state");
     }
     for (size_t i = 0; i < rb->nall; i++)
         if (rb->all[i]->sub)
@@ -122,8 +127,11 @@ void readings_check(struct loading *ld) {
     for (size_t i = 0; i < rb->nall; i++)
         for (const struct step *s = rb->all[i]; s && rb->all[i]->sub; s = s->parent)
             if (s->parallel > 1 && runbook_has_readings(rb->all[i]->sub, true))
-                diag_hint(ld->err, err_add(ld->err, s->mark, "misplaced-key", "the runbook %s has readings, so it cannot run in parallel",
-                                           rb->all[i]->sub->name), "remove 'parallel', or move the readings to this runbook and give them 'for_each'");
+                diag_hint(ld->err,
+                    err_add(ld->err, s->mark, "misplaced-key", "the runbook %s has readings, so it cannot run in parallel",
+                        rb->all[i]->sub->name),
+                    "remove 'parallel', or move the readings to this runbook "
+                    "and give them 'for_each'");
 }
 
 /* ---- the calls ---- */
@@ -144,7 +152,8 @@ struct calling {
     struct err *err;
 };
 
-static enum call_result evaluate(const struct calling *c, const struct tmpl *t, const struct scope *scope, const struct val **ret) {
+static enum call_result evaluate(
+    const struct calling *c, const struct tmpl *t, const struct scope *scope, const struct val **ret) {
     *ret = NULL;
     return t ? tmpl_eval(c->ld->sandbox, t, scope, false, c->arena, ret, c->sig, c->err) : CALL_OK;
 }
@@ -165,14 +174,15 @@ static enum call_result add_inputs(const struct calling *c, const struct scope *
     return CALL_OK;
 }
 
-enum call_result reading_calls(struct loader *ld, const struct part *part, const struct scope *scope, const struct val *keys, struct arena *a,
-                               const struct val **ret, struct call_signal *sig, struct err *err) {
+enum call_result reading_calls(struct loader *ld, const struct part *part, const struct scope *scope, const struct val *keys,
+    struct arena *a, const struct val **ret, struct call_signal *sig, struct err *err) {
     const struct calling c = {.ld = ld, .part = part, .arena = a, .sig = sig, .err = err};
     const struct tmpl *for_each = part->reading->step.for_each;
     const struct val *items;
     enum call_result r = evaluate(&c, for_each, scope, &items);
     if (r == CALL_OK && for_each && !val_is(items, VAL_LIST)) {
-        err_add(err, tmpl_source(for_each)->mark, "not-a-list", "the items of state.%s must be a list, not %s", part->name, val_kind_name(items->kind));
+        err_add(err, tmpl_source(for_each)->mark, "not-a-list", "the items of state.%s must be a list, not %s", part->name,
+            val_kind_name(items->kind));
         return CALL_ERROR;
     }
     struct val *calls = val_list_new(a), *all = val_map_new(a), *seen = val_map_new(a);
@@ -182,8 +192,8 @@ enum call_result reading_calls(struct loader *ld, const struct part *part, const
         if (for_each) {
             const char *key = key_of(a, val_at(items, i));
             if (!key || val_get(seen, key)) {
-                err_add(err, tmpl_source(for_each)->mark, "bad-item", "item %zu of state.%s needs its own name: a string, a number, or a map with 'name'",
-                        i + 1, part->name);
+                err_add(err, tmpl_source(for_each)->mark, "bad-item",
+                    "item %zu of state.%s needs its own name: a string, a number, or a map with 'name'", i + 1, part->name);
                 return CALL_ERROR;
             }
             val_map_set(a, seen, key, val_null());
@@ -200,7 +210,8 @@ enum call_result reading_calls(struct loader *ld, const struct part *part, const
     }
     val_map_set(a, all, "calls", calls);
     val_map_set(a, all, "inputs", scope->inputs);
-    if (scope->site && part->reading->parse && strstr(part->reading->parse->text, "site")) /* the site can be large, and the caller copies it */
+    /* the site can be large, and the caller copies it */
+    if (scope->site && part->reading->parse && strstr(part->reading->parse->text, "site"))
         val_map_set(a, all, "site", scope->site);
     *ret = all;
     return r;
@@ -232,7 +243,8 @@ static const char *index_at(struct loader *ld, const char *text, const struct sc
     return ok ? val_cstr(v) : NULL;
 }
 
-bool reading_keys(struct loader *ld, const struct part *part, const struct expr *e, const struct scope *scope, struct arena *a, struct val *keys) {
+bool reading_keys(struct loader *ld, const struct part *part, const struct expr *e, const struct scope *scope, struct arena *a,
+    struct val *keys) {
     const char *opening = arena_printf(a, "state.%s[", part->name), *at = e->text;
     for (const struct expr_ref *r = e->refs; r < e->refs + e->nrefs; r++) {
         if (!ref_reads(r, part->name))

@@ -11,9 +11,10 @@ struct reading {
     const char *text;   /* the command or the URL as it is written, for display */
 };
 
-/* Computes the calls of a reading: {inputs, site, calls: [{key, item, index, with}]}. Without for_each, the only call has only `with`.
- * keys: a map whose keys select the items. NULL: all items. */
-enum call_result reading_calls(struct loader *ld, const struct part *part, const struct scope *scope, const struct val *keys, struct arena *a,
+/* Computes the calls of a reading: {inputs, site, calls: [{key, item, index, with}]}. Without for_each, the only call has only
+ * `with`. keys: a map whose keys select the items. NULL: all items. */
+enum call_result reading_calls(struct loader *ld, const struct part *part, const struct scope *scope, const struct val *keys,
+                               struct arena *a,
                                const struct val **ret, struct call_signal *sig, struct err *err);
 /* Returns the name of the first reading of the runbook that the expression reads, or NULL. e can be NULL. */
 const char *reading_in_expr(const struct runbook *rb, const struct expr *e);
@@ -21,6 +22,7 @@ const char *reading_in_expr(const struct runbook *rb, const struct expr *e);
 bool runbook_has_readings(const struct runbook *rb, bool deep);
 /* Adds to `keys` the items of a reading that an expression reads, as in state.disk.db1 or state.disk[item]. Returns false if the
  * expression may read all items. */
-bool reading_keys(struct loader *ld, const struct part *part, const struct expr *e, const struct scope *scope, struct arena *a, struct val *keys);
+bool reading_keys(struct loader *ld, const struct part *part, const struct expr *e, const struct scope *scope, struct arena *a,
+                  struct val *keys);
 
 #endif

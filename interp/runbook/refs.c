@@ -175,7 +175,9 @@ static void check_other(const struct place *p, const struct expr_ref *r) {
     struct diag *d = err_add(ld->err, r->marks[0], "unknown-name", "unknown name '%s'", r->names[0]);
     const char *near = nearest_name(r->names[0], names, nroots + nglobals);
     if (!strcmp(r->names[0], "outcome") || !strcmp(r->names[0], "outputs"))
-        diag_hint(ld->err, d, "only steps under 'always' can read outcome, and only 'until' can read outputs. Elsewhere, read steps.ID");
+        diag_hint(ld->err, d,
+            "only steps under 'always' can read outcome, and only 'until' can read outputs. Elsewhere, read "
+            "steps.ID");
     else if (near)
         diag_hint(ld->err, d, "did you mean '%s'?", near);
     else if (p->st && refs_resolve(p, r->names[0], NULL))
@@ -330,7 +332,8 @@ static void check_step(struct loading *ld, const struct step *st) {
     see_condition(inside, st->unless);
     see_condition(inside, st->wait);
     see_condition(after, st->verify);
-    see_condition((struct place){.ld = ld, .st = st, .own_item = true, .names = (const char *const[]){"outputs", NULL}}, st->until);
+    see_condition(
+        (struct place){.ld = ld, .st = st, .own_item = true, .names = (const char *const[]){"outputs", NULL}}, st->until);
     for (size_t i = 0; i < st->noutputs; i++)
         see_all(&after, st->outputs[i].value);
     for (size_t i = 0; i < st->neffects; i++)
@@ -355,7 +358,8 @@ static void check_reading(struct loading *ld, const struct reading *r) {
     for (size_t i = 0; r->parse && i < r->parse->nrefs; i++) {
         const char *root = r->parse->refs[i].names[0];
         if (!strcmp(root, "state") || !strcmp(root, "run") || library_is_family(ld->ld->lib, root))
-            err_add(ld->err, r->parse->refs[i].mark, "unknown-name", "'parse' can read only the outputs of its reading, item, inputs and site");
+            err_add(ld->err, r->parse->refs[i].mark, "unknown-name",
+                "'parse' can read only the outputs of its reading, item, inputs and site");
     }
 }
 

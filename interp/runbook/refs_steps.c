@@ -175,7 +175,8 @@ void refs_check_steps(const struct place *p, const struct expr_ref *r) {
         diag_accepted(ld->err, d, r->names[2], fields, sizeof fields / sizeof *fields);
     } else if (r->n > 2 && !strcmp(r->names[2], "with") && st->kind == STEP_GROUP && val_get(st->doc, "uses")) {
         struct diag *d = err_add(ld->err, r->marks[2], "unknown-field",
-                                 "'with' cannot be read, because '%s' has 'rescue' or 'undo' and uses a runbook with 'always'", st->id);
+                                 "'with' cannot be read, because '%s' has 'rescue' or 'undo' and uses a runbook with 'always'",
+                                     st->id);
         diag_hint(ld->err, d, "repeat the value from the step's 'with' here");
     } else {
         check_output(p, r, st);

@@ -51,7 +51,8 @@ struct step {
     const char *script;      /* the text of `shell`, or NULL */
     struct tmpl *context;    /* the step's own {on, become, env, cwd}, or NULL. See steps/context.h */
     bool takes_context;      /* the step is a command, a script, a copy or a fetch */
-    bool is_declared_undo;   /* the action of the parent declares this undo step, which gets the inputs and outputs of the parent */
+    /* the action of the parent declares this undo step, which gets the inputs and outputs of the parent */
+    bool is_declared_undo;
     struct tmpl *manual;     /* the text of `manual`, or the description of `prompt`; or NULL */
     const struct input *prompt; /* or NULL */
     struct expr *until;      /* or NULL */
@@ -60,8 +61,8 @@ struct step {
     struct step **children;  /* the steps of a group or the alternatives of first_of, in the order of the list */
     size_t nchildren;
     size_t nsetup, nalways;  /* `children` begins with the setup steps and ends with the always steps */
-    /* Only a group can run setup and always steps. So quorate puts other steps with these keys into a group with the same ID. `wrapped` is
-     * the step inside this group, or NULL. */
+    /* Only a group can run setup and always steps. So quorate puts other steps with these keys into a group with the same ID.
+     * `wrapped` is the step inside this group, or NULL. */
     const struct step *wrapped;
 
     struct tmpl *title;      /* or NULL */
@@ -170,7 +171,8 @@ struct loader {
     const struct site *site; /* NULL: node names and permissions of hooks are not checked */
     const struct here *here; /* NULL: programs and files are not checked, for example because the plan is for a world file */
     struct map *cache;       /* the loaded runbooks, by name; or NULL. A runbook in the cache is not checked again, even if `site` has changed */
-    /* reads a runbook that is named by its path, or adds an error and returns NULL. If read_file is NULL, the loader reads the disk */
+    /* reads a runbook that is named by its path, or adds an error and returns NULL. If read_file is NULL, the loader reads the
+     * disk */
     const struct source *(*read_file)(void *ud, const char *path, struct err *err);
     void *ud;
 };

@@ -148,8 +148,8 @@ bool site_open(struct arena *a, const char *path, struct site **ret, struct err 
     return true;
 }
 
-/* Returns the fields that the site can have. Reports the errors in the declaration of a family only if the site has its key. A site
- * without other keys than site_fields needs no declarations. */
+/* Returns the fields that the site can have. Reports the errors in the declaration of a family only if the site has its key. A
+ * site without other keys than site_fields needs no declarations. */
 static const struct field *fields_for(struct arena *a, const struct val *doc, struct library *lib, struct err *err) {
     bool has_other_keys = false;
     for (size_t i = 0; lib && val_is(doc, VAL_MAP) && i < val_len(doc); i++)

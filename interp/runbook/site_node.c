@@ -22,10 +22,13 @@ const struct field node_fields[] = {
      NULL},
     {"address", F_STRING, false, "the address at which other nodes reach this node", NULL, NULL},
     {"tls", F_MAP, false, "use TLS for tcp://, with these settings", tls_fields, NULL},
-    {"ssh", F_STRING | F_MAP, false, "how commands reach the node: the words that you type after `ssh`, or a map", ssh_fields, NULL},
+    {"ssh", F_STRING | F_MAP, false, "how commands reach the node: the words that you type after `ssh`, or a map", ssh_fields,
+     NULL},
     {"labels", F_MAP, false, "values that runbooks can read as site.nodes.NAME.labels", NULL, NULL},
-    {"groups", F_LIST | F_STRING, false, "the groups of the node. site.groups.NAME is the sorted list of a group's nodes", NULL, NULL},
-    {"become", F_BOOL | F_STRING, false, "run the commands of steps on this node through sudo: true for root, or a user", NULL, NULL},
+    {"groups", F_LIST | F_STRING, false, "the groups of the node. site.groups.NAME is the sorted list of a group's nodes", NULL,
+     NULL},
+    {"become", F_BOOL | F_STRING, false, "run the commands of steps on this node through sudo: true for root, or a user", NULL,
+     NULL},
     {0},
 };
 
@@ -118,8 +121,8 @@ static const char *read_become(const struct val *v, struct err *err) {
     return val_cstr(v);
 }
 
-void site_node_read(struct arena *a, const struct val_pair *p, const char *dir, bool (*check_url)(const char *url, const char **why),
-                    struct site_node *n, struct err *err) {
+void site_node_read(struct arena *a, const struct val_pair *p, const char *dir,
+    bool (*check_url)(const char *url, const char **why), struct site_node *n, struct err *err) {
     *n = (struct site_node){.name = p->key, .mark = p->mark, .labels = val_map_new(a), .hosts = val_list_new(a)};
     n->engines = arena_array(a, const char *, 1);
     if (!is_name(p->key))

@@ -24,7 +24,8 @@ struct site_node {
 extern const struct field node_fields[];
 
 /* Relative paths begin at `dir`. check_url is as in site_load. */
-void site_node_read(struct arena *a, const struct val_pair *p, const char *dir, bool (*check_url)(const char *url, const char **why),
+void site_node_read(struct arena *a, const struct val_pair *p, const char *dir,
+                    bool (*check_url)(const char *url, const char **why),
                     struct site_node *ret, struct err *err);
 /* Reads the key `groups` of a node in a site file or a world file. Returns a list of names, or NULL. err may be NULL. */
 const struct val *site_node_groups(struct arena *a, const struct val *node, struct err *err);

@@ -27,7 +27,8 @@ static struct field field_of(const struct val_pair *declared) {
     static const struct {
         const char *type;
         unsigned kind;
-    } kinds[] = {{"integer", F_INT}, {"number", F_NUMBER}, {"boolean", F_BOOL}, {"list", F_LIST}, {"map", F_MAP}, {"secret", F_MAP}};
+    } kinds[] = {
+        {"integer", F_INT}, {"number", F_NUMBER}, {"boolean", F_BOOL}, {"list", F_LIST}, {"map", F_MAP}, {"secret", F_MAP}};
     struct field f = {.key = declared->key, .kind = F_STRING, .required = val_get_bool(declared->val, "required", false),
                       .text = val_get_str(declared->val, "description", ""),
                       .of = has_type(declared->val, "secret") ? secret_fields : NULL};
@@ -158,8 +159,8 @@ static struct site_settings read_family(struct arena *a, const struct def *famil
         const struct val *v = val_get(given->val, d->key);
         const char *needs = val_get_str(d->val, "needs", NULL);
         if (v && needs && !val_get(given->val, needs))
-            err_warn(err, val_pair(given->val, d->key)->mark, "missing-key", "'%s' has '%s' but no '%s', so quorate cannot use '%s'",
-                     given->key, d->key, needs, d->key);
+            err_warn(err, val_pair(given->val, d->key)->mark, "missing-key",
+                "'%s' has '%s' but no '%s', so quorate cannot use '%s'", given->key, d->key, needs, d->key);
         if (has_type(d->val, "secret")) {
             secrets[nsecrets++] = (struct site_secret){d->key, settings_sources(a, v, err)};
             continue;

@@ -102,7 +102,8 @@ static const struct form {
     const char *key;
     enum step_kind kind;
 } forms[] = {{"uses", STEP_ACTION}, {"command", STEP_COMMAND}, {"steps", STEP_GROUP}, {"first_of", STEP_FIRST_OF}, {"wait_for", STEP_WAIT},
-             {"shell", STEP_COMMAND}, {"http", STEP_ACTION}, {"copy", STEP_ACTION}, {"fetch", STEP_ACTION}, {"sleep", STEP_ACTION},
+             {"shell", STEP_COMMAND}, {"http", STEP_ACTION}, {"copy", STEP_ACTION}, {"fetch", STEP_ACTION},
+                 {"sleep", STEP_ACTION},
              {"fail", STEP_ACTION}, {"manual", STEP_ASK}, {"prompt", STEP_ASK}};
 enum { nforms = sizeof forms / sizeof *forms };
 
@@ -123,7 +124,9 @@ static const struct form *form_of(struct loading *ld, const struct val *v, struc
     }
     if (!found && whole) {
         struct diag *d = err_add(ld->err, at, "no-form", "the step does nothing");
-        diag_note(ld->err, d, "a step needs one of: command, shell, http, copy, fetch, uses, wait_for, sleep, fail, manual, prompt, steps, first_of");
+        diag_note(ld->err, d,
+            "a step needs one of: command, shell, http, copy, fetch, uses, wait_for, sleep, fail, manual, "
+            "prompt, steps, first_of");
     }
     return found;
 }
@@ -134,10 +137,13 @@ static void read_prompt(struct loading *ld, const struct val *v, struct step *st
     if (!p)
         return;
     struct input *in = arena_new_of(ld->arena, struct input);
-    const struct val *decl = val_get(p->val, "type") ? p->val : val_map_with(ld->arena, p->val, "type", val_str(ld->arena, "string"));
+    const struct val *decl =
+        val_get(p->val, "type") ? p->val : val_map_with(ld->arena, p->val, "type", val_str(ld->arena, "string"));
     if (input_load(ld, &(struct val_pair){.key = "value", .mark = p->mark, .val = decl}, in) && input_is_secret(in))
-        diag_hint(ld->err, err_add(ld->err, p->mark, "secret-prompt", "a prompt cannot ask for a secret, because resume needs the recorded answer"),
-                  "declare an input with { type: secret, from: prompt }");
+        diag_hint(ld->err,
+            err_add(
+                ld->err, p->mark, "secret-prompt", "a prompt cannot ask for a secret, because resume needs the recorded answer"),
+            "declare an input with { type: secret, from: prompt }");
     st->prompt = in;
 }
 
@@ -183,11 +189,13 @@ static void check_keys(struct loading *ld, const struct val *v, const struct ste
     for (const struct rule *r = rules; r < rules + sizeof rules / sizeof *rules; r++) {
         const struct val_pair *p = val_pair(v, r->key);
         const bool needs_change = r->not_runbook && strcmp(r->key, "retry") && strcmp(r->key, "timeout");
-        if (p && (!has_form(ld, v, r->forms) || (r->not_runbook && st->kind == STEP_RUNBOOK) || (needs_change && st->kind == STEP_PROBE)))
+        if (p && (!has_form(ld, v, r->forms) || (r->not_runbook && st->kind == STEP_RUNBOOK) ||
+                     (needs_change && st->kind == STEP_PROBE)))
             err_add(ld->err, p->mark, "misplaced-key", "'%s' can only be used with %s", r->key, r->text);
     }
     if (val_get(v, "until") && val_get(v, "retry"))
-        err_add(ld->err, val_pair(v, "retry")->mark, "misplaced-key", "a step cannot have both 'until' and 'retry', because 'until' repeats the step");
+        err_add(ld->err, val_pair(v, "retry")->mark, "misplaced-key",
+            "a step cannot have both 'until' and 'retry', because 'until' repeats the step");
     const struct val_pair *e = val_pair(v, "effect");
     const bool hook = st->def && (st->def->own || !strcmp(st->def->family, "hooks"));
     if (e && st->kind != STEP_COMMAND && st->kind != STEP_WAIT && !hook && !has_form(ld, v, " http copy fetch sleep manual "))
@@ -353,7 +361,8 @@ void group_load(struct loading *ld, const struct val *v, struct step *parent, st
         enum step_role role;
     } lists[] = {{"setup", "setup-", ROLE_SETUP}, {"steps", "", ROLE_WORK}, {"always", "always-", ROLE_ALWAYS}};
     const bool outer = ld->in_guard;
-    group->children = arena_array(ld->arena, struct step *, val_len(val_get(v, "setup")) + val_len(val_get(v, "steps")) + val_len(val_get(v, "always")) + 1);
+    group->children = arena_array(ld->arena, struct step *,
+        val_len(val_get(v, "setup")) + val_len(val_get(v, "steps")) + val_len(val_get(v, "always")) + 1);
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         const struct val *list = val_get(v, lists[i].key);
         struct step **steps;
@@ -370,13 +379,15 @@ void group_load(struct loading *ld, const struct val *v, struct step *parent, st
     ld->in_guard = outer;
 }
 
-/* Rescue and undo steps replace the steps inside their item, but a rollback needs the setup and always steps of a used runbook. So the step
- * becomes a group, and a step with the same ID inside it uses the runbook. Returns the keys that stay with the group. */
+/* Rescue and undo steps replace the steps inside their item, but a rollback needs the setup and always steps of a used runbook.
+ * So the step becomes a group, and a step with the same ID inside it uses the runbook. Returns the keys that stay with the
+ * group. */
 static const struct val *move_call_inside(struct loading *ld, const struct val *v, struct step *st) {
     struct val *outer = val_map_new(ld->arena), *inner = val_map_new(ld->arena);
     for (size_t i = 0; i < val_len(v); i++) {
         const struct val_pair *p = &v->map.pairs[i];
-        val_map_set_marked(ld->arena, !strcmp(p->key, "uses") || !strcmp(p->key, "with") ? inner : outer, p->key, p->mark, p->val);
+        val_map_set_marked(
+            ld->arena, !strcmp(p->key, "uses") || !strcmp(p->key, "with") ? inner : outer, p->key, p->mark, p->val);
     }
     struct step *call = arena_new_of(ld->arena, struct step);
     *call = *st;

@@ -28,10 +28,12 @@ static void check_env(struct loading *ld, const struct val *env) {
     for (size_t i = 0; i < val_len(env); i++) {
         const struct val_pair *p = &env->map.pairs[i];
         if (!command_is_env_name(p->key))
-            diag_hint(ld->err, err_add(ld->err, p->mark, "bad-name", "'%s' cannot be the name of an environment variable", p->key),
-                      "use letters, digits and _, and begin with a letter");
+            diag_hint(ld->err,
+                err_add(ld->err, p->mark, "bad-name", "'%s' cannot be the name of an environment variable", p->key),
+                "use letters, digits and _, and begin with a letter");
         else if (val_is(p->val, VAL_MAP) || val_is(p->val, VAL_LIST) || val_is_null(p->val))
-            err_add(ld->err, p->val->mark, "wrong-type", "the variable %s must be a string, not %s", p->key, val_kind_name(p->val->kind));
+            err_add(ld->err, p->val->mark, "wrong-type", "the variable %s must be a string, not %s", p->key,
+                val_kind_name(p->val->kind));
     }
 }
 
@@ -50,7 +52,8 @@ struct tmpl *context_load(struct loading *ld, const struct val *v) {
 
 /* ---- scripts ---- */
 
-/* Returns a name such as VERSION for the expression inputs.version. The name must not be a variable that the script needs, such as PATH. */
+/* Returns a name such as VERSION for the expression inputs.version. The name must not be a variable that the script needs, such
+ * as PATH. */
 static const char *variable_for(struct arena *a, const char *expr, size_t position) {
     const char *last = strrchr(expr, '.') ? strrchr(expr, '.') + 1 : expr;
     char *name = arena_strdup(a, command_is_env_name(last) ? last : arena_printf(a, "value%zu", position));
@@ -74,7 +77,8 @@ static void refuse_expressions(struct loading *ld, const struct val *script) {
         if (strcmp(val_get_str(names, name, trimmed), trimmed))
             name = arena_printf(a, "%s%zu", name, val_len(names) + 1);
         if (!val_get(names, name))
-            buf_printf(&env, strchr(trimmed, '"') ? "%s%s: '${{ %s }}'" : "%s%s: \"${{ %s }}\"", env.len ? ", " : "", name, trimmed);
+            buf_printf(
+                &env, strchr(trimmed, '"') ? "%s%s: '${{ %s }}'" : "%s%s: \"${{ %s }}\"", env.len ? ", " : "", name, trimmed);
         val_map_set(a, names, name, val_str(a, trimmed));
         for (; rest < open; rest++) {
             is_quoted ^= *rest == '"';
@@ -83,7 +87,8 @@ static void refuse_expressions(struct loading *ld, const struct val *script) {
         buf_printf(&text, is_quoted ? "${%s}" : "\"$%s\"", name);
     }
     buf_adds(&text, rest);
-    struct diag *d = err_add(ld->err, script->mark, "template-in-script", "a script cannot contain ${{ }}, because the shell would run the value as code");
+    struct diag *d = err_add(ld->err, script->mark, "template-in-script",
+        "a script cannot contain ${{ }}, because the shell would run the value as code");
     if (env.len && !strchr(text.data, '\n'))
         diag_hint(ld->err, d, "add env: { %s } to the step, and write shell: %s", env.data, text.data);
     else if (env.len)

@@ -4,7 +4,8 @@
 
 /* Rewrites the convenient forms of a step as the few forms that the rest of quorate knows. */
 
-/* A short form is an action of the library. input: the input that gets the value of the key. NULL: the value is the map of inputs. */
+/* A short form is an action of the library. input: the input that gets the value of the key. NULL: the value is the map of
+ * inputs. */
 static const struct short_form {
     const char *key, *action, *input;
 } short_forms[] = {{"http", "host.http", NULL},         {"copy", "host.copy", NULL},     {"fetch", "host.fetch", NULL},
@@ -21,7 +22,8 @@ static const struct val *with_own_folder(struct loading *ld, const struct val *w
     const char *file = ld->rb->src->name, *slash = strrchr(file, '/');
     if (!slash || !val_get(with, "src") || val_get(with, "folder"))
         return with;
-    return val_map_with(ld->arena, with, "folder", val_marked(ld->arena, val_strn(ld->arena, file, (size_t)(slash - file) + 1), at));
+    return val_map_with(
+        ld->arena, with, "folder", val_marked(ld->arena, val_strn(ld->arena, file, (size_t)(slash - file) + 1), at));
 }
 
 const struct val *step_expand(struct loading *ld, const struct val *v) {
@@ -52,8 +54,8 @@ bool step_needs_wrapper(const struct val *v) {
 }
 
 static bool is_for_wrapper(const struct val *v, const char *key) {
-    static const char *const keys[] = {"id",           "if",         "unless", "needs",  "for_each", "try_each", "parallel", "setup",
-                                       "max_failures", "on_failure", "always", "become", "on",       "env",      "cwd"};
+    static const char *const keys[] = {"id", "if", "unless", "needs", "for_each", "try_each", "parallel", "setup", "max_failures",
+        "on_failure", "always", "become", "on", "env", "cwd"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
         if (!strcmp(keys[i], key))
             return true;
@@ -78,6 +80,7 @@ const struct val *step_declared_undo(struct loading *ld, const struct step *st) 
     if (!action)
         return NULL;
     struct val *steps = val_list_new(ld->arena);
-    val_list_add(ld->arena, steps, one_key(ld->arena, "uses", st->mark, val_marked(ld->arena, val_str(ld->arena, action), st->uses_mark)));
+    val_list_add(
+        ld->arena, steps, one_key(ld->arena, "uses", st->mark, val_marked(ld->arena, val_str(ld->arena, action), st->uses_mark)));
     return steps;
 }

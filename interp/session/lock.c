@@ -319,7 +319,8 @@ void lock_end(struct app *c, struct execution *e) {
     if (engine_lock_untouched(e->lock))
         engine_lock_keep(e->lock);
     if (engine_lock_kept(e->lock))
-        lock_suggest(&b, "quorate: the run keeps its lock for a later resume. If you will never continue the run", "unlock", e->run_id);
+        lock_suggest(
+            &b, "quorate: the run keeps its lock for a later resume. If you will never continue the run", "unlock", e->run_id);
     else
         give_back(c, e->lock, &b);
     if (b.len)

@@ -44,10 +44,11 @@ struct screen *html_screen_new(struct app *c);
 /* Returns the command line for another command. Copies the options of the current command that the other command accepts. Never copies --yes, -v, -o, --color,
  * --out and --detailed-exitcode. word: the argument of the other command, or NULL. attest: more machines for --attest, or NULL. */
 const char *typed_as(struct app *c, const char *command, const char *word, const char *attest);
-/* Returns the command for the fix of a precondition of `rb`. If the fix names `rb` itself, the result repeats the user's command line as `command`, with the
- * inputs of the fix. */
+/* Returns the command for the fix of a precondition of `rb`. If the fix names `rb` itself, the result repeats the user's command
+ * line as `command`, with the inputs of the fix. */
 const char *typed_fix(struct app *c, const struct runbook *rb, const struct val *fix, const char *command);
-/* From now on, each suggested command (value/suggest.h) keeps the site, the library, the world file and the journal of this command line. */
+/* From now on, each suggested command (value/suggest.h) keeps the site, the library, the world file and the journal of this
+ * command line. */
 void typed_remember(struct app *c);
 
 #endif

@@ -2,7 +2,8 @@
 
 #include <string.h>
 
-static const int64_t sudo_timeout_ms = 30 * 1000, preview_timeout_ms = 10 * 60 * 1000; /* a preview can compute the checksum of a large file */
+/* a preview can compute the checksum of a large file */
+static const int64_t sudo_timeout_ms = 30 * 1000, preview_timeout_ms = 10 * 60 * 1000;
 enum { at_once = 16 };
 
 struct request {
@@ -42,7 +43,8 @@ static struct request *add_request(struct preflight *f, struct act_call call) {
     return q;
 }
 
-/* Each user is tried once on each node. Returns NULL if the line needs no sudo, or if its node or user is only known during the run. */
+/* Each user is tried once on each node. Returns NULL if the line needs no sudo, or if its node or user is only known during the
+ * run. */
 static struct request *sudo_request(struct preflight *f, const struct plan_line *l, struct map *tried) {
     struct arena *a = f->arena;
     const char *user = val_get_str(l->with, "become", NULL), *node = command_node(l->with);
@@ -56,7 +58,8 @@ static struct request *sudo_request(struct preflight *f, const struct plan_line 
         val_map_set(a, with, "become", val_str(a, user));
         if (node)
             val_map_set(a, with, "on", val_str(a, node));
-        map_put(tried, key, add_request(f, (struct act_call){.step = l->step, .path = key, .with = with, .timeout_ms = sudo_timeout_ms}));
+        map_put(tried, key,
+            add_request(f, (struct act_call){.step = l->step, .path = key, .with = with, .timeout_ms = sudo_timeout_ms}));
     }
     return map_get(tried, key);
 }
@@ -84,7 +87,8 @@ static void apply_sudo(struct arena *a, struct plan *p, size_t i, const struct r
     struct plan_line *l = &p->lines[i];
     const char *node = command_node(l->with), *user = val_get_str(l->with, "become", "");
     if (!strcmp(val_get_str(q->outputs, "failure", ""), "become")) {
-        plan_lacks(a, p, i, arena_printf(a, "quorate cannot become %s on %s: %s", user, node ? node : "this machine", q->failure), !is_first);
+        plan_lacks(a, p, i, arena_printf(a, "quorate cannot become %s on %s: %s", user, node ? node : "this machine", q->failure),
+            !is_first);
     } else {
         l->why = arena_printf(a, "the step will fail unless this changes first: %s", q->failure);
         l->fails = true;
@@ -106,8 +110,10 @@ static void apply_preview(struct arena *a, struct plan *p, size_t i, const struc
 }
 
 const struct plan *preflight(struct arena *a, struct runner *r, const struct plan *p) {
-    struct preflight *f = arena_new_of(a, struct preflight); /* after an interrupt, answers can arrive when this function has returned */
-    struct request **sudo = arena_array(a, struct request *, p->nlines + 1), **previews = arena_array(a, struct request *, p->nlines + 1);
+    /* after an interrupt, answers can arrive when this function has returned */
+    struct preflight *f = arena_new_of(a, struct preflight);
+    struct request **sudo = arena_array(a, struct request *, p->nlines + 1),
+        **previews = arena_array(a, struct request *, p->nlines + 1);
     struct map *tried = map_new(a), *reported = map_new(a);
     *f = (struct preflight){.arena = a, .runner = r};
     for (size_t i = 0; i < p->nlines; i++) {

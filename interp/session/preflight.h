@@ -1,4 +1,5 @@
-/* preflight.h: asks the real machines what a plan cannot predict: whether `become` works, and what a step such as `copy` would change. */
+/* preflight.h: asks the real machines what a plan cannot predict: whether `become` works, and what a step such as `copy` would
+ * change. */
 #ifndef SESSION_PREFLIGHT_H
 #define SESSION_PREFLIGHT_H
 

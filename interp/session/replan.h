@@ -12,8 +12,8 @@ int replan(struct app *c, const char *word, struct prepared *p, struct execution
 /* ---- attest_ask.c ---- */
 
 /* Asks on the terminal for the attestations in p->plan->attests, and then makes the plan again for the same state. Returns 0 if
- * the new plan *p can be carried out. Otherwise prints the reason or adds it to c->err, and returns the exit status. *ret_differs:
- * the attestations have changed the inputs or the steps. */
+ * the new plan *p can be carried out. Otherwise prints the reason or adds it to c->err, and returns the exit status.
+ * *ret_differs: the attestations have changed the inputs or the steps. */
 int attest_ask(struct app *c, const char *word, struct prepared *p, struct asker *asker, bool *ret_differs);
 
 /* ---- saved.c ---- */

@@ -357,8 +357,8 @@ const char *git_init(struct arena *a, const char *dir);
 /* Reads the files of a folder from the commit of --rev. Adds each file to c->files once under each prefix. `prefixes` ends with NULL. Does not change the work
  * tree. */
 bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, struct mark at);
-/* Sets c->commit to the commit of --rev in the repository of a folder. In all folders, --rev must resolve to the same commit. On failure, returns false with
- * an error in c->err. */
+/* Sets c->commit to the commit of --rev in the repository of a folder. In all folders, --rev must resolve to the same commit. On
+ * failure, returns false with an error in c->err. */
 bool git_resolve(struct app *c, const char *dir, struct mark at);
 /* Returns a file as it is in c->commit, or NULL if git cannot read it. */
 const struct source *git_read_file(struct app *c, const char *path);

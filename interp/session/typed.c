@@ -56,7 +56,8 @@ static bool sets_input(const struct val *inputs, const char *word) {
 
 /* fix: its inputs replace the user's inputs with the same names; or NULL. */
 static const char *repeat(struct app *c, const char *command, const char *word, const struct val *fix, const char *attest) {
-    const unsigned takes = options_of(command), dropped = OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_SAVE | OPT_ATTEST | place_options;
+    const unsigned takes = options_of(command),
+                   dropped = OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_SAVE | OPT_ATTEST | place_options;
     struct arena *a = c->arena;
     const struct val *changed = fix_inputs(a, fix);
     struct val *inputs = val_list_new(a), *more = val_list_new(a);

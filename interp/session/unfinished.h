@@ -16,7 +16,8 @@ struct unfinished {
 
 /* Adds no errors. Finds nothing for a simulated cluster. */
 struct unfinished unfinished_find(struct app *c);
-/* Call this after a plan of `rb` was refused. Prints the run and its command to standard error, if the run could be the reason. */
+/* Call this after a plan of `rb` was refused. Prints the run and its command to standard error, if the run could be the
+ * reason. */
 void unfinished_print(struct app *c, const struct runbook *rb);
 
 /* Remembers on this machine that the run will never continue, so that unfinished_find ignores it. */

@@ -1,6 +1,7 @@
 #include "steps/context.h"
 
-/* A command passes nothing to its rescue and undo steps. This also holds if the command has a wrapper, which then has its context. */
+/* A command passes nothing to its rescue and undo steps. This also holds if the command has a wrapper, which then has its
+ * context. */
 static bool passes_to(const struct step *outer, const struct step *st) {
     const struct step *owner = outer->wrapped ? outer->wrapped : outer;
     if (owner->kind == STEP_GROUP || owner->kind == STEP_FIRST_OF)
@@ -30,7 +31,8 @@ struct evaluated context_apply(const struct evaluator *ev, struct origin o, stru
         return inputs;
     const struct val *context = NULL;
     for (const struct item *it = context_first(o.item); it; it = context_next(o.item, it)) {
-        const struct evaluated own = eval_template(ev, origin_of_item(it), "on', 'become', 'env' or 'cwd", it->fan->step->context);
+        const struct evaluated own =
+            eval_template(ev, origin_of_item(it), "on', 'become', 'env' or 'cwd", it->fan->step->context);
         if (!own.ok)
             return own;
         context = context_merge(ev->arena, own.value, context);

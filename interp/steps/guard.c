@@ -6,7 +6,9 @@ struct fans {
 
 static struct fans fans_of(const struct item *guard, enum step_role role) {
     const struct fan *work = guard->fans + guard->nsetup, *end = guard->fans + guard->nfans, *always = end - guard->nalways;
-    return role == ROLE_SETUP ? (struct fans){guard->fans, work} : role == ROLE_WORK ? (struct fans){work, always} : (struct fans){always, end};
+    return role == ROLE_SETUP  ? (struct fans){guard->fans, work}
+           : role == ROLE_WORK ? (struct fans){work, always}
+                               : (struct fans){always, end};
 }
 
 static size_t count_ended(struct fans list) {

@@ -1,7 +1,8 @@
 /* guard.h: the meaning of `setup` and `always`.
  *
- * A guard is an item whose steps include setup or always steps. Its fans are in one list: first the setup steps, then the work, then the
- * always steps. The work begins after the setup has succeeded. The always steps begin when the caller calls guard_clean. */
+ * A guard is an item whose steps include setup or always steps. Its fans are in one list: first the setup steps, then the work,
+ * then the always steps. The work begins after the setup has succeeded. The always steps begin when the caller calls
+ * guard_clean. */
 #ifndef STEPS_GUARD_H
 #define STEPS_GUARD_H
 

@@ -18,7 +18,9 @@ struct scope eval_scope(const struct evaluator *ev, struct origin o) {
     const struct item *element = origin_element(o);
     struct origin *kept = arena_new_of(ev->arena, struct origin);
     const struct item *guard = fan_cleaned_guard(o.fan);
-    const struct val *outcome = !guard ? NULL : guard->cleanup_outcome ? val_str(ev->arena, guard->cleanup_outcome) : val_unknown(ev->arena, "outcome");
+    const struct val *outcome = !guard                   ? NULL
+                                : guard->cleanup_outcome ? val_str(ev->arena, guard->cleanup_outcome)
+                                                         : val_unknown(ev->arena, "outcome");
     *kept = o;
     return (struct scope){.names = outcome ? val_map_with(ev->arena, val_map_new(ev->arena), "outcome", outcome) : NULL,
                           .lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run, .lasting = ev->lasting,
@@ -153,7 +155,9 @@ struct evaluated eval_wait(const struct evaluator *ev, struct origin o) {
     struct evaluator own = *ev;
     own.readings_assumed |= reading != NULL; /* no model says how a reading changes while the step waits */
     const struct evaluated r = require(&own, o, "wait_for", st->wait, true, "its 'wait_for' does not hold");
-    return reading && !r.ok && r.status == CALL_OK ? (struct evaluated){.status = CALL_UNKNOWN, .detail = arena_printf(ev->arena, "state.%s", reading)} : r;
+    return reading && !r.ok && r.status == CALL_OK
+               ? (struct evaluated){.status = CALL_UNKNOWN, .detail = arena_printf(ev->arena, "state.%s", reading)}
+               : r;
 }
 
 struct evaluated eval_verify(const struct evaluator *ev, struct origin o) {
@@ -165,7 +169,8 @@ struct evaluated eval_until(const struct evaluator *ev, struct origin o, const s
     struct call c = call_begin(ev, ev->err);
     const struct val *v = NULL;
     sc.names = val_map_with(ev->arena, sc.names ? sc.names : val_map_new(ev->arena), "outputs", outputs);
-    struct evaluated r = call_end(ev, &c, expr_eval(ev->ld->sandbox, o.fan->step->until, &sc, ev->arena, &v, &c.sig, c.err), "until", NULL);
+    struct evaluated r =
+        call_end(ev, &c, expr_eval(ev->ld->sandbox, o.fan->step->until, &sc, ev->arena, &v, &c.sig, c.err), "until", NULL);
     r.ok &= !val_is_null(v) && !(val_is(v, VAL_BOOL) && !v->boolean);
     return r;
 }
@@ -214,8 +219,10 @@ static struct evaluated undo_inputs(const struct evaluator *ev, struct origin o)
 
 struct evaluated eval_inputs(const struct evaluator *ev, struct origin o) {
     const struct step *st = o.fan->step;
-    struct evaluated r = st->is_declared_undo ? undo_inputs(ev, o)
-                         : context_apply(ev, o, eval_template(ev, o, st->kind == STEP_COMMAND ? "command" : "with", step_inputs(st)));
+    struct evaluated r =
+        st->is_declared_undo
+            ? undo_inputs(ev, o)
+            : context_apply(ev, o, eval_template(ev, o, st->kind == STEP_COMMAND ? "command" : "with", step_inputs(st)));
     const struct call c = call_begin(ev, ev->invalid);
     const struct val *at = NULL;
     if (r.ok && st->kind == STEP_COMMAND && (r.why = command_unfit(ev->arena, r.value, &at))) {

@@ -14,7 +14,8 @@ struct evaluator {
     struct model *state;
     const struct val *site, *run; /* the values of `site` and `run` in expressions */
     bool predicts;                /* values can have parts that are only known during the run (val_unknown) */
-    /* Earlier steps may have changed what the readings show. An expression that fails for their values then counts as only known during the run. */
+    /* Earlier steps may have changed what the readings show. An expression that fails for their values then counts as only known
+     * during the run. */
     bool readings_assumed;
     bool lasting;                 /* see struct scope */
     struct err *err;              /* receives the errors of expressions, or is NULL */

@@ -170,7 +170,9 @@ static enum verdict one(struct etcd_net *n, struct arena *a, struct member *m, c
             v = NULL;
     }
     /* some errors of etcd are plain text, for example for a client certificate with a CommonName (seen on etcd 3.4.23) */
-    const char *text = *an.body.data == '<' ? "" : arena_printf(a, "%.*s", (int)strcspn(arena_printf(a, "%.300s", an.body.data), "\r\n"), an.body.data);
+    const char *text = *an.body.data == '<'
+                           ? ""
+                           : arena_printf(a, "%.*s", (int)strcspn(arena_printf(a, "%.300s", an.body.data), "\r\n"), an.body.data);
     buf_done(&an.body);
     /* if a stream such as lease/keepalive fails, the gateway answers {"error": {"code" or "grpc_code", "message", …}}, sometimes with status 200
      * (handleForwardResponseStreamError in grpc-gateway's runtime/handler.go) */

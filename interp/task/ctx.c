@@ -33,12 +33,16 @@ static const struct host {
       TASK_READ}, host_http},
     {{"ctx.exec", "{argv, on, stdin, stdin_file, stdout = FILE, env, cwd, become, timeout, reads}",
       "runs a command on the operator's machine, or on the node `on`. The input is the text `stdin` or the file `stdin_file`. `env` adds variables to the "
-      "environment. Secrets may be in `stdin` and `env`. `become` is true or a user, for sudo. The default timeout is 600 seconds. "
-      "Returns {ok, status, stdout, stderr, message, failure, cause, sent}. `sent` is false if the command has certainly not started. "
-      "`failure` is connect, become, start, timeout, signal or file. After a failed ssh login, `cause` is resolve, unreachable, refused, host_key, login or "
+      "environment. Secrets may be in `stdin` and `env`. `become` is true or a user, for sudo. The default timeout is 600 "
+      "seconds. "
+      "Returns {ok, status, stdout, stderr, message, failure, cause, sent}. `sent` is false if the command has certainly not "
+      "started. "
+      "`failure` is connect, become, start, timeout, signal or file. After a failed ssh login, `cause` is resolve, "
+      "unreachable, refused, host_key, login or "
       "other. If stdout goes to a file, the result has {bytes, sha256} instead of the text. "
       "A script cannot use an output of more than 4 MiB, because quorate marks it as unobserved. "
-      "`reads = true` promises that the command changes nothing. Probes can use only such commands, and Ctrl-C can still stop an action after them",
+      "`reads = true` promises that the command changes nothing. Probes can use only such commands, and Ctrl-C can still stop "
+      "an action after them",
       TASK_READ}, host_exec},
     {{"ctx.read", "(node, path[, max])",
       "returns the text of a file on a node, or nil and the reason. The file can have at most `max` bytes (default: 1 MiB)", TASK_READ}, host_read},
@@ -60,7 +64,8 @@ static const struct host {
     {{"ctx.rename", "(from, to)", "renames a file on the operator's machine and syncs its folder", TASK_CHANGE}, host_rename},
     {{"ctx.remove", "(path)", "removes a file on the operator's machine, if it exists", TASK_CHANGE}, host_remove},
     {{"ctx.temporary", "(path)",
-      "removes a file on the operator's machine now, and again when the action ends, also after a failure, a timeout or Ctrl-C. To keep the file, rename it",
+      "removes a file on the operator's machine now, and again when the action ends, also after a failure, a timeout or "
+      "Ctrl-C. To keep the file, rename it",
       TASK_CHANGE}, host_temporary},
     {{"ctx.mkdir", "(path)", "creates a folder on the operator's machine, if it does not exist", TASK_CHANGE}, host_mkdir},
     {{"ctx.sleep", "(seconds)", "waits for this number of seconds", TASK_READ}, host_sleep},

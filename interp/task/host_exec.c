@@ -97,7 +97,8 @@ static void command_cancel(struct op *op) {
 
 static const char *failure_of(const struct command *c) {
     const struct process_result *r = &c->r;
-    return c->file_why ? "file" : r->error ? shell_stage_name(c->stage) : r->timed_out ? "timeout" : c->is_broken ? "connect" : r->signal ? "signal" : NULL;
+    return c->file_why ? "file" : r->error ? shell_stage_name(c->stage) : r->timed_out ? "timeout" : c->is_broken ? "connect"
+        : r->signal ? "signal" : NULL;
 }
 
 static void set_string(lua_State *L, const char *key, const char *s, size_t len) {

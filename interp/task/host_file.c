@@ -125,7 +125,8 @@ static void file_start(struct op *op) {
     struct file *f = (struct file *)op;
     f->spec.ud = f;
     f->spec.timeout_ms = ssh_timeout_ms;
-    f->job = shell_start(op->co->task->spec.world->shells, &(struct shell_spec){.node = f->node, .process = f->spec, .done = on_end});
+    f->job =
+        shell_start(op->co->task->spec.world->shells, &(struct shell_spec){.node = f->node, .process = f->spec, .done = on_end});
 }
 
 static void file_cancel(struct op *op) {

@@ -57,7 +57,10 @@ void right_need_exec(lua_State *L, const char *name, const struct process_spec *
     right_need(L, name, lua_pushfstring(L, reads ? "exec.read:%s" : "exec:%s", program));
     lua_pop(L, 1);
     if (spec->cwd && *program != '/' && strchr(program, '/'))
-        luaL_error(L, "%s: a hook cannot use cwd with a relative path to the program, which could then be another program [right-not-granted]", name);
+        luaL_error(L,
+            "%s: a hook cannot use cwd with a relative path to the program, which could then be another program "
+            "[right-not-granted]",
+            name);
     if (become) {
         right_need(L, name, lua_pushfstring(L, "become:%s", become));
         lua_pop(L, 1);
@@ -136,7 +139,8 @@ static const char *word_of(lua_State *L, const char *name, const char *s, size_t
 
 static bool sees_secrets(const struct task *t, const struct def *family, const struct val *settings) {
     const struct lists l = lists_of(t);
-    return family_shows_secrets(t->arena, family, val_get_str(settings, "url", NULL), t->spec.def, l.of[of_runbook], l.of[of_site]);
+    return family_shows_secrets(
+        t->arena, family, val_get_str(settings, "url", NULL), t->spec.def, l.of[of_runbook], l.of[of_site]);
 }
 
 /* Whether the file is this TLS setting of a family, and the hook may use it. A client certificate is as good as a password. */

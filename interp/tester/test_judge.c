@@ -185,8 +185,10 @@ static void judge_check(struct trial *x) {
         fits |= has_all(val_at(fixes, i), wanted);
     if (!fits)
         test_fault(x, "expected %s, but got: %s",
-                   val_is(wanted, VAL_MAP) ? arena_printf(x->arena, "the fix %s", shown(x->arena, wanted)) : wanted->boolean ? "a fix" : "no fix",
-                   shown(x->arena, fixes));
+            val_is(wanted, VAL_MAP) ? arena_printf(x->arena, "the fix %s", shown(x->arena, wanted))
+            : wanted->boolean       ? "a fix"
+                                    : "no fix",
+            shown(x->arena, fixes));
 }
 
 static void judge_order(struct trial *x) {

@@ -31,7 +31,8 @@ static void add_part(const struct plan_page *p, const char *part) {
         return;
     const struct val *after = p->plan->refused || plan_tree_may_change(p->tree, part) ? NULL : describe(p, part, val_get(p->plan->after, part));
     const char *unknown = plan_unpredicted_steps(a, p->tree);
-    const char *remark = unknown ? arena_printf(a, "predicted, apart from the effect of %s", unknown) : "predicted, if all steps go as planned";
+    const char *remark =
+        unknown ? arena_printf(a, "predicted, apart from the effect of %s", unknown) : "predicted, if all steps go as planned";
     struct val *pair = html_add(a, p->page, "parts", val_get_str(now, "title", part), NULL);
     add_figure(p, pair, (struct figure_spec){.caption = "Now", .drawing = now, .attested = p->attested});
     if (after)
@@ -119,8 +120,9 @@ static void add_rows(const struct plan_page *p, const struct plan_row *first, un
         html_set(a, to, "indent", !depth ? NULL : depth == 1 ? "in1" : "in2");
         html_set_flag(a, to, "is_heading", !l);
         if (row->no_return)
-            html_set(a, to, "no_return", *row->no_return && p->plan->rb->nparts > 1 ? arena_printf(a, "No way back for %s from here", row->no_return)
-                                                                                     : "No way back from here");
+            html_set(a, to, "no_return",
+                *row->no_return && p->plan->rb->nparts > 1 ? arena_printf(a, "No way back for %s from here", row->no_return)
+                                                           : "No way back from here");
         add_texts(p, to, row);
         add_tags(a, to, row);
         if (l) {
@@ -171,7 +173,8 @@ static void add_attestations(const struct plan_page *p, const struct site *site)
 
 static void add_difference(const struct plan_page *p, const struct plan_difference *d) {
     struct arena *a = p->arena;
-    struct val *to = html_add(a, p->page, "difference", arena_printf(a, "%s (%.12s)", d->rev, d->commit), plan_difference_summary(a, d));
+    struct val *to =
+        html_add(a, p->page, "difference", arena_printf(a, "%s (%.12s)", d->rev, d->commit), plan_difference_summary(a, d));
     for (size_t i = 0; i < d->nlines; i++)
         html_add(a, to, "lines", NULL, arena_printf(a, "%c %s", d->lines[i].sign, d->lines[i].text));
 }
@@ -190,7 +193,8 @@ const struct val *html_plan(struct canvas *c, const struct plan *plan, const str
     html_set(a, p.page, "runbook", plan->rb->name);
     html_set(a, p.page, "simulated", site && site->is_world ? "Simulated cluster" : NULL);
     for (size_t i = 0; i < w->nfixes || !i; i++) {
-        const struct next_step next = w->nfixes ? w->fixes[i] : (struct next_step){w->refusal ? NULL : "To carry out the plan:", w->command};
+        const struct next_step next =
+            w->nfixes ? w->fixes[i] : (struct next_step){w->refusal ? NULL : "To carry out the plan:", w->command};
         html_set(a, html_add(a, p.page, "next", NULL, next.advice), "command", next.command);
     }
     html_set(a, p.page, "inputs", html_value_text(a, plan->inputs, 0));

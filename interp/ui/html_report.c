@@ -177,7 +177,8 @@ static size_t add_fixes(const struct report *r) {
 
 static void add_next_command(const struct report *r) {
     struct arena *a = r->arena;
-    const char *id = r->is_real ? val_get_str(r->h->started->data, "run", "RUN") : "RUN", *resume = suggest(a, "resume", id, NULL);
+    const char *id = r->is_real ? val_get_str(r->h->started->data, "run", "RUN") : "RUN",
+               *resume = suggest(a, "resume", id, NULL);
     const char *diagnose = suggest(a, "diagnose", NULL, NULL);
     if (r->status != no_status && parts_with(r, QUORUM_SPLIT, false))
         add_task(r, "First find out how to end the split brain:", diagnose);

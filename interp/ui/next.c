@@ -45,18 +45,25 @@ struct val *next_commands(struct arena *a, const struct run *r) {
     const struct val *fixes = fixes_of_checks(a, r->checks);
     for (size_t i = 0; i < val_len(fixes); i++) {
         const char *advice = fix_advice(a, val_at(fixes, i));
-        next_add(a, all, advice ? advice : "to do the remaining work:", fix_command_as(a, val_at(fixes, i), real ? "run" : "plan"));
+        next_add(
+            a, all, advice ? advice : "to do the remaining work:", fix_command_as(a, val_at(fixes, i), real ? "run" : "plan"));
     }
     if (run_can_go_on(r->exit_status))
-        next_add(a, all, arena_printf(a, "%sto continue the %s%s:", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
-                 suggest(a, "resume", id, NULL));
+        next_add(a, all,
+            arena_printf(
+                a, "%sto continue the %s%s:", where, r->undoing ? "rollback" : "run", needs_answer(r) ? ", on a terminal" : ""),
+            suggest(a, "resume", id, NULL));
     else if (r->undoing)
-        next_add(a, all, arena_printf(a, "%sto continue the rollback, after you have removed the cause:", where), suggest(a, "undo", id, NULL));
+        next_add(a, all, arena_printf(a, "%sto continue the rollback, after you have removed the cause:", where),
+            suggest(a, "undo", id, NULL));
     else if (r->exit_status == EXIT_MOVED)
-        next_add(a, all, arena_printf(a, "%sto check the cluster before you make a new plan:", where), suggest(a, "diagnose", NULL, NULL));
+        next_add(a, all, arena_printf(a, "%sto check the cluster before you make a new plan:", where),
+            suggest(a, "diagnose", NULL, NULL));
     else if (run_can_retry(r))
-        next_add(a, all, arena_printf(a, "%sto repeat the %s step%s, after you have removed the cause:", where, r->outcome == OUT_REFUSED ? "refused" : "failed",
-                                      run_rescue_failed(r) ? " of the rescue" : ""), suggest(a, "resume", id, "--retry"));
+        next_add(a, all,
+            arena_printf(a, "%sto repeat the %s step%s, after you have removed the cause:", where,
+                r->outcome == OUT_REFUSED ? "refused" : "failed", run_rescue_failed(r) ? " of the rescue" : ""),
+            suggest(a, "resume", id, "--retry"));
     if (!r->undoing && run_undo_next(r))
         next_add(a, all, arena_printf(a, "%sto roll back the run:", only), suggest(a, "undo", id, NULL));
     return all;
@@ -66,7 +73,8 @@ void next_print(const struct run *r, struct buf *out) {
     struct arena *a = arena_new();
     const struct val *all = next_commands(a, r);
     for (size_t i = 0; i < val_len(all); i++) {
-        const char *line = arena_printf(a, "%s %s", val_get_str(val_at(all, i), "advice", ""), val_get_str(val_at(all, i), "command", ""));
+        const char *line =
+            arena_printf(a, "%s %s", val_get_str(val_at(all, i), "advice", ""), val_get_str(val_at(all, i), "command", ""));
         buf_add_visible(out, line, strlen(line));
         buf_addc(out, '\n');
     }

@@ -32,9 +32,10 @@ void out_guard_stdout(void) {
     log_lines[0].is_guarded = true;
 }
 
-/* Puts a backslash before each text that a CI runner would carry out as a command. GitHub's runner reads ::NAME after any white space at the beginning of
- * a line (src/Runner.Common/ActionCommand.cs in https://github.com/actions/runner). Each non-ASCII character could be white space. buf_add_visible has
- * already broken the commands that can stand anywhere in a line. s must end with a NUL. */
+/* Puts a backslash before each text that a CI runner would carry out as a command. GitHub's runner reads ::NAME after any white
+ * space at the beginning of a line (src/Runner.Common/ActionCommand.cs in https://github.com/actions/runner). Each non-ASCII
+ * character could be white space. buf_add_visible has already broken the commands that can stand anywhere in a line. s must end
+ * with a NUL. */
 static void write_guarded(FILE *to, struct log_line *line, const char *s, size_t len) {
     size_t start = 0;
     for (size_t i = 0; i < len; i++) {

@@ -19,8 +19,9 @@ void out_printf(FILE *to, const char *fmt, ...) __attribute__((format(printf, 2,
 void out_json(FILE *to, const struct val *v, unsigned flags);
 /* Prints the text unchanged. The caller must already have masked the secrets in the text. */
 void out_record(FILE *to, const char *json, size_t len);
-/* Declares that standard output is text for people, which can be a CI log. Like on standard error, the functions above then break each text that a CI
- * runner would read as a command, such as ::error:: at the beginning of a line. Data, such as JSON and YAML, must not be changed in this way. */
+/* Declares that standard output is text for people, which can be a CI log. Like on standard error, the functions above then break
+ * each text that a CI runner would read as a command, such as ::error:: at the beginning of a line. Data, such as JSON and YAML,
+ * must not be changed in this way. */
 void out_guard_stdout(void);
 
 #endif

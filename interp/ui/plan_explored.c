@@ -74,8 +74,9 @@ static void print_hows(const struct explored *e, size_t at, struct style s, stru
 static void print_fails(struct arena *a, const struct explored *e, struct style s, struct buf *out) {
     struct buf t = BUF_INIT;
     if (e->nfails) {
-        line(out, s, 2, LOOK_PLAIN, arena_printf(a, "If a step fails, remove the cause and run `%s`. If its outcome is unknown, run `%s`.",
-                                                 suggest(a, "resume", "last", "--retry"), suggest(a, "resume", "last", NULL)));
+        line(out, s, 2, LOOK_PLAIN,
+            arena_printf(a, "If a step fails, remove the cause and run `%s`. If its outcome is unknown, run `%s`.",
+                suggest(a, "resume", "last", "--retry"), suggest(a, "resume", "last", NULL)));
         line(out, s, 2, LOOK_PLAIN, "A failure can leave the cluster like this:");
     }
     for (size_t at = 0; at < e->nfails; at++) {

@@ -73,7 +73,8 @@ static void print_readings(struct arena *a, const struct plan *p, struct style s
     }
 }
 
-static void print_after(struct arena *a, const struct plan_words *w, const struct plan_tree *tree, struct style s, struct buf *out) {
+static void print_after(
+    struct arena *a, const struct plan_words *w, const struct plan_tree *tree, struct style s, struct buf *out) {
     const char *label = "after", *unknown = plan_unpredicted_steps(a, tree);
     struct buf later = BUF_INIT;
     for (size_t i = 0; i < w->npictures; i++) {

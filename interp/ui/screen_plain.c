@@ -41,10 +41,10 @@ static struct event_words line_run_started(struct arena *a, const struct event *
     const char *because = val_get_str(val_get(d, "about"), "because", NULL);
     from = because ? arena_printf(a, "%s, because: %s", from, because) : from;
     return (struct event_words){real ? "run" : "rehearse", LOOK_BOLD,
-                                arena_printf(a, "%s%s%s, site %s, run %s%s%s%s", val_get_str(d, "runbook", "?"), val_get(d, "version") ? " " : "",
-                                             val_get_str(d, "version", ""),
-                                             val_get_str(d, "site", "?"), val_get_str(d, "run", "?"), plan ? ", plan " : "", plan ? plan : "", from),
-                                val_len(val_get(d, "inputs")) ? clip(a, val_get(d, "inputs"), 200) : NULL};
+        arena_printf(a, "%s%s%s, site %s, run %s%s%s%s", val_get_str(d, "runbook", "?"), val_get(d, "version") ? " " : "",
+            val_get_str(d, "version", ""), val_get_str(d, "site", "?"), val_get_str(d, "run", "?"), plan ? ", plan " : "",
+            plan ? plan : "", from),
+        val_len(val_get(d, "inputs")) ? clip(a, val_get(d, "inputs"), 200) : NULL};
 }
 
 static const char *took(struct arena *a, const struct event *e, const struct run *r) {
@@ -144,7 +144,8 @@ struct event_words event_words(struct arena *a, const struct event *e, const str
     case EV_UNDO:
         return (struct event_words){"undo", LOOK_BOLD, val_get_str(d, "title", ""), NULL};
     case EV_CLEANUP:
-        return (struct event_words){"always", LOOK_BOLD, arena_printf(a, "the cleanup begins (outcome: %s)", val_get_str(d, "outcome", "?")), NULL};
+        return (struct event_words){
+            "always", LOOK_BOLD, arena_printf(a, "the cleanup begins (outcome: %s)", val_get_str(d, "outcome", "?")), NULL};
     case EV_SETUP:
         return (struct event_words){"setup", LOOK_BOLD, "entered again, because its cleanup has run", NULL};
     case EV_COUNT:

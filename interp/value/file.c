@@ -56,7 +56,8 @@ const struct source *source_decoded(struct arena *a, const char *name, const cha
     return src;
 }
 
-/* Waits in ppoll, because a blocking open would restart after Ctrl-C (signal(7)). Linux reports no event before the first writer. */
+/* Waits in ppoll, because a blocking open would restart after Ctrl-C (signal(7)). Linux reports no event before the first
+ * writer. */
 int file_open_to_read(const char *path) {
     struct pollfd wait = {.fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK), .events = POLLIN};
     struct stat st;

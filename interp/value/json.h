@@ -15,8 +15,8 @@ struct json_maps {
     size_t len, position;
     bool is_complete; /* the list and the text have ended after the last map */
 };
-/* Returns the next map, or NULL. If the result is NULL and is_complete is false, the text is anything else, and only json_parse can
- * read it or report its error. */
+/* Returns the next map, or NULL. If the result is NULL and is_complete is false, the text is anything else, and only json_parse
+ * can read it or report its error. */
 const struct val *json_next_map(struct arena *a, struct json_maps *maps);
 
 enum json_flags { JSON_COMPACT = 0, JSON_INDENT = 1, JSON_SORTED = 2, JSON_SHOW_SECRETS = 4 };

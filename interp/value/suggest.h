@@ -1,7 +1,8 @@
 /* suggest.h: builds each command that quorate suggests to the user.
  *
- * The builder quotes each word for a shell, and adds the options that select the user's site, library, world file and journal. These options are global. If
- * they were a parameter, a caller could forget to pass them, and the command would act on another cluster. */
+ * The builder quotes each word for a shell, and adds the options that select the user's site, library, world file and journal.
+ * These options are global. If they were a parameter, a caller could forget to pass them, and the command would act on another
+ * cluster. */
 #ifndef VALUE_SUGGEST_H
 #define VALUE_SUGGEST_H
 
@@ -21,7 +22,8 @@ const char *suggestion_text(struct arena *a, struct suggestion s);
 /* Returns "quorate VERB ARGUMENT OPTIONS FLAG". argument and flag can be NULL. */
 const char *suggest(struct arena *a, const char *verb, const char *argument, const char *flag);
 
-/* A fix is a map {runbook, inputs, attest, accept, advice}, in which only `runbook` is required. Findings and failed checks have fixes. */
+/* A fix is a map {runbook, inputs, attest, accept, advice}, in which only `runbook` is required. Findings and failed checks have
+ * fixes. */
 
 /* Whether v has the form of a fix. fix_form describes this form for errors. */
 extern const char fix_form[];

@@ -231,8 +231,9 @@ end
 -- archive depends on whether the archive contains the swarm folder, the engine's data folder or the whole machine.
 local state_files = list{ "docker-state.json", "swarm/docker-state.json", "docker/swarm/docker-state.json", "var/lib/docker/swarm/docker-state.json" }
 
--- The key for the Raft data is in a header of the manager's TLS key (https://github.com/moby/swarmkit/blob/master/manager/deks.go).
--- If the list of names is truncated, a missing name proves nothing.
+-- The key for the Raft data is in a header of the manager's TLS key
+-- (https://github.com/moby/swarmkit/blob/master/manager/deks.go). If the list of names is truncated, a missing name proves
+-- nothing.
 local function lacks_swarm_key(a)
   local function has(pattern) return any(a.names, function(name) return string.find(name, pattern) ~= nil end) end
   return #a.names >= (a.entries or 0) and has("%-v3%-encrypted/.") and not has("swarm%-node%.key$")
@@ -246,7 +247,8 @@ function lib.read_archive(ctx, file)
   local lacks_key = a.ok and lacks_swarm_key(a)
   for name in pairs(a.members) do a.names[#a.names + 1] = prefix .. name end
   if lacks_key then
-    a.ok, a.message = false, file .. " has only the Raft data of a swarm, without the key of its manager (certificates/swarm-node.key). " ..
+    a.ok, a.message = false, file ..
+      " has only the Raft data of a swarm, without the key of its manager (certificates/swarm-node.key). " ..
       "The data cannot be decrypted without this key, so a restore needs a backup of the whole swarm folder"
   end
   return a

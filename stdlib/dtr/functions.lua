@@ -188,12 +188,14 @@ functions.no_replica = func {
   summary = "no_replica(dtr, nodes) → { text, fix }: why no replica of DTR was seen, and what to do",
   call = function(d, nodes)
     if d.doubt and d.doubt ~= "silence" then
-      return { text = "No replica of DTR was seen, but DTR may be installed: " .. select(2, seen(d, "installed")) .. ".", fix = list{} }
+      return { text = "No replica of DTR was seen, but DTR may be installed: " .. select(2, seen(d, "installed")) .. ".",
+               fix = list{} }
     end
     local silent = dtr.unreachable_nodes(d, nodes)
     if #silent == 0 then
       return { text = "No replica of DTR was seen on any node.",
-               fix = list{ { advice = "To restore a backup", runbook = "dtr/restore-from-backup", inputs = { file = "BACKUP" } } } }
+               fix = list{ { advice = "To restore a backup", runbook = "dtr/restore-from-backup",
+                             inputs = { file = "BACKUP" } } } }
     end
     local names = table.concat(take(silent, told), ", ") .. (#silent > told and " and " .. (#silent - told) .. " more" or "")
     local one = #silent == 1

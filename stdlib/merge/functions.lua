@@ -50,7 +50,8 @@ local function describe(s, id)
   if #groups.absent > 0 then r[#r + 1] = "It has no connection to " .. names_text(sorted(groups.absent)) end
   r[#r + 1] = services_text(one)
   local stale, recovered = lib.stale(s)
-  if id == stale then r[#r + 1] = "This is the OLD swarm" elseif id == recovered then r[#r + 1] = "This is the RECOVERED swarm" end
+  if id == stale then r[#r + 1] = "This is the OLD swarm" elseif id == recovered then
+    r[#r + 1] = "This is the RECOVERED swarm" end
   return table.concat(r, ". ")
 end
 
@@ -111,7 +112,8 @@ functions.choices = func {
 }
 
 functions.recovered = func {
-  summary = "recovered(swarm) → a manager of the recovered swarm, if the other swarm consists of old managers that have started again; otherwise nil",
+  summary = "recovered(swarm) → a manager of the recovered swarm, if the other swarm consists of old managers that have " ..
+            "started again; otherwise nil",
   call = function(s)
     local _, id = lib.stale(s)
     return id and chosen_by(s, id)
@@ -119,7 +121,8 @@ functions.recovered = func {
 }
 
 functions.discards_recovered = func {
-  summary = "discards_recovered(swarm, keep) → whether this engine is in the old swarm, so that the merge discards the recovered swarm",
+  summary = "discards_recovered(swarm, keep) → whether this engine is in the old swarm, so that the merge discards the " ..
+            "recovered swarm",
   call = function(s, keep)
     local stale = lib.stale(s)
     return stale ~= nil and lib.home(s, keep) == stale
@@ -199,11 +202,13 @@ functions.obstacle = func {
   end,
 }
 
--- A minority that was forced by hand took over the majority about 30 s after the network had healed (seen on Docker Engine 28.5.2).
+-- A minority that was forced by hand took over the majority about 30 s after the network had healed (seen on Docker Engine
+-- 28.5.2).
 functions.self_merge_warning = func {
   summary = "self_merge_warning() → the warning for two swarms with one ID",
   call = function()
-    return "If the two swarms reach each other, Docker can merge them by itself within a minute. The changes of one swarm are then lost"
+    return "If the two swarms reach each other, Docker can merge them by itself within a minute. The changes of one swarm are " ..
+           "then lost"
   end,
 }
 
@@ -211,8 +216,10 @@ functions.suggestion = func {
   summary = "suggestion(swarm) → the advice and the fix for a finding. The command in the advice keeps the old swarm, or else the swarm with fewer managers. The fix keeps the other swarm. If swarm/merge cannot be used, the advice says why, and the fix is nil",
   call = function(s)
     local ids = lib.leaders(s)
-    if #ids > 2 then return "quorate merges two swarms at a time. Make a site file with the machines of two swarms, and use it for swarm/merge" end
-    if #ids < 2 then return "quorate could not read the other swarm. Add its managers to the site file, start them, and run quorate diagnose again" end
+    if #ids > 2 then return "quorate merges two swarms at a time. Make a site file with the machines of two swarms, and use " ..
+                            "it for swarm/merge" end
+    if #ids < 2 then return "quorate could not read the other swarm. Add its managers to the site file, start them, and run " ..
+                            "quorate diagnose again" end
     local home = select(2, lib.stale(s)) or s.leader
     local keep, other = chosen_by(s, home), chosen_by(s, opposite(s, home))
     if merge.obstacle(s, keep) ~= "" then return merge.obstacle(s, keep) end

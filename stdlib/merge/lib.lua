@@ -50,8 +50,8 @@ function lib.homes(s) return once(s, find_homes) end
 -- The ID of the leader of the swarm that an engine is in, or nil.
 function lib.home(s, name) return lib.homes(s)[name] end
 
--- Pairs each swarm of the state `s` with the same swarm in the earlier state `old`. → a list of { old, new }. Rules need these pairs, because a step can put
--- another swarm at the top of the state.
+-- Pairs each swarm of the state `s` with the same swarm in the earlier state `old`. → a list of { old, new }. Rules need these
+-- pairs, because a step can put another swarm at the top of the state.
 function lib.counterparts(old, s)
   if not old.others and not s.others then return list{ { old = old, new = s } } end
   local r = list{}
@@ -75,14 +75,16 @@ local function start_times(s, id)
   return sorted(map(names, function(name) return s.engines[name].started end))
 end
 
--- The leaders of the stale swarm and of the recovered swarm, or nil. A swarm is stale if the other swarm was forced from it, and all its managers have started
--- later. In contrast, a majority that kept running behind a network partition can have the newest changes.
+-- The leaders of the stale swarm and of the recovered swarm, or nil. A swarm is stale if the other swarm was forced from it, and
+-- all its managers have started later. In contrast, a majority that kept running behind a network partition can have the newest
+-- changes.
 function lib.stale(s)
   local ids = lib.leaders(s)
   for i, id in ipairs(s.split and #ids == 2 and ids or list{}) do
     local other = ids[3 - i]
     local own, theirs = start_times(s, id), start_times(s, other)
-    if own and theirs and own[1] > theirs[1] and misses_manager(s, id, other) and not misses_manager(s, other, id) then return id, other end
+    if own and theirs and own[1] > theirs[1] and misses_manager(s, id, other) and not misses_manager(s, other, id) then return id,
+      other end
   end
   return nil
 end

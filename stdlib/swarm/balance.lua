@@ -57,10 +57,12 @@ balance.unbalanced_services = func {
 }
 
 balance.left_unbalanced = func {
-  summary = "left_unbalanced(swarm) → a sentence about the uneven services that unbalanced_services leaves out, after a space; or \"\"",
+  summary = "left_unbalanced(swarm) → a sentence about the uneven services that unbalanced_services leaves out, after a " ..
+            "space; or \"\"",
   call = function(s)
     local left = once(s, find_uneven).left
-    return #left > 0 and " quorate leaves out " .. text.few_names(left) .. ", because a restart can lose data or tasks, or may not help." or ""
+    return #left > 0 and " quorate leaves out " .. text.few_names(left) ..
+      ", because a restart can lose data or tasks, or may not help." or ""
   end,
 }
 
@@ -73,7 +75,8 @@ balance.paused_services = func {
 
 -- A paused restart does not count, so that `resume --retry` can repeat a restart that has failed.
 balance.has_paused_update = func {
-  summary = "has_paused_update(swarm, name, accepted) → whether the service has a paused update, and is not in the list `accepted`",
+  summary = "has_paused_update(swarm, name, accepted) → whether the service has a paused update, and is not in the list " ..
+            "`accepted`",
   call = function(s, name, accepted)
     return is_paused(s, name) and not s.services[name].restart_paused and not contains(accepted, name)
   end,
@@ -81,9 +84,11 @@ balance.has_paused_update = func {
 
 -- Each change of a service continues its paused update. But additional replicas must never stay.
 balance.needs_scale_step = func {
-  summary = "needs_scale_step(swarm, step, accepted) → whether this item of scale_steps must run. `accepted`: see has_paused_update",
+  summary = "needs_scale_step(swarm, step, accepted) → whether this item of scale_steps must run. `accepted`: see " ..
+            "has_paused_update",
   call = function(s, step, accepted)
-    if swarm.has_paused_update(s, step.service, accepted) then return step.back and s.services[step.service].desired ~= step.to end
+    if swarm.has_paused_update(s, step.service, accepted) then return step.back and
+      s.services[step.service].desired ~= step.to end
     return step.back or swarm.is_spread_unevenly(s, step.service)
   end,
 }

@@ -18,29 +18,34 @@ certificates.expired_nodes = func {
 -- https://github.com/moby/swarmkit/blob/master/ca/certificates.go).
 local most_apart = 60 * 60 * 1000
 
--- quorate assumes that the API does not return a custom CA in the Spec. So the function checks the CA's subject, which is CN=swarm-ca for a generated CA
--- (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go). Engines before 17.06 do not report the subject.
+-- quorate assumes that the API does not return a custom CA in the Spec. So the function checks the CA's subject, which is
+-- CN=swarm-ca for a generated CA (DefaultRootCN in https://github.com/moby/swarmkit/blob/master/ca/certificates.go). Engines
+-- before 17.06 do not report the subject.
 certificates.has_custom_ca = func {
-  summary = "has_custom_ca(body) → whether the answer of GET /swarm names an external CA, or a CA that the swarm has not generated; for probes and runs",
+  summary = "has_custom_ca(body) → whether the answer of GET /swarm names an external CA, or a CA that the swarm has not " ..
+            "generated; for probes and runs",
   call = function(body)
     local external, subject = ((body.Spec or {}).CAConfig or {}).ExternalCAs or {}, (body.TLSInfo or {}).CertIssuerSubject
     return #external > 0 or subject ~= nil and not string.find(base64.decode(subject), "swarm-ca", 1, true)
   end,
 }
 
--- UCP signs the certificates of the swarm with its own CA. After a rotation of the swarm's CA, the components of UCP still trust the old root
--- (https://github.com/docker/docs/issues/16596).
+-- UCP signs the certificates of the swarm with its own CA. After a rotation of the swarm's CA, the components of UCP still trust
+-- the old root (https://github.com/docker/docs/issues/16596).
 certificates.obstacle_to_rotation = func {
-  summary = "obstacle_to_rotation(swarm) → why quorate does not rotate the CA of this swarm, and what to do; \"\" if it can be rotated",
+  summary = "obstacle_to_rotation(swarm) → why quorate does not rotate the CA of this swarm, and what to do; \"\" if it can " ..
+            "be rotated",
   call = function(s)
     for name in pairs(seen(s, "services") or {}) do
       if any(library "products".ucp.agents, function(row) return string.sub(name, 1, #row.value) == row.value end) then
-        return "UCP or MKE runs on this swarm (service " .. name .. "), and manages its CA. A rotation of the swarm's CA would break UCP. " ..
+        return "UCP or MKE runs on this swarm (service " .. name ..
+          "), and manages its CA. A rotation of the swarm's CA would break UCP. " ..
           "Follow the procedure for certificates in the manual of your UCP or MKE version"
       end
     end
     if not s.cluster.custom_ca then return "" end
-    return "The swarm uses an external or custom CA, and quorate does not replace this CA. Ask the administrator of the CA to renew the certificates"
+    return "The swarm uses an external or custom CA, and quorate does not replace this CA. Ask the administrator of the CA to " ..
+           "renew the certificates"
   end,
 }
 

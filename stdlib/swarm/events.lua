@@ -20,7 +20,8 @@ events.manager_lost = event {
 -- together.
 local few = 4
 
--- Calls fn(id, label, record) for each manager that could return. A stopped engine with an empty swarm folder has no state to return with.
+-- Calls fn(id, label, record) for each manager that could return. A stopped engine with an empty swarm folder has no state to
+-- return with.
 local function absent(state, fn)
   local s, attested = state.swarm, state.attested
   for id, m in pairs(s.managers) do

@@ -33,7 +33,8 @@ findings.two_swarms = finding {
       sides[#sides + 1] = (l.name or id) .. " leads one swarm, according to " .. names_text(sorted(l.named_by))
     end
     local recovered = merge.recovered(s)
-    sides[#sides + 1] = recovered and "The swarm of " .. recovered .. " was recovered. The managers of the other swarm have started again with their old state"
+    sides[#sides + 1] = recovered and
+      "The swarm of " .. recovered .. " was recovered. The managers of the other swarm have started again with their old state"
     sides[#sides + 1] = merge.self_merge_warning()
     local advice, fix = merge.suggestion(s)
     return list{ { what = "There are two swarms with the same ID", evidence = sides, advice = advice, fix = fix } }
@@ -63,10 +64,13 @@ local function silent_managers(s)
   return r
 end
 
--- An autolocked swarm needs a majority of its old managers, because forcing a new cluster makes the engine inactive (https://github.com/moby/moby/issues/36852).
+-- An autolocked swarm needs a majority of its old managers, because forcing a new cluster makes the engine inactive
+-- (https://github.com/moby/moby/issues/36852).
 local function autolock_advice(off)
-  return "The swarm is autolocked, so quorate cannot force a new cluster. " .. (#off > 0 and "Start " .. names_text(off) or "Repair the other managers") ..
-    ", and run quorate diagnose again. If they are lost, put their swarm folders from backups on machines with their old addresses, and start these " ..
+  return "The swarm is autolocked, so quorate cannot force a new cluster. " ..
+    (#off > 0 and "Start " .. names_text(off) or "Repair the other managers") ..
+    ", and run quorate diagnose again. If they are lost, put their swarm folders from backups on machines with their old " ..
+    "addresses, and start these " ..
     "engines. Without backups, create a new swarm on an empty machine (docker swarm init), and run quorate diagnose again"
 end
 
@@ -90,7 +94,8 @@ findings.no_quorum = finding {
       found.advice, found.fix = obstacle, { runbook = "swarm/unlock" }
     elseif majority and not locked then
       found.advice = leaderless.majority_advice(s, majority)
-      found.fix = not leaderless.have_moved(s, majority) and { runbook = "swarm/rebuild" } or nil -- swarm.wrong_address has the fix for new addresses
+      -- swarm.wrong_address has the fix for new addresses
+      found.fix = not leaderless.have_moved(s, majority) and { runbook = "swarm/rebuild" } or nil
     elseif obstacle ~= "" and not locked then
       found.advice = obstacle
     elseif locked or s.cluster.autolock == "on" then
@@ -115,7 +120,8 @@ findings.quorum_unknown = finding {
     local s = state.swarm
     local held, why = seen(s.quorum, "held")
     if held ~= nil or s.split then return nil end
-    local found, refusing = { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) } }, leaderless.refusing(s)
+    local found, refusing = { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) } },
+      leaderless.refusing(s)
     if #refusing > 0 then
       found.advice = leaderless.access_advice(refusing)
     elseif any(s.engines, is_broken) then
@@ -149,7 +155,8 @@ findings.even_managers = finding {
     end
     local machines = map(swarm.new_managers(s, wanted, {}, "zone"), "name")
     if n + #machines == wanted then
-      found.advice, found.fix, found.evidence = nil, { runbook = "swarm/add-managers" }, list{ "swarm/add-managers can add " .. names_text(machines) }
+      found.advice, found.fix, found.evidence = nil, { runbook = "swarm/add-managers" },
+        list{ "swarm/add-managers can add " .. names_text(machines) }
     end
     return list{ found }
   end,
@@ -178,16 +185,19 @@ findings.engine_error = finding {
     local held, expired, managers = seen(s.quorum, "held"), swarm.expired_nodes(s), has_quorum(s) and swarm.broken_managers(s) or list{}
     local waits_for_quorum, outside = held == false or held == nil and #swarm.locked_engines(s) > 0, swarm.outside_engines(s)
     for name, e in pairs(s.engines) do
-      local found = { evidence = list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil },
+      local found = { evidence =
+                      list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil },
                       fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
         found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, found.evidence[1])
-        if contains(managers, name) then found.fix = #swarm.with_foreign_state(s, list{ name }) == 0 and replace_manager or found.fix end
+        if contains(managers, name) then found.fix = #swarm.with_foreign_state(s, list{ name }) == 0 and replace_manager or
+          found.fix end
       elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then
         found.what = name .. " is not connected to the swarm yet"
         found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"
       end
-      if found.what and held == nil and leaderless.has_no_manager(s) and not swarm.missing_address(e.error) then with_restore(found, state, now) end
+      if found.what and held == nil and leaderless.has_no_manager(s) and not swarm.missing_address(e.error) then
+        with_restore(found, state, now) end
       r[#r + 1] = found.what and found or nil
     end
     return r
@@ -204,7 +214,8 @@ findings.locked = finding {
     local s = state.swarm
     local held, names = seen(s.quorum, "held"), keys(filter(state.swarm.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #names == 0 or held == false then return nil end -- swarm.no_quorum gives the same advice
-    local found = { what = names_text(names) .. plural(#names, " is", " are") .. " locked", evidence = held == nil and list{ in_doubt } or nil }
+    local found = { what = names_text(names) .. plural(#names, " is", " are") .. " locked",
+                    evidence = held == nil and list{ in_doubt } or nil }
     if swarm.obstacle_to_unlocking(s) == "" then
       found.advice, found.fix = not has_quorum(s) and lib.unlock_advice(names) or nil, { runbook = "swarm/unlock" }
     else
@@ -231,11 +242,13 @@ findings.manager_unavailable = finding {
         local leader = s.leader and s.managers[s.leader]
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its engine answers quorate", evidence = counts,
                       advice = "Repair the network between " .. (leader and lib.label(leader, s.leader) or "the leader") .. " and " .. name ..
-                        " (" .. tostring(m.addr) .. "). If the network works, look at the logs of both engines. A new manager also stays " ..
+                        " (" .. tostring(m.addr) ..
+                          "). If the network works, look at the logs of both engines. A new manager also stays " ..
                         "unreachable if the leader's snapshot is too large to send", fix = reset(list{ name }) }
       elseif id ~= s.leader and not lib.is_available(m) and e and e.refuses then
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its machine runs",
-                      evidence = list{ name .. " " .. lib.no_report(e), counts[1] }, advice = leaderless.access_advice(list{ name }) }
+                      evidence = list{ name .. " " .. lib.no_report(e), counts[1] },
+                        advice = leaderless.access_advice(list{ name }) }
       elseif id ~= s.leader and not lib.is_available(m) and not (e and e.answers) then
         silent[#silent + 1] = { name = name, text = name .. " is " .. lib.last_seen(s, m) }
       end

@@ -31,7 +31,8 @@ findings.certificate = finding {
           found.advice, found.fix = leaderless.restore_advice(state, now)
         elseif swarm.obstacle_to_joining(s) ~= "" then
           found.advice, found.fix = swarm.obstacle_to_joining(s), nil
-        elseif swarm.has_quorum(s) and #swarm.node_records(s, list{ name }) ~= 1 then -- its certificate belongs to no record of this swarm
+        -- its certificate belongs to no record of this swarm
+        elseif swarm.has_quorum(s) and #swarm.node_records(s, list{ name }) ~= 1 then
           found.fix = { runbook = "swarm/reset-node", inputs = { nodes = list{ name } } }
         end
         r[#r + 1] = found

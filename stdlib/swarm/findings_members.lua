@@ -25,7 +25,8 @@ local function sort_engines(s)
       group = "led"
     elseif is_up and e.control and not m and e.leader ~= s.leader then
       group = (s.nodes[e.node_id] or any(e.members, function(_, id) return s.nodes[id] ~= nil end)) and "dropped" or "foreign"
-    elseif is_up and e.control and m and e.local_state == "active" and m.reachability ~= "unreachable" and e.leader ~= s.leader then
+    elseif is_up and e.control and m and e.local_state == "active" and m.reachability ~= "unreachable" and
+      e.leader ~= s.leader then
       group = "confused"
     elseif is_up and not e.control and not s.nodes[e.node_id] and not library "merge".home(s, name) then
       workers[#workers + 1] = name
@@ -60,17 +61,20 @@ end
 local function describe_led(s, name)
   local advice, fix = merge.suggestion(s)
   return { what = name .. " is in another swarm", advice = advice, fix = fix,
-           evidence = list{ "Its swarm has the ID " .. s.engines[name].cluster_id .. ", and this swarm has the ID " .. s.cluster.id } }
+           evidence = list{ "Its swarm has the ID " .. s.engines[name].cluster_id .. ", and this swarm has the ID " ..
+                            s.cluster.id } }
 end
 
--- A former manager whose record still exists becomes a worker by itself after 25 to 40 s. Without a record, it stays pending (seen on Docker Engine 20.10.24
--- and 28.5.2).
+-- A former manager whose record still exists becomes a worker by itself after 25 to 40 s. Without a record, it stays pending
+-- (seen on Docker Engine 20.10.24 and 28.5.2).
 local function describe_dropped(s, names)
   local has_record = any(names, function(name) return s.nodes[s.engines[name].node_id] ~= nil end)
   local evidence = errors_of(s, names)
-  evidence[#evidence + 1] = "The swarm removed " .. plural(#names, "this manager while it was", "these managers while they were") ..
+  evidence[#evidence + 1] = "The swarm removed " ..
+    plural(#names, "this manager while it was", "these managers while they were") ..
     " off. If a majority of the old managers runs, they form a second swarm"
-  return { what = names_text(names) .. plural(#names, " has", " have") .. " the state of a manager, but " .. plural(#names, "does", "do") ..
+  return { what = names_text(names) .. plural(#names, " has", " have") .. " the state of a manager, but " ..
+           plural(#names, "does", "do") ..
              " not know the leader", evidence = evidence, fix = reset(names),
            advice = has_record and "If the engine has just started, wait a minute, and run quorate diagnose again" or nil }
 end
@@ -80,19 +84,25 @@ local function describe_foreign(s, managers, workers)
   for _, name in ipairs(workers) do all_names[#all_names + 1] = name end
   if #workers > 0 then evidence[#evidence + 1] = "Its workers: " .. names_text(workers) end
   evidence[#evidence + 1] = names_text(managers) .. " may have the only copy of that swarm's services, secrets and configs"
-  return { what = names_text(managers) .. plural(#managers, " is a manager", " are managers") .. " of another swarm, which has no quorum",
+  return { what = names_text(managers) .. plural(#managers, " is a manager", " are managers") ..
+           " of another swarm, which has no quorum",
            evidence = evidence, fix = reset(sorted(all_names)),
-           advice = "If you need that swarm, copy the site file, and remove the nodes of the swarm of " .. swarm.leader_name(s) .. " from the copy. " ..
-             "Run quorate diagnose with the copy to recover that swarm. Then run it with the complete site file to merge both swarms" }
+           advice = "If you need that swarm, copy the site file, and remove the nodes of the swarm of " .. swarm.leader_name(s) ..
+             " from the copy. " ..
+             "Run quorate diagnose with the copy to recover that swarm. Then run it with the complete site file to merge both " ..
+             "swarms" }
 end
 
 local function describe_unknown(s, names)
-  return { what = names_text(names) .. plural(#names, " is a worker", " are workers") .. ", but this swarm has no record of " .. plural(#names, "it", "them"),
+  return { what = names_text(names) .. plural(#names, " is a worker", " are workers") .. ", but this swarm has no record of " ..
+           plural(#names, "it", "them"),
            evidence = map(take(names, 5), function(name)
              local e = s.engines[name]
-             return next(e.members) ~= nil and name .. " looks for managers at " .. manager_addresses(e) or name .. " knows no manager"
+             return next(e.members) ~= nil and name .. " looks for managers at " .. manager_addresses(e) or
+               name .. " knows no manager"
            end),
-           advice = "If " .. names_text(names) .. plural(#names, " belongs", " belong") .. " to another swarm that you need, remove " ..
+           advice = "If " .. names_text(names) .. plural(#names, " belongs", " belong") ..
+             " to another swarm that you need, remove " ..
              plural(#names, "it", "them") .. " from the site file", fix = reset(names) }
 end
 
@@ -109,7 +119,8 @@ findings.other_swarm = finding {
     if #groups.dropped > 0 then r[#r + 1] = describe_dropped(s, groups.dropped) end
     for _, name in ipairs(groups.confused) do
       r[#r + 1] = { what = name .. " has the state of a manager, but does not know the leader", evidence = errors_of(s, list{ name }),
-                    advice = "Run quorate diagnose again in a minute. If nothing has changed, restart the engine of " .. name, fix = reset(list{ name }) }
+                    advice = "Run quorate diagnose again in a minute. If nothing has changed, restart the engine of " .. name,
+                      fix = reset(list{ name }) }
     end
     if #groups.unknown > 0 then r[#r + 1] = describe_unknown(s, groups.unknown) end
     return r
@@ -128,7 +139,8 @@ findings.stale_record = finding {
     for id, n in pairs(s.nodes) do
       local x, e, name = old[id], n.name and s.engines[n.name], lib.label(n, id)
       local clean = x and { runbook = "swarm/clean-nodes", inputs = not x.certain and { nodes = list{ x.name } } or nil }
-      local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in a minute"
+      local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in " ..
+                      "a minute"
       if n.ghost and n.in_raft then
         r[#r + 1] = { what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
                       evidence = list{ tostring(n.why), "node ID " .. id },
@@ -140,7 +152,8 @@ findings.stale_record = finding {
         local runs = lib.engine_of(s, id) ~= nil
         local advice = runs and "A promotion can take a minute. Wait, and run quorate diagnose again" or
           e and e.refuses and library "swarm/leaderless".access_advice(list{ name }) or
-          n.state == "ready" and "The node runs, but quorate cannot reach its engine. Add or correct its URL in the site file" or not_yet
+          n.state == "ready" and "The node runs, but quorate cannot reach its engine. Add or correct its URL in the site file" or
+            not_yet
         r[#r + 1] = { what = name .. " has the role of a manager, but is not a member of Raft", evidence = list{ "node ID " .. id },
                       fix = clean or runs and reset(list{ name }) or nil, advice = not clean and advice or nil }
       end

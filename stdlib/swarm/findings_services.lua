@@ -53,7 +53,8 @@ local function describe(s, group, now)
   if #names > 1 and #problems > 0 then evidence[#evidence + 1] = "The other services have the same cause" end
   local labels = map(names, function(name) return health.count_label(name, s.services[name]) end)
   return { what = plural(#names, group.one, group.several) .. ": " .. names_text(labels), evidence = evidence,
-           advice = #advice > 0 and table.concat(take(advice, 3), ". ") or "Look at its tasks: docker service ps --no-trunc " .. names[1] }
+           advice = #advice > 0 and table.concat(take(advice, 3), ". ") or
+             "Look at its tasks: docker service ps --no-trunc " .. names[1] }
 end
 
 -- `complete(found, names)` can change the finding of a group.
@@ -105,7 +106,8 @@ findings.tasks_missing = finding {
     local taskless = filter(health.survey(s).notable, function(name) return health.is_taskless(services[name]) end)
     if #taskless > 0 then
       unchecked[1] = "why the global " .. plural(#taskless, "service ", "services ") .. names_text(taskless) ..
-        plural(#taskless, " has", " have") .. " no task, although nodes seem to fit (docker service inspect " .. taskless[1] .. ")"
+        plural(#taskless, " has", " have") .. " no task, although nodes seem to fit (docker service inspect " .. taskless[1] ..
+          ")"
     end
     if count(s.nodes) > 1 and any(services, "overlay") then
       unchecked[#unchecked + 1] = "the traffic of overlay networks, because no engine reports lost packets"
@@ -166,7 +168,8 @@ findings.mixed_versions = finding {
   when = function(state)
     local s, majors = state.swarm, {}
     for id, n in pairs(s.nodes) do
-      local version = n.state == "ready" and seen(n.name and s.engines[n.name] or {}, "version") or n.state == "ready" and n.version or nil
+      local version = n.state == "ready" and seen(n.name and s.engines[n.name] or {}, "version") or n.state == "ready" and
+        n.version or nil
       local major = major_version(version)
       if major then
         majors[major] = majors[major] or { version = version, names = list{} }

@@ -4,10 +4,13 @@ local text = library "common/text"
 local names_text, plural = text.few_names, text.plural
 local findings = {}
 
-local flapping_advice = "Look for the cause in the logs of the managers' engines. Common causes are a slow or full disk, an overloaded machine, " ..
-  "lost packets between the managers, and different engine versions. Do not force a new cluster, because this repairs none of them"
+local flapping_advice = "Look for the cause in the logs of the managers' engines. Common causes are a slow or full disk, an " ..
+                        "overloaded machine, " ..
+  "lost packets between the managers, and different engine versions. Do not force a new cluster, because this repairs none of " ..
+  "them"
 
--- One election is normal, for example after the restart of the leader. A planned restart of each manager can cause two within a short time.
+-- One election is normal, for example after the restart of the leader. A planned restart of each manager can cause two within a
+-- short time.
 local most_elections = 2
 
 -- A new leader sets each node to `unknown` until the node has registered again (markNodesUnknown in
@@ -16,13 +19,16 @@ local function instability(s)
   if not swarm.has_quorum(s) or s.split then return nil end
   if (s.quorum.elections or 0) > most_elections then
     return { what = "The leader keeps changing", advice = flapping_advice,
-             evidence = list{ "The managers have elected a new leader " .. s.quorum.elections .. " times in the last two minutes" } }
+             evidence = list{ "The managers have elected a new leader " .. s.quorum.elections ..
+                              " times in the last two minutes" } }
   end
   local unknown = filter(s.nodes, function(n) return n.state == "unknown" and not n.ghost end)
   if next(unknown) == nil then return nil end
   return { what = "The leader does not know the state of " .. names_text(sorted(map(unknown, lib.label))),
-           evidence = list{ (find(unknown, "message") or {}).message or "After each election, nodes are unknown until they report to the new leader" },
-           advice = "Run quorate diagnose again in a minute. If nodes are unknown again, the leader keeps changing. " .. flapping_advice }
+           evidence = list{ (find(unknown, "message") or {}).message or
+                            "After each election, nodes are unknown until they report to the new leader" },
+           advice = "Run quorate diagnose again in a minute. If nodes are unknown again, the leader keeps changing. " ..
+             flapping_advice }
 end
 
 findings.instability = func {
@@ -74,7 +80,8 @@ findings.not_asked = finding {
     local s = state.swarm
     local reported = reported_names(s)
     local names = keys(filter(s.engines, function(e, name) return not e.answers and not reported[name] end))
-    if #names == 0 or not any(s.engines, "answers") then return nil end -- without any answer, swarm.quorum_unknown lists all machines
+    -- without any answer, swarm.quorum_unknown lists all machines
+    if #names == 0 or not any(s.engines, "answers") then return nil end
     return list{ { what = "quorate could not ask " .. plural(#names, "the engine of ", "the engines of ") .. text.names(names),
                    evidence = map(take(names, 5), function(name) return name .. " " .. lib.no_report(s.engines[name]) end),
                    advice = advice_for_engines(s, names) } }

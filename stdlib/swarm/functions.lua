@@ -48,7 +48,8 @@ functions.best_backup_node = func {
   end,
 }
 
--- Whether this manager counts another manager as a member, but not the other way round. It was then removed from the swarm, and its state is older.
+-- Whether this manager counts another manager as a member, but not the other way round. It was then removed from the swarm, and
+-- its state is older.
 local function is_dropped(s, e)
   return e.control and any(s.engines, function(o)
     return o.control and o.node_id and e.members[o.node_id] and o.members[o.node_id] and not o.members[e.node_id]
@@ -144,7 +145,8 @@ functions.without_engine = func {
 
 -- An attested manager will not come back, so it is enough to wait until the loss of the quorum is confirmed.
 functions.default_grace = func {
-  summary = "default_grace(swarm, attested) → how long to wait for missing managers: \"30s\" if all of them are attested, otherwise \"2m\"",
+  summary = "default_grace(swarm, attested) → how long to wait for missing managers: \"30s\" if all of them are attested, " ..
+            "otherwise \"2m\"",
   call = function(s, attested)
     return all(keys(lib.absent(s)), function(name) return contains(attested, name) end) and "30s" or "2m"
   end,
@@ -152,7 +154,8 @@ functions.default_grace = func {
 
 -- The short grace is the time that confirms the loss of the quorum, and this time has begun with the first probe.
 functions.remaining_grace = func {
-  summary = "remaining_grace(swarm, grace) → `grace`; if it is \"30s\", without the time for which quorate has seen the loss of the quorum already",
+  summary = "remaining_grace(swarm, grace) → `grace`; if it is \"30s\", without the time for which quorate has seen the loss " ..
+            "of the quorum already",
   call = function(s, grace)
     return grace == "30s" and math.max(1, 30 - (seen(s.quorum, "watched") or 0)) .. "s" or grace
   end,

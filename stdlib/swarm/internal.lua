@@ -275,7 +275,8 @@ end
 -- - The list does not show a majority, but managers name a leader for `proof` seconds.
 --
 -- The quorum is lost if all managers that answer report the loss for `apart` seconds. If these managers are a majority, they may be about to elect a leader, so
--- they have to report the loss for `election` seconds. A manager that runs, but refuses quorate, may be part of a majority. Then the quorum is not known.
+-- they have to report the loss for `election` seconds. A manager that runs, but refuses quorate, may be part of a majority. Then
+-- the quorum is not known.
 internal.observe_leadership = func {
   summary = "observe_leadership(ctx, engines) → {views, leaders, held, why, watched}. `held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
@@ -316,7 +317,8 @@ internal.observe_leadership = func {
         local alive, members = lib.alive(engines)
         local was_watched = #alive < quorum(count(members)) and watched >= apart -- earlier probes count, too
         if was_watched or losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
-          local refusing = map(leaderless.refusing_managers(engines, members), function(name) return name .. " " .. lib.no_report(engines[name]) end)
+          local refusing = map(leaderless.refusing_managers(engines, members),
+                               function(name) return name .. " " .. lib.no_report(engines[name]) end)
           if #refusing > 0 then r.why = lib.sentences{ r.why, lib.sentences(refusing) } else r.held = false end
           return r
         end

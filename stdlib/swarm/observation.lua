@@ -46,16 +46,19 @@ observation.obstacle_to_forcing = func {
     if swarm.has_quorum(s) then return "" end
     local majority, refusing = leaderless.majority(s), leaderless.refusing(s)
     if majority then
-      return leaderless.majority_advice(s, majority) .. (leaderless.have_moved(s, majority) and "" or ". The last resort is swarm/rebuild")
+      return leaderless.majority_advice(s, majority) ..
+        (leaderless.have_moved(s, majority) and "" or ". The last resort is swarm/rebuild")
     end
-    if #refusing > 0 then return refusing[1] .. " " .. lib.no_report(s.engines[refusing[1]]) .. ". " .. leaderless.access_advice(refusing) end
+    if #refusing > 0 then return refusing[1] .. " " .. lib.no_report(s.engines[refusing[1]]) .. ". " ..
+      leaderless.access_advice(refusing) end
     return ""
   end,
 }
 
 observation.refusing_managers = func {
   public = true,
-  summary = "refusing_managers(swarm) → sorted names of the machines that run and may be managers, but whose engines quorate could not ask",
+  summary = "refusing_managers(swarm) → sorted names of the machines that run and may be managers, but whose engines quorate " ..
+            "could not ask",
   call = leaderless.refusing,
 }
 
@@ -191,7 +194,8 @@ observation.quorum_problem = func {
     if held then return "" end
     if held == nil then
       local refusing = leaderless.refusing(s)
-      return lib.sentences{ "quorate cannot determine the state of the quorum", tostring(why), #refusing > 0 and leaderless.access_advice(refusing) or nil }
+      return lib.sentences{ "quorate cannot determine the state of the quorum", tostring(why),
+                            #refusing > 0 and leaderless.access_advice(refusing) or nil }
     end
     if s.quorum.voters == 0 then
       return "quorate found no manager of a swarm (" .. tostring(s.quorum.why) .. "). Start the engine of a manager, use swarm/restore with a backup, or create a swarm (docker swarm init)"

@@ -4,13 +4,16 @@ local leaderless = library "swarm/leaderless"
 local rebuilding = {}
 
 rebuilding.obstacle_to_rebuild = func {
-  summary = "obstacle_to_rebuild(swarm) → why the managers must keep their state, and what to do; \"\" if a majority answers without a leader",
+  summary = "obstacle_to_rebuild(swarm) → why the managers must keep their state, and what to do; \"\" if a majority answers " ..
+            "without a leader",
   call = function(s)
     local majority, refusing = leaderless.majority(s), leaderless.refusing(s)
-    if seen(s.quorum, "held") ~= false then return swarm.has_quorum(s) and "The swarm has its quorum, so there is nothing to rebuild" or swarm.quorum_problem(s) end
+    if seen(s.quorum, "held") ~= false then return swarm.has_quorum(s) and
+      "The swarm has its quorum, so there is nothing to rebuild" or swarm.quorum_problem(s) end
     if not majority then return swarm.quorum_problem(s) end
     if #refusing > 0 then return leaderless.access_advice(refusing) end
-    if next(s.clones or {}) ~= nil or #swarm.locked_engines(s) > 0 or leaderless.have_moved(s, majority) then return swarm.obstacle_to_forcing(s) end
+    if next(s.clones or {}) ~= nil or #swarm.locked_engines(s) > 0 or leaderless.have_moved(s, majority) then
+      return swarm.obstacle_to_forcing(s) end
     return ""
   end,
 }
@@ -27,7 +30,8 @@ rebuilding.other_managers = func {
 }
 
 rebuilding.data_path_addresses = func {
-  summary = "data_path_addresses(swarm) → the separate addresses for container traffic by node, as far as quorate could read them",
+  summary = "data_path_addresses(swarm) → the separate addresses for container traffic by node, as far as quorate could read " ..
+            "them",
   call = function(s) return map(s.engines, function(e) return (e.addresses or {}).data_path_addr end) end,
 }
 

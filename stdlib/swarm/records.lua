@@ -129,7 +129,8 @@ records.can_take_place = func {
 }
 
 records.with_foreign_state = func {
-  summary = "with_foreign_state(swarm, names) → the machines of these managers that cannot take their place, because they have the swarm state of another node",
+  summary = "with_foreign_state(swarm, names) → the machines of these managers that cannot take their place, because they " ..
+            "have the swarm state of another node",
   call = function(s, names)
     local items = filter(swarm.manager_records(s, names), function(x)
       local e = s.engines[x.name]

@@ -64,7 +64,8 @@ local function may_have_volumes(s)
   return false
 end
 
--- Describes a task with a local volume that starts a second time, or returns nil. `old`, `new`: one swarm before and after a step.
+-- Describes a task with a local volume that starts a second time, or returns nil. `old`, `new`: one swarm before and after a
+-- step.
 --
 -- quorate cannot see the tasks of a node that does not answer, so it assumes that a missing task still runs on this node.
 local function second_start(before, old, new)

@@ -1,8 +1,8 @@
 -- Chooses the workers and services that stand for all others in the exploration of a plan (see interp/plan/sample.h).
 --
--- The *kind* of a worker or a service has every fact that a shipped rule, event or runbook reads from it, except its names. The sample
--- has the first and the last few of each kind, because a step can go through a list from either end. A new rule that reads another
--- fact must add this fact to the kind.
+-- The *kind* of a worker or a service has every fact that a shipped rule, event or runbook reads from it, except its names. The
+-- sample has the first and the last few of each kind, because a step can go through a list from either end. A new rule that reads
+-- another fact must add this fact to the kind.
 
 local health, placement = library "swarm/health", library "swarm/placement"
 
@@ -25,7 +25,8 @@ local function describe_service(service, step)
   for id, n in pairs(service.mode == "replicated" and spread or {}) do
     if n > most then busiest, most = id, n end
   end
-  local kind = (step or "") .. " " .. service.mode .. (service.local_volume and " volume" or "") .. (most > 1 and " crowded" or "") ..
+  local kind = (step or "") .. " " .. service.mode .. (service.local_volume and " volume" or "") ..
+    (most > 1 and " crowded" or "") ..
     (service.running == 0 and " idle" or "")
   if service.constraints then kind = kind .. (placement.needs_worker(service) and " workers" or " constraints") end
   if service.problems or service.update or service.running < service.desired then
@@ -137,7 +138,8 @@ local function reduce(s, kept, left_out)
 end
 
 return func {
-  summary = "sample(state, inputs, targets, attested) → {state, left_out}: the swarm with a few workers and services of each kind, " ..
+  summary = "sample(state, inputs, targets, attested) → {state, left_out}: the swarm with a few workers and services of each " ..
+            "kind, " ..
     "for the exploration; nil for a small swarm",
   call = function(state, inputs, targets, attested)
     local s, kept, left_out = state.swarm, {}, {}
@@ -155,7 +157,8 @@ return func {
       for _, names in pairs((sort_services(seen(other, "services") or {}, targets))) do keep_ends(kept, names, 1) end
     end
     local machines = list_machines(s, loads, targets, attested)
-    for _, m in ipairs((seen(state, "ucp") or seen(state, "dtr")) and machines or {}) do kept[m.name] = true end -- they name workers, too
+    -- they name workers, too
+    for _, m in ipairs((seen(state, "ucp") or seen(state, "dtr")) and machines or {}) do kept[m.name] = true end
     choose_machines(s, machines, kept)
     add_tasks_of_machines(services, kinds, targets, kept)
     local r = reduce(s, kept, left_out)

@@ -6,7 +6,8 @@ local services = {}
 
 services.service_health = func {
   public = true,
-  summary = "service_health(swarm, name) → {judgement, fault, evidence, since, nodes}, or nil if there is no such service. judgement: " ..
+  summary = "service_health(swarm, name) → {judgement, fault, evidence, since, nodes}, or nil if there is no such service. " ..
+            "judgement: " ..
     "healthy, finished, starting, updating, paused, rolled_back, restarting, unplaceable, rejected, failed or unknown",
   call = function(s, name)
     local service = s.services[name]
@@ -62,7 +63,8 @@ services.underreplicated_services = func {
 
 services.faulty_services = func {
   public = true,
-  summary = "faulty_services(swarm) → the services and jobs with a fault, as sorted texts such as \"web 3/4\". Services that are only " ..
+  summary = "faulty_services(swarm) → the services and jobs with a fault, as sorted texts such as \"web 3/4\". Services that " ..
+            "are only " ..
     "starting or being updated are left out",
   call = function(s) return health.labels(s, health.survey(s).faulty) end,
 }
@@ -82,12 +84,14 @@ services.can_restart = func {
 }
 
 services.restart_fix = func {
-  summary = "restart_fix(swarm, tried) → a fix that restarts the services for which a restart can help, without those in `tried`; or nil",
+  summary = "restart_fix(swarm, tried) → a fix that restarts the services for which a restart can help, without those in " ..
+            "`tried`; or nil",
   call = function(s, tried)
     local names = filter(health.survey(s).lacking, function(name)
       return health.can_restart(s.services[name]) and not contains(tried or {}, name)
     end)
-    return #names > 0 and { advice = "To restart the tasks", runbook = "swarm/repair-services", inputs = { services = names } } or nil
+    return #names > 0 and { advice = "To restart the tasks", runbook = "swarm/repair-services", inputs = { services = names } } or
+      nil
   end,
 }
 
@@ -120,7 +124,8 @@ services.second_start_risk = func {
         for _, label in ipairs(attested) do is_attested[label] = true end
         local node, id = lib.hidden_node(s, s.nodes, is_attested)
         if node then
-          return name .. " has local volumes and lacks tasks, which " .. lib.label(node, id) .. " (" .. node.state .. ") may still run"
+          return name .. " has local volumes and lacks tasks, which " .. lib.label(node, id) .. " (" .. node.state ..
+            ") may still run"
         end
       end
     end

@@ -48,7 +48,8 @@ findings.unhealthy = finding {
   end,
 }
 
--- /_ping can be healthy while other managers answer for a database. UCP then tolerates fewer failures than its number of managers suggests.
+-- /_ping can be healthy while other managers answer for a database. UCP then tolerates fewer failures than its number of managers
+-- suggests.
 local function missing_parts(u)
   local r, names, evidence = list{}, list{}, list{}
   for name, m in pairs(has_quorum(u) and u.managers or {}) do
@@ -67,7 +68,8 @@ local function missing_parts(u)
   if u.lacks_agent then
     r[#r + 1] = { what = "The swarm has no service that sets up UCP on its managers",
                   evidence = list{ "UCP still runs, but it does not set up new managers or replace its containers" },
-                  advice = "Back up UCP now (ucp/backup). Then create the service again, as the support of the vendor describes for your version" }
+                  advice = "Back up UCP now (ucp/backup). Then create the service again, as the support of the vendor " ..
+                           "describes for your version" }
   end
   return r
 end

@@ -150,7 +150,8 @@ function lib.remedy(u)
   if not lib.installed(u) then return { text = "Do not change UCP until you know whether it is installed", fix = list{} } end
   if not (u.quorum.held and u.auth.held) then
     local rebuild = { advice = "If you have no backup", runbook = "ucp/recover-without-backup", inputs = { file = "FILE" } }
-    return { text = "If managers are off, start them.", fix = list{ restore("If UCP still has no quorum, restore a backup"), rebuild } }
+    return { text = "If managers are off, start them.",
+             fix = list{ restore("If UCP still has no quorum, restore a backup"), rebuild } }
   end
   return { text = "UCP still has its quorum. If a manager is off, start it.",
            fix = list{ { advice = "To replace a faulty manager", runbook = "ucp/replace-manager" } } }

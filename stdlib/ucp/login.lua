@@ -22,7 +22,8 @@ return func {
   call = function(ctx, spec)
     check(spec)
     local answer = ctx.http{
-      method = "POST", reads = true, url = spec.url .. "/auth/login", body = { username = spec.username, password = spec.password },
+      method = "POST", reads = true, url = spec.url .. "/auth/login",
+        body = { username = spec.username, password = spec.password },
       timeout = spec.timeout, ca = spec.ca, cert = spec.cert, key = spec.key, insecure = spec.insecure,
     }
     local token = answer.status == 200 and type(answer.body) == "table" and answer.body.auth_token

@@ -20,7 +20,8 @@ local function agent_services(services)
   end)
 end
 
-local function serves_managers(service) return not string.find(service.Spec.Name, "worker", 1, true) and not string.find(service.Spec.Name, "-win", 1, true) end
+local function serves_managers(service) return not string.find(service.Spec.Name, "worker", 1, true) and
+  not string.find(service.Spec.Name, "-win", 1, true) end
 
 -- The first container or volume that only managers of UCP have, as a text; nil if the engine has none.
 local function manager_part(e)

@@ -8,7 +8,8 @@ local function address(i) return "10.0." .. i // 200 .. "." .. i % 200 + 1 end
 
 local members, size = {}, workers + 3
 for i = 1, 3 do members[id(i)] = address(i) .. ":2377" end
-local s = { cluster = { autolock = "off", id = "c1" }, split = false, engines = {}, managers = {}, nodes = {}, services = {}, leader = id(1),
+local s = { cluster = { autolock = "off", id = "c1" }, split = false, engines = {}, managers = {}, nodes = {}, services = {},
+            leader = id(1),
             leaders = { [id(1)] = { name = "node1", named_by = { "node1", "node2", "node3" } } },
             quorum = { held = true, voters = 3, needed = 2, answering = 3, why = "all managers answer" } }
 local world = { world = "large", nodes = {}, state = { swarm = s } }
@@ -23,12 +24,14 @@ for i = 1, size do
                       disk_free_percent = 40 + i % 50, clock_offset_ms = i % 7, key_locked = false, members = members,
                       cert_expires = "2037-06-21T08:26:00Z", joined_through = address(1) .. ":2377",
                       leader = is_manager and id(1) or nil, cluster_id = is_manager and "c1" or nil }
-  s.managers[id(i)] = is_manager and { name = name, host = name, addr = members[id(i)], answers = true, in_raft = true, leader = id(1),
+  s.managers[id(i)] = is_manager and
+    { name = name, host = name, addr = members[id(i)], answers = true, in_raft = true, leader = id(1),
                                        reachability = "reachable", members = { id(1), id(2), id(3) } } or nil
 end
 
 for k = 1, services do
-  local service = { id = "s" .. k, mode = "replicated", desired = 4, running = 4, local_volume = k % 10 == 0, constrained = k % 20 == 0,
+  local service = { id = "s" .. k, mode = "replicated", desired = 4, running = 4, local_volume = k % 10 == 0,
+                    constrained = k % 20 == 0,
                     force_update = k % 3, spread = {} }
   for j = 0, 3 do service.spread[id(4 + (4 * k + j) % workers)] = 1 end
   if k <= 2 then
@@ -39,7 +42,8 @@ for k = 1, services do
 end
 
 local function silence(i)
-  s.engines["node" .. i] = { answers = false, control = false, why = "refused", address = address(i), site_address = address(i), members = {} }
+  s.engines["node" .. i] = { answers = false, control = false, why = "refused", address = address(i), site_address = address(i),
+                             members = {} }
   s.nodes[id(i)].state = "down"
   for _, service in pairs(s.services) do
     local n = service.spread[id(i)] or 0
@@ -47,7 +51,8 @@ local function silence(i)
     if service.mode == "global" then service.desired = service.desired - n end
   end
   local m = s.managers[id(i)]
-  if m then m.answers, m.reachability, m.leader, m.members, s.quorum.answering = false, "unreachable", nil, nil, s.quorum.answering - 1 end
+  if m then m.answers, m.reachability, m.leader, m.members, s.quorum.answering = false, "unreachable", nil, nil,
+    s.quorum.answering - 1 end
   if m then table.remove(s.leaders[id(1)].named_by) end
 end
 
@@ -106,9 +111,11 @@ end
 
 function faults.all_lost()
   silence(3) silence(2) silence(1) lose_leader()
-  s.engines.node1 = { answers = true, local_state = "inactive", control = false, address = address(1), host = "node1", version = "28.5.2",
+  s.engines.node1 = { answers = true, local_state = "inactive", control = false, address = address(1), host = "node1",
+                      version = "28.5.2",
                       root_dir = "/var/lib/docker", swarm_dir = "empty", key_locked = false, members = {} }
-  world.state.backup = { file = "/b.tgz", found = true, readable = true, why = "a backup", kind = "swarm", encrypted = false, age = 60,
+  world.state.backup = { file = "/b.tgz", found = true, readable = true, why = "a backup", kind = "swarm", encrypted = false,
+                         age = 60,
                          node = "node1", address = address(1), engine = "28.5.2", manifest = true, unlock_key = false }
 end
 
@@ -119,10 +126,12 @@ function faults.two_swarms()
   s.engines.node3 = { answers = true, local_state = "active", control = true, node_id = id(3), address = address(3), host = "node3",
                       version = "28.5.2", root_dir = "/var/lib/docker", swarm_dir = "present", key_locked = false, members = own,
                       leader = id(3), cluster_id = "c1" }
-  local other = { cluster = s.cluster, quorum = { held = true, voters = 1, needed = 1, answering = 1, why = "forced" }, services = {},
+  local other = { cluster = s.cluster, quorum = { held = true, voters = 1, needed = 1, answering = 1, why = "forced" },
+                  services = {},
                   nodes = { [id(3)] = { name = "node3", host = "node3", role = "manager", in_raft = true, state = "ready",
                                         availability = "active", labels = {}, addr = address(3), ghost = false } },
-                  managers = { [id(3)] = { name = "node3", host = "node3", addr = m.addr, answers = true, in_raft = true, leader = id(3),
+                  managers = { [id(3)] = { name = "node3", host = "node3", addr = m.addr, answers = true, in_raft = true,
+                                           leader = id(3),
                                            reachability = "reachable", members = { id(3) } } } }
   for name, x in pairs(s.services) do
     other.services[name] = { id = x.id, mode = x.mode, desired = x.desired, running = 0, local_volume = x.local_volume,

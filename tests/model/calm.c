@@ -205,7 +205,8 @@ static void vary(struct made *m) {
         st->post = below(&r, 3) ? T_NONE : below(&r, 2) ? T_ON : T_OFF;
         st->setup = below(&r, 8) == 0;
         st->always = below(&r, st->setup ? 2 : 8) == 0;
-        st->reads = st->kind == COMMAND && st->place && !st->own_needs && (st->parent < 0 || m->steps[st->parent].kind != FIRST_OF);
+        st->reads =
+            st->kind == COMMAND && st->place && !st->own_needs && (st->parent < 0 || m->steps[st->parent].kind != FIRST_OF);
     }
 }
 

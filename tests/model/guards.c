@@ -11,8 +11,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Runs random runbooks with `setup`, `always`, `until`, `repeatable` and `manual`, while commands fail and processes are interrupted and
- * killed. The setup of each guard sets a flag with the step `on`, and its cleanup removes the flag with `off`. The checks see only the commands:
+/* Runs random runbooks with `setup`, `always`, `until`, `repeatable` and `manual`, while commands fail and processes are
+ * interrupted and killed. The setup of each guard sets a flag with the step `on`, and its cleanup removes the flag with `off`.
+ * The checks see only the commands:
  * - Work and undo steps run only while the flags of all guards around them are set.
  * - If a process ends without a pause, a kill or a second interrupt, it has tried to remove each flag.
  * - A command that is not repeatable takes effect at most once. It gets its own item, and the output of the step before it.
@@ -76,7 +77,8 @@ static void write_guard(struct writer *w, struct place at) {
 }
 
 static void write_command(struct writer *w, struct place at, const char *previous) {
-    static const char *const repeats[] = {"", "", "", ", repeatable: true", ", until: outputs.status == 0, timeout: 20s", ", retry: { attempts: 2 }"};
+    static const char *const repeats[] = {
+        "", "", "", ", repeatable: true", ", until: outputs.status == 0, timeout: 20s", ", retry: { attempts: 2 }"};
     const int how = below(&w->r, 6);
     buf_printf(w->text, ", command: [%s, \"%s\", ", how == 3 || how == 4 ? "again" : "once", at.has_item ? "${{ item }}" : "");
     if (*previous)
@@ -91,8 +93,10 @@ static void write_steps(struct writer *w, struct place outer) {
     buf_adds(w->text, "[");
     for (int left = 1 + below(&w->r, 3); left--;) {
         struct place at = outer;
-        const bool is_guard = below(&w->r, 5) < 2, is_group = at.depth < 2 && below(&w->r, 2), is_manual = !is_group && below(&w->r, 6) == 0;
-        const bool is_beside = below(&w->r, 6) == 0, has_items = !at.has_item && below(&w->r, 3) == 0, has_rescue = below(&w->r, 8) == 0;
+        const bool is_guard = below(&w->r, 5) < 2, is_group = at.depth < 2 && below(&w->r, 2),
+                   is_manual = !is_group && below(&w->r, 6) == 0;
+        const bool is_beside = below(&w->r, 6) == 0, has_items = !at.has_item && below(&w->r, 3) == 0,
+                   has_rescue = below(&w->r, 8) == 0;
         char id[16];
         snprintf(id, sizeof id, "%c%d", is_guard ? 'g' : 's', w->steps++);
         buf_printf(w->text, "\n%*s{ id: %s%s", 2 * at.depth + 2, "", id, is_beside ? ", needs: []" : "");
@@ -110,7 +114,8 @@ static void write_steps(struct writer *w, struct place outer) {
         } else {
             write_command(w, at, is_beside ? "" : previous);
         }
-        buf_printf(w->text, "%s%s },", has_rescue ? ", rescue: [{ id: help, command: [once, \"\"] }]" : "", below(&w->r, 10) ? "" : ", on_failure: continue");
+        buf_printf(w->text, "%s%s },", has_rescue ? ", rescue: [{ id: help, command: [once, \"\"] }]" : "",
+            below(&w->r, 10) ? "" : ", on_failure: continue");
         snprintf(previous, sizeof previous, "%s", is_group || is_manual || has_items ? "" : id);
     }
     buf_adds(w->text, "]");
@@ -190,10 +195,12 @@ static void act(struct runner *r, const struct act_call *call) {
     const int dice = life.has_faults ? below(&life.r, 24) : -1;
     struct answer *a = arena_new_of(life.arena, struct answer);
     struct named *command = named("command", call->path, strlen(call->path));
-    *a = (struct answer){.call = *call, .outcome = dice == 0 || dice == 1 ? OUT_FAILED : dice == 2 || dice == 3 ? OUT_UNKNOWN : OUT_OK};
+    *a = (struct answer){.call = *call,
+                         .outcome = dice == 0 || dice == 1 ? OUT_FAILED : dice == 2 || dice == 3 ? OUT_UNKNOWN : OUT_OK};
     command->is_set = a->outcome == OUT_OK || dice == 2;
     command->effects += command->is_set;
-    schedule_add(life.sh, " %s%s", call->path, a->outcome == OUT_OK ? "" : a->outcome == OUT_FAILED ? ":failed" : dice == 2 ? ":lost" : ":lost-before");
+    schedule_add(life.sh, " %s%s", call->path,
+                 a->outcome == OUT_OK ? "" : a->outcome == OUT_FAILED ? ":failed" : dice == 2 ? ":lost" : ":lost-before");
     if (!strcmp(program, "on") || !strcmp(program, "off")) {
         struct named *flag = named("flag", call->path, dot ? (size_t)(dot - call->path) : 0);
         flag->is_tried = !strcmp(program, "off");
@@ -241,7 +248,8 @@ static void ask(struct asker *asker, const struct question *q, answer_fn *done, 
     const bool is_away = life.has_faults && below(&life.r, 3) == 0;
     const bool yes = !is_away && (q->manual || named("command", q->path, strlen(q->path))->is_set);
     schedule_add(life.sh, " %s?%s", q->path, is_away ? "away" : yes ? "yes" : "no");
-    reply_later((struct reply){.answered = done, .ud = ud, .yes = yes, .how = is_away ? ANSWER_NOBODY : yes ? "terminal" : ANSWER_NO});
+    reply_later((struct reply){.answered = done, .ud = ud, .yes = yes,
+                               .how = is_away ? ANSWER_NOBODY : yes ? "terminal" : ANSWER_NO});
 }
 
 /* A command whose start is recorded has not taken effect yet. */
@@ -256,7 +264,8 @@ static void append(struct store *s, const char *run_id, const char *const *json,
         const char *dot = e->type == EV_STARTED ? strrchr(e->path, '.') : NULL;
         if (e->type == EV_STARTED)
             named("command", e->path, strlen(e->path))->is_set = false;
-        if (e->type == EV_STARTED && !strcmp(dot ? dot + 1 : e->path, "off")) /* after a kill, quorate cannot know that the call was not made */
+        /* after a kill, quorate cannot know that the call was not made */
+        if (e->type == EV_STARTED && !strcmp(dot ? dot + 1 : e->path, "off"))
             named("flag", e->path, dot ? (size_t)(dot - e->path) : 0)->is_tried = true;
         memcpy(sh->text + (sh->offset[sh->nrecords++] = sh->used), json[i], size);
         sh->used += size;
@@ -276,7 +285,8 @@ static struct resume *resume_of(struct arena *a, const struct runbook *rb, bool 
     struct event **events = arena_array(a, struct event *, life.sh->nrecords);
     struct run *run = run_new(a, "guards", rb);
     for (size_t i = 0; i < life.sh->nrecords; i++)
-        if (!event_parse(a, record_of(life.sh, i), strlen(record_of(life.sh, i)), &events[i], err) || !run_apply(run, events[i], err))
+        if (!event_parse(a, record_of(life.sh, i), strlen(record_of(life.sh, i)), &events[i], err) ||
+            !run_apply(run, events[i], err))
             fault_found(life.sh, "the journal cannot be read: %s", err->last->message);
     const bool has_failed = run->ended && !run_can_go_on(run->exit_status);
     *re = (struct resume){.events = (const struct event *const *)events, .n = life.sh->nrecords, .undo = undo,
@@ -290,9 +300,14 @@ static int live(struct app *c, const struct buf *text, bool undo) {
     struct arena *a = life.arena;
     struct err *err = err_new(a);
     struct clock_virtual *clock = arena_new_of(a, struct clock_virtual);
-    const struct embedded_file files[] = {{"runbooks/x/t.yaml", (const unsigned char *)text->data, (const unsigned char *)text->data + text->len}, {0}};
-    struct prepare_spec prepare = {.ld = &c->loader, .runner = &life.runner, .given = val_map_new(a), .limits = {.events = -1, .max_states = 300},
-                                   .site = site_seen(a, c->site, site_nodes_val(c->site, a)), .run = run_seen(a, val_list_new(a), false)};
+    const struct embedded_file files[] = {
+        {"runbooks/x/t.yaml", (const unsigned char *)text->data, (const unsigned char *)text->data + text->len}, {0}};
+    struct prepare_spec prepare = {.ld = &c->loader,
+        .runner = &life.runner,
+        .given = val_map_new(a),
+        .limits = {.events = -1, .max_states = 300},
+        .site = site_seen(a, c->site, site_nodes_val(c->site, a)),
+        .run = run_seen(a, val_list_new(a), false)};
     struct prepared p;
     struct screen *screens[] = {NULL};
     int status = EXIT_JOURNAL;
@@ -304,7 +319,8 @@ static int live(struct app *c, const struct buf *text, bool undo) {
     if (runbook_load(&c->loader, "x/t", mark_none(), &prepare.rb, err) && prepare_plan(a, &prepare, &p, err) &&
         (life.sh->nrecords || prepare_explore(a, &prepare, &p, &p.explored, err))) {
         const struct exec_spec spec = {.ld = &c->loader, .loop = life.runner.loop, .store = &life.store, .runner = &life.runner, .asker = &life.asker,
-                                       .screens = screens, .run_id = "guards", .plan = p.plan, .state = p.state, .site = prepare.site,
+                                       .screens = screens, .run_id = "guards", .plan = p.plan, .state = p.state,
+                                           .site = prepare.site,
                                        .run = prepare.run, .about = val_map_new(a), .parallel = 3,
                                        .resume = life.sh->nrecords ? resume_of(a, prepare.rb, undo, err) : NULL};
         status = exec_run(a, &spec, err);
@@ -340,13 +356,15 @@ bool guards_pass(struct app *c, struct shared *sh, uint64_t seed) {
         fflush(stdout);
         const pid_t pid = n < max_lives ? fork() : -1;
         if (!pid) {
-            life = (struct life){.arena = arena_new(), .sh = sh, .world = world, .r = mix(seed) + 1000u * (uint64_t)n, .has_faults = n < faulty_lives};
+            life = (struct life){.arena = arena_new(), .sh = sh, .world = world, .r = mix(seed) + 1000u * (uint64_t)n,
+                                 .has_faults = n < faulty_lives};
             alarm(PATIENCE_S);
             _exit(live(c, &text, undoes));
         }
         int raw = 0;
         if (pid < 0 || waitpid(pid, &raw, 0) < 0 || !WIFEXITED(raw) || WEXITSTATUS(raw) == EXIT_ENDLESS)
-            fault_found(sh, pid < 0 ? "the run never succeeds (%d)" : "the process ended with the wait status %d", pid < 0 ? status : raw);
+            fault_found(sh, pid < 0 ? "the run never succeeds (%d)" : "the process ended with the wait status %d",
+                pid < 0 ? status : raw);
         status = WEXITSTATUS(raw);
         schedule_add(sh, " = %d", status);
         check_end(sh, world, status);

@@ -126,9 +126,12 @@ end
 -- → the parts backup_folder and backup. The backup is one day older than M.now.
 local function describe_backup(c)
   local file, made = "/backups/swarm.tgz", 1795996800000
-  return { folder = "/backups", days = 7, doubts = list{}, files = list{ { file = file, kind = "swarm", made = made, readable = true } } },
-    { file = file, found = true, readable = true, why = "a backup of a swarm", kind = "swarm", format = "tar.gz", encrypted = false, engine = "20.10.24",
-      cluster_id = "first", node = c.backup.machine.name, address = c.backup.address, unlock_key = c.autolock, age = 86400, manifest = true }
+  return { folder = "/backups", days = 7, doubts = list{},
+           files = list{ { file = file, kind = "swarm", made = made, readable = true } } },
+    { file = file, found = true, readable = true, why = "a backup of a swarm", kind = "swarm", format = "tar.gz",
+      encrypted = false, engine = "20.10.24",
+      cluster_id = "first", node = c.backup.machine.name, address = c.backup.address, unlock_key = c.autolock, age = 86400,
+        manifest = true }
 end
 
 function M.to_world(c)
@@ -147,7 +150,8 @@ function M.to_world(c)
   if c.backup and select(2, M.count_members(first)) == 0 then
     state.backup_folder, state.backup = describe_backup(c)
     for id, n in pairs(s.nodes) do
-      if s.managers[id] and n.name == c.backup.machine.name then n.ghost, n.why = false, nil end -- the records become visible after the restore
+      -- the records become visible after the restore
+      if s.managers[id] and n.name == c.backup.machine.name then n.ghost, n.why = false, nil end
     end
   end
   return { world = "random", at = M.now, nodes = nodes, state = state }

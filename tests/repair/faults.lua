@@ -1,8 +1,9 @@
--- faults.lua SEED [ADVICE...]: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. The first line of the output lists the
--- lost machines. The second line lists the kinds of states that can need the work of a person. Each further line describes a fault.
+-- faults.lua SEED [ADVICE...]: writes now.yaml and site.yaml for a swarm with a random sequence of one to four faults. The first
+-- line of the output lists the lost machines. The second line lists the kinds of states that can need the work of a person. Each
+-- further line describes a fault.
 --
--- With ADVICE, a person first does the work that these texts name (person.lua). The exit status is 3 if only a repair by hand is left, and 1 if the last text
--- names nothing that the person can do.
+-- With ADVICE, a person first does the work that these texts name (person.lua). The exit status is 3 if only a repair by hand is
+-- left, and 1 if the last text names nothing that the person can do.
 
 local here = arg[0]:match("^(.*)/")
 package.path = here .. "/?.lua;" .. here .. "/../stdlib/?.lua;" .. package.path
@@ -91,7 +92,8 @@ end }
 
 -- The swarm has removed a manager while it was off. The manager starts again with its old list of members.
 faults.old_manager_returns = { role = "manager", leader = true, apply = function(c, s, m)
-  m.swarm = { id = s.id, records = map(s.records, function(r) return { machine = r.machine, address = r.address, manager = r.manager } end), services = {} }
+  m.swarm = { id = s.id, records = map(s.records, function(r) return { machine = r.machine, address = r.address,
+    manager = r.manager } end), services = {} }
   c.swarms[#c.swarms + 1], s.records[m.id] = m.swarm, nil
   return M.leader(s) ~= nil
 end }
@@ -112,8 +114,10 @@ local function hard_kinds(c)
   local members, running, intact = M.members(s), M.count_members(s)
   local has_new_address = E.any(members, function(x) return x.address ~= x.machine.address end)
   if intact == 0 then r[#r + 1] = "no_intact_manager" end
-  if c.autolock and intact > 0 and (intact <= count(members) // 2 or s.no_election) then r[#r + 1] = "autolock_without_majority" end
-  if has_new_address and (#c.swarms > 1 or running < count(members) or count(s.records, function(_, id) return M.runs(s, id) end) < 2) then
+  if c.autolock and intact > 0 and (intact <= count(members) // 2 or s.no_election) then
+    r[#r + 1] = "autolock_without_majority" end
+  if has_new_address and (#c.swarms > 1 or running < count(members) or
+                          count(s.records, function(_, id) return M.runs(s, id) end) < 2) then
     r[#r + 1] = "new_addresses_and_missing_node"
   end
   if #c.swarms == 2 and not (M.leader(s) and M.leader(c.swarms[2])) then r[#r + 1] = "second_swarm_without_quorum" end

@@ -1,10 +1,12 @@
--- A person who reads the advice of `quorate diagnose`, and changes the model of cluster.lua. The person does only work that the advice names.
+-- A person who reads the advice of `quorate diagnose`, and changes the model of cluster.lua. The person does only work that the
+-- advice names.
 
 local E, M = require "harness".env, require "cluster"
 local pairs = E.pairs
 local person = {}
 
-local function boot(c, m) m.state, m.error = m.swarm == nil and "inactive" or c.autolock and M.is_manager(m) and "locked" or "active", nil end
+local function boot(c, m) m.state,
+  m.error = m.swarm == nil and "inactive" or c.autolock and M.is_manager(m) and "locked" or "active", nil end
 
 local function names(advice, m) return advice:find(m.name, 1, true) ~= nil end
 
@@ -17,7 +19,8 @@ local jobs = {
     return true
   end },
   { pattern = "[Ss]tart ", work = function(c, m, advice)
-    if not c.can_start or m.state ~= "off" or not (names(advice, m) or advice:find("Start the engine of a manager") or advice:find("Start a worker")) then
+    if not c.can_start or m.state ~= "off" or
+      not (names(advice, m) or advice:find("Start the engine of a manager") or advice:find("Start a worker")) then
       return false
     end
     boot(c, m)
@@ -47,7 +50,8 @@ local jobs = {
   end },
 }
 
--- → "done", "by hand" or nil. "by hand": the advice names a new swarm or a manual restore, and quorate has no other way. The model cannot do this work.
+-- → "done", "by hand" or nil. "by hand": the advice names a new swarm or a manual restore, and quorate has no other way. The
+-- model cannot do this work.
 function person.follow(c, advice)
   for _, job in ipairs(jobs) do
     local changed = false
@@ -55,7 +59,8 @@ function person.follow(c, advice)
     if changed then return "done" end
   end
   local has_way = c.backup and not c.autolock
-  return (advice:find("docker swarm init", 1, true) or advice:find("Restore the backups of a majority", 1, true)) and not has_way and "by hand" or nil
+  return (advice:find("docker swarm init", 1, true) or advice:find("Restore the backups of a majority", 1, true)) and
+    not has_way and "by hand" or nil
 end
 
 return person

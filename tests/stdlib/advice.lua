@@ -1,5 +1,5 @@
--- Advice that destroys something must be a runbook, because only then do the rules see it. This test reads all texts of the library and the runbooks, so it
--- also covers findings and messages that no other test produces.
+-- Advice that destroys something must be a runbook, because only then do the rules see it. This test reads all texts of the
+-- library and the runbooks, so it also covers findings and messages that no other test produces.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -7,8 +7,10 @@ local test, same = H.test, H.same
 
 -- Commands that destroy something, and sentences that ask a person to do the same.
 local forbidden = {
-  "docker swarm leave", "swarm leave %-", "swarm ca %-%-rotate", "force%-new%-cluster", "node rm", "node remove", "node demote", "docker rm", "docker %a+ rm", "docker %a+ prune",
-  "rm %-r", "%-%-constraint%-rm", "[Mm]ake it leave and", "[Mm]ake [^.]* leave the swarm, and", "[Rr]emove its record", "[Rr]emove their records",
+  "docker swarm leave", "swarm leave %-", "swarm ca %-%-rotate", "force%-new%-cluster", "node rm", "node remove", "node demote",
+    "docker rm", "docker %a+ rm", "docker %a+ prune",
+  "rm %-r", "%-%-constraint%-rm", "[Mm]ake it leave and", "[Mm]ake [^.]* leave the swarm, and", "[Rr]emove its record",
+    "[Rr]emove their records",
   "[Dd]emote it", ", or demote one", "[Ww]ipe ",
 }
 
@@ -29,9 +31,11 @@ local exceptions = {
 -- The lines of a file without comments. A text that `..` or a folded scalar continues counts as one line.
 local function texts_of(file, source)
   if file:find("%.lua$") then
-    source = ("\n" .. source):gsub("\n%s*%-%-[^\n]*", ""):gsub(" %-%- [^\n\"']*\n", "\n"):gsub("%.%.%s*\n%s*", ".. "):gsub('" %.%. "', "")
+    source = ("\n" .. source):gsub("\n%s*%-%-[^\n]*", ""):gsub(" %-%- [^\n\"']*\n", "\n"):gsub("%.%.%s*\n%s*",
+      ".. "):gsub('" %.%. "', "")
   else
-    source = ("\n" .. source):gsub("\n%s*#[^\n]*", ""):gsub("\n +([^\n]*)", function(line) return (line:find("^[%- ]*[%w_]+:") and "\n" or " ") .. line end)
+    source = ("\n" .. source):gsub("\n%s*#[^\n]*", ""):gsub("\n +([^\n]*)",
+      function(line) return (line:find("^[%- ]*[%w_]+:") and "\n" or " ") .. line end)
   end
   return source:gmatch("[^\n]+")
 end
@@ -55,7 +59,8 @@ end)
 
 test("no finding and no message advises a destructive command", function()
   local found, files = {}, 0
-  local ls = assert(io.popen("cd '" .. H.root:gsub("'", "'\\''") .. "' && find stdlib runbooks -name released -prune -o -name worlds -prune -o " ..
+  local ls = assert(io.popen("cd '" .. H.root:gsub("'", "'\\''") ..
+                             "' && find stdlib runbooks -name released -prune -o -name worlds -prune -o " ..
     "-name '*.test.yaml' -o '(' -name '*.lua' -o -name '*.yaml' ')' -print"))
   for file in ls:lines() do
     local f <close> = assert(io.open(H.root .. "/" .. file))

@@ -42,7 +42,8 @@ end)
 test("UCP is not healthy while one of its parts is missing", function()
   local function diagnose(kv, lacks_agent)
     local u = { installed = true, quorum = { held = true }, auth = { held = true }, lacks_agent = lacks_agent,
-                managers = { a = { ping = "healthy", kv = "running", auth = "running" }, b = { ping = "healthy", kv = kv, auth = "running" } } }
+                managers = { a = { ping = "healthy", kv = "running", auth = "running" },
+                             b = { ping = "healthy", kv = kv, auth = "running" } } }
     return ucp.incomplete.when{ ucp = u }[1], (ucp.healthy.holds{ ucp = u })
   end
   same(true, select(2, diagnose("running")))

@@ -19,7 +19,8 @@ local function task(n, state, desired, age, o)
            Status = { State = state, Err = o.err, Timestamp = ago(age - (o.life or 0)) } }
 end
 local function running(n, slot, age) return task(n, "running", "running", age or 9000, { slot = slot }) end
-local function crashed(age, life) return task(1, "failed", "shutdown", age, { life = life or 8, err = "task: non-zero exit (1)" }) end
+local function crashed(age, life) return task(1, "failed", "shutdown", age,
+                                              { life = life or 8, err = "task: non-zero exit (1)" }) end
 
 -- The state of a swarm with three nodes and the service `web`. o: mode, template, ports, update, job, networks, node(i, node).
 local function observe(tasks, o)
@@ -39,7 +40,8 @@ local function observe(tasks, o)
                     Spec = { Name = "web", Mode = o.mode or { Replicated = { Replicas = 1 } }, TaskTemplate = template,
                              EndpointSpec = { Ports = o.ports }, UpdateConfig = o.config, RollbackConfig = o.rollback } }
   local answers = { ["/services"] = list{ service }, ["/tasks"] = list(tasks), ["/networks"] = o.networks or list{} }
-  local ctx = { now = function() return now * 1000 end, all = function(calls) return E.map(calls, function(f) return f() end) end }
+  local ctx = { now = function() return now * 1000 end,
+                all = function(calls) return E.map(calls, function(f) return f() end) end }
   function ctx.docker() return { get = function(_, path) return { ok = true, body = answers[path] } end } end
   s.services = reader.read(ctx, "node1", s.engines, s.nodes, raw)
   same(nil, H.misfit(swarm.cluster.schema.keys.services, s.services))
@@ -99,7 +101,8 @@ end)
 test("an update that finds no room is a fault although all old tasks run", function()
   local full = task(nil, "pending", "running", 10800, { err = "no suitable node (max replicas per node limit exceed)" })
   local text = told({ running(1, 1, 90000), running(2, 2), running(3, 3), full },
-    { mode = replicas(3), template = { Placement = { MaxReplicas = 1 } }, update = { State = "updating", StartedAt = ago(10800) } })
+    { mode = replicas(3), template = { Placement = { MaxReplicas = 1 } },
+      update = { State = "updating", StartedAt = ago(10800) } })
   has(text, "(for 3 hours)") has(text, "--update-order stop-first web")
 end)
 
@@ -164,7 +167,8 @@ end)
 
 test("a global service needs a task on each ready, active node that fits its constraints and its platform", function()
   local function desired(change, placement)
-    local o = { mode = { Global = {} }, template = { Placement = placement }, node = function(i, n) if i == 3 then change(n) end end }
+    local o = { mode = { Global = {} }, template = { Placement = placement },
+                node = function(i, n) if i == 3 then change(n) end end }
     return observe({ running(1), task(3, "shutdown", "shutdown", 50) }, o).services.web.desired
   end
   same(3, desired(function() end))
@@ -194,8 +198,10 @@ test("a global service that each node rejects is a fault", function()
 end)
 
 test("only the last execution of a job counts, and no wait includes a job", function()
-  local o = { mode = { ReplicatedJob = { TotalCompletions = 1 } }, job = { JobIteration = { Index = 7 } }, template = restart("none") }
-  local function failed(iteration) return task(1, "failed", "shutdown", 900, { iteration = iteration, err = "task: non-zero exit (2)" }) end
+  local o = { mode = { ReplicatedJob = { TotalCompletions = 1 } }, job = { JobIteration = { Index = 7 } },
+              template = restart("none") }
+  local function failed(iteration) return task(1, "failed", "shutdown", 900,
+                                               { iteration = iteration, err = "task: non-zero exit (2)" }) end
   same("finished", judged({ failed(3), task(1, "complete", "complete", 500, { iteration = 7 }) }, o))
   same("healthy", judged({ task(1, "running", "complete", 5000, { iteration = 7 }) }, o))
   same("failed fault", judged({ failed(7), task(1, "complete", "complete", 5000, { iteration = 3 }) }, o))
@@ -203,8 +209,10 @@ test("only the last execution of a job counts, and no wait includes a job", func
 end)
 
 test("generic resources are reserved like memory", function()
-  local gpu = { Resources = { Reservations = { GenericResources = list{ { DiscreteResourceSpec = { Kind = "GPU", Value = 1 } } } } } }
-  local function node(i, n) n.Description.Resources.GenericResources = i == 1 and list{ { NamedResourceSpec = { Kind = "GPU" } } } or nil end
+  local gpu = { Resources =
+                { Reservations = { GenericResources = list{ { DiscreteResourceSpec = { Kind = "GPU", Value = 1 } } } } } }
+  local function node(i, n) n.Description.Resources.GenericResources = i == 1 and
+    list{ { NamedResourceSpec = { Kind = "GPU" } } } or nil end
   local waits = task(nil, "pending", "running", 99, { slot = 2, err = "no suitable node (insufficient resources on 3 nodes)" })
   has(told({ running(1), waits }, { mode = replicas(2), template = gpu, node = node }), "no node has 1 of the resource GPU free")
 end)
@@ -233,8 +241,10 @@ test("the ingress network can be full, or overlap with a network of the node", f
                                                    IPAM = { Config = list{ { Subnet = subnet } } } } end
   local o = { ports = list{ { PublishMode = "ingress" } }, networks = list{ net("ingress", "swarm", "10.0.0.0/30") } }
   has(told({ task(nil, "new", "running", 99) }, o), "the network ingress has no free address")
-  o.networks = list{ net("ingress", "swarm", "10.0.0.0/24"), net("lan", "local", "10.1.0.0/16"), net("bridge", "local", "10.0.0.0/16") }
-  has(told({ task(2, "rejected", "ready", 1, { err = "invalid pool request: Pool overlaps with other one on this address space" }) }, o),
+  o.networks = list{ net("ingress", "swarm", "10.0.0.0/24"), net("lan", "local", "10.1.0.0/16"),
+                     net("bridge", "local", "10.0.0.0/16") }
+  has(told({ task(2, "rejected", "ready", 1,
+                  { err = "invalid pool request: Pool overlaps with other one on this address space" }) }, o),
       "ingress (10.0.0.0/24) overlaps with the network bridge of node2 (10.0.0.0/16)")
 end)
 
@@ -246,7 +256,8 @@ test("only suitable nodes make a service uneven, and a restart of a named servic
   local function small(i, n) n.Description.Resources.MemoryBytes = i == 3 and 5 or 100 end
   local reserves = { Resources = { Reservations = { MemoryBytes = 10 } } }
   same(0, #swarm.unbalanced_services(observe(four(), { mode = replicas(4), template = reserves, node = small })))
-  local s = observe(four(), { mode = replicas(4), template = { ContainerSpec = { Mounts = list{ { Type = "volume", Source = "d" } } } } })
+  local s = observe(four(),
+                    { mode = replicas(4), template = { ContainerSpec = { Mounts = list{ { Type = "volume", Source = "d" } } } } })
   same(0, #swarm.unbalanced_services(s))
   has(swarm.restart_loss(s, "web"), "local volumes stay on node1 and node2")
 end)

@@ -451,7 +451,8 @@ test("an export without networks or services does not replace a file that has th
   local good = swarm.to_sorted_json(swarm.portable_objects(raw()))
   local function only_local(lists) lists.networks = list{ lists.networks[3] } end
   has(export(only_local), "did not list all networks of the service api")
-  has(export(function(lists) only_local(lists) lists.services[1].Spec.TaskTemplate.Networks = nil end, good), "/o.json has networks")
+  has(export(function(lists) only_local(lists) lists.services[1].Spec.TaskTemplate.Networks = nil end, good),
+      "/o.json has networks")
   has(export(function(lists) lists.services = list{} end, good), "/o.json has services, but node1 lists none")
 end)
 

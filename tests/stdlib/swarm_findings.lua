@@ -168,7 +168,8 @@ end)
 test("a removed manager with its old disk is told from the last manager of another swarm", function()
   local function returned(members)
     return function(s)
-      s.engines.old = { answers = true, local_state = "pending", control = true, node_id = "x", members = members, cert_expires = "2026-05-01T00:00:00Z" }
+      s.engines.old = { answers = true, local_state = "pending", control = true, node_id = "x", members = members,
+                        cert_expires = "2026-05-01T00:00:00Z" }
     end
   end
   same("other_swarm fault: old has the state of a manager, but does not know the leader", only(returned{ x = "a", id1 = "b" }))
@@ -178,7 +179,8 @@ end)
 
 local function without_leader(s)
   s.quorum.held, s.leader, s.nodes = false, nil, {}
-  for _, e in pairs(s.engines) do e.leader, e.members = nil, { id1 = "10.0.0.1:2377", id2 = "10.0.0.2:2377", id3 = "10.0.0.3:2377" } end
+  for _, e in pairs(s.engines) do e.leader, e.members = nil,
+    { id1 = "10.0.0.1:2377", id2 = "10.0.0.2:2377", id3 = "10.0.0.3:2377" } end
 end
 
 test("for a majority without a leader, the advice names the causes that quorate can see", function()
@@ -204,8 +206,10 @@ test("without a manager, the newest backup of a swarm that has no defect is rest
     s.leader, s.nodes, s.engines = nil, {}, { node1 = { answers = true, local_state = "inactive", members = {} } }
   end)
   local made = swarm.parse_time(now)
-  lost.backup_folder = { files = list{ { file = "u", kind = "ucp", made = made }, { file = "bad", kind = "swarm", problem = "cut off", made = made },
-                                      { file = "good", kind = "swarm", made = made }, { file = "older", kind = "swarm", made = 0 } } }
+  lost.backup_folder = { files = list{ { file = "u", kind = "ucp", made = made },
+                                       { file = "bad", kind = "swarm", problem = "cut off", made = made },
+                                      { file = "good", kind = "swarm", made = made },
+                                        { file = "older", kind = "swarm", made = 0 } } }
   same("good", swarm.no_quorum.when(lost, now)[1].fix.inputs.file)
 end)
 

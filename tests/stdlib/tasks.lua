@@ -92,7 +92,8 @@ test("the image and the nodes without it are named, but not an older image", fun
   local function failed(node, image) return { Slot = 1, NodeID = node, DesiredState = "shutdown", Status = { State = "rejected", Err = "No such image: " .. image }, Spec = { ContainerSpec = { Image = image } } } end
   local ready = { Slot = 1, DesiredState = "ready", Status = { State = "new" } }
   same("image 1 node1 and node2 do not have the image shop:2, and cannot pull it | Check the name of the image. " ..
-       "If the registry needs a login, run docker login on a manager, and then docker service update --with-registry-auth web. " ..
+       "If the registry needs a login, run docker login on a manager, and then docker service update --with-registry-auth " ..
+       "web. " ..
        "If the registry is down, load the image on the nodes (docker load)\n" ..
        "update 0 its update is paused | Continue the update when the cause is gone (docker service update web), or undo it: docker service rollback web",
        problems({}, { failed("id3", "shop:1"), failed("id1", "shop:2"), failed("id2", "shop:2"), ready }, { update = "paused" }))

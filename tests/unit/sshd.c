@@ -14,12 +14,15 @@
 
 /* The default key exchange needs ten times the processor time. */
 static const char files[] =
-    "cd %s && p=%d && exec >/dev/null 2>&1 && rm -f host me && ssh-keygen -q -t ed25519 -N '' -f host && ssh-keygen -q -t ed25519 -N '' -f me &&"
+    "cd %s && p=%d && exec >/dev/null 2>&1 && rm -f host me && ssh-keygen -q -t ed25519 -N '' -f host && ssh-keygen -q -t "
+    "ed25519 -N '' -f me &&"
     "{ [ \"$(id -u)\" != 0 ] || mkdir -p -m 755 /run/sshd; } && echo \"[127.0.0.1]:$p $(cat host.pub)\" >known &&"
-    "printf '%%s\\n' '%s' \"Port $p\" 'ListenAddress 127.0.0.1' \"HostKey $PWD/host\" \"AuthorizedKeysFile $PWD/me.pub\" 'StrictModes no' "
+    "printf '%%s\\n' '%s' \"Port $p\" 'ListenAddress 127.0.0.1' \"HostKey $PWD/host\" \"AuthorizedKeysFile $PWD/me.pub\" "
+    "'StrictModes no' "
     "'PermitRootLogin yes' 'UsePAM no' 'PidFile none' 'PasswordAuthentication no' 'KbdInteractiveAuthentication no' "
     "\"SetEnv HOME=$PWD\" >sshd_config &&"
-    "printf '%%s\\n' 'HostName 127.0.0.1' \"Port $p\" \"IdentityFile $PWD/me\" 'IdentitiesOnly yes' \"UserKnownHostsFile $PWD/known\" "
+    "printf '%%s\\n' 'HostName 127.0.0.1' \"Port $p\" \"IdentityFile $PWD/me\" 'IdentitiesOnly yes' \"UserKnownHostsFile "
+    "$PWD/known\" "
     "'GlobalKnownHostsFile none' 'KexAlgorithms curve25519-sha256' >config";
 
 static void on_line(void *ud, bool is_err, const char *line, size_t len) {

@@ -32,8 +32,8 @@ static void a_json_list_of_maps_is_pushed_like_its_parsed_value(void **state) {
         assert_string_equal(kit_text(k, back(k, -1)), kit_text(k, round_trip(k, kit_json(k, lists[i]))));
         lua_pop(L, 1);
     }
-    static const char *const others[] = {"", "]", "[", "[]", "{}", "[{}", "[{},", "[{},]", "[{}{}]", "[{}]x", "[{},1]", ",{}]", "[{}[{}]",
-                                         "[{},{\"a\"", "[{\"a\":18446744073709551615}]"};
+    static const char *const others[] = {"", "]", "[", "[]", "{}", "[{}", "[{},", "[{},]", "[{}{}]", "[{}]x", "[{},1]", ",{}]",
+        "[{}[{}]", "[{},{\"a\"", "[{\"a\":18446744073709551615}]"};
     for (size_t i = 0; i < sizeof others / sizeof *others; i++)
         assert_false(lval_push_json_maps(L, others[i], strlen(others[i])));
     assert_false(lval_push_json_maps(L, "[{}]", 5));

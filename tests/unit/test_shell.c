@@ -138,9 +138,10 @@ static void commands_share_one_login_and_keep_their_words_and_statuses(void **st
     assert_string_equal(c.err, "err\n");
     c = script(b, "n", "kill -9 $$");
     assert_true(c.r.process.exit_status == 137 && !c.r.is_broken);
-    assert_not_started(run(b, (struct shell_spec){.node = "n", .process.argv = WORDS("no-such-program")}), SHELL_START, SSH_OK, "no such command");
-    assert_not_started(run(b, (struct shell_spec){.node = "n", .process = {.argv = WORDS("true"), .cwd = "/no/such"}}), SHELL_START, SSH_OK,
-                       "/no/such");
+    assert_not_started(run(b, (struct shell_spec){.node = "n", .process.argv = WORDS("no-such-program")}), SHELL_START, SSH_OK,
+        "no such command");
+    assert_not_started(run(b, (struct shell_spec){.node = "n", .process = {.argv = WORDS("true"), .cwd = "/no/such"}}),
+        SHELL_START, SSH_OK, "/no/such");
     assert_int_equal(b->sshd.logins, 1);
 }
 
@@ -148,7 +149,8 @@ static void assert_private_input(struct bench *b, const char *node, const char *
     static const char text[] = "cat /proc/[0-9]*/cmdline 2>/dev/null | grep -ac 's3cr[e]t'; printf '%s|' \"$A\" \"$PWD\"; cat";
     const struct process_spec p = {.argv = WORDS("sh", "-c", text), .env = WORDS("A=s3cret\n'$(id)\\\n"), .cwd = "/usr",
                                    .input = "s3cret\nin", .input_len = 9};
-    assert_output(run(b, (struct shell_spec){.node = node, .become = become, .process = p}), "0\ns3cret\n'$(id)\\\n|/usr|s3cret\nin");
+    assert_output(
+        run(b, (struct shell_spec){.node = node, .become = become, .process = p}), "0\ns3cret\n'$(id)\\\n|/usr|s3cret\nin");
 }
 
 static void the_environment_and_the_input_are_in_no_argument_list(void **state) {
@@ -162,14 +164,15 @@ static void files_are_streamed_in_both_directions(void **state) {
                                    .out_path = arena_printf(b->a, "%s/out", b->dir)};
     assert_output(run(b, (struct shell_spec){.node = "n", .process = p}), "");
     assert_true(holds(b, "cmp in out"));
-    assert_not_started(run(b, (struct shell_spec){.node = "n", .process = {.argv = WORDS("cat"), .in_path = "/no/such"}}), SHELL_START, SSH_OK,
-                       "/no/such");
+    assert_not_started(run(b, (struct shell_spec){.node = "n", .process = {.argv = WORDS("cat"), .in_path = "/no/such"}}),
+        SHELL_START, SSH_OK, "/no/such");
 }
 
 /* Starts a script whose child prints a line and sleeps, cancels it, and checks that the child has ended. */
 static void assert_cancel_ends_it(struct bench *b, const char *node, const char *become, const char *prefix) {
     struct call c;
-    const struct process_spec p = {.argv = WORDS("sh", "-c", arena_printf(b->a, "%s sleep 60 & echo $!; wait", prefix)), .grace_ms = 300};
+    const struct process_spec p = {
+        .argv = WORDS("sh", "-c", arena_printf(b->a, "%s sleep 60 & echo $!; wait", prefix)), .grace_ms = 300};
     struct shell_job *j = start(b, &c, (struct shell_spec){.node = node, .become = become, .process = p});
     while (!c.lines && !c.over)
         assert_true(loop_once(b->loop));
@@ -194,11 +197,12 @@ static void become_runs_the_command_through_sudo(void **state) {
     struct bench *b = with_sshd(state, "");
     for (int remote = 0; remote < 2; remote++) {
         const char *node = remote ? "n" : NULL;
-        assert_output(run(b, (struct shell_spec){.node = node, .become = "nobody", .process.argv = WORDS("id", "-un")}), "nobody\n");
+        assert_output(
+            run(b, (struct shell_spec){.node = node, .become = "nobody", .process.argv = WORDS("id", "-un")}), "nobody\n");
         assert_private_input(b, node, "nobody");
         assert_cancel_ends_it(b, node, "nobody", "");
-        assert_not_started(run(b, (struct shell_spec){.node = node, .become = "no-such-user", .process.argv = WORDS("true")}), SHELL_BECOME,
-                           SSH_OK, "sudo -n -u no-such-user failed: ");
+        assert_not_started(run(b, (struct shell_spec){.node = node, .become = "no-such-user", .process.argv = WORDS("true")}),
+            SHELL_BECOME, SSH_OK, "sudo -n -u no-such-user failed: ");
     }
 }
 
@@ -231,8 +235,8 @@ static void a_timeout_during_the_login_starts_nothing(void **state) {
     struct bench *b = with_sshd(state, "");
     struct wire *mute = wire_start(&(struct wire_spec){.mute = true});
     add(b, "mute", arena_printf(b->a, "-p%d", wire_port(mute)));
-    assert_not_started(run(b, (struct shell_spec){.node = "mute", .process = {.argv = WORDS("true"), .timeout_ms = 100}}), SHELL_CONNECT,
-                       SSH_OTHER, "before the timeout");
+    assert_not_started(run(b, (struct shell_spec){.node = "mute", .process = {.argv = WORDS("true"), .timeout_ms = 100}}),
+        SHELL_CONNECT, SSH_OTHER, "before the timeout");
     wire_stop(mute);
 }
 
@@ -246,9 +250,12 @@ static void a_connection_that_breaks_later_is_reported_and_replaced(void **state
 
 static void settings_for_interactive_use_do_no_harm(void **state) {
     struct bench *b = with_sshd(state, "");
-    assert_true(holds(b, arena_printf(b->a, "printf '%%s\\n' 'LocalForward 127.0.0.1:%d 127.0.0.1:%d' 'ExitOnForwardFailure yes' 'RequestTTY force' "
-                                            "'RemoteCommand false' 'ControlMaster auto' 'ControlPersist 1h' \"ControlPath $PWD/own\" >>config",
-                                      b->sshd.port, b->sshd.port)));
+    assert_true(holds(b, arena_printf(b->a,
+                             "printf '%%s\\n' 'LocalForward 127.0.0.1:%d 127.0.0.1:%d' 'ExitOnForwardFailure "
+                             "yes' 'RequestTTY force' "
+                             "'RemoteCommand false' 'ControlMaster auto' 'ControlPersist 1h' \"ControlPath "
+                             "$PWD/own\" >>config",
+                             b->sshd.port, b->sshd.port)));
     assert_output(script(b, "n", "[ ! -t 1 ] && echo plain"), "plain\n");
     assert_false(holds(b, "[ -e own ]"));
 }
@@ -287,7 +294,8 @@ static void nothing_is_left_after_kill_9(void **state) {
     }
     assert_int_equal(waitpid(pid, NULL, 0), pid);
     assert_true(holds(b, "grep -q sock seen"));
-    assert_true(holds(b, "for i in $(seq 200); do [ ! -e killed ] && ! grep -qas \"$PWD/\\(kille[d]\\|begu[n]\\)\" /proc/[0-9]*/cmdline && exit; "
+    assert_true(holds(b, "for i in $(seq 200); do [ ! -e killed ] && ! grep -qas \"$PWD/\\(kille[d]\\|begu[n]\\)\" "
+                         "/proc/[0-9]*/cmdline && exit; "
                          "sleep 0.05; done; false"));
 }
 

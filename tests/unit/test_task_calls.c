@@ -265,8 +265,10 @@ static void a_temporary_file_is_removed_after_a_failure(void **state) {
     struct lab *lab = *state;
     act(lab, arena_printf(lab->k->a, "local f = '%s' ctx.temporary(f) assert(ctx.write(f, 'keys')) ctx.fail('no')", lab->file));
     assert_int_equal(access(lab->file, F_OK), -1);
-    act(lab, arena_printf(lab->k->a, "local f = '%s' ctx.temporary(f .. '.part') ctx.write(f .. '.part', 'x') return ctx.rename(f .. '.part', f)",
-                          lab->file));
+    act(lab, arena_printf(lab->k->a,
+                 "local f = '%s' ctx.temporary(f .. '.part') ctx.write(f .. '.part', 'x') return "
+                 "ctx.rename(f .. '.part', f)",
+                 lab->file));
     assert_int_equal(access(lab->file, F_OK), 0);
 }
 

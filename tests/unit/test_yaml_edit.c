@@ -21,11 +21,13 @@ static void entries_follow_the_style_of_the_map(void **state) {
         {"nodes:\n  a: {}", "nodes:\n  a: {}\n  new: { e: 1 }\n"},
         {"\xef\xbb\xbfnodes:\r\n    a:\r\n      x: 1 # one\r\n    # old\r\n\r\n# next\r\nz: 1\r\n",
          "\xef\xbb\xbfnodes:\r\n    a:\r\n      x: 1 # one\r\n    # old\r\n    new: { e: 1 }\r\n\r\n# next\r\nz: 1\r\n"},
-        {"---\nnodes: &all\n  a: {}\n#  b: {}\n\n  c: {}\n...\n", "---\nnodes: &all\n  a: {}\n#  b: {}\n\n  c: {}\n  new: { e: 1 }\n...\n"},
+        {"---\nnodes: &all\n  a: {}\n#  b: {}\n\n  c: {}\n...\n",
+         "---\nnodes: &all\n  a: {}\n#  b: {}\n\n  c: {}\n  new: { e: 1 }\n...\n"},
         {"nodes: {}\n", "nodes: { \"new\": {\"e\":1}}\n"},
         {"nodes: { a: { x: \"}\\\"\", y: 'it''s }', z: it's } } # }\n",
          "nodes: { a: { x: \"}\\\"\", y: 'it''s }', z: it's }, \"new\": {\"e\":1} } # }\n"},
-        {"{ \"nodes\": {\n    \"a\": {} # first\n  } }\n", "{ \"nodes\": {\n    \"a\": {}, # first\n    \"new\": {\"e\":1}\n  } }\n"},
+        {"{ \"nodes\": {\n    \"a\": {} # first\n  } }\n",
+         "{ \"nodes\": {\n    \"a\": {}, # first\n    \"new\": {\"e\":1}\n  } }\n"},
         {"nodes: { a: {}, }\n", "nodes: { a: {}, \"new\": {\"e\":1} }\n"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

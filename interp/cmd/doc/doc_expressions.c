@@ -50,8 +50,10 @@ const struct doc_function doc_functions[] = {
     {"unobserved", "(why)", "for probes: the value of a fact that could not be observed", "type(unobserved(\"no answer\")) == \"unobserved\""},
     {"once", "(part, fn)", "the result of fn(part). For the same part of a state, quorate can reuse an earlier result, so do not change the result",
      "once({a = 1}, function(t) return t.a end) == 1"},
-    {"suggest", "(fix)", "for messages: the command that plans a fix {runbook, inputs, attest, accept}, with quotes and with the user's site and "
-                         "world file. suggest(\"diagnose\") returns another command", "suggest{runbook = \"a/b\"}:find(\"quorate plan a/b\") == 1"},
+    {"suggest", "(fix)", "for messages: the command that plans a fix {runbook, inputs, attest, accept}, with quotes and with "
+                         "the user's site and "
+                         "world file. suggest(\"diagnose\") returns another command",
+                             "suggest{runbook = \"a/b\"}:find(\"quorate plan a/b\") == 1"},
     {"json", ".encode(v) .decode(text)", "JSON", "json.decode('{\"a\": 1}').a == 1"},
     {"base64", ".encode(text) .decode(text)", "base64", "base64.encode(\"hi\") == \"aGk=\""},
     {"string", "", "as in Lua 5.4, without dump, pack, packsize and unpack", "(\"node1\"):match(\"%d\") == \"1\""},

@@ -87,7 +87,8 @@ static const struct {
     {"file.read:DIR", "To read files below this folder. A relative path begins at the site's folder. Links and `..` cannot lead out of the folder. Files with a "
                       "second name (hard links), devices and pipes are refused."},
     {"file.write:DIR", "To write files below this folder. The limits are the same as for file.read."},
-    {"exec.read:PROGRAM", "Like exec:PROGRAM, but only with `reads = true`, which is all that a probe can use. The hook's author promises that the "
+    {"exec.read:PROGRAM", "Like exec:PROGRAM, but only with `reads = true`, which is all that a probe can use. The hook's "
+                          "author promises that the "
                           "command changes nothing, and plans run it without a question. exec:PROGRAM includes this permission."},
     {"become:USER", "To run a permitted program as this user, through sudo. `become = true` needs become:root."},
 };

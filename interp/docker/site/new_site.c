@@ -74,7 +74,8 @@ bool new_site_check_target(struct app *c, const char *target) {
     if (strcmp(target, "-") && !lstat(target, &st)) {
         struct diag *d = err_add(c->err, mark_none(), "file", "'%s' exists already", target);
         if (!c->opt.inventory)
-            diag_note(c->err, d, "to add missing machines to it: quorate new site --update %s", arena_shell_word(c->arena, target));
+            diag_note(
+                c->err, d, "to add missing machines to it: quorate new site --update %s", arena_shell_word(c->arena, target));
         diag_hint(c->err, d, "choose another file: quorate new site FILE.yaml");
     }
     return !c->err->nerrors;

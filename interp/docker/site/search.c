@@ -85,7 +85,8 @@ static void list_nodes(struct search *s, const char *engine) {
 }
 
 /* Asks an engine for the peers of its overlay networks. Engines learn their peers by gossip, which needs no leader, and each node
- * is in the ingress network (seen on Docker Engine 28.5.2). The list of networks also finds an ingress network with another name. */
+ * is in the ingress network (seen on Docker Engine 28.5.2). The list of networks also finds an ingress network with another
+ * name. */
 static void list_peers(struct search *s, const char *engine) {
     const struct answer *ingress = ask(s, engine, "/networks/ingress", info_ms), *networks = ask(s, engine, "/networks", info_ms);
     wait_all(s);
@@ -194,8 +195,11 @@ bool search_choose(struct search *s) {
     }
     if (!app_engines(c) || (first->endpoints && !endpoint_parse(c->arena, first->endpoints[0], &s->from, &why)))
         return false;
-    s->tls = (struct tls){.is_on = first->tls.is_on, .ca = absolute(c->arena, first->tls.ca), .cert = absolute(c->arena, first->tls.cert),
-                          .key = absolute(c->arena, first->tls.key), .insecure = first->tls.insecure};
+    s->tls = (struct tls){.is_on = first->tls.is_on,
+        .ca = absolute(c->arena, first->tls.ca),
+        .cert = absolute(c->arena, first->tls.cert),
+        .key = absolute(c->arena, first->tls.key),
+        .insecure = first->tls.insecure};
     if (first->endpoints && c->site->src) { /* app_engines has added only the engines of the site */
         first->name = "--from";
         engines_add(c->engines, first);

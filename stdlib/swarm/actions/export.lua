@@ -36,7 +36,8 @@ return action {
     local lost = find_lost_kind(ctx, with.file, listed, declared)
     if lost then
       return ctx.fail(with.file .. " has " .. lost .. ", but " .. via .. " lists none, so quorate did not replace the file. " ..
-        "swarm/recreate-objects can create them again. If you do not need them any more, delete the file, or export to another file.")
+        "swarm/recreate-objects can create them again. If you do not need them any more, delete the file, or export to " ..
+        "another file.")
     end
     local ok, why = ctx.write(with.file, swarm.to_sorted_json(declared))
     if not ok then return ctx.fail(tostring(why)) end

@@ -74,9 +74,11 @@ return action {
   describe = "make ${node} leave the swarm",
   inputs   = { node = { type = "node", required = true, description = "node that leaves" },
                node_id = { type = "string", description = "expected node ID; an engine that reports another ID does not leave" },
-               locked = { type = "boolean", description = "the engine also leaves if it is locked, provided that another manager has the state of the swarm" },
+               locked = { type = "boolean", description =
+                          "the engine also leaves if it is locked, provided that another manager has the state of the swarm" },
                replaced_by = { type = "node", description = "a manager of another swarm with a quorum; allows the last manager of a swarm to leave" },
-               survivor = { type = "node", description = "another manager that keeps its state; allows a manager to leave a swarm that has no leader" },
+               survivor = { type = "node", description =
+                            "another manager that keeps its state; allows a manager to leave a swarm that has no leader" },
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "former node ID; if the engine was in no swarm, the input `node_id` or an empty text" },
                addresses = { type = "map", description = "former {listen_addr, data_path_addr} of the node, as far as quorate could read them" } },
@@ -145,7 +147,8 @@ return action {
         return ctx.fail(node .. ": " .. with.survivor .. " does not answer as another manager, so " .. node .. " keeps its state")
       end
       for name, view in pairs(swarm.ask_managers(ctx, { [with.survivor] = manager, [node] = swarm.ask_engine(ctx, node) })) do
-        if not view.lost then return ctx.fail(node .. " keeps its state, because " .. (view.leader and name .. " names a leader now" or view.why)) end
+        if not view.lost then return ctx.fail(node .. " keeps its state, because " ..
+                                              (view.leader and name .. " names a leader now" or view.why)) end
       end
     elseif its.ControlAvailable and with.replaced_by then
       local nodes, theirs = ctx.docker(node):get("/nodes", { timeout = 20 }), ctx.docker(with.replaced_by):get("/nodes", { timeout = 25 })

@@ -1,4 +1,5 @@
--- Counts the recent elections of a swarm. One answer of GET /nodes cannot show that the leader keeps changing, so quorate reads the history of an engine.
+-- Counts the recent elections of a swarm. One answer of GET /nodes cannot show that the leader keeps changing, so quorate reads
+-- the history of an engine.
 --
 -- Each new leader sets the nodes to `unknown`. A manager reports this change in GET /events, and keeps its last 256 events
 -- (https://docs.docker.com/reference/cli/docker/system/events/; seen on Docker Engine 28.5.2).
@@ -23,15 +24,18 @@ local function count_changes(text)
   return most
 end
 
--- The number of elections in the last two minutes, or nil if quorate has found none. `leader`: an entry of `leaders` in swarm.observe_leadership. An election
--- changes the record of each ready node, so the function sends no request if one of these records is older.
+-- The number of elections in the last two minutes, or nil if quorate has found none. `leader`: an entry of `leaders` in
+-- swarm.observe_leadership. An election changes the record of each ready node, so the function sends no request if one of these
+-- records is older.
 function lib.count(ctx, engines, leader)
   local since = engine_time(ctx, engines[leader.named_by[1]]) - window
-  if any(leader.nodes, function(n) return (n.Status or {}).State == "ready" and (swarm.parse_time(n.UpdatedAt) or 0) < since * 1000 end) then return nil end
+  if any(leader.nodes, function(n) return (n.Status or {}).State == "ready" and
+         (swarm.parse_time(n.UpdatedAt) or 0) < since * 1000 end) then return nil end
   local counts = ctx.all(map(leader.named_by, function(name)
     return function()
       local now = engine_time(ctx, engines[name]) - 1 -- the engine would wait for a time in the future
-      local path = "/events?since=" .. now - window .. "&until=" .. now .. "&filters=%7B%22type%22%3A%5B%22node%22%5D%7D" -- {"type":["node"]}
+      -- {"type":["node"]}
+      local path = "/events?since=" .. now - window .. "&until=" .. now .. "&filters=%7B%22type%22%3A%5B%22node%22%5D%7D"
       local got = ctx.docker(name):get(path, { timeout = 3 })
       return got.ok and type(got.body) == "string" and count_changes(got.body) or 0
     end

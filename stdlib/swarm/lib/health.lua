@@ -1,6 +1,7 @@
 -- The judgement of a service in state.swarm.services. Findings, capabilities, rules, waits and postconditions all use it.
 --
--- The state stores the evidence and not the judgement, so that the judgement follows each change that an effect or an event makes.
+-- The state stores the evidence and not the judgement, so that the judgement follows each change that an effect or an event
+-- makes.
 
 local health = {}
 
@@ -8,7 +9,8 @@ local no_problems = list{}
 
 -- The judgement for each kind of problem that is a fault. lib/tasks.lua finds these problems.
 local faults = { loop = "restarting", node = "unplaceable", address = "unplaceable", stuck = "unplaceable", image = "rejected",
-                 mount = "rejected", overlap = "rejected", port = "rejected", rejected = "rejected", failure = "failed", ended = "failed",
+                 mount = "rejected", overlap = "rejected", port = "rejected", rejected = "rejected", failure = "failed",
+                   ended = "failed",
                  hanging = "starting", stalled = "updating" }
 local updates = { paused = "paused", rollback_paused = "paused", updating = "updating", rollback_started = "updating" }
 
@@ -99,7 +101,8 @@ function health.labels(s, names)
 end
 
 -- Whether a restart would stop tasks that have data on their node. The swarm can then start these tasks on other nodes.
-function health.risks_data(service) return service.local_volume == true and service.mode == "replicated" and service.running > 0 end
+function health.risks_data(service) return service.local_volume == true and service.mode == "replicated" and
+  service.running > 0 end
 
 -- A restart would continue a paused update, although the cause of the pause may still exist.
 local function has_problem(service, kinds)

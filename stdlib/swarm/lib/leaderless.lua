@@ -3,8 +3,9 @@
 local address, text, swarm_lib = library "common/address", library "common/text", library "swarm"
 local lib = {}
 
--- The sorted names of the machines that run and may be managers, but whose engines quorate could not ask. `members`: { [node ID] = address }. If no machine
--- of the site has the address of a silent member, or if no member is known, each refusing machine may be a manager.
+-- The sorted names of the machines that run and may be managers, but whose engines quorate could not ask. `members`: { [node ID]
+-- = address }. If no machine of the site has the address of a silent member, or if no member is known, each refusing machine may
+-- be a manager.
 function lib.refusing_managers(engines, members)
   local refusing, answering, at = filter(engines, "refuses"), {}, {}
   if next(refusing) == nil then return list{} end
@@ -31,7 +32,8 @@ function lib.refusing(s)
 end
 
 function lib.access_advice(names)
-  return "Give quorate access to " .. text.plural(#names, "the engine of ", "the engines of ") .. text.few_names(names) .. ", or switch " ..
+  return "Give quorate access to " .. text.plural(#names, "the engine of ", "the engines of ") .. text.few_names(names) ..
+    ", or switch " ..
     text.plural(#names, "it", "them") .. " off"
 end
 
@@ -60,7 +62,8 @@ local function other_causes(s, names)
     local key, disk, clock = table.concat(keys(e.members), " "), seen(e, "disk_free_percent"), seen(e, "clock_offset_ms")
     lists[key] = lists[key] or name .. " counts " .. text.names(sorted(labels))
     if disk and disk < 2 then r[#r + 1] = "The disk of " .. name .. " is full" end
-    if clock and math.abs(clock) > 3600000 then r[#r + 1] = "The clock of " .. name .. " is wrong by " .. math.abs(clock) // 60000 .. " minutes" end
+    if clock and math.abs(clock) > 3600000 then
+      r[#r + 1] = "The clock of " .. name .. " is wrong by " .. math.abs(clock) // 60000 .. " minutes" end
   end
   if count(lists) > 1 then r[#r + 1] = "Their lists of members differ (" .. table.concat(values(lists), "; ") .. ")" end
   return r
@@ -82,7 +85,8 @@ function lib.majority_advice(s, names)
   local places = map(names, function(name) return name .. " (" .. tostring((s.managers[s.engines[name].node_id] or {}).addr) .. ")" end)
   local causes = other_causes(s, names)
   return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough ..
-    "Repair the network between " .. text.names(places) .. ". If the network works, look for another cause in the logs of their engines: " ..
+    "Repair the network between " .. text.names(places) ..
+      ". If the network works, look for another cause in the logs of their engines: " ..
     "different lists of members, a full or slow disk, or certificates that the managers refuse. " ..
     (#causes > 0 and table.concat(causes, ". ") .. ". " or "") .. "Then restart the engines, one at a time"
 end
@@ -106,7 +110,8 @@ end
 -- A manager that starts with a valid certificate renews it at once if most of its lifetime has passed (calculateRandomExpiry in
 -- https://github.com/moby/swarmkit/blob/master/ca/config.go). A backup does not help, because its certificate is at least as old.
 local function expired_advice(names)
-  return "Set the clocks of " .. text.few_names(names) .. " to a day before the first certificate expired, and restart their engines. " ..
+  return "Set the clocks of " .. text.few_names(names) ..
+    " to a day before the first certificate expired, and restart their engines. " ..
     "The managers then renew their certificates. Then set the clocks right, and run quorate diagnose again"
 end
 
@@ -114,7 +119,8 @@ end
 function lib.restore_advice(state, now)
   local s, backup, first = state.swarm, newest_backup(state), list{}
   local known = s.managers
-  local function may_be_manager(name) return next(known) == nil or any(known, function(m) return m.name == name or not m.name end) end
+  local function may_be_manager(name) return next(known) == nil or
+    any(known, function(m) return m.name == name or not m.name end) end
   local function managers(test) return filter(keys(filter(s.engines, test)), may_be_manager) end
   local expired = filter(swarm.expired_nodes(s), may_be_manager)
   if #expired > 0 then return expired_advice(expired) end
@@ -122,17 +128,20 @@ function lib.restore_advice(state, now)
   local broken = managers(function(e) return e.answers and (e.local_state == "error" or e.local_state == "pending") end)
   if not any(s.engines, "answers") then first[1] = "Check the URLs in the site file" end
   if #off > 0 then first[#first + 1] = "If you can, start " .. text.few_names(off) end
-  if #broken > 0 then first[#first + 1] = "If you can, repair the cause that the engine of " .. text.few_names(broken) .. " reports, and restart it" end
+  if #broken > 0 then first[#first + 1] = "If you can, repair the cause that the engine of " .. text.few_names(broken) ..
+    " reports, and restart it" end
   if any(known, function(m) return not m.name end) then
     first[#first + 1] = "Add the managers to the site file, if they still exist"
   end
   if not backup then
-    first[#first + 1] = "If no manager can start and you have no backup, you need a new swarm (docker swarm init). If you have a backup: " ..
+    first[#first + 1] = "If no manager can start and you have no backup, you need a new swarm (docker swarm init). If you " ..
+                        "have a backup: " ..
       suggest{ runbook = "swarm/restore", inputs = { file = "FILE" } }
     return table.concat(first, ". ")
   end
   if #off > 0 then
-    first[#first + 1] = "If no manager can start, set up an empty machine at the address of the backup. Then run quorate diagnose again, " ..
+    first[#first + 1] = "If no manager can start, set up an empty machine at the address of the backup. Then run quorate " ..
+                        "diagnose again, " ..
       "which suggests swarm/restore"
   end
   local hours = (swarm.parse_time(now) - backup.made) // 3600000

@@ -154,8 +154,8 @@ local function find_unlisted_network(listed)
   return nil
 end
 
--- Like list_once, but the task fails if the list of networks stays incomplete. If the swarm returns an error, for example during an
--- election, GET /networks still succeeds with only the engine's own networks (getNetworksList in
+-- Like list_once, but the task fails if the list of networks stays incomplete. If the swarm returns an error, for example during
+-- an election, GET /networks still succeeds with only the engine's own networks (getNetworksList in
 -- https://github.com/moby/moby/blob/master/daemon/server/router/network/network_routes.go).
 function objects.list_all(ctx, via, engine)
   local service

@@ -1,8 +1,9 @@
 -- Waits until an engine that has left a swarm has removed the swarm's networks.
 --
--- The engine removes these networks a few seconds after it has answered the request to leave. If it joins earlier, it keeps a network with the old address of
--- its load balancer. The swarm can assign this address again, and the new tasks of the node may reach no other task (seen on Docker Engine 28.5.2). The API
--- cannot delete the networks, because it sends this request to a manager.
+-- The engine removes these networks a few seconds after it has answered the request to leave. If it joins earlier, it keeps a
+-- network with the old address of its load balancer. The swarm can assign this address again, and the new tasks of the node may
+-- reach no other task (seen on Docker Engine 28.5.2). The API cannot delete the networks, because it sends this request to a
+-- manager.
 
 local text, swarm_lib = library "common/text", library "swarm"
 local lib = {}
@@ -18,7 +19,8 @@ local function read_networks(engine)
   return r
 end
 
--- Fails if the inactive engine `node` keeps a network of the swarm that it will join. `manager`: the engine of a manager of this swarm.
+-- Fails if the inactive engine `node` keeps a network of the swarm that it will join. `manager`: the engine of a manager of this
+-- swarm.
 function lib.wait_for_removal(ctx, node, manager)
   local left = read_networks(ctx.docker(node))
   if next(left) == nil then return end
@@ -29,8 +31,10 @@ function lib.wait_for_removal(ctx, node, manager)
     return next(left) == nil
   end)
   if is_clean then return end
-  return ctx.fail(node .. ": its engine still has " .. text.plural(count(left), "the network ", "the networks ") .. text.few_names(sorted(left)) ..
-    " from before it left the swarm, so its tasks could not reach other tasks. Restart the engine of " .. node .. ", and repeat this step")
+  return ctx.fail(node .. ": its engine still has " .. text.plural(count(left), "the network ", "the networks ") ..
+                  text.few_names(sorted(left)) ..
+    " from before it left the swarm, so its tasks could not reach other tasks. Restart the engine of " .. node ..
+      ", and repeat this step")
 end
 
 return lib

@@ -1,5 +1,5 @@
--- Determines which nodes can take a task of a service. The scheduler's own text ("no suitable node (…)") names neither the constraint
--- nor the resource. So this file checks the nodes as the scheduler does
+-- Determines which nodes can take a task of a service. The scheduler's own text ("no suitable node (…)") names neither the
+-- constraint nor the resource. So this file checks the nodes as the scheduler does
 -- (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/scheduler/filter.go). `view`: see lib.view in tasks.lua.
 
 local text = library "common/text"
@@ -41,7 +41,8 @@ local function add_amounts(totals, resources)
   return totals
 end
 
--- What the tasks use on each node: { [node ID] = { reserved, ports, tasks } }. `ports` has the name of a service for each host port.
+-- What the tasks use on each node: { [node ID] = { reserved, ports, tasks } }. `ports` has the name of a service for each host
+-- port.
 local function read_use(view)
   if view.use then return view.use end
   view.use = {}
@@ -83,7 +84,8 @@ local function find_successor(view, old)
   end) or nil
 end
 
--- The function that reads the key of a constraint from a node (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/constraint/).
+-- The function that reads the key of a constraint from a node
+-- (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/constraint/).
 local function value_reader(key)
   local lower = string.lower(key)
   if string.find(lower, "^node%.labels%..") then
@@ -119,7 +121,8 @@ local function constraint_advice(view, service, c, nodes, successor)
     return holder .. "Pin the service to that node: docker service update --constraint-add node.id==" ..
       (successor and successor.ID or "NODE_ID") .. " --constraint-rm " .. shell_word(c.source) .. " " .. name
   end
-  if holder then return holder .. "Make that node fulfil the constraint. On any other node, the service starts without its data" end
+  if holder then return holder ..
+    "Make that node fulfil the constraint. On any other node, the service starts without its data" end
   return "Remove the constraint: docker service update --constraint-rm " .. shell_word(c.source) .. " " .. name
 end
 
@@ -164,7 +167,8 @@ local function volume_plugin(driver)
     text = "has the volume plugin " .. driver,
     fits = function(n)
       local plugins = n.Description and n.Description.Engine and n.Description.Engine.Plugins
-      return plugins and any(plugins, function(p) return p.Type == "Volume" and (p.Name == driver or p.Name == driver .. ":latest") end)
+      return plugins and any(plugins,
+                             function(p) return p.Type == "Volume" and (p.Name == driver or p.Name == driver .. ":latest") end)
     end,
     next = function() return "Install and enable the plugin on the nodes (docker plugin ls shows the plugins of a node)" end,
   }
@@ -177,7 +181,8 @@ local function availability(view, service, constraints)
     fits = function(n) return n.Status.State == "ready" and (n.Spec.Availability or "active") == "active" end,
     next = function(nodes)
       local ready = filter(nodes, function(n) return n.Status.State == "ready" end)
-      if #ready > 0 then return "Make a node active again: docker node update --availability active " .. node_name(view, ready) end
+      if #ready > 0 then return "Make a node active again: docker node update --availability active " ..
+        node_name(view, ready) end
       for _, old in ipairs(nodes) do
         local successor = find_successor(view, old)
         local unmet = successor and find(constraints, function(c) return c.fits(successor) == false end)
@@ -236,7 +241,8 @@ local function replica_limit(view, service, max)
   }
 end
 
--- The conditions that do not depend on the state of a node or on its other tasks. `platforms` replaces the platforms of the service.
+-- The conditions that do not depend on the state of a node or on its other tasks. `platforms` replaces the platforms of the
+-- service.
 local function placement_conditions(view, service, platforms)
   local placement, r = template_of(service).Placement or {}, list{}
   for _, source in ipairs(placement.Constraints or {}) do r[#r + 1] = constraint(view, service, source) end
@@ -262,8 +268,8 @@ end
 
 -- ---- selections of nodes -------------------------------------------------------------------------------------------------------
 
--- A selection is { nodes, fits, is_certain, narrower }. `fits` has true for the ID of each node that certainly fulfils the conditions,
--- and false if this is not known. Many services have the same conditions, so `narrower` keeps each result.
+-- A selection is { nodes, fits, is_certain, narrower }. `fits` has true for the ID of each node that certainly fulfils the
+-- conditions, and false if this is not known. Many services have the same conditions, so `narrower` keeps each result.
 local function all_nodes(view)
   if not view.selection then
     view.selection = { nodes = view.nodes, fits = {}, narrower = {}, is_certain = true }
@@ -295,8 +301,9 @@ local function select_nodes(view, conditions)
 end
 
 -- The IDs of the nodes that must run a task of a global service or job: { [ID] = true }. The orchestrator creates a task for each
--- active node that fulfils the constraints (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/orchestrator/global/global.go).
--- On a node with another platform, this task stays pending, and is not missing. `placed`: the nodes that have a wanted task.
+-- active node that fulfils the constraints
+-- (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/orchestrator/global/global.go). On a node with another platform,
+-- this task stays pending, and is not missing. `placed`: the nodes that have a wanted task.
 function lib.global_nodes(view, service, placed)
   local selection, r = select_nodes(view, placement_conditions(view, service)), {}
   for _, n in ipairs(selection.nodes) do
@@ -307,7 +314,8 @@ function lib.global_nodes(view, service, placed)
 end
 
 -- The number of ready, active nodes that have no task of a service, and cannot take one. `spread`: its running tasks, by node ID.
--- A service that was created through the API can lack its platforms. Its image then needs the operating system on which it runs now.
+-- A service that was created through the API can lack its platforms. Its image then needs the operating system on which it runs
+-- now.
 function lib.count_unsuitable(view, service, spread)
   local ids, platforms = keys(spread), nil
   if #((template_of(service).Placement or {}).Platforms or {}) == 0 then

@@ -54,7 +54,8 @@ end
 local function describe(view, service)
   local mode, template = service.Spec.Mode or {}, service.Spec.TaskTemplate or {}
   local placement, found = template.Placement or {}, tasks_of.examine(view, service.ID)
-  local r = { id = service.ID, mode = mode.Replicated and "replicated" or mode.Global and "global" or "job", desired = found.desired,
+  local r = { id = service.ID, mode = mode.Replicated and "replicated" or mode.Global and "global" or "job",
+              desired = found.desired,
               running = found.running, completed = found.completed > 0 and found.completed or nil, spread = found.spread,
               problems = #found.problems > 0 and found.problems or nil, local_volume = #scheduler.local_volumes(service) > 0,
               constrained = #(placement.Constraints or {}) + #(placement.Preferences or {}) > 0,

@@ -23,8 +23,9 @@ local function capacity(configs)
   return n > 0 and n or nil
 end
 
--- Since Docker 18.09, each node with tasks in a network also needs an address (https://github.com/moby/moby/issues/40989). All nodes
--- have an address in the ingress network (allocateNode in https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/allocator/network.go).
+-- Since Docker 18.09, each node with tasks in a network also needs an address (https://github.com/moby/moby/issues/40989). All
+-- nodes have an address in the ingress network (allocateNode in
+-- https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/allocator/network.go).
 -- → { [ID] = { name, configs, is_ingress, used } }
 local function read_networks(view)
   if view.networks then return view.networks end
@@ -40,7 +41,8 @@ local function read_networks(view)
     for _, t in ipairs(tasks) do
       for _, a in ipairs(t.NetworksAttachments or {}) do
         local spec = a.Network and a.Network.Spec or {}
-        local net = a.Network and add(a.Network.ID, spec.Name, a.Network.IPAMOptions and a.Network.IPAMOptions.Configs, spec.Ingress)
+        local net = a.Network and
+          add(a.Network.ID, spec.Name, a.Network.IPAMOptions and a.Network.IPAMOptions.Configs, spec.Ingress)
         if net and view.is_live[t.Status.State] then
           for _, address in ipairs(a.Addresses or {}) do net.users[address] = true end
           if t.NodeID then net.users[t.NodeID] = true end
@@ -84,7 +86,8 @@ local new_ingress = "(https://docs.docker.com/engine/swarm/networking/#customize
 function lib.find_full(view, service)
   local net = find(networks_of(view, service), function(n) return n.used >= (capacity(n.configs) or math.huge) end)
   if not net then return nil end
-  local what = "the network " .. net.name .. " has no free address (all " .. capacity(net.configs) .. " of " .. subnets_text(net) .. ")"
+  local what = "the network " .. net.name .. " has no free address (all " .. capacity(net.configs) .. " of " ..
+    subnets_text(net) .. ")"
   if net.is_ingress then
     return { what = what, next = "Each node, and each service and task with a published port needs one address. Publish fewer " ..
       "ports, or publish them with mode=host, or create the ingress network with a larger subnet " .. new_ingress }
@@ -112,7 +115,8 @@ function lib.explain_overlap(view, service, node_id)
     if net then
       local cure = own.Name == "bridge" and "Give the engine of " .. where .. " another subnet (bip in daemon.json)" or
         "Create the network " .. own.Name .. " on " .. where .. " with another subnet"
-      return { what = "the subnet of the network " .. net.name .. " (" .. subnets_text(net) .. ") overlaps with the network " .. own.Name ..
+      return { what = "the subnet of the network " .. net.name .. " (" .. subnets_text(net) .. ") overlaps with the network " ..
+               own.Name ..
                  " of " .. where .. " (" .. subnets_text{ configs = configs } .. ")",
                next = cure .. ", or change the subnet of " .. net.name .. (net.is_ingress and " " .. new_ingress or "") }
     end

@@ -14,7 +14,8 @@ local function missing_image(name, image, nodes)
   local registry = string.match(image, "^([^/]*[.:][^/]*)/")
   return { kind = "image",
            what = text.few_names(nodes) .. text.plural(#nodes, " does", " do") .. " not have the image " .. image .. ", and cannot pull it",
-           next = "Check the name of the image. If the registry needs a login, run docker login" .. (registry and " " .. registry or "") ..
+           next = "Check the name of the image. If the registry needs a login, run docker login" ..
+             (registry and " " .. registry or "") ..
              " on a manager, and then docker service update --with-registry-auth " .. name ..
              ". If the registry is down, load the image on the nodes (docker load)" }
 end

@@ -1,7 +1,7 @@
 -- Counts the tasks of a service as the orchestrators do, and finds in their history why tasks do not run.
 --
--- Each replica of a service has a *slot*. For a global service, each node is a slot. A slot has the history of its tasks, and at most
--- one *wanted* task, except during an update with the order start-first.
+-- Each replica of a service has a *slot*. For a global service, each node is a slot. A slot has the history of its tasks, and at
+-- most one *wanted* task, except during an update with the order start-first.
 
 local scheduler, subnets, errors = library "swarm/scheduler", library "swarm/subnets", library "swarm/task_errors"
 local text = library "common/text"
@@ -37,7 +37,8 @@ function lib.view(services, tasks, nodes, names, more)
     local platform, host = about.Platform or {}, about.Hostname
     local n = { ID = raw.ID, name = names[raw.ID], Spec = spec, Status = raw.Status or {}, Description = raw.Description,
                 UpdatedAt = raw.UpdatedAt,
-                values = { ["node.id"] = raw.ID, ["node.hostname"] = host, ["node.role"] = spec.Role, ["node.platform.os"] = platform.OS,
+                values = { ["node.id"] = raw.ID, ["node.hostname"] = host, ["node.role"] = spec.Role,
+                           ["node.platform.os"] = platform.OS,
                            ["node.platform.arch"] = platform.Architecture } }
     view.nodes[i], view.node[n.ID] = n, n
     if host then
@@ -70,7 +71,8 @@ local function ready_node(view, task)
 end
 
 -- The last reported state of a task on a lost node stays "running" (seen on Docker Engine 20.10.24).
-local function runs(view, task) return task.Status.State == "running" and is_wanted[task.DesiredState] and ready_node(view, task) end
+local function runs(view, task) return task.Status.State == "running" and is_wanted[task.DesiredState] and
+  ready_node(view, task) end
 
 local function node_names(view, tasks)
   local names = {}
@@ -119,21 +121,25 @@ local function short_lives(service, endings)
 end
 
 local function ending_text(task)
-  return (task.Status.Err or "") ~= "" and task.Status.Err or task.Status.State == "complete" and "exit status 0" or task.Status.State
+  return (task.Status.Err or "") ~= "" and task.Status.Err or task.Status.State == "complete" and "exit status 0" or
+    task.Status.State
 end
 
 local function crash_loop(service, crashes)
-  return { kind = "loop", what = "its tasks end soon after each start (" .. ending_text(crashes[1]) .. ")", next = see_log(service),
+  return { kind = "loop", what = "its tasks end soon after each start (" .. ending_text(crashes[1]) .. ")",
+           next = see_log(service),
            evidence = crashes }
 end
 
 -- A running task ends a crash loop when it has lived clearly longer than the tasks before it.
 local function find_loop(view, service, tasks, current)
   local crashes, longest = short_lives(service, last_endings(service, tasks))
-  return #crashes >= loop_length and is_recent(view, current.CreatedAt, math.max(minute, 2 * longest)) and crash_loop(service, crashes) or nil
+  return #crashes >= loop_length and is_recent(view, current.CreatedAt, math.max(minute, 2 * longest)) and
+    crash_loop(service, crashes) or nil
 end
 
--- The problem of a slot whose last tasks have ended, and will be replaced. `describe` runs once for all slots with the same error.
+-- The problem of a slot whose last tasks have ended, and will be replaced. `describe` runs once for all slots with the same
+-- error.
 local function failure(view, service, endings)
   local last, crashes = endings[1], short_lives(service, endings)
   local alike = filter(endings, function(t) return t.Status.Err == last.Status.Err end)
@@ -164,7 +170,8 @@ local function ended(service, task, is_job)
   local cause = task.Status.State == "failed" and see_log(service) .. ". " or ""
   return { kind = is_job and "failure" or "ended", evidence = list{ task },
            what = "its tasks have ended" .. why .. ", and its restart policy does not start them again",
-           next = cause .. (is_job and "Correct the cause, and deploy the job again" or "swarm/repair-services can restart them") }
+           next = cause .. (is_job and "Correct the cause, and deploy the job again" or
+                            "swarm/repair-services can restart them") }
 end
 
 -- ---- tasks that wait -----------------------------------------------------------------------------------------------------------
@@ -195,7 +202,8 @@ local function unplaced(view, service, task, is_served, memo)
   local obstacle, is_certain = memo[key][1], memo[key][2]
   if obstacle and obstacle.is_full and is_served then
     return { kind = "node", what = "its update waits, because " .. obstacle.what, evidence = evidence,
-             next = "With the order start-first, a new task needs room beside the old one. Add a node, or stop each old task first: " ..
+             next = "With the order start-first, a new task needs room beside the old one. Add a node, or stop each old task " ..
+                    "first: " ..
                "docker service update --update-order stop-first " .. service.Spec.Name }
   end
   if obstacle then return { kind = "node", what = obstacle.what, next = obstacle.next, evidence = evidence } end
@@ -209,7 +217,8 @@ end
 -- How long a task may stay in a state before its container runs. A task stays "starting" until its health check has passed.
 local function patience(service, state)
   local container = (service.Spec.TaskTemplate or {}).ContainerSpec or {}
-  if state == "ready" then return starting + milliseconds(restart_policy(service).Delay) + milliseconds(container.StopGracePeriod) end
+  if state == "ready" then return starting + milliseconds(restart_policy(service).Delay) +
+    milliseconds(container.StopGracePeriod) end
   local check = state == "starting" and container.Healthcheck or {}
   return starting + milliseconds(check.StartPeriod) + milliseconds(check.Interval) * (check.Retries or 3)
 end
@@ -218,7 +227,8 @@ local function hanging(view, service, task)
   local state, image = task.Status.State, (task.Spec.ContainerSpec or {}).Image or "IMAGE"
   local function describe(nodes)
     local where = text.few_names(nodes)
-    local check = state == "preparing" and "The pull of the image may hang. Try it on " .. where .. " (docker pull " .. image .. "), and read" or
+    local check = state == "preparing" and
+      "The pull of the image may hang. Try it on " .. where .. " (docker pull " .. image .. "), and read" or
       state == "starting" and "Its health check may never pass. " .. see_log(service) .. ". Also read" or "Read"
     return { kind = "hanging", what = "its task on " .. where .. " hangs in the state " .. state,
              next = check .. " the log of the engine on " .. where .. " (journalctl -u docker)" }
@@ -240,11 +250,13 @@ local function judge_slot(view, service, tasks, is_job, memo)
   if runs(view, current) then return find_loop(view, service, tasks, current) end
   local state, node, endings = current.Status.State, view.node[current.NodeID or ""], last_endings(service, tasks)
   if node and node.Status.State ~= "ready" then
-    return { kind = "node", what = "its task is on " .. node.name .. ", which is " .. tostring(node.Status.State), evidence = list{ current },
+    return { kind = "node", what = "its task is on " .. node.name .. ", which is " .. tostring(node.Status.State),
+             evidence = list{ current },
              next = "Start " .. node.name .. ", or wait until the swarm has replaced the task" }
   end
   -- A new task can need the port or the reservation of the task that it replaces.
-  local old = find(tasks, function(t) return t.Status.State == "running" and not is_wanted[t.DesiredState] and ready_node(view, t) end)
+  local old = find(tasks, function(t) return t.Status.State == "running" and not is_wanted[t.DesiredState] and
+                   ready_node(view, t) end)
   if old and is_recent(view, current.CreatedAt, patience(service, "ready")) then return starting_problem(current) end
   local waits = state == "new" or state == "pending"
   if waits and ((current.Status.Err or "") ~= "" or #endings == 0 or current.DesiredState ~= "ready") then
@@ -309,21 +321,24 @@ local function summarize(view, problems)
       if time and (not since or time < since) then since = time end
     end
     local p = group.first.describe and group.first.describe(#nodes > 0 and nodes or list{ "an unknown node" }) or group.first
-    return { kind = p.kind, tasks = group.tasks, what = p.what, next = p.next, since = since, nodes = #nodes > 0 and nodes or nil }
+    return { kind = p.kind, tasks = group.tasks, what = p.what, next = p.next, since = since,
+             nodes = #nodes > 0 and nodes or nil }
   end)
 end
 
 local updates = {
   paused = { "its update is paused", "Continue the update when the cause is gone (docker service update NAME), or undo it: " ..
                "docker service rollback NAME" },
-  rollback_paused = { "the rollback of its update is paused", "Remove the cause, and continue the rollback: docker service update NAME" },
+  rollback_paused = { "the rollback of its update is paused",
+                      "Remove the cause, and continue the rollback: docker service update NAME" },
   updating = { "its update has not ended" },
   rollback_started = { "its update failed, and is being rolled back" },
   rollback_completed = { "its update was rolled back" },
 }
 
--- An update replaces one batch of tasks after the other. So the time without a change of any task has a limit that does not depend
--- on the replicas or the parallelism (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/orchestrator/update/updater.go).
+-- An update replaces one batch of tasks after the other. So the time without a change of any task has a limit that does not
+-- depend on the replicas or the parallelism
+-- (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/orchestrator/update/updater.go).
 local function stalled_update(view, service)
   local status, name = service.UpdateStatus or {}, service.Spec.Name
   local is_rollback = status.State == "rollback_started"
@@ -334,7 +349,8 @@ local function stalled_update(view, service)
     if not last or (between(last, time) or 0) > 0 then last = time end
   end
   local config = service.Spec[is_rollback and "RollbackConfig" or "UpdateConfig"] or {}
-  local limit = milliseconds(config.Delay) + milliseconds(config.Monitor) + patience(service, "ready") + patience(service, "starting")
+  local limit = milliseconds(config.Delay) + milliseconds(config.Monitor) + patience(service, "ready") +
+    patience(service, "starting")
   if is_recent(view, last, limit) ~= false or is_recent(view, service.UpdatedAt, limit) then return nil end
   return { kind = "stalled", tasks = 0, since = last,
            what = (is_rollback and "the rollback of its update" or "its update") .. " makes no progress",
@@ -342,7 +358,8 @@ local function stalled_update(view, service)
              (is_rollback and "" or ", or undo the update: docker service rollback " .. name) }
 end
 
--- Why the newest task of a paused update has ended. With the order start-first, the old task still runs, so its slot has no problem.
+-- Why the newest task of a paused update has ended. With the order start-first, the old task still runs, so its slot has no
+-- problem.
 local function pause_cause(view, service, is_global)
   local newest
   for _, tasks in ipairs(read_slots(view, service, is_global, false)) do
@@ -379,8 +396,8 @@ local function is_new(view, service, nodes)
   end)
 end
 
--- Sets `completed` in `r`, and returns the problems of the slots. Old engines keep the slots that were scaled away, so slots without
--- a wanted task count only as long as tasks are missing.
+-- Sets `completed` in `r`, and returns the problems of the slots. Old engines keep the slots that were scaled away, so slots
+-- without a wanted task count only as long as tasks are missing.
 local function judge_slots(view, service, r, nodes, is_job)
   local problems, unwanted, open, memo = list{}, list{}, r.desired, {}
   for _, tasks in ipairs(read_slots(view, service, nodes ~= nil, is_job)) do
@@ -427,7 +444,8 @@ function lib.examine(view, id)
   local is_calm = r.running >= desired and waiting == 0 and endings < loop_length -- most services need no look at their slots
   r.problems = is_calm and list{} or judge_slots(view, service, r, nodes, is_job)
   if is_taskless then
-    r.problems[1] = { kind = "taskless", tasks = 0, what = "it has no task, although nodes seem to fit", next = see_tasks(service) }
+    r.problems[1] = { kind = "taskless", tasks = 0, what = "it has no task, although nodes seem to fit",
+                      next = see_tasks(service) }
   end
   local is_explained = #r.problems > 0
   r.problems[#r.problems + 1] = not is_explained and stalled_update(view, service) or update_problem(view, service, is_explained)

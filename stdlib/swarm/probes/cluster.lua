@@ -48,8 +48,8 @@ local function read_clones(ctx, engines)
   return next(r) ~= nil and r or nil
 end
 
--- Sets `started` for each manager. Each start of an engine creates the network `bridge` again, unless live-restore keeps containers running, which a swarm does
--- not allow (seen on Docker Engine 28.5.2).
+-- Sets `started` for each manager. Each start of an engine creates the network `bridge` again, unless live-restore keeps
+-- containers running, which a swarm does not allow (seen on Docker Engine 28.5.2).
 local function read_start_times(ctx, engines)
   ctx.all(map(filter(engines, "control"), function(e, name)
     return function()
@@ -119,7 +119,8 @@ local function read_nodes(names, engines, raw)
     nodes[n.ID] = { name = name_of(names, engines, n.ID, addresses), host = host, role = spec.Role, in_raft = m ~= nil,
                     state = status.State or "unknown", availability = spec.Availability or "active", labels = copy(spec.Labels or {}),
                     addr = addresses[n.ID], message = status.Message ~= "" and status.Message or nil }
-    if not nodes[n.ID].name then nodes[n.ID].version = n.Description and n.Description.Engine and n.Description.Engine.EngineVersion end
+    if not nodes[n.ID].name then nodes[n.ID].version = n.Description and n.Description.Engine and
+      n.Description.Engine.EngineVersion end
   end
   mark_shared(nodes)
   for id, n in pairs(nodes) do
@@ -301,14 +302,17 @@ local one_swarm = {
     local_volume = flag("the tasks keep data on their node"), constrained = flag("the service has placement constraints or preferences"),
     constraints = { type = "list", of = text("constraint"), description = "the placement constraints; absent if there are none" },
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
-    unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several tasks")),
+    unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several " ..
+                                     "tasks")),
     waiting = evidence{ type = "list", of = text("reason"), description = "why tasks do not run, if the service lacks tasks" },
     problems = evidence{ type = "list", description = "why tasks are missing or fail, and the state of an update", of = { type = "map", keys = {
       kind = { type = "string", description = "stuck: the tasks wait although nothing is missing, so a restart can help",
-               enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop", "mount",
+               enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop",
+                        "mount",
                         "overlap", "rejected", "stalled", "taskless" } },
       tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do"),
-      since = text("time of the oldest evidence"), nodes = { type = "list", of = text("name"), description = "the nodes of these tasks" } } } },
+      since = text("time of the oldest evidence"),
+        nodes = { type = "list", of = text("name"), description = "the nodes of these tasks" } } } },
     force_update = number("counter ForceUpdate of the service"), update = moving(text("state of the last update")),
     restart_paused = evidence(flag("the paused update is a forced update with the same image")),
     spread = moving{ type = "map", of = number("running tasks"), description = "by node ID" } },
