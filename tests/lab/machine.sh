@@ -76,11 +76,15 @@ machine_boot() (
 		fd=${fd##*/}
 		((fd <= 2 || fd == 255)) || eval "exec $fd>&-"
 	done
+	if has_hosts; then
+		init=(--ipc "$here/host-init" "$1" "$home/$1" "$lab/$1")
+	else
+		init=("$here/init" "$1" "$home/$1" "$(engine_folder "$1")" "$(engine_options "$1")")
+	fi
 	# `ip netns exec` does not work here, because it mounts a new /sys (netns_switch in iproute2's lib/namespace.c). The new /sys lacks the control
 	# groups that an engine needs.
 	setsid nsenter --net="/run/netns/$(netns "$1")" \
-		unshare --mount --uts --pid --fork --kill-child --mount-proc \
-		"$here/init" "$1" "$home/$1" "$(engine_folder "$1")" "$(engine_options "$1")" </dev/null >>"$home/$1/console" 2>&1 &
+		unshare --mount --uts --pid --fork --kill-child --mount-proc "${init[@]}" </dev/null >>"$home/$1/console" 2>&1 &
 )
 
 # Prints the IDs of the machine's processes, like `ip netns pids`. This function and the next three start no programs, because tests call them very often.

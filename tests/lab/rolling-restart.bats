@@ -4,39 +4,29 @@
 
 bats_require_minimum_version 1.5.0
 load scenario
+load hosts
 
-hosts=(node1 node2 node3)
-on() { "$lab" ssh "$@"; }
-
-# The mounts are private to the node. The application is a web server. The files `hold` and `broken` delay and spoil its restart.
+# The application is a web server. The files `hold` and `broken` delay and spoil its start.
 prepare_host() {
 	on "$1" sh -e <<-'SH'
-		mkdir /run/etc /run/work
-		mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work overlay /etc
-		mount -t tmpfs -o mode=755 tmpfs /srv
-		mount -t tmpfs -o mode=755 tmpfs /usr/local/bin
-		echo 'deploy:*:4711:65534::/:/bin/sh' >>/etc/passwd
-		echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy
-		echo "127.0.1.1 $(hostname)" >>/etc/hosts
 		mkdir -p /srv/app /srv/www/cgi-bin
 		printf '%s\n' '#!/bin/sh' 'head -c "$CONTENT_LENGTH" >/srv/message; printf "Content-Type: text/plain\n\n"' >/srv/www/cgi-bin/hook-k3y
-		cat >/usr/local/bin/systemctl <<-'END'
+		cat >/srv/start <<-'END'
 			#!/bin/sh -e
 			rm -f /srv/www/health
 			ls /srv/app/maintenance >>/srv/app/restarts
 			while [ -e /srv/app/hold ]; do sleep 0.2; done
 			[ -e /srv/app/broken ] || cp /etc/app.conf /srv/www/health
 		END
-		chmod +x /usr/local/bin/systemctl /srv/www/cgi-bin/*
-		busybox httpd -p 8080 -h /srv/www
+		printf '%s\n' '[Unit]' StartLimitIntervalSec=0 '[Service]' Type=oneshot ExecStart=/srv/start >/etc/systemd/system/app.service
+		chmod +x /srv/start /srv/www/cgi-bin/*
+		systemd-run --quiet busybox httpd -f -p 8080 -h /srv/www
 	SH
 }
 
 setup_file() {
-	lab_claim "$QUORATE"
+	hosts_up 3
 	[[ -z $WHY_NOT ]] || return 0
-	lab_up 3 --no-swarm
-	"$lab" stop "${hosts[@]}"
 	export SITE=$QUORATE_LAB/shop.yaml RUNBOOK=$QUORATE_LAB/restart.yaml WEBHOOK=http://10.99.$QUORATE_LAB_NET.1:8080/cgi-bin/hook-k3y
 	cp "$BATS_TEST_DIRNAME/rolling-restart.yaml" "$RUNBOOK"
 	echo 'port 2' >"$QUORATE_LAB/app.conf"
@@ -44,7 +34,7 @@ setup_file() {
 	local n
 	for n in 1 2 3; do
 		prepare_host "node$n"
-		echo "  node$n: { ssh: -F ssh_config deploy@node$n, address: 10.99.$QUORATE_LAB_NET.$n, groups: [app] }" >>"$SITE"
+		echo "  node$n: { $(site_node "node$n"), groups: [app] }" >>"$SITE"
 	done
 }
 teardown_file() { lab_close; }
@@ -52,12 +42,8 @@ setup() {
 	lab_need
 	each 'rm -f /srv/app/* /srv/message; : >/srv/app/restarts; echo port 1 >/etc/app.conf'
 }
-teardown() { lab_evidence; }
+teardown() { hosts_evidence; }
 
-each() {
-	local node
-	for node in "${hosts[@]}"; do on "$node" "$1"; done | xargs
-}
 flags() { each 'test -e /srv/app/maintenance && echo yes || echo no'; }
 restarts() { each 'wc -l </srv/app/restarts'; }
 message() { on node1 cat /srv/message | jq -r .text; }

@@ -67,15 +67,20 @@ rest_depends() { essential=yes; }
 # Call this in teardown(). If the test has failed, this function prints the state of the engines and the outputs of quorate.
 lab_evidence() {
 	[[ -z ${BATS_TEST_COMPLETED-} && -z ${BATS_TEST_SKIPPED-} ]] || return 0
-	[[ -z ${essential-} ]] || echo "$BATS_TEST_DESCRIPTION" >"$BATS_FILE_TMPDIR/broken"
 	echo "--- answers of the engines"
 	"$lab" ls || true
-	local voice file
+	local voice
 	voice=$(voice)
 	[[ -z $voice ]] || { docker_on "$voice" node ls && docker_on "$voice" service ls; } 2>&1 || true
 	echo "leaders: $(leaders | xargs)"
 	echo "--- changing requests"
 	"$lab" changes || true
+	quorate_evidence
+}
+
+quorate_evidence() {
+	local file
+	[[ -z ${essential-} ]] || echo "$BATS_TEST_DESCRIPTION" >"$BATS_FILE_TMPDIR/broken"
 	for file in "$BATS_FILE_TMPDIR"/*.out; do
 		[[ -e $file ]] || continue
 		echo "--- $(basename "$file" .out): exit $(cat "${file%.out}.rc" 2>/dev/null || echo unknown)"

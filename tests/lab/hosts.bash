@@ -1,0 +1,42 @@
+# shellcheck shell=bash disable=SC2154
+# hosts.bash: functions for tests with real servers on hosts without engines. Load it after scenario.bash.
+#
+# Each host runs systemd and sshd, and has a private copy of this machine's files. No server is enabled at first, and the servers' data folders are empty.
+# The user `deploy` may use sudo, and `guest` may not. `lab kill`, `start`, `wipe`, `cut`, `part`, `sever` and `heal` cause and repair faults.
+
+# hosts_up COUNT [PROGRAM...]: call this in setup_file(), and return if WHY_NOT is set afterwards. The tests are skipped if a PROGRAM is missing.
+hosts_up() {
+	local program
+	for program in /lib/systemd/systemd dbus-daemon sudo "${@:2}"; do
+		command -v "$program" >/dev/null || { export WHY_NOT="$program is missing (make deps-lab installs it)"; return; }
+	done
+	[[ -n ${guard-} ]] || lab_claim "$QUORATE"
+	lab_up "$1" --hosts
+}
+
+hosts() { (cd "$QUORATE_LAB" && printf '%s\n' node[1-9]); }
+address_of() { echo "10.99.$QUORATE_LAB_NET.${1#node}"; }
+
+# on NODE COMMAND...: runs a shell command as root, also on a host that is cut off. As with ssh, the words are joined with spaces.
+on() { "$lab" on "$@"; }
+
+# each COMMAND: runs a shell command on all hosts, and prints the outputs in one line.
+each() {
+	local node
+	for node in $(hosts); do on "$node" "$1"; done | xargs
+}
+
+# site_node NODE [USER]: prints the keys that tell a site how to reach the host.
+site_node() { echo "ssh: -F $QUORATE_LAB/ssh_config ${2:-deploy}@$1, address: $(address_of "$1")"; }
+
+# Call this in teardown(). If the test has failed, this function prints the end of each host's log and the outputs of quorate.
+hosts_evidence() {
+	[[ -z ${BATS_TEST_COMPLETED-} && -z ${BATS_TEST_SKIPPED-} ]] || return 0
+	local node
+	"$lab" ls || true
+	for node in $(hosts); do
+		echo "--- log of $node"
+		on "$node" 'journalctl --no-pager | grep -vE " (sshd|sudo)\[" | tail -n 20' || true
+	done
+	quorate_evidence
+}
