@@ -188,15 +188,18 @@ static enum call_result run(struct eval *v, const struct scope *s, struct call_s
     struct arena *a = v->a;
     struct err *err = v->err;
     const struct scope *outer = sandbox->scope;
+    const struct expr *outer_expr = sandbox->expr;
     const struct model *model = sandbox->model;
     struct arena *arena = sandbox->scope_arena;
     struct diag *since = err->last;
     size_t before = err->nerrors;
     sandbox->scope = s;
+    sandbox->expr = v->e;
     sandbox->scope_arena = a;
     sandbox->model = s ? s->state : NULL;
     enum call_result r = sandbox_run(sandbox, sandbox->L, evaluate, v, a, sig, err);
     sandbox->scope = outer;
+    sandbox->expr = outer_expr;
     sandbox->scope_arena = arena;
     sandbox->model = model;
     if (err->nerrors > before) {

@@ -24,6 +24,7 @@ struct expr {
     struct mark mark; /* position of the text. scan_mark computes positions inside the text from this position */
     struct expr_ref *refs;
     size_t nrefs;
+    bool hides_names; /* a local name can hide `inputs`, `site` or `run`, so `refs` can lack references to them */
     int ref; /* registry reference of the compiled function. 0: the expression was not evaluated yet */
 };
 

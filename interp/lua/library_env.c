@@ -189,6 +189,34 @@ static void push_lasting_value(lua_State *L, const struct val *v) {
     lua_replace(L, -2);
 }
 
+/* Whether the expression reads the map `name` only in the form name.FIELD. */
+static bool reads_only_fields(const struct expr *e, const char *name) {
+    for (const struct expr_ref *r = e->refs; r && r < e->refs + e->nrefs; r++)
+        if (!strcmp(r->names[0], "_ENV") || (r->n == 1 && !strcmp(r->names[0], name)))
+            return false;
+    return !e->hides_names;
+}
+
+/* Converts only the fields that the running expression names. Otherwise each item of a loop over a long input would convert the
+ * whole list, just to read another input. */
+static void push_read_fields(lua_State *L, const char *name, const struct val *v) {
+    const struct expr *e = sandbox_of(L)->expr;
+    if (!e || v->kind != VAL_MAP || val_unknown_provider(v) || val_unobserved_why(v) || !reads_only_fields(e, name)) {
+        lval_push(L, v);
+        return;
+    }
+    lua_newtable(L);
+    for (const struct expr_ref *r = e->refs; r && r < e->refs + e->nrefs; r++) {
+        if (strcmp(r->names[0], name) != 0)
+            continue;
+        if (lua_getfield(L, -1, r->names[1]) == LUA_TNIL) {
+            lval_push(L, val_get(v, r->names[1]));
+            lua_setfield(L, -3, r->names[1]);
+        }
+        lua_pop(L, 1);
+    }
+}
+
 static bool push_scope_name(lua_State *L, const char *name) {
     struct sandbox *b = sandbox_of(L);
     const struct scope *s = b->scope;
@@ -222,7 +250,12 @@ static bool push_scope_name(lua_State *L, const char *name) {
         lua_newuserdatauv(L, 0, 0);
         luaL_setmetatable(L, "quorate.steps");
     } else if (i >= 1 && i <= 4 && v[i]) {
-        (s->lasting ? push_lasting_value : lval_push)(L, v[i]);
+        if (s->lasting)
+            push_lasting_value(L, v[i]);
+        else if (i == 4)
+            lval_push(L, v[i]);
+        else
+            push_read_fields(L, name, v[i]);
         view_read(L);
     } else
         luaL_error(L, i == 4 || i == 5 ? "'%s' exists only inside a step with for_each or try_each"

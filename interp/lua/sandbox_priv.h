@@ -57,6 +57,7 @@ struct sandbox {
 
     struct library *lib;
     const struct scope *scope;   /* the scope of the running expression, or NULL */
+    const struct expr *expr;     /* the running expression, or NULL */
     struct arena *scope_arena;   /* for values that the expression reads */
     const struct model *model;   /* the state that capabilities and findings read if they are called without a state, or NULL */
     char now[32];                /* see sandbox_now */

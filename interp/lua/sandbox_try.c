@@ -33,6 +33,7 @@ bool sandbox_try(struct sandbox *b, void (*fn)(void *ud), void *ud) {
     const int top = lua_gettop(b->L), depth = b->depth, trusted = b->trusted, untidy = b->untidy;
     const struct model *model = b->model;
     const struct scope *scope = b->scope;
+    const struct expr *expr = b->expr;
     struct arena *scope_arena = b->scope_arena;
     const struct mem_leave before = mem_on_none((struct mem_leave){.fn = leave, .ud = b});
     lua_pushcfunction(b->L, attempt);
@@ -48,6 +49,7 @@ bool sandbox_try(struct sandbox *b, void (*fn)(void *ud), void *ud) {
     b->trusted = trusted;
     b->model = model;
     b->scope = scope;
+    b->expr = expr;
     b->scope_arena = scope_arena;
     while (b->untidy > untidy)
         sandbox_few_states(b);

@@ -121,6 +121,23 @@ static void an_expression_sees_only_the_values_of_its_scope(void **state) {
     model_free(m);
 }
 
+static void an_expression_reads_the_inputs_in_each_form(void **state) {
+    struct kit *k = *state;
+    const struct scope s = {.inputs = kit_json(k, "{\"x\":1,\"y\":2,\"l\":[3],\"f\":false}")};
+    static const char *const cases[][2] = {
+        {"inputs.x + inputs['y'] + inputs.l[1]", "6"},
+        {"inputs.x + inputs['\\121']", "3"},
+        {"inputs.x + count(inputs)", "5"},
+        {"inputs.x + (inputs).y", "3"},
+        {"inputs.x + _ENV.inputs.y", "3"},
+        {"inputs.l == inputs.l and inputs.f == false and inputs.none == nil", "true"},
+        {"inputs.x + (function() local inputs = inputs.y return inputs end)()", "3"},
+        {"inputs.x + (function() for _, inputs in ipairs(inputs.l) do return inputs end end)()", "4"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+        assert_string_equal(kit_eval(k, &s, cases[i][0]), cases[i][1]);
+}
+
 static void reading_an_unknown_value_stops_the_expression(void **state) {
     struct kit *k = *state;
     struct scope s = {.inputs = kit_json(k, "{\"u\":{\"$unknown\":\"steps.a.outputs.b\"},\"o\":{\"$unobserved\":\"node2: refused\"},\"f\":false,"
@@ -227,6 +244,7 @@ int main(void) {
         KIT_TEST(references_are_found_without_evaluating), KIT_TEST(references_have_their_places_in_the_file), KIT_TEST(a_syntax_error_is_shown_at_its_place),
         KIT_TEST(errors_in_a_block_of_several_lines_have_the_right_place), KIT_TEST(expressions_that_only_look_like_another_language_are_accepted),
         KIT_TEST(an_expression_sees_only_the_values_of_its_scope),
+        KIT_TEST(an_expression_reads_the_inputs_in_each_form),
         KIT_TEST(reading_an_unknown_value_stops_the_expression), KIT_TEST(seen_returns_nil_and_the_reason_for_an_unobserved_fact),
         KIT_TEST(a_test_must_be_a_boolean), KIT_TEST(any_bytes_can_be_parsed_without_a_crash),
     };
