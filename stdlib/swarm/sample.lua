@@ -19,14 +19,15 @@ local function keep_ends(kept, names, n)
   for i = 1, math.min(n, #names) do kept[names[i]], kept[names[#names + 1 - i]] = true, true end
 end
 
--- → the kind of a service, and the ID of its node with the most tasks
-local function describe_service(service, step)
+-- → the kind of a service, and the ID of its node with the most tasks. step: the step of the plan that names the service, or nil
+local function describe_service(s, name, step)
+  local service = s.services[name]
   local spread, busiest, most = service.spread or {}, nil, 0
   for id, n in pairs(service.mode == "replicated" and spread or {}) do
     if n > most then busiest, most = id, n end
   end
   local kind = (step or "") .. " " .. service.mode .. (service.local_volume and " volume" or "") ..
-    (most > 1 and " crowded" or "") ..
+    (most > 1 and " crowded" or "") .. (step and most > 1 and swarm.is_spread_unevenly(s, name) and " uneven" or "") ..
     (service.running == 0 and " idle" or "")
   if service.constraints then kind = kind .. (placement.needs_worker(service) and " workers" or " constraints") end
   if service.problems or service.update or service.running < service.desired then
@@ -36,6 +37,15 @@ local function describe_service(service, step)
       (health.lacks_tasks(service) and " lacking " or " ") .. table.concat(keys(causes), " ")
   end
   return kind, busiest
+end
+
+-- The ID of the usable node with the fewest tasks of a service. Without this node, an uneven service can look even.
+local function find_idlest_node(s, service)
+  local spread, idlest, least = service.spread or {}, nil, math.huge
+  for _, id in ipairs(health.usable_nodes(s).ids) do
+    if (spread[id] or 0) < least then idlest, least = id, spread[id] or 0 end
+  end
+  return idlest
 end
 
 local engine_facts = { "answers", "refuses", "local_state", "control", "swarm_dir", "key_locked", "cluster_id", "joined_through" }
@@ -86,11 +96,11 @@ local function choose_machines(s, machines, kept)
 end
 
 -- The services by kind, their busiest nodes, and what each node runs: "data" (tasks with local volumes) or "tasks".
-local function sort_services(services, targets)
+local function sort_services(s, targets)
   local kinds, busiest, loads = {}, {}, {}
-  for name, service in pairs(services) do
+  for name, service in pairs(seen(s, "services") or {}) do
     local kind
-    kind, busiest[name] = describe_service(service, targets[name])
+    kind, busiest[name] = describe_service(s, name, targets[name])
     add(kinds, kind, name)
     for id in pairs(service.spread or {}) do loads[id] = service.local_volume and "data" or loads[id] or "tasks" end
   end
@@ -138,9 +148,8 @@ local function reduce(s, kept, left_out)
 end
 
 return func {
-  summary = "sample(state, inputs, targets, attested) → {state, left_out}: the swarm with a few workers and services of each " ..
-            "kind, " ..
-    "for the exploration; nil for a small swarm",
+  summary = "sample(state, inputs, targets, attested) → {state, left_out}: the swarm with a few workers and services " ..
+    "of each kind, for the exploration; nil for a small swarm",
   call = function(state, inputs, targets, attested)
     local s, kept, left_out = state.swarm, {}, {}
     local services = seen(s, "services") or {}
@@ -148,13 +157,16 @@ return func {
     for _, value in pairs(inputs) do
       if type(value) == "string" then kept[value] = true end
     end
-    local kinds, busiest, loads = sort_services(services, targets)
+    local kinds, busiest, loads = sort_services(s, targets)
     for _, names in pairs(kinds) do
       keep_ends(kept, names, count(services) <= few_services and #names or 1)
-      kept[busiest[names[1]] or ""], kept[busiest[names[#names]] or ""] = true, true
+      for _, name in ipairs { names[1], names[#names] } do
+        kept[busiest[name] or ""] = true
+        if targets[name] and swarm.is_spread_unevenly(s, name) then kept[find_idlest_node(s, services[name])] = true end
+      end
     end
     for _, other in pairs(s.others or {}) do
-      for _, names in pairs((sort_services(seen(other, "services") or {}, targets))) do keep_ends(kept, names, 1) end
+      for _, names in pairs((sort_services(other, targets))) do keep_ends(kept, names, 1) end
     end
     local machines = list_machines(s, loads, targets, attested)
     -- they name workers, too

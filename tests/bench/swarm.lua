@@ -96,6 +96,17 @@ function faults.paused()
   end
 end
 
+-- svc20 has two tasks on each node but one. This node runs other tasks, like the workers around it.
+function faults.one_idle()
+  for k = 10, 30, 10 do
+    local service = s.services["svc" .. k]
+    service.local_volume, service.constrained, service.spread = false, false, {}
+    for i = 1, size do service.spread[id(i)] = (k ~= 20 or i ~= size - 3) and 2 or nil end
+    service.desired = 2 * (k == 20 and size - 1 or size)
+    service.running = service.desired
+  end
+end
+
 function faults.locked()
   silence(3)
   local e = s.engines.node3
