@@ -42,7 +42,9 @@ LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o
 
 # Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. The list is sorted, so that its
 # order is the same on every machine.
-EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); find interp/cmd/new/skeleton -type f; ls interp/cmd/*/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort)
+EMBED := $(shell { find stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' \); \
+    find interp/cmd/new/skeleton -type f; find runbooks/examples -type f ! -name '.*' ! -name '*~'; \
+    ls interp/cmd/*/*.yaml interp/ui/html/*.{html,css}; } 2>/dev/null | LC_ALL=C sort -u)
 
 UNIT_ALL := $(sort $(wildcard tests/unit/test_*.c))
 UNIT_SRC := $(if $(T),$(sort $(foreach t,$(T),$(wildcard tests/unit/test_*$(t)*.c))),$(UNIT_ALL))

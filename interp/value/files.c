@@ -74,6 +74,12 @@ struct walk {
     size_t looked_at;
 };
 
+/* `parent` is a path in the tree, and `folder` is the path on disk of one of its folders. */
+static bool is_example_site(struct arena *a, const char *parent, const char *folder) {
+    struct stat st;
+    return (!strcmp(parent, "examples/") || ends_with(parent, "/examples/")) && !stat(path_join(a, folder, "site.yaml"), &st);
+}
+
 /* Lists the files of a folder. `name` is the path of the folder in the tree. Returns false if the folder has too many files. */
 static bool scan(struct walk *w, const char *dir, const char *name, int depth) {
     DIR *d = opendir(dir);
@@ -99,7 +105,7 @@ static bool scan(struct walk *w, const char *dir, const char *name, int depth) {
                 err_warn(w->err, w->at, "unreadable-file", "cannot read the file '%s': %s", path, strerror(errno));
             continue;
         }
-        if (S_ISDIR(st.st_mode) && depth < max_depth)
+        if (S_ISDIR(st.st_mode) && depth < max_depth && !is_example_site(a, name, path))
             ok = scan(w, path, arena_printf(a, "%s/", below), depth + 1);
         else if (S_ISREG(st.st_mode) && files_sees(e->d_name))
             add_name(w->files, w->layer, below, (void *)(uintptr_t)path);
@@ -127,7 +133,8 @@ void files_add_embedded(struct files *f, const struct embedded_file *table) {
     struct layer *l = layer_new(f);
     l->embedded = table;
     for (; table->name; table++)
-        add_name(f, l, table->name, (void *)(uintptr_t)table);
+        if (strncmp(table->name, FILES_EXAMPLES, strlen(FILES_EXAMPLES)) != 0)
+            add_name(f, l, table->name, (void *)(uintptr_t)table);
 }
 
 void files_add_sources(struct files *f, const struct map *sources) {

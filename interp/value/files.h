@@ -14,12 +14,15 @@ struct embedded_file {
     const unsigned char *data, *end;
 };
 
+/* The example sites in the binary. Their runbooks work only with their own site file, so they are not part of the tree. */
+#define FILES_EXAMPLES "runbooks/examples/"
+
 struct files;
 
 struct files *files_new(struct arena *a);
 /* Adds a folder. The names of its files begin with `prefix`, such as "" or "stdlib/". If the folder is missing or has more than 20,000 entries, adds an error
  * with the position `at`. Adds only .lua, .yaml and .yml files. Follows symbolic links. Ignores names that begin with a dot. Also ignores files that are more
- * than 8 folders deep. */
+ * than 8 folders deep, and each folder examples/NAME that has a site.yaml. */
 bool files_add_dir(struct files *f, const char *dir, const char *prefix, struct mark at, struct err *err);
 /* Adds a layer with texts that were read already. `sources` maps names to const struct source *. Ignores each name for which files_sees returns false. */
 void files_add_sources(struct files *f, const struct map *sources);

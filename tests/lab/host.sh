@@ -41,10 +41,8 @@ hosts_await() {
 }
 
 host_row() {
-	if host_ready "$1" 2>/dev/null; then
-		ls_row "$1" "$(address "$1")" - "$2" - "runs: $(host_run "$1" systemctl list-units --type=service --state=running --plain --no-legend |
-			awk '{ print $1 }' | xargs)"
-	else
-		ls_row "$1" "$(address "$1")" - "$2" - 'no power'
-	fi
+	local units='no power'
+	! host_ready "$1" 2>/dev/null ||
+		units=$(host_run "$1" systemctl list-units --type=service --state=running --plain --no-legend | cut -d ' ' -f 1 | xargs)
+	ls_row "$1" "$(address "$1")" - "$2" - "$units"
 }

@@ -1,10 +1,12 @@
 # shellcheck shell=bash disable=SC2154
 # hosts.bash: functions for tests with real servers on hosts without engines. Load it after scenario.bash.
 #
-# Each host runs systemd and sshd, and has a private copy of this machine's files. No server is enabled at first, and the servers' data folders are empty.
-# The user `deploy` may use sudo, and `guest` may not. `lab kill`, `start`, `wipe`, `cut`, `part`, `sever` and `heal` cause and repair faults.
+# Each host runs systemd and sshd, and has a private copy of this machine's files. No server is enabled at first, and the
+# servers' data folders are empty. The user `deploy` may use sudo, and `guest` may not.
+# `lab kill`, `start`, `wipe`, `cut`, `part`, `sever` and `heal` cause and repair faults.
 
-# hosts_up COUNT [PROGRAM...]: call this in setup_file(), and return if WHY_NOT is set afterwards. The tests are skipped if a PROGRAM is missing.
+# hosts_up COUNT [PROGRAM...]: call this in setup_file(), and return if WHY_NOT is set afterwards.
+# The tests are skipped if a PROGRAM is missing.
 hosts_up() {
 	local program
 	for program in /lib/systemd/systemd dbus-daemon sudo "${@:2}"; do
