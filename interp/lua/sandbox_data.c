@@ -21,19 +21,34 @@ static int f_json_decode(lua_State *L) {
     return 1;
 }
 
+static bool has_option(lua_State *L, const char *name) {
+    if (!lua_istable(L, 2)) /* map(list, json.encode) passes a key */
+        return false;
+    lua_getfield(L, 2, name);
+    return lua_toboolean(L, -1);
+}
+
+/* json.encode(value[, {indent, secrets}]). Secrets are masked by default, because the text can be a message for other people. */
 static int f_json_encode(lua_State *L) {
     luaL_checkany(L, 1);
+    lua_settop(L, 2);
+    const unsigned flags = (has_option(L, "indent") ? JSON_INDENT : 0) | (has_option(L, "secrets") ? JSON_SHOW_SECRETS : 0);
     lua_settop(L, 1);
     struct scratch *x = scratch_push(L);
     const struct val *v = NULL;
     opaque_raise(L, 1);
     if (!lval_to(L, 1, x->arena, "the value", &v, x->err))
         return luaL_error(L, "json.encode: %s", x->err->first->message);
-    json_print(v, JSON_COMPACT | JSON_SORTED, &x->buf);
+    json_print(v, flags | JSON_SORTED, &x->buf);
     if (x->buf.over)
         return luaL_error(L, "json.encode: the result is larger than 64 MiB");
     sandbox_charge(L, x->buf.len, 0);
-    lua_pushlstring(L, x->buf.data, x->buf.len);
+    if (flags & JSON_SHOW_SECRETS && val_has_secret(v)) {
+        secret_push(L, &(struct val){.kind = VAL_STRING, .string = {.s = x->buf.data, .len = x->buf.len}});
+        explicit_bzero(x->buf.data, x->buf.len);
+    } else {
+        lua_pushlstring(L, x->buf.data, x->buf.len);
+    }
     scratch_done(x);
     return 1;
 }
@@ -181,6 +196,35 @@ const char sandbox_prelude[] =
     "function contains(t, x)\n"
     "  for _, v in pairs(t) do if v == x then return true end end\n"
     "  return false\n"
+    "end\n"
+    "function concat(...)\n"
+    "  local r, all = list{}, table.pack(...)\n"
+    "  for i = 1, all.n do\n"
+    "    local t = all[i]\n"
+    "    if t == nil then error('concat: argument ' .. i .. ' is nil', 2) end\n"
+    "    if type(t) == 'table' and (is_list(t) or size(t) == 0) then\n"
+    "      for _, v in ipairs(t) do r[#r + 1] = v end\n"
+    "    else r[#r + 1] = t end\n"
+    "  end\n"
+    "  return r\n"
+    "end\n"
+    "function unique(t)\n"
+    "  local r, has = list{}, {}\n"
+    "  for _, v in pairs(t) do\n"
+    "    if type(v) == 'table' then error('unique: an item is a list or a map. Select a value first, with map', 2) end\n"
+    "    if not has[v] then has[v], r[#r + 1] = true, v end\n"
+    "  end\n"
+    "  return r\n"
+    "end\n"
+    "function sum(t, fn)\n"
+    "  local n = 0\n"
+    "  for k, v in pairs(t) do\n"
+    "    local x = test(fn, v, k)\n"
+    "    x = x and tonumber(x)\n"
+    "    if not x then error('sum: item ' .. tostring(k) .. ' has no number', 2) end\n"
+    "    n = n + x\n"
+    "  end\n"
+    "  return n\n"
     "end\n"
     "local function number(name, n)\n"
     "  if type(n) == 'table' then return size(n) end\n"

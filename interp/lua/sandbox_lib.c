@@ -216,12 +216,12 @@ void sandbox_open_libs(struct sandbox *b, lua_State *L) {
     sandbox_open_order(L, g);
     parts_open(b, L, g);
     sandbox_open_data(L, g);
-    lua_getfield(L, g, "json");
-    freeze(L);
-    lua_setfield(L, g, "json");
-    lua_getfield(L, g, "base64");
-    freeze(L);
-    lua_setfield(L, g, "base64");
+    sandbox_open_text(L, g);
+    for (const char *const *name = (const char *const[]){"json", "base64", "csv", NULL}; *name; name++) {
+        lua_getfield(L, g, *name);
+        freeze(L);
+        lua_setfield(L, g, *name);
+    }
 
     if (luaL_loadbufferx(L, sandbox_prelude, strlen(sandbox_prelude), "=quorate", "t") != LUA_OK)
         lua_error(L);

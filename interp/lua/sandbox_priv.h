@@ -96,12 +96,13 @@ struct scratch {
 struct scratch *scratch_push(lua_State *L);
 void scratch_done(struct scratch *s);
 
-/* sandbox_lib.c, sandbox_string.c, sandbox_pattern.c, sandbox_order.c, sandbox_data.c: the functions for scripts. */
+/* sandbox_lib.c, sandbox_string.c, sandbox_pattern.c, sandbox_order.c, sandbox_data.c, sandbox_text.c: the functions for scripts. */
 void sandbox_open_libs(struct sandbox *b, lua_State *L);
 void sandbox_open_strings(lua_State *L, int globals);
 void sandbox_open_patterns(lua_State *L);
 void sandbox_open_order(lua_State *L, int globals);
 void sandbox_open_data(lua_State *L, int globals);
+void sandbox_open_text(lua_State *L, int globals);
 extern const char sandbox_prelude[];
 /* Pushes an array of the keys of the raw table at idx, in sorted order. Numbers come before strings. */
 void order_keys(lua_State *L, int idx);

@@ -25,6 +25,20 @@ static bool can_fail(const struct step *st) {
     return st->kind == STEP_ACTION || st->kind == STEP_COMMAND || st->kind == STEP_PROBE || st->kind == STEP_RUNBOOK;
 }
 
+/* A written list has its items, a group has at least one node, and `min` limits an input. */
+static bool is_never_empty(const struct step *st) {
+    const struct expr *e = tmpl_expr(st->for_each);
+    if (!e)
+        return val_is(tmpl_source(st->for_each), VAL_LIST) && val_len(tmpl_source(st->for_each));
+    const struct expr_ref *r = e->nrefs == 1 ? e->refs : NULL;
+    if (!r || strpbrk(e->text, "([{ \n"))
+        return false;
+    for (const struct input *in = st->in->inputs; in < st->in->inputs + st->in->ninputs; in++)
+        if (r->n == 2 && !strcmp(r->names[0], "inputs") && !strcmp(r->names[1], in->name))
+            return in->has_min && in->min >= 1;
+    return r->n == 3 && !strcmp(r->names[0], "site") && !strcmp(r->names[1], "groups");
+}
+
 static void add_list(struct coverage *c, const char *owner, struct step *const *steps, size_t n);
 
 static void add_step(struct coverage *c, const char *owner, const struct step *st) {
@@ -34,7 +48,10 @@ static void add_step(struct coverage *c, const char *owner, const struct step *s
         add(c, path, "if false");
     }
     if (st->for_each) {
-        add(c, path, "list empty");
+        if (is_never_empty(st))
+            map_put(c->omitted, arena_printf(c->arena, "%s: list empty", path), c);
+        else
+            add(c, path, "list empty");
         add(c, path, "list not empty");
     }
     if (st->for_each && st->try_each)
@@ -69,7 +86,7 @@ static const char *check_text(const struct check *k) {
 
 struct coverage *coverage_new(struct arena *a, const struct runbook *rb) {
     struct coverage *c = arena_new_of(a, struct coverage);
-    *c = (struct coverage){.arena = a, .rb = rb, .by_name = map_new(a)};
+    *c = (struct coverage){.arena = a, .rb = rb, .by_name = map_new(a), .omitted = map_new(a)};
     c->first_pre = c->n;
     for (size_t i = 0; i < rb->nrequires; i++)
         add(c, "requires", check_text(&rb->requires[i]));
@@ -216,6 +233,8 @@ bool coverage_exclude(struct coverage *c, const char *name, const char *why, str
         c->branches[*i].unreachable = why;
         return true;
     }
+    if (map_get(c->omitted, name))
+        return true;
     const char **names = arena_array(err->arena, const char *, c->n + 1);
     for (size_t k = 0; k < c->n; k++)
         names[k] = c->branches[k].name;

@@ -21,6 +21,7 @@ struct coverage {
     struct branch *branches;
     size_t n, cap;
     struct map *by_name;
+    struct map *omitted; /* names of the branches that no run can take. A test file may still list them as unreachable */
     size_t first_pre, first_post; /* first_pre: index of the first `requires` or precondition. first_post: index of the first postcondition */
 };
 

@@ -87,7 +87,7 @@ const struct field input_fields[] = {
     {"min", F_NUMBER | F_STRING, false, "the smallest value (a number, a duration or a size), or the minimum length of a string or list",
      NULL, NULL},
     {"max", F_NUMBER | F_STRING, false, "the largest value or length", NULL, NULL},
-    {"items", F_STRING, false, "the type of the items of a list", NULL, value_type_names},
+    {"items", F_STRING, false, "the type of the items of a list, or of the values of a map", NULL, value_type_names},
     {"keys", F_STRING, false, "the type of the keys of a map", NULL, value_type_names},
     {"description", F_STRING, false, "the purpose of the input, in one line", NULL, NULL},
     {"from", F_LIST | F_STRING, false, "where to read the value if none is given: env:NAME, file:PATH, command:WORDS, prompt", NULL, NULL},

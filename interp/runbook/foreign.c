@@ -133,6 +133,10 @@ static void minutes(struct rewriting *w) {
         put(w, w->ours, val_printf(w->arena, "%lldm", (long long)w->value->integer));
 }
 
+static void step_key(struct rewriting *w) {
+    w->note = arena_printf(w->arena, "'%s' belongs in a step. A step with its own 'steps' passes it to them", w->ours);
+}
+
 static const struct foreign_key {
     const char *theirs, *ours;
     void (*rewrite)(struct rewriting *w);
@@ -147,6 +151,9 @@ static const struct foreign_key {
     {"serial", "parallel", same_value}, {"become_user", "become", same_value},
     {"retries", "retry", retries},      {"ignore_errors", "on_failure", tolerated},
     {"timeout-minutes", "timeout", minutes}, {"continue-on-error", "on_failure", tolerated},
+    /* these keys are unknown only at the top of a runbook */
+    {"on", "on", step_key},             {"become", "become", step_key},
+    {"env", "env", step_key},           {"cwd", "cwd", step_key},
 };
 
 /* ---- errors ---- */
@@ -221,6 +228,8 @@ static void explain_key(struct walk *k, const struct val_pair *p, bool is_top) {
         show_lines(ld->err, d, w.lines);
     if (w.note)
         diag_note(ld->err, d, "%s", w.note);
+    if (!strcmp(p->key, "on") && val_get(k->doc, "jobs"))
+        diag_note(ld->err, d, "a runbook has no triggers, so remove those of the workflow");
 }
 
 /* A runbook of an earlier release always has a version, and can pass {{ NAME }} to another program on purpose. So an unknown name

@@ -202,30 +202,31 @@ static bool as_path(const struct conversion *c, const struct val *v, const struc
 }
 
 static bool check_keys(const struct conversion *c, const struct val *map);
+static bool convert_values(const struct conversion *c, const struct val *map, bool is_parsed, const struct val **ret);
 
 static bool as_map(const struct conversion *c, const struct val *v, const struct val **ret) {
     if (text_for(c, v)) { /* on the command line, a map is written as JSON or YAML */
         const struct val *m = NULL;
         struct err *quiet = err_new(c->a);
         if (yaml_parse(c->a, source_new(c->a, c->in->name, v->string.s, v->string.len), NULL, &m, quiet) && val_is(m, VAL_MAP)) {
-            *ret = m;
-            return check_keys(c, m);
+            return check_keys(c, m) && convert_values(c, m, true, ret);
         }
         return wrong(c, v, "a map");
     }
     if (v->kind != VAL_MAP && !(v->kind == VAL_LIST && !val_len(v))) /* an empty Lua table can be a list or a map */
         return wrong(c, v, "a map");
-    *ret = v->kind == VAL_MAP ? v : val_map_new(c->a);
-    return check_keys(c, *ret);
-}
-
-static bool as_any(const struct conversion *c, const struct val *v, const struct val **ret) {
-    (void)c;
-    *ret = v;
-    return true;
+    v = v->kind == VAL_MAP ? v : val_map_new(c->a);
+    return check_keys(c, v) && convert_values(c, v, false, ret);
 }
 
 static bool as_list(const struct conversion *c, const struct val *v, const struct val **ret);
+static bool convert_item(const struct conversion *c, const struct val **item, bool has_place);
+
+/* With `items`, the value is one such item or a list of them. */
+static bool as_any(const struct conversion *c, const struct val *v, const struct val **ret) {
+    *ret = v;
+    return !c->in->items || (v->kind == VAL_LIST ? as_list(c, v, ret) : convert_item(c, ret, true));
+}
 
 static const struct type {
     const char *name;
@@ -289,22 +290,46 @@ static const struct val *split(const struct conversion *c, const struct val *v) 
     return list;
 }
 
+/* Converts an item of a list or map to the type in `items`. has_place: an error can quote the item's own position. */
+static bool convert_item(const struct conversion *c, const struct val **item, bool has_place) {
+    const struct type *t = type_named(c->in->items);
+    struct conversion each = *c;
+    if (has_place && (*item)->mark.src && !input_is_secret(c->in))
+        each.at = (*item)->mark;
+    if (!t || t->convert == as_list || t->convert == as_any)
+        return true;
+    if (t->convert == as_map && strcmp(c->in->type, "list") != 0)
+        return val_is(*item, VAL_MAP) || wrong(&each, *item, "a map");
+    return !has_nul(&each, *item) && t->convert(&each, *item, item);
+}
+
+static bool convert_values(const struct conversion *c, const struct val *map, bool is_parsed, const struct val **ret) {
+    *ret = map;
+    if (!c->in->items || strcmp(c->in->type, "map") != 0)
+        return true;
+    struct val *out = val_map_new(c->a);
+    bool ok = true;
+    for (size_t i = 0; i < val_len(map); i++) {
+        const struct val_pair *p = &map->map.pairs[i];
+        const struct val *item = input_is_secret(c->in) ? val_secret(c->a, p->val) : p->val;
+        ok &= convert_item(c, &item, !is_parsed);
+        val_map_set_marked(c->a, out, p->key, p->mark, item);
+    }
+    *ret = out;
+    return ok;
+}
+
 /* Converts text from the command line to a list. Then converts each item to the type in `items`. */
 static bool as_list(const struct conversion *c, const struct val *v, const struct val **ret) {
     if (text_for(c, v))
         v = split(c, v);
     if (v->kind != VAL_LIST && !(v->kind == VAL_MAP && !val_len(v)))
         return wrong(c, v, "a list");
-    const struct type *t = type_named(c->in->items);
     struct val *out = val_list_new(c->a);
     bool ok = true;
     for (size_t i = 0; i < val_len(v) && v->kind == VAL_LIST; i++) {
         const struct val *item = val_at(v, i);
-        struct conversion each = *c;
-        if (item->mark.src && !input_is_secret(c->in))
-            each.at = item->mark;
-        if (t && t->convert != as_list)
-            ok &= !has_nul(&each, item) && t->convert(&each, item, &item);
+        ok &= convert_item(c, &item, true);
         val_list_add(c->a, out, item);
     }
     *ret = out;

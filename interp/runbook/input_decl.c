@@ -160,7 +160,7 @@ bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret)
         err_add(ld->err, val_get(v, "min")->mark, "empty-range", "the input '%s' accepts no value, because 'min' is greater than 'max'", in.name);
     read_from(ld, &in, val_get(v, "from"));
     read_pattern(ld, &in, v);
-    if (in.items && strcmp(in.type, "list"))
+    if (in.items && strcmp(in.type, "list") && strcmp(in.type, "map"))
         needless(ld, v, "items", in.type);
     if (in.keys && strcmp(in.type, "map"))
         needless(ld, v, "keys", in.type);

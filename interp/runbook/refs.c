@@ -13,7 +13,7 @@ static const char *const globals[] = {"count",  "take",  "sorted",   "any",     
                                       "values", "map",   "filter",   "find",     "contains", "copy",   "math",        "string",
                                       "table",  "utf8",  "tostring", "tonumber", "type",     "select", "ipairs",      "pairs",
                                       "next",   "error", "assert",   "json",     "base64",   "list",   "seen",
-                                      "suggest"};
+                                      "suggest", "concat", "unique", "sum", "trim", "lines", "split", "csv", "size", "is_list"};
 enum { nglobals = sizeof globals / sizeof *globals };
 
 static bool is_one(const char *word, const char *const *names, size_t n) {
@@ -186,10 +186,23 @@ static void check_other(const struct place *p, const struct expr_ref *r) {
         diag_note(ld->err, d, "accepted: inputs, state, steps, item, index, site, run, and the functions of the library");
 }
 
+/* Without this warning, a file or a request would get *** as its password. */
+static void check_encoded_secret(struct loading *ld, const struct expr *e) {
+    if (!strstr(e->text, "json.encode") || strstr(e->text, "secrets"))
+        return;
+    for (const struct expr_ref *r = e->refs; r && r < e->refs + e->nrefs; r++)
+        for (const struct input *in = ld->rb->inputs; in < ld->rb->inputs + ld->rb->ninputs; in++)
+            if (r->n > 1 && !strcmp(r->names[0], "inputs") && !strcmp(r->names[1], in->name) && input_is_secret(in))
+                diag_hint(ld->err, err_warn(ld->err, r->mark, "masked-secret", "json.encode replaces each secret by ***"),
+                    "to keep the secret, write json.encode(VALUE, { secrets = true })");
+}
+
 static void see(void *ud, const struct expr *e) {
     const struct place *p = ud;
     static void (*const checks[])(const struct place *, const struct expr_ref *) = {
         check_inputs, check_state, refs_check_steps, refs_check_item, refs_check_item, check_words, check_words};
+    if (e)
+        check_encoded_secret(p->ld, e);
     for (size_t i = 0; e && i < e->nrefs; i++) {
         const struct expr_ref *r = &e->refs[i];
         size_t k = 0;

@@ -26,6 +26,16 @@ static const struct val *with_own_folder(struct loading *ld, const struct val *w
         ld->arena, with, "folder", val_marked(ld->arena, val_strn(ld->arena, file, (size_t)(slash - file) + 1), at));
 }
 
+static void check_source(struct loading *ld, const struct val *with, struct mark at) {
+    const struct val_pair *content = val_pair(with, "content");
+    if (!!val_get(with, "src") + !!content + !!val_get(with, "json") != 1)
+        err_add(ld->err, at, "copy-source", "'copy' needs exactly one of 'src', 'content' and 'json'");
+    else if (content && (val_is(content->val, VAL_MAP) || val_is(content->val, VAL_LIST)))
+        diag_hint(ld->err,
+            err_add(ld->err, content->mark, "wrong-type", "'content' must be text, not %s", val_kind_name(content->val->kind)),
+            "to write this value as JSON, use 'json'");
+}
+
 const struct val *step_expand(struct loading *ld, const struct val *v) {
     struct arena *a = ld->arena;
     for (size_t i = 0; i < sizeof short_forms / sizeof *short_forms; i++) {
@@ -35,8 +45,7 @@ const struct val *step_expand(struct loading *ld, const struct val *v) {
             continue;
         const struct val *with = form->input ? one_key(a, form->input, p->mark, p->val) : p->val;
         if (!strcmp(form->key, "copy")) {
-            if (!val_get(with, "src") == !val_get(with, "content"))
-                err_add(ld->err, p->mark, "copy-source", "'copy' needs exactly one of 'src' and 'content'");
+            check_source(ld, with, p->mark);
             with = with_own_folder(ld, with, p->mark);
         }
         if (!strcmp(form->key, "http") && val_get(v, "until")) /* the condition judges the answer */

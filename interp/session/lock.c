@@ -17,14 +17,31 @@ static void interrupted(void *ud, int signo) {
         engine_lock_stop(w->lock);
 }
 
+/* quorate cannot know what a file of --library uses. */
+static bool uses_engines(struct app *c, const struct def *def) {
+    const struct def *family = family_get(c->lib, def->family, NULL);
+    return family ? val_get_bool(family->decl, "engines", false)
+                  : !files_is_embedded(c->files, arena_printf(c->arena, "stdlib/%s", def->file));
+}
+
+bool runbook_uses_engines(struct app *c, const struct runbook *rb) {
+    for (const struct part *p = rb->parts; p < rb->parts + rb->nparts; p++)
+        if (!p->reading && uses_engines(c, p->probe))
+            return true;
+    for (size_t i = 0; i < rb->nall; i++) {
+        const struct step *st = rb->all[i];
+        if ((st->def && uses_engines(c, st->def)) || (st->sub && runbook_uses_engines(c, st->sub)))
+            return true;
+    }
+    return false;
+}
+
 /* Without a site file, the only lock is on the engine that the docker client would use. A runbook that cannot change this engine
- * needs no lock, so it also works on a machine without Docker. quorate cannot know what a file of --library changes. */
+ * needs no lock, so it also works on a machine without Docker. */
 static bool needs_lock(struct app *c, const struct step *st) {
     if (c->site->src || st->kind != STEP_ACTION)
         return c->site->src && (st->kind == STEP_ACTION || st->kind == STEP_COMMAND);
-    const struct def *family = family_get(c->lib, st->def->family, NULL);
-    return family ? val_get_bool(family->decl, "engines", false)
-                  : !files_is_embedded(c->files, arena_printf(c->arena, "stdlib/%s", st->def->file));
+    return uses_engines(c, st->def);
 }
 
 static bool changes(struct app *c, const struct runbook *rb) {

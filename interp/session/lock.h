@@ -23,6 +23,8 @@ void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `o
 /* Returns the names of the nodes that have an engine, ended by NULL. Without a site file, the only node is the engine that the docker client would
  * use. */
 const char *const *lock_inventory(struct app *c);
+/* Whether a probe or an action of the runbook, or of a runbook that it uses, can send requests to engines. */
+bool runbook_uses_engines(struct app *c, const struct runbook *rb);
 struct engine_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held);
 /* Asks a question after lock_begin and before the run, and waits for the answer or an interrupt. */
 const struct lock_waiting *lock_ask(struct app *c, struct asker *asker, const struct question *q);

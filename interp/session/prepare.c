@@ -151,14 +151,22 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
     return explore_whole(c->arena, spec, p, c->err);
 }
 
-bool prepare(struct app *c, const char *name, struct prepared *ret) {
+static bool load(struct app *c, const char *name, struct prepare_spec *spec) {
     c->loader.cache = map_new(c->arena); /* cache the runbooks, because explore_advise loads them again. The site no longer changes */
-    struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .site = c->site_val, .run = c->run_val,
-                                .fails = c->opt.verbose || prints_json(c)}; /* only -v and JSON show the possible failures */
-    return explore_options(c, &spec.limits, &spec.accepted) &&
-           saved_sources(c, runbook_load(&c->loader, name, mark_none(), &spec.rb, c->err) ? spec.rb : NULL) &&
-           (!c->runner->real || git_required(c, spec.rb)) && credentials_for(c, spec.rb) &&
-           (c->saved ? inputs_saved : inputs_given)(c, spec.rb, &spec.given) && prepare_whole(c, &spec, ret);
+    *spec = (struct prepare_spec){.ld = &c->loader, .runner = c->runner, .site = c->site_val, .run = c->run_val,
+                                  .fails = c->opt.verbose || prints_json(c)}; /* only -v and JSON show the possible failures */
+    return explore_options(c, &spec->limits, &spec->accepted) &&
+           saved_sources(c, runbook_load(&c->loader, name, mark_none(), &spec->rb, c->err) ? spec->rb : NULL);
+}
+
+static bool prepare_loaded(struct app *c, struct prepare_spec *spec, struct prepared *ret) {
+    return (!c->runner->real || git_required(c, spec->rb)) && credentials_for(c, spec->rb) &&
+           (c->saved ? inputs_saved : inputs_given)(c, spec->rb, &spec->given) && prepare_whole(c, spec, ret);
+}
+
+bool prepare(struct app *c, const char *name, struct prepared *ret) {
+    struct prepare_spec spec;
+    return load(c, name, &spec) && prepare_loaded(c, &spec, ret);
 }
 
 bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, struct prepared *ret) {
@@ -177,9 +185,12 @@ bool prepare_attested(struct app *c, const struct prepared *p, struct prepared *
 }
 
 bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {
-    const char *const *nodes = lock_inventory(c);
+    struct prepare_spec spec;
+    if (!load(c, name, &spec))
+        return false;
+    const char *const *nodes = runbook_uses_engines(c, spec.rb) ? lock_inventory(c) : NULL;
     size_t n = 0;
-    while (nodes[n])
+    while (nodes && nodes[n])
         n++;
     struct progress progress;
     const char *text = c->world || !n     ? "Planning"
@@ -188,7 +199,7 @@ bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {
     progress_begin(&progress, c->loop, text);
     c->runner->items_read = progress_count;
     c->runner->items_read_ud = &progress;
-    const bool ok = prepare(c, name, ret);
+    const bool ok = prepare_loaded(c, &spec, ret);
     c->runner->items_read = NULL;
     progress_end(&progress);
     return ok;

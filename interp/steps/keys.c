@@ -198,8 +198,12 @@ struct evaluated eval_items(const struct evaluator *ev, struct origin o) {
     if (val_is(r.value, VAL_LIST))
         return val_len(r.value) ? r : (struct evaluated){.status = CALL_OK, .why = "its list is empty"};
     const char *kind = val_kind_name(r.value->kind);
-    if (ev->invalid)
-        err_add(ev->invalid, tmpl_source(st->for_each)->mark, "not-a-list", "the items of the step '%s' must be a list, not %s", o.fan->path, kind);
+    if (ev->invalid) {
+        struct diag *d = err_add(ev->invalid, tmpl_source(st->for_each)->mark, "not-a-list",
+            "the items of the step '%s' must be a list, not %s", o.fan->path, kind);
+        if (val_is(r.value, VAL_MAP))
+            diag_hint(ev->invalid, d, "use keys(…) or values(…)");
+    }
     return (struct evaluated){.status = CALL_ERROR, .why = arena_printf(ev->arena, "its '%s' is %s, not a list", key, kind)};
 }
 

@@ -88,7 +88,7 @@ static void every_branch_of_a_runbook_is_listed(void **state) {
     struct lab x;
     lab_open(&x, *state, HEAD "requires: [demo.quorum]\npreconditions: [ { check: state.demo.n > 0, message: m } ]\n"
                       "steps:\n  - { id: a, if: state.demo.held, unless: state.demo.n == 1, uses: demo.form }\n"
-                      "  - id: g\n    for_each: [n1, n2]\n    steps:\n      - { id: w, wait_for: state.demo.n == 2 }\n"
+                      "  - id: g\n    for_each: ${{ take({ 1, 2 }, 2) }}\n    steps:\n      - { id: w, wait_for: state.demo.n == 2 }\n"
                       "postconditions: [ { check: state.demo.held, message: m } ]\n");
     static const char *const names[] = {"requires: demo.quorum", "precondition: state.demo.n > 0", "a: if true", "a: if false", "a: unless true", "a: ok",
                                         "a: failed", "a: half", "g: list empty", "g: list not empty", "g.w: holds", "g.w: timeout", "postcondition: state.demo.held"};
@@ -101,7 +101,7 @@ static void every_branch_of_a_runbook_is_listed(void **state) {
 static void a_run_visits_the_branches_of_its_events(void **state) {
     struct lab x;
     lab_open(&x, *state, HEAD "steps:\n  - { id: a, if: state.demo.held, uses: demo.form, retry: { attempts: 3 } }\n"
-                      "  - { id: b, if: state.demo.held, needs: [], uses: demo.form, for_each: [n1, n2] }\n"
+                      "  - { id: b, if: state.demo.held, needs: [], uses: demo.form, for_each: '${{ take({ 1 }, 1) }}' }\n"
                       "  - { id: w, needs: [], wait_for: state.demo.n == 2 }\n");
     HAPPENS(&x, EV_RUN_STARTED, NULL, 0);
     HAPPENS(&x, EV_OPENED, "a", 0);

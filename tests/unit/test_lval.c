@@ -76,6 +76,9 @@ static void secrets_stay_secret(void **state) {
                                           {"inputs.pw < \"x\"", "error"},           {"string.byte(inputs.pw)", "error"},
                                           {"inputs.pw .. \"x\" == \"x\" .. inputs.pw", "false"}, {"type(inputs.pw)", "\"secret\""},
                                           {"json.encode(inputs)", "\"{\\\"pw\\\":\\\"***\\\"}\""},
+                                          {"type(json.encode(inputs, { secrets = true }))", "\"secret\""},
+                                          {"json.encode(inputs, { secrets = true }):sub(1)", "error"},
+                                          {"trim(inputs.pw)", "error"}, {"csv.decode(inputs.pw)", "error"},
                                           {"table.concat({ inputs.pw })", "error"}, {"error(\"x\" .. tostring(inputs.pw))", "error"}};
     for (size_t i = 0; i < sizeof safe / sizeof *safe; i++)
         assert_string_equal(kit_eval(k, &scope, safe[i][0]), safe[i][1]);

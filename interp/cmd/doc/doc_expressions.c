@@ -36,6 +36,11 @@ const struct doc_function doc_functions[] = {
     {"map", "(t, fn)", "the result of fn for each item, under the same keys", "map({{id = \"x\"}}, \"id\")[1] == \"x\""},
     {"sorted", "(t[, by])", "a sorted list of the items. `by` selects the value to sort by: fn(value) or the name of a key", "sorted({3, 1, 2})[1] == 1"},
     {"take", "(list, n)", "the first n items", "count(take({4, 5, 6}, 2)) == 2"},
+    {"concat", "(...)", "one list with the items of all lists. An argument that is not a list becomes one item",
+     "concat(\"rm\", {\"a\", \"b\"})[3] == \"b\""},
+    {"unique", "(t)", "a list of the items, without repetitions", "count(unique({\"a\", \"b\", \"a\"})) == 2"},
+    {"sum", "(t[, fn])", "the sum of the items, or of the results of fn. A text with a number counts as this number",
+     "sum({{n = 1}, {n = \"2\"}}, \"n\") == 3"},
     {"contains", "(t, value)", "whether an item is equal to the value, which must be a text, a number or a boolean", "contains({\"a\", \"b\"}, \"b\")"},
     {"keys", "(t)", "a sorted list of the keys", "keys({b = 1, a = 2})[1] == \"a\""},
     {"values", "(t)", "a list of the values, in the order of their keys", "values({b = 1, a = 2})[1] == 2"},
@@ -54,7 +59,16 @@ const struct doc_function doc_functions[] = {
                          "the user's site and "
                          "world file. suggest(\"diagnose\") returns another command",
                              "suggest{runbook = \"a/b\"}:find(\"quorate plan a/b\") == 1"},
-    {"json", ".encode(v) .decode(text)", "JSON", "json.decode('{\"a\": 1}').a == 1"},
+    {"trim", "(text)", "the text without spaces and line ends at both ends", "trim(\"/tmp/a\\n\") == \"/tmp/a\""},
+    {"lines", "(text)", "a list of the lines, without their line ends", "lines(\"a\\nb\\n\")[2] == \"b\""},
+    {"split", "(text[, separator])", "a list of the words, or of the parts between the separators",
+     "split(\"a  b\")[2] == split(\"a,b\", \",\")[2]"},
+    {"csv", ".decode(text[, separator])",
+     "a list with a map for each row. The first row names the columns. All values are texts. An empty text is an error",
+     "csv.decode(\"id,up\\n1,true\\n\")[1].up == \"true\""},
+    {"json", ".encode(v[, options]) .decode(text)",
+     "JSON. A secret becomes ***. With { secrets = true }, it stays, and the result is a secret. { indent = true } adds lines",
+     "json.decode('{\"a\": 1}').a == 1"},
     {"base64", ".encode(text) .decode(text)", "base64", "base64.encode(\"hi\") == \"aGk=\""},
     {"string", "", "as in Lua 5.4, without dump, pack, packsize and unpack", "(\"node1\"):match(\"%d\") == \"1\""},
     {"table", "", "as in Lua 5.4", "table.concat({\"a\", \"b\"}, \" \") == \"a b\""},
@@ -87,6 +101,8 @@ void doc_expressions(void) {
             out_printf(stdout, "%26s%s\n", "", f->example);
     }
     doc_heading("limits");
+    doc_text("The result of / has a fraction, so 6 / 2 is 3.0 inside a text. For a whole number, write 6 // 2. Expressions have "
+             "no clock. To get the time, run `date` in a step or a reading.");
     doc_text("Expressions cannot use os, io, debug, package, load, require, coroutine, pcall or setmetatable. One evaluation can use at most 10 million instructions, 30 "
              "seconds and 256 MiB. The `run` of a probe or an action can use at most 50 million instructions between two waits.");
 }

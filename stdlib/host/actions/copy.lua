@@ -82,13 +82,21 @@ local function source_path(with)
   return with.src:sub(1, 1) == "/" and with.src or (with.folder or "") .. with.src
 end
 
+-- Returns the inputs with `content` in place of `json`.
+local function with_content(with)
+  if with.json == nil or with.content ~= nil then return with end
+  local own = copy(with)
+  own.content = json.encode(with.json, { indent = true, secrets = true }) .. "\n"
+  return own
+end
+
 local function is_secret(with)
   return with.content ~= nil and type(with.content) ~= "string"
 end
 
 -- Returns the first six arguments of both scripts, or nil and the reason why the source cannot be read.
 local function arguments(ctx, with)
-  if (with.src == nil) == (with.content == nil) then ctx.fail("copy needs either 'src' or 'content'") end
+  if (with.src == nil) == (with.content == nil) then ctx.fail("copy needs exactly one of 'src', 'content' and 'json'") end
   local size, sum, why
   if with.src then
     sum, why = ctx.sha256(source_path(with))
@@ -119,6 +127,7 @@ return action {
   inputs = {
     src = { type = "path", description = "the file on this machine" },
     content = { type = "string", description = "the text of the file, instead of `src`" },
+    json = { description = "a value that becomes the file as JSON, instead of `src`. YAML readers also accept JSON" },
     dest = { type = "path", required = true, description = "the file, or an existing folder. quorate follows a symbolic link" },
     mode = { type = "string", pattern = "0?[0-7]{3,4}",
              description = "the permissions, such as \"0644\" (default: those of the old file, or 0600 for a new secret)" },
@@ -143,6 +152,7 @@ return action {
   undo = "host.restore",
 
   preview = function(ctx, with)
+    with = with_content(with)
     local words, why = arguments(ctx, with)
     if not words then return { missing = why } end
     local text = shown_content(ctx, with)
@@ -153,6 +163,7 @@ return action {
   end,
 
   run = function(ctx, with)
+    with = with_content(with)
     local words, why = arguments(ctx, with)
     if not words then ctx.fail(why) end
     local is_repeated = ctx.run.attempt > 1

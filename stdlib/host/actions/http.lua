@@ -1,7 +1,7 @@
-local function accepted_statuses(ctx, with)
+local function accepted_statuses(with)
   local accepted = {}
   for _, status in ipairs(type(with.status) == "table" and with.status or { with.status }) do
-    accepted[tonumber(status) or ctx.fail("'status' must be a number or a list of numbers, not " .. tostring(status))] = true
+    accepted[status] = true
   end
   return accepted
 end
@@ -25,7 +25,7 @@ return action {
     method = { type = "string", default = "GET", pattern = "[A-Za-z]+", description = "the method" },
     headers = { type = "map", description = "the headers, as NAME: VALUE" },
     body = { description = "a text, or a list or map that is sent as JSON" },
-    status = { description = "a status or a list of statuses that are accepted in addition to 2xx" },
+    status = { items = "integer", description = "a status or a list of statuses that are accepted in addition to 2xx" },
     ca = { type = "path", exists = true,
            description = "file with the only certificates that are trusted (default: those of the system)" },
     cert = { type = "path", exists = true, description = "file with the client certificate" },
@@ -43,7 +43,7 @@ return action {
   },
 
   run = function(ctx, with)
-    local method, accepted = with.method:upper(), accepted_statuses(ctx, with)
+    local method, accepted = with.method:upper(), accepted_statuses(with)
     local answer = ctx.http {
       url = with.url, method = method, headers = headers_of(with), body = with.body, raw = true,
       ca = with.ca, cert = with.cert, key = with.key, insecure = with.verify == false,
