@@ -217,8 +217,9 @@ function lib.keep(ctx, part, file, manifest, sha256)
   local digest, why = sha256, nil
   if not digest then digest, why = ctx.sha256(part) end
   if not digest then return nil, why end
-  local m, ok = copy(manifest), nil
+  local m = copy(manifest)
   m.sha256, m.bytes, m.entries, m.format, m.created = digest, a.bytes, a.entries, a.format, m.created or ctx.now()
+  local ok
   ok, why = ctx.write(part .. ".json", json.encode(m) .. "\n")
   if ok then ok, why = ctx.remove(file .. ".json") end
   if ok then ok, why = ctx.rename(part, file) end

@@ -170,8 +170,10 @@ end
 functions.obstacle = func {
   summary = "obstacle(swarm, keep) → why the other swarm cannot be merged into the swarm of this engine, and what to do; \"\" if it can",
   call = function(s, keep)
-    for id, names in pairs(s.clones or {}) do
-      return names_text(names) .. " have the same node ID " .. id .. ", so they are copies of one machine. Leave one of them on, and switch off the others"
+    local shared_id, copies = next(s.clones or {})
+    if shared_id then
+      return names_text(copies) .. " have the same node ID " .. shared_id ..
+        ", so they are copies of one machine. Leave one of them on, and switch off the others"
     end
     for _, id in ipairs(lib.leaders(s)) do
       local why = unready(s, id)

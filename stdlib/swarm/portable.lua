@@ -56,8 +56,7 @@ portable.plan_recreation = func {
     end
     for name, spec in pairs(services) do
       local live = there.services[name]
-      local mine = needed{ spec }
-      if any(mine.secrets, function(_, secret) return lacking[secret] end) then
+      if any(needed{ spec }.secrets, function(_, secret) return lacking[secret] end) then
         r.blocked[#r.blocked + 1] = name
       elseif not live then
         r.create[#r.create + 1] = { kind = "services", name = name }

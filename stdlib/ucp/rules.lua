@@ -59,7 +59,8 @@ rules.restore_over_installed = rule {
       if was.id == nil or state.ucp.id == was.id then return nil end
       return "UCP is restored while another UCP is installed: " .. ucp.picture(was)
     end
-    for node, n in pairs(lib.left(was)) do
+    local node, n = next(lib.left(was))
+    if node then
       return "UCP is restored while " .. node .. " has " .. n .. " containers and volumes of another UCP"
     end
     return nil

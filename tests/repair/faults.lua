@@ -154,7 +154,8 @@ end
 local function write(path, v) assert(assert(io.open(path, "w")):write(to_json(v), "\n")):close() end
 
 math.randomseed((assert(math.tointeger(arg[1]), "usage: faults.lua SEED")))
-local length, c, story = math.random(4), nil, nil
+local length = math.random(4)
+local c, story
 repeat c, story = try_sequence(length) until c
 local kinds = hard_kinds(c)
 for i = 2, #arg do

@@ -11,11 +11,6 @@ local containers, volumes, status, world = mocks.containers, mocks.volumes, mock
 local a, b, c, d, e = "aaa10e1c15b6", "000000000002", "ccc30e1c15b6", "ddd40e1c15b6", "eee50e1c15b6"
 local now = "Wed, 01 May 2019 10:00:05 GMT"
 
-local function joined(...)
-  local r = list{}
-  for _, t in ipairs{ ... } do for _, x in ipairs(t) do r[#r + 1] = x end end
-  return r
-end
 local function ids(t) return table.concat(t, " ") end
 local function has(text, words) assert(tostring(text):find(words, 1, true), tostring(text)) end
 
@@ -257,7 +252,7 @@ test("volumes without containers can be repaired if there is no quorum, otherwis
   same("unhealthy", s.replicas[a].health)
   same("present", s.replicas[a].volumes)
   same(a, dtr.repair_candidates(s)[1].id)
-  engines, replicas = three{ members = { a } }
+  engines = three{ members = { a } }
   engines.node2, engines.node3 = { volumes = volumes(b) }, { volumes = volumes(c) }
   s = world(engines, { ["10.0.0.1:443"] = { ping = 200, status = status{ a } } })
   same(a, ids(E.keys(s.replicas)))

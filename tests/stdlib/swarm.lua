@@ -3,8 +3,8 @@
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
 local engines = require "engines"
-local swarm, ok, no, info, nodes, manager, probe = engines.swarm, engines.ok, engines.no, engines.info, engines.nodes, engines.manager, engines.probe
-local no_leader, three, m3 = engines.no_leader, engines.three, engines.m3
+local swarm, no, nodes, manager, probe = engines.swarm, engines.no, engines.nodes, engines.manager, engines.probe
+local no_leader, m3 = engines.no_leader, engines.m3
 local E, test, same = H.env, H.test, H.same
 local list = E.list
 

@@ -64,7 +64,7 @@ end)
 local function swarm_with(ca, posted, subject)
   local answers, rotated = { node1 = manager(1, { 1 }, nodes({ 1 }, 1)) }, false
   answers.node1["/swarm"] = function()
-    return ok{ ID = "c1", Version = { Index = 7 }, Spec = { CAConfig = ca }, RootRotationInProgress = false, 
+    return ok{ ID = "c1", Version = { Index = 7 }, Spec = { CAConfig = ca }, RootRotationInProgress = false,
               TLSInfo = { CertIssuerPublicKey = rotated and "new" or "old", CertIssuerSubject = subject or "MBMxETAPBgNVBAMTCHN3YXJtLWNh" } }
   end
   local ctx = world(answers, { "node1" })

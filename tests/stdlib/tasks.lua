@@ -2,7 +2,7 @@
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
-local E, test, same = H.env, H.test, H.same
+local test, same = H.test, H.same
 local tasks, list = H.env.library "swarm/tasks", H.env.list
 
 local node3 = { Spec = { Role = "worker", Availability = "active", Labels = { ssd = "yes" } } }

@@ -3,7 +3,6 @@
 
 local with_engine = library "docker/nodes".with_engine
 
-local function text(description) return { type = "string", description = description } end
 local function flag(description) return { type = "boolean", description = description } end
 
 -- Before API version 1.43, engines list an image without a name as "<none>:<none>" (https://github.com/moby/moby/pull/45068).

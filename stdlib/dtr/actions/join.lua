@@ -31,7 +31,7 @@ end
 
 -- Finds a replica that a network cut separates from replica i. The group of the separated replica must not be larger than the group of replica i. → the index
 -- of the separated replica, or nil
-local function minority(d, v, i)
+local function minority(v, i)
   for j = 1, v.n do
     if v.mates[j] ~= 0 and v.sees[j] & v.sees[i] == 0 and v.alive[j] <= v.alive[i] then return j end
   end
@@ -84,7 +84,7 @@ return action {
       if not old.cut then return false end
       local was, i, side = start(old, with)
       if not was or side then return false end
-      local j = minority(old, was, i)
+      local j = minority(was, i)
       if not j then return false end
       local d = state.dtr
       add(d, was, new_id(with), with.node, j, d.replicas[was.ids[j]].side)

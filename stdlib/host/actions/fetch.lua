@@ -43,7 +43,8 @@ return action {
     end
     local part = (path:match("^(.*/)") or "") .. "." .. lib.step_tag(ctx) .. ".part"
     local result = lib.run_script(ctx, with, script, { with.src }, { stdout = part })
-    local size, why = result.sent and tonumber(result.stderr:match("^%d+")), nil
+    local size = result.sent and tonumber(result.stderr:match("^%d+"))
+    local why
     if size and size > 0 and result.bytes and result.bytes ~= size and not result.failure then
       why = string.format("quorate has stored %d bytes, but %s had %d. Check the free space for %s",
         result.bytes, with.src, size, path)
