@@ -2,6 +2,7 @@
 #include "session/lock.h"
 #include "session/unfinished.h"
 
+#include "store/store.h"
 #include "ui/out.h"
 
 #include <string.h>
@@ -17,7 +18,15 @@ static size_t count(const struct lock_answer *answers, size_t n, const char *run
     return k;
 }
 
-static void tell(struct app *c, const struct lock_answer *answers, size_t n) {
+static size_t count_markers(const struct quorum_lock *k, const char *run) {
+    size_t n;
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
+    return count(answers, n, run);
+}
+
+static void tell(struct app *c, const struct quorum_lock *k) {
+    size_t n;
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     struct buf b = BUF_INIT;
     size_t free_ones = 0;
     lock_show_holders(c, answers, n, &b);
@@ -33,36 +42,16 @@ static void tell(struct app *c, const struct lock_answer *answers, size_t n) {
     out_printf(stdout, "The lock of site ");
     struct buf head = BUF_INIT;
     lock_visible(&head, c->site->name);
-    buf_adds(&head, count(answers, n, NULL) ? ", as the engines report it:\n"
-                    : free_ones              ? " is free on the engines that answer:\n"
-                                             : " is unknown, because no engine answers:\n");
+    buf_printf(&head, count(answers, n, NULL) ? ", as the %ss report it:\n"
+                      : free_ones            ? " is free on the %ss that answer:\n"
+                                             : " is unknown, because no %s answers:\n", quorum_lock_wire(k)->noun);
     out_buf(stdout, &head);
     out_buf(stdout, &b);
     buf_done(&head);
     buf_done(&b);
 }
 
-static int none_of(const struct lock_answer *answers, size_t n, const char *run) {
-    struct buf b = BUF_INIT;
-    buf_adds(&b, "quorate: no engine that answers has a lock of the run ");
-    lock_visible(&b, run);
-    buf_adds(&b, ". Nothing was changed\n");
-    lock_show_way(answers, n, &b);
-    lock_say(&b);
-    buf_done(&b);
-    return EXIT_INVALID;
-}
-
-/* Asks for approval to remove the lock of this run. Returns 0 for yes, or else the exit status. */
-static int ask(struct app *c, const struct lock_answer *answers, size_t n, const char *run, struct lock_waiting *w) {
-    const struct lock_holder *h = NULL; /* a resumed run can have several holders. Prefer a holder whose process still runs */
-    for (size_t i = 0; i < n && (!h || lock_process(h) != OWNER_ALIVE); i++)
-        if (has(&answers[i], run))
-            h = &answers[i].holder;
-    return unlock_confirm(c, h, w);
-}
-
-static int report(const struct lock_answer *answers, const bool *had, size_t n) {
+static int report(const struct lock_answer *answers, const bool *had, size_t n, const char *noun) {
     struct buf b = BUF_INIT;
     int status = EXIT_DONE;
     for (size_t i = 0; i < n; i++) {
@@ -77,7 +66,10 @@ static int report(const struct lock_answer *answers, const bool *had, size_t n) 
             lock_describe(&answers[i].holder, &b);
             buf_addc(&b, '\n');
         } else {
-            buf_adds(&b, had[i] ? ": NOT removed: " : ": this engine could still have the lock, because quorate could not ask it: ");
+            if (had[i])
+                buf_adds(&b, ": NOT removed: ");
+            else
+                buf_printf(&b, ": this %s could still have the lock, because quorate could not ask it: ", noun);
             lock_visible(&b, answers[i].why);
             buf_addc(&b, '\n');
         }
@@ -89,41 +81,129 @@ static int report(const struct lock_answer *answers, const bool *had, size_t n) 
     return status;
 }
 
-static int unlock(struct app *c, const char *run) {
+static int remove_markers(struct app *c, struct quorum_lock *k, const char *run) {
     size_t n;
-    struct engine_lock *k = lock_new(c, lock_inventory(c), "", NULL);
-    struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting);
-    *w = (struct lock_waiting){.lock = k};
-    engine_lock_look(k, lock_over, w);
-    lock_wait(c, w);
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
-    tell(c, answers, n);
-    if (!run) {
-        struct buf b = BUF_INIT;
-        lock_show_way(answers, n, &b);
-        lock_say(&b);
-        buf_done(&b);
-        return count(answers, n, NULL) ? EXIT_LOCKED : EXIT_DONE;
-    }
-    if (!*run || !count(answers, n, run))
-        return none_of(answers, n, run);
-    const int status = ask(c, answers, n, run, w);
-    if (status)
-        return status;
+    struct lock_waiting w = {.lock = k};
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     bool *had = arena_array(c->arena, bool, n + 1);
     for (size_t i = 0; i < n; i++)
         had[i] = has(&answers[i], run);
-    engine_lock_break(k, run, lock_over, w);
-    lock_wait(c, w);
-    return report(answers, had, n);
+    quorum_lock_break(k, run, lock_over, &w);
+    lock_wait(c, &w);
+    return report(answers, had, n, quorum_lock_wire(k)->noun);
+}
+
+/* The places where the runs of a site keep their locks. */
+struct places {
+    struct quorum_lock *locks[2]; /* on the engines, and on the members of clusters */
+    size_t nlocks;
+    bool has_journal;
+    struct site_taker journal;
+};
+
+static struct places show_places(struct app *c) {
+    struct quorum_lock *engines = lock_on_engines(c, "", NULL), *members = lock_on_members(c, NULL, "", NULL);
+    struct places p = {0};
+    p.has_journal = !engines && site_lock_show(c, &p.journal);
+    if (engines)
+        p.locks[p.nlocks++] = engines;
+    if (members)
+        p.locks[p.nlocks++] = members;
+    for (size_t i = 0; i < p.nlocks; i++) {
+        struct lock_waiting w = {.lock = p.locks[i]};
+        quorum_lock_look(w.lock, lock_over, &w);
+        lock_wait(c, &w);
+        tell(c, w.lock);
+    }
+    return p;
+}
+
+static bool is_in_journal(const struct places *p, const char *run) {
+    return p->journal.owner && !strcmp(p->journal.owner->run, run);
+}
+
+/* Prints the next commands for the first lock on nodes that has a holder, unless the journal's lock has named them. */
+static void show_way(const struct places *p) {
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; i < p->nlocks && !b.len; i++)
+        if (!p->journal.owner || count_markers(p->locks[i], p->journal.owner->run) < count_markers(p->locks[i], NULL))
+            lock_show_way(p->locks[i], &b);
+    lock_say(&b);
+    buf_done(&b);
+}
+
+static int refuse_other_run(const struct places *p, const char *run) {
+    struct buf b = BUF_INIT;
+    if (!p->nlocks)
+        buf_adds(&b, "quorate: nothing was changed, because the lock is not held by the run ");
+    else
+        buf_printf(&b, "quorate: no %s that answers has a lock of the run ",
+                   p->nlocks == 1 ? quorum_lock_wire(p->locks[0])->noun : "node");
+    lock_visible(&b, run);
+    buf_adds(&b, p->nlocks ? ". Nothing was changed\n" : "\n");
+    lock_say(&b);
+    buf_done(&b);
+    show_way(p);
+    return EXIT_INVALID;
+}
+
+/* A resumed run can have several holders. Prefers a holder whose process still runs. Returns NULL if no node has the run's
+ * lock. */
+static const struct lock_holder *find_holder(const struct places *p, const char *run) {
+    const struct lock_holder *h = NULL;
+    for (size_t k = 0, n; *run && k < p->nlocks; k++) {
+        const struct lock_answer *answers = quorum_lock_answers(p->locks[k], &n);
+        for (size_t i = 0; i < n && (!h || lock_process(h) != OWNER_ALIVE); i++)
+            if (has(&answers[i], run))
+                h = &answers[i].holder;
+    }
+    return h;
+}
+
+static int unlock(struct app *c, const struct places *p, const char *run) {
+    const struct lock_holder *on_node = find_holder(p, run);
+    if (!on_node && !is_in_journal(p, run))
+        return refuse_other_run(p, run);
+    if (is_in_journal(p, run) && !p->journal.broke_off) {
+        out_printf(stderr, "quorate: process %lld still works on that run, so nothing was changed. End the process first\n",
+                   (long long)p->journal.owner->pid);
+        return EXIT_LOCKED;
+    }
+    const struct lock_holder h = on_node ? *on_node : site_lock_holder(p->journal.owner);
+    int status = unlock_confirm(c, &h, arena_new_of(c->arena, struct lock_waiting));
+    if (!status && is_in_journal(p, run)) {
+        const size_t errors = c->err->nerrors;
+        status = site_lock_remove(c, run);
+        if (c->err->nerrors > errors) /* another process may have resumed the run */
+            return status;
+    }
+    if (status)
+        return status;
+    for (size_t i = 0; i < p->nlocks; i++) {
+        const int removal = remove_markers(c, p->locks[i], run);
+        status = status ? status : removal;
+    }
+    return status;
+}
+
+static int show_status(const struct places *p) {
+    size_t markers = 0;
+    for (size_t i = 0; i < p->nlocks; i++)
+        markers += count_markers(p->locks[i], NULL);
+    show_way(p);
+    return markers || p->journal.owner ? EXIT_LOCKED : EXIT_DONE;
 }
 
 int cmd_unlock(struct app *c) {
     if (!app_language(c) || !app_engines(c))
         return app_report(c);
     const char *run = c->argc ? c->argv[0] : NULL;
-    const int status = lock_inventory(c)[0] ? unlock(c, run) : unlock_site(c, run);
-    if (run && status == EXIT_DONE)
+    const struct places p = show_places(c);
+    if (!p.has_journal && !p.nlocks)
+        return app_report(c);
+    const int own = run ? unlock(c, &p, run) : show_status(&p);
+    const int reported = c->err->nerrors ? app_report(c) : EXIT_DONE;
+    if (run && !own && !reported)
         unfinished_abandon(c, run);
-    return status;
+    return own ? own : reported;
 }

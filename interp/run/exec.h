@@ -7,7 +7,7 @@
 #ifndef RUN_EXEC_H
 #define RUN_EXEC_H
 
-#include "docker/engine_lock.h"
+#include "lock/quorum_lock.h"
 #include "plan/explore.h"
 #include "run/run.h"
 #include "run/runner.h"
@@ -73,7 +73,8 @@ struct exec_spec {
     int parallel;                 /* maximum number of actions at a time in the whole run */
     struct explore_limits limits; /* for runbooks that are planned during the run */
     const char *const *accepted;  /* rules whose risk was accepted, ended by NULL; or NULL */
-    struct engine_lock *lock;          /* the run must hold the lock, and engine_lock_watch must have been called. NULL: the run has no lock on engines */
+    /* the run must hold the lock, and quorum_lock_watch must have been called. NULL: the run has no lock on engines */
+    struct quorum_lock *lock;
     bool *broke_off;              /* can be NULL. exec_run sets it to true if an outcome is unknown or may be missing from the journal */
     const struct val *locked;     /* data for EV_LOCK, or NULL: how quorate acquired the lock, or why the run has no lock */
     /* the values for prompts: name of a step (step_name.h) → value; or NULL. See exec_answers_check */

@@ -8,7 +8,7 @@
  * before the guards inside it. */
 
 bool is_stopped(const struct exec *x, const struct fan *f) {
-    const bool may_clean = x->interrupts < 2 && !(x->spec->lock && engine_lock_lost(x->spec->lock));
+    const bool may_clean = x->interrupts < 2 && !(x->spec->lock && quorum_lock_lost(x->spec->lock));
     return x->run->stopping && !(may_clean && (!f || fan_is_cleanup(f)));
 }
 

@@ -32,20 +32,21 @@ void locked_started(struct exec *x) {
     if (x->spec->locked)
         record_event(x, EV_LOCK, NULL, 0, x->spec->locked);
     if (x->spec->lock)
-        engine_lock_tell(x->spec->lock, lost, x);
+        quorum_lock_tell(x->spec->lock, lost, x);
 }
 
 void locked_ending(struct exec *x) {
     if (!x->spec->lock)
         return;
     if (!x->run->unknown) {
-        tell(x, "released", engine_lock_lost(x->spec->lock) ? "quorate removes the remaining volumes of the lock" : "the run has ended, so quorate removes the lock");
+        tell(x, "released", quorum_lock_lost(x->spec->lock) ? "quorate removes the rest of the lock"
+                                                            : "the run has ended, so quorate removes the lock");
         return;
     }
-    engine_lock_keep(x->spec->lock);
+    quorum_lock_keep(x->spec->lock);
     const size_t n = x->run->unknown;
     tell(x, "kept", arena_printf(x->scratch, "quorate keeps %s, because the outcome of %zu step%s is unknown. Resume this run before you begin another run",
-                                 engine_lock_lost(x->spec->lock) ? "the remaining volumes of the lock" : "the lock", n, n == 1 ? "" : "s"));
+                                 quorum_lock_lost(x->spec->lock) ? "the rest of the lock" : "the lock", n, n == 1 ? "" : "s"));
 }
 
 void locked_ended(struct exec *x) {
@@ -54,7 +55,7 @@ void locked_ended(struct exec *x) {
         *x->spec->broke_off = broken || x->run->unknown;
     if (!x->spec->lock)
         return;
-    engine_lock_tell(x->spec->lock, NULL, NULL);
+    quorum_lock_tell(x->spec->lock, NULL, NULL);
     if (broken)
-        engine_lock_keep(x->spec->lock);
+        quorum_lock_keep(x->spec->lock);
 }

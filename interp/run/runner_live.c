@@ -100,7 +100,7 @@ static void command_done(void *ud, const struct shell_result *r) {
 
 static void refuse(void *ud) {
     struct act *act = ud;
-    const char *lost = act->runner->world->lock ? engine_lock_lost(act->runner->world->lock) : NULL;
+    const char *lost = act->runner->world->lock ? quorum_lock_lost(act->runner->world->lock) : NULL;
     const char *why = lost ? lost : act->cancelled ? "the action was cancelled before it began" : act->refusal;
     act->call.done(act->call.ud, act->call.stopped ? OUT_SKIPPED : OUT_FAILED, NULL, why);
     act_over(act);
@@ -118,10 +118,10 @@ static void start_command(struct act *act) {
     arena_free(a);
 }
 
-/* Called after the lock was checked again, see engine_lock_sure. */
+/* Called after the lock was checked again, see quorum_lock_sure. */
 static void go(void *ud) {
     struct act *act = ud;
-    if (act->cancelled || act->call.stopped || engine_lock_lost(act->runner->world->lock))
+    if (act->cancelled || act->call.stopped || quorum_lock_lost(act->runner->world->lock))
         refuse(act);
     else
         start_command(act);
@@ -137,12 +137,12 @@ static void live_act(struct runner *r, const struct act_call *call) {
         start_command(act);
         return;
     }
-    if (call->stopped || (lr->world->lock && engine_lock_lost(lr->world->lock))) {
+    if (call->stopped || (lr->world->lock && quorum_lock_lost(lr->world->lock))) {
         loop_timer(r->loop, 0, refuse, act);
         return;
     }
     if (!call->def) {
-        if (!lr->world->lock || engine_lock_sure(lr->world->lock, go, act))
+        if (!lr->world->lock || quorum_lock_sure(lr->world->lock, go, act))
             start_command(act);
         return;
     }

@@ -1,5 +1,7 @@
 #include "session/lock.h"
 
+#include "docker/volume_wire.h"
+#include "lock/shell_wire.h"
 #include "ui/out.h"
 #include "value/suggest.h"
 
@@ -14,7 +16,7 @@ static void interrupted(void *ud, int signo) {
     w->c->interrupted = true;
     w->over |= w->asking;
     if (w->lock)
-        engine_lock_stop(w->lock);
+        quorum_lock_stop(w->lock);
 }
 
 /* quorate cannot know what a file of --library uses. */
@@ -63,12 +65,29 @@ const char *const *lock_inventory(struct app *c) {
     return names;
 }
 
-struct engine_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held) {
+static struct quorum_lock *lock_new(struct app *c, struct lock_wire *wire, const char *const *nodes, const char *run_id,
+                                    const char *const *held) {
     const char *user = user_name();
-    const struct engine_lock_spec spec = {.loop = c->loop, .wire = lock_wire_engines(c->arena, c->engines), .nodes = nodes, .held = held,
+    const struct quorum_lock_spec spec = {.loop = c->loop, .wire = wire, .nodes = nodes, .held = held,
                                      .who = {.run = run_id, .user = user ? user : "", .host = lock_own_host(c->arena), .process = lock_own_process(c->arena),
                                              .pid = getpid()}};
-    return engine_lock_new(c->arena, &spec);
+    return quorum_lock_new(c->arena, &spec);
+}
+
+struct quorum_lock *lock_on_engines(struct app *c, const char *run_id, const char *const *held) {
+    const char *const *nodes = lock_inventory(c);
+    return nodes[0] ? lock_new(c, volume_wire_new(c->arena, c->loop, c->engines), nodes, run_id, held) : NULL;
+}
+
+struct quorum_lock *lock_on_members(struct app *c, const struct runbook *rb, const char *run_id, const char *const *held) {
+    const struct val *members = NULL; (void)rb;
+    const char **nodes = arena_array(c->arena, const char *, val_len(members) + 1);
+    size_t n = 0;
+    for (size_t i = 0; i < val_len(members); i++)
+        if (shells_kind(c->task_world.shells, val_cstr(val_at(members, i))) != SHELL_NONE)
+            nodes[n++] = val_cstr(val_at(members, i));
+    nodes[n] = NULL;
+    return n ? lock_new(c, shell_wire_new(c->arena, c->loop, c->task_world.shells, NULL), nodes, run_id, held) : NULL;
 }
 
 static void answered(void *ud, bool yes, const char *how) {
@@ -110,14 +129,15 @@ static const struct val *silent_of(struct app *c, const struct lock_answer *answ
     return m;
 }
 
-static const struct val *told(struct app *c, const struct engine_lock *k, const char *how) {
+static const struct val *told(struct app *c, const struct quorum_lock *k, const char *how) {
     size_t n;
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     struct val *m = val_map_new(c->arena);
     const struct val *on = names_of(c, answers, n, LOCK_OURS), *silent = silent_of(c, answers, n);
     struct buf b = BUF_INIT;
-    const size_t engines = lock_engines(answers, n);
-    buf_printf(&b, "held on %zu of %zu engine%s%s", val_len(on), engines, engines == 1 ? "" : "s", val_len(on) || val_len(silent) ? ": " : "");
+    const size_t nodes = lock_node_count(answers, n);
+    buf_printf(&b, "held on %zu of %zu %s%s%s", val_len(on), nodes, quorum_lock_wire(k)->noun, nodes == 1 ? "" : "s",
+               val_len(on) || val_len(silent) ? ": " : "");
     for (size_t i = 0; i < val_len(on); i++)
         lock_add_name(&b, val_cstr(val_at(on, i)), !i);
     for (size_t i = 0; i < val_len(silent); i++) {
@@ -128,7 +148,7 @@ static const struct val *told(struct app *c, const struct engine_lock *k, const 
     if (how)
         buf_printf(&b, ". lock.minority was approved by %s", how);
     val_map_set(c->arena, m, "what", val_str(c->arena, how ? "minority" : "held"));
-    val_map_set(c->arena, m, "fence", val_int(c->arena, engine_lock_holder(k)->fence));
+    val_map_set(c->arena, m, "fence", val_int(c->arena, quorum_lock_holder(k)->fence));
     val_map_set(c->arena, m, "on", on);
     if (val_len(silent))
         val_map_set(c->arena, m, "silent", silent);
@@ -139,37 +159,58 @@ static const struct val *told(struct app *c, const struct engine_lock *k, const 
     return m;
 }
 
-/* Appends the engines from which quorate could not remove the lock. */
-static void add_left(const struct engine_lock *k, struct buf *b) {
+/* Returns one record for the two locks of a run. */
+static const struct val *join_records(struct arena *a, const struct val *first, const struct val *second) {
+    const struct val *both = val_get(second, "how") ? second : first;
+    struct val *on = val_list_new(a), *silent = val_map_new(a);
+    struct map *listed = map_new(a);
+    const struct val *const records[] = {first, second};
+    for (size_t r = 0; r < 2; r++) {
+        const struct val *nodes = val_get(records[r], "on"), *reasons = val_get(records[r], "silent");
+        for (size_t i = 0; i < val_len(nodes); i++)
+            if (!map_get(listed, val_cstr(val_at(nodes, i)))) {
+                map_put(listed, val_cstr(val_at(nodes, i)), on);
+                val_list_add(a, on, val_at(nodes, i));
+            }
+        for (size_t i = 0; i < val_len(reasons); i++)
+            val_map_set(a, silent, reasons->map.pairs[i].key, reasons->map.pairs[i].val);
+    }
+    both = val_map_with(a, val_len(silent) ? val_map_with(a, both, "silent", silent) : both, "on", on);
+    const struct val *text = val_printf(a, "%s. Also %s", val_get_str(first, "text", ""), val_get_str(second, "text", ""));
+    return val_map_with(a, both, "text", text);
+}
+
+/* Appends the nodes from which quorate could not remove the lock. */
+static void add_left(const struct quorum_lock *k, struct buf *b) {
     size_t n;
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     bool first = true;
     for (size_t i = 0; i < n; i++)
-        if (engine_lock_left(k, i)) {
+        if (quorum_lock_left(k, i)) {
             buf_adds(b, first ? "quorate: the lock could not be removed from " : ", ");
             lock_visible(b, answers[i].node);
             first = false;
         }
     if (!first)
-        lock_suggest(b, ". To remove it later", "unlock", engine_lock_holder(k)->run);
+        lock_suggest(b, ". To remove it later", "unlock", quorum_lock_holder(k)->run);
 }
 
-static int refused(struct app *c, const struct engine_lock *k) {
+static int refused(struct app *c, const struct quorum_lock *k) {
     size_t n;
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     struct buf b = BUF_INIT;
     if (c->interrupted) {
         buf_adds(&b, "quorate: the command was interrupted while it was taking the lock. Nothing was changed\n");
     } else {
-        bool known = false; /* whether any of the volumes has the labels of a run */
+        bool known = false; /* whether any of the markers has the labels of a run */
         for (size_t i = 0; i < n; i++)
             known |= answers[i].seen == LOCK_OTHERS && *answers[i].holder.run;
         buf_printf(&b, "quorate: the command is refused, because %s. Nothing was changed\n",
                    known ? "another run holds the lock of this cluster" : "the lock of this cluster is not free");
         lock_show_holders(c, answers, n, &b);
-        lock_show_way(answers, n, &b);
+        lock_show_way(k, &b);
     }
-    if (!engine_lock_untouched(k))
+    if (!quorum_lock_untouched(k))
         add_left(k, &b);
     lock_say(&b);
     buf_done(&b);
@@ -206,17 +247,16 @@ bool lock_approved(struct app *c, const char *name, const struct buf *text, bool
     return false;
 }
 
-/* Asks whether to continue without a majority of the engines. */
-static bool minority(struct app *c, const struct engine_lock *k, bool resume, struct asker *asker, struct lock_waiting *w) {
+/* Asks whether to continue without a majority of the nodes. */
+static bool minority(struct app *c, const struct quorum_lock *k, bool resume, struct asker *asker, struct lock_waiting *w) {
     size_t n;
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     struct buf b = BUF_INIT;
-    buf_printf(&b, "Another run could change the cluster at the same time. The lock is held on %zu of %zu engines of site ",
-               val_len(names_of(c, answers, n, LOCK_OURS)),
-               lock_engines(answers, n));
+    buf_printf(&b, "Another run could change the cluster at the same time. The lock is held on %zu of %zu %ss of site ",
+               val_len(names_of(c, answers, n, LOCK_OURS)), lock_node_count(answers, n), quorum_lock_wire(k)->noun);
     lock_visible(&b, c->site->name);
     lock_add_same(answers, n, &b);
-    buf_printf(&b, ", but a majority needs %zu.\n", lock_majority(lock_engines(answers, n)));
+    buf_printf(&b, ", but a majority needs %zu.\n", lock_majority(lock_node_count(answers, n)));
     lock_show_silent(answers, n, &b);
     buf_adds(&b, "Continue without a majority?");
     const bool yes = lock_approved(c, "lock.minority", &b, resume, asker, w);
@@ -263,15 +303,16 @@ static bool has_ended(struct app *c, const struct lock_holder *h, struct asker *
 }
 
 /* Checks that no other process still works on this run, because `resume` takes over the lock of the run. Returns 0 or the exit status. */
-static int goes_on(struct app *c, struct engine_lock *k, const struct lock_before *before, struct asker *asker, struct lock_waiting *w) {
+static int goes_on(struct app *c, struct quorum_lock *k, const struct lock_before *before, struct asker *asker,
+                   struct lock_waiting *w) {
     size_t n;
     const char *asked = "";
-    engine_lock_look(k, lock_over, w);
+    quorum_lock_look(k, lock_over, w);
     lock_wait(c, w);
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     for (size_t i = 0; i < n; i++) {
         const struct lock_holder *h = &answers[i].holder;
-        if (answers[i].seen != LOCK_OTHERS || strcmp(h->run, engine_lock_holder(k)->run) != 0)
+        if (answers[i].seen != LOCK_OTHERS || strcmp(h->run, quorum_lock_holder(k)->run) != 0)
             continue;
         const enum owner_life p = lock_process(h);
         if (p == OWNER_ALIVE) {
@@ -287,42 +328,54 @@ static int goes_on(struct app *c, struct engine_lock *k, const struct lock_befor
     return 0;
 }
 
-static int take_engines(struct app *c, const char *const *nodes, const struct lock_before *before, struct lock_waiting *w, struct execution *e) {
-    struct engine_lock *k = w->lock = lock_new(c, nodes, e->run_id, before ? held_before(c, before) : NULL);
+static int take(struct app *c, struct quorum_lock *k, const struct lock_before *before, struct lock_waiting *w,
+                struct execution *e) {
+    w->lock = k;
     const int alive = before ? goes_on(c, k, before, e->asker, w) : 0;
     if (alive)
         return alive;
     *w = (struct lock_waiting){.c = c, .lock = k};
-    engine_lock_take(k, lock_over, w);
+    quorum_lock_take(k, lock_over, w);
     lock_wait(c, w);
-    if (engine_lock_verdict(k) == LOCK_REFUSED)
+    if (quorum_lock_verdict(k) == LOCK_REFUSED)
         return refused(c, k);
-    engine_lock_watch(k);
-    e->lock = k;
-    if (engine_lock_verdict(k) == LOCK_MINORITY && !minority(c, k, before != NULL, e->asker, w)) {
-        lock_end(c, e);
-        e->lock = NULL;
+    quorum_lock_watch(k);
+    const bool is_second = e->lock != NULL;
+    if (is_second)
+        quorum_lock_pair(e->lock, k);
+    else
+        e->lock = k;
+    if (quorum_lock_verdict(k) == LOCK_MINORITY && !minority(c, k, before != NULL, e->asker, w))
         return c->interrupted ? EXIT_INTERRUPTED : EXIT_APPROVAL;
-    }
-    c->task_world.lock = k;
-    e->locked = told(c, k, w->how);
+    c->task_world.lock = e->lock;
+    e->locked = is_second ? join_records(c->arena, e->locked, told(c, k, w->how)) : told(c, k, w->how);
     return 0;
 }
 
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e) {
-    const char *const *nodes = lock_inventory(c);
-    if (!c->runner->real || !changes(c, rb))
+    if (!c->runner->real)
+        return 0;
+    const char *const *held = before ? held_before(c, before) : NULL;
+    struct quorum_lock *members = lock_on_members(c, rb, e->run_id, held);
+    if (!members && !changes(c, rb))
         return 0;
     c->runner->stopped = &c->interrupted;
-    struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting); /* allocated in the arena, because the signal handlers of the loop keep this pointer */
+    /* allocated in the arena, because the signal handlers of the loop keep this pointer */
+    struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting);
     *w = (struct lock_waiting){.c = c};
     loop_signals_end(c->loop, interrupted, w);
-    return nodes[0] ? take_engines(c, nodes, before, w, e) : lock_site(c, before != NULL, w, e);
+    struct quorum_lock *engines = lock_on_engines(c, e->run_id, held);
+    int status = 0;
+    if (engines)
+        status = take(c, engines, before, w, e);
+    else if (e->store->excludes || !members)
+        status = lock_site(c, before != NULL, w, e);
+    return status || !members ? status : take(c, members, before, w, e);
 }
 
-static void give_back(struct app *c, struct engine_lock *k, struct buf *b) {
+static void give_back(struct app *c, struct quorum_lock *k, struct buf *b) {
     struct lock_waiting w = {.lock = k};
-    engine_lock_release(k, lock_over, &w);
+    quorum_lock_release(k, lock_over, &w);
     lock_wait(c, &w);
     add_left(k, b);
 }
@@ -331,15 +384,17 @@ void lock_end(struct app *c, struct execution *e) {
     struct buf b = BUF_INIT;
     if (e->site)
         e->store->ops->give_site(e->store, e->site, e->broke_off, c->err);
-    if (!e->lock)
-        return;
-    if (engine_lock_untouched(e->lock))
-        engine_lock_keep(e->lock);
-    if (engine_lock_kept(e->lock))
+    bool is_kept = false;
+    for (struct quorum_lock *k = e->lock; k; k = quorum_lock_partner(k)) {
+        if (quorum_lock_untouched(k))
+            quorum_lock_keep(k);
+        is_kept |= quorum_lock_kept(k);
+        if (!quorum_lock_kept(k))
+            give_back(c, k, &b);
+    }
+    if (is_kept)
         lock_suggest(
             &b, "quorate: the run keeps its lock for a later resume. If you will never continue the run", "unlock", e->run_id);
-    else
-        give_back(c, e->lock, &b);
     if (b.len)
         lock_say(&b);
     buf_done(&b);

@@ -9,13 +9,13 @@
 
 struct lock_waiting {
     struct app *c; /* a signal sets c->interrupted. NULL if no signal handler uses this struct */
-    struct engine_lock *lock;
+    struct quorum_lock *lock;
     bool over;
     bool asking; /* quorate waits for the answer to a question, so a signal must end the wait */
     bool yes;
     const char *how;
 };
-void lock_over(void *ud); /* a engine_lock_fn that sets `over`. ud: a struct lock_waiting */
+void lock_over(void *ud); /* a quorum_lock_fn that sets `over`. ud: a struct lock_waiting */
 void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `over` is set, then clears `over` */
 
 /* ---- lock.c ---- */
@@ -25,16 +25,22 @@ void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `o
 const char *const *lock_inventory(struct app *c);
 /* Whether a probe or an action of the runbook, or of a runbook that it uses, can send requests to engines. */
 bool runbook_uses_engines(struct app *c, const struct runbook *rb);
-struct engine_lock *lock_new(struct app *c, const char *const *nodes, const char *run_id, const char *const *held);
+/* These two return a lock that is not yet acquired, or NULL if no node can have it. `held` is as in quorum_lock_spec. */
+struct quorum_lock *lock_on_engines(struct app *c, const char *run_id, const char *const *held);
+/* The lock is on the members with a shell of the clusters in which rb promotes or fences. rb NULL: of all clusters. */
+struct quorum_lock *lock_on_members(struct app *c, const struct runbook *rb, const char *run_id, const char *const *held);
 /* Asks a question after lock_begin and before the run, and waits for the answer or an interrupt. */
 const struct lock_waiting *lock_ask(struct app *c, struct asker *asker, const struct question *q);
 /* Asks a question about the lock. If the answer is no, prints the option that approves the question, and returns false. */
 bool lock_approved(struct app *c, const char *name, const struct buf *text, bool resume, struct asker *asker, struct lock_waiting *w);
 
-/* ---- lock_site.c: the lock of a site without engines, in its journal ---- */
+/* ---- site_lock.c: the lock of a site without engines, in its journal ---- */
 
 int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct execution *e); /* returns the same values as lock_begin */
-int unlock_site(struct app *c, const char *run_id); /* run_id NULL: only shows the holder */
+struct site_taker;
+struct lock_holder site_lock_holder(const struct store_owner *o);
+bool site_lock_show(struct app *c, struct site_taker *ret); /* prints and returns the holder. false: c->err has an error */
+int site_lock_remove(struct app *c, const char *run_id);    /* returns the exit status, but EXIT_DONE with an error in c->err */
 
 /* ---- unlock_confirm.c ---- */
 
@@ -57,8 +63,8 @@ void lock_show_holders(struct app *c, const struct lock_answer *answers, size_t 
 void lock_add_same(const struct lock_answer *answers, size_t n, struct buf *b); /* appends " (node3 is another name of node1)" */
 void lock_show_silent(const struct lock_answer *answers, size_t n, struct buf *b);
 /* Appends three commands: `show`, `resume` and `unlock` for the run of the first holder. If the holder's run is unknown, appends the command that removes the
- * volume of the lock. */
-void lock_show_way(const struct lock_answer *answers, size_t n, struct buf *b);
+ * marker of the lock. */
+void lock_show_way(const struct quorum_lock *k, struct buf *b);
 /* Returns whether the holder's process still runs, has ended, or cannot be checked from this machine. */
 enum owner_life lock_process(const struct lock_holder *h);
 

@@ -124,7 +124,9 @@ void lock_show_silent(const struct lock_answer *answers, size_t n, struct buf *b
     }
 }
 
-void lock_show_way(const struct lock_answer *answers, size_t n, struct buf *b) {
+void lock_show_way(const struct quorum_lock *k, struct buf *b) {
+    size_t n;
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
     const char *run = NULL;
     for (size_t i = 0; i < n && !run; i++)
         if (answers[i].seen == LOCK_OTHERS)
@@ -132,7 +134,7 @@ void lock_show_way(const struct lock_answer *answers, size_t n, struct buf *b) {
     if (!run)
         return;
     if (!*run) {
-        buf_adds(b, "quorate does not know who created this volume. If nothing needs it, remove it on these nodes: docker volume rm " LOCK_VOLUME "\n");
+        buf_printf(b, "%s\n", quorum_lock_wire(k)->removal);
         return;
     }
     lock_suggest(b, "To see what this run does, on the machine with its journal", "show", run);

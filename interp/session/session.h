@@ -276,10 +276,11 @@ struct lock_before {
     bool alone; /* the journal shows that no other process on any machine works on this run */
 };
 struct execution;
-/* Acquires the lock on the engines. If the site has no engines, acquires the lock in the journal. Does nothing in a rehearsal, or if no step of the runbook
- * needs the lock. If another run could still change the cluster, asks the operator whether to continue. For example, this question appears when quorate can
- * lock only a minority of the engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit status and holds no lock. The function
- * has then printed the reason, or has added it to c->err. */
+/* Acquires the lock on the engines. If the site has no engines, acquires the lock in the journal. If the runbook promotes or
+ * fences, also acquires the lock on the members. Does nothing in a rehearsal, or if no step of the runbook needs the lock. If
+ * another run could still change the cluster, asks the operator whether to continue. For example, this question appears when
+ * quorate can lock only a minority of the engines. before: NULL for a new run. Returns 0 on success. On failure, returns the exit
+ * status. Always call lock_end. The function has then printed the reason, or has added it to c->err. */
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e);
 /* Releases the lock, unless the run keeps it for a later resume. Prints the engines from which quorate could not remove the lock. */
 void lock_end(struct app *c, struct execution *e);
@@ -299,7 +300,7 @@ struct execution {
     const struct resume *resume; /* NULL: a new run */
     struct asker *asker;
     /* set by lock_begin */
-    struct engine_lock *lock;         /* the lock on the engines, or NULL */
+    struct quorum_lock *lock;         /* the first lock on nodes (see quorum_lock_pair), or NULL */
     const char *site;            /* the ID of the site that was locked in the journal, or NULL */
     bool broke_off;              /* an outcome is unknown or not recorded, so the lock's entry must stay in the journal to warn the next run */
     const struct val *locked;

@@ -8,7 +8,7 @@
 /* On a site without engines, the lock is an entry in the journal. The journal also shows whether a process still works on
  * the run of this entry. After a crash or an unknown outcome, the entry stays until the run is resumed or unlocked. */
 
-static struct lock_holder holder_of(const struct store_owner *o) {
+struct lock_holder site_lock_holder(const struct store_owner *o) {
     return (struct lock_holder){.run = o->run, .user = o->user, .host = o->host, .pid = o->pid, .since = o->since};
 }
 
@@ -18,7 +18,7 @@ static void add_site(struct app *c, struct buf *b) {
 }
 
 static void add_broken_off(const struct store_owner *by, struct buf *b) {
-    const struct lock_holder h = holder_of(by);
+    const struct lock_holder h = site_lock_holder(by);
     buf_adds(b, "  ");
     lock_describe(&h, b);
     /* for a process on another machine, quorate only knows that the process has not renewed its lease in etcd */
@@ -29,7 +29,7 @@ static void add_broken_off(const struct store_owner *by, struct buf *b) {
 }
 
 static int refused(struct app *c, const struct store *s, const struct site_taker *by) {
-    const struct lock_holder h = holder_of(by->owner);
+    const struct lock_holder h = site_lock_holder(by->owner);
     struct buf b = BUF_INIT;
     buf_adds(&b, "quorate: the command is refused, because another run holds the lock of ");
     add_site(c, &b);
@@ -96,7 +96,7 @@ static void show(struct app *c, const struct store *s, const struct site_taker *
     if (by->owner && by->broke_off) {
         add_broken_off(by->owner, &b);
     } else if (by->owner) {
-        const struct lock_holder h = holder_of(by->owner);
+        const struct lock_holder h = site_lock_holder(by->owner);
         lock_show_holder(c, &h, &b);
         buf_addc(&b, '\n');
     }
@@ -104,54 +104,30 @@ static void show(struct app *c, const struct store *s, const struct site_taker *
     buf_done(&b);
 }
 
-/* Removes the lock after a confirmation. After an error, also returns EXIT_DONE, so the caller must check c->err. */
-static int free_site(struct app *c, struct store *s, const char *site, const struct site_taker *by, const char *run_id) {
-    if (!by->owner || strcmp(by->owner->run, run_id) != 0) {
-        struct buf b = BUF_INIT;
-        buf_adds(&b, "quorate: nothing was changed, because the lock is not held by the run ");
-        lock_visible(&b, run_id);
-        buf_addc(&b, '\n');
-        lock_say(&b);
-        buf_done(&b);
-        return EXIT_INVALID;
-    }
-    if (!by->broke_off) {
-        out_printf(stderr, "quorate: process %lld still works on that run, so nothing was changed. End the process first\n", (long long)by->owner->pid);
-        return EXIT_LOCKED;
-    }
-    const struct lock_holder h = holder_of(by->owner);
-    struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting);
-    const int status = unlock_confirm(c, &h, w);
-    struct site_taker now;
-    if (status)
-        return status;
-    /* acquire the run first, so that no other process can resume the run at the same time */
-    if (!s->ops->own(s, run_id, c->err))
-        return EXIT_DONE;
-    if (!s->ops->take_site(s, site, run_id, &now, c->err))
-        return now.owner ? refused(c, s, &now) : EXIT_DONE;
-    if (!s->ops->give_site(s, site, false, c->err))
-        return EXIT_DONE;
-    out_printf(stdout, "removed\n");
-    return EXIT_DONE;
+bool site_lock_show(struct app *c, struct site_taker *ret) {
+    struct store *s = NULL;
+    *ret = (struct site_taker){0};
+    if (!journal_open(c, JOURNAL_LOOK, &s))
+        return false;
+    const bool ok = !s || s->ops->site_taker(s, store_site_id(c->arena, c->site->name), c->arena, ret, c->err);
+    if (ok)
+        show(c, s, ret);
+    if (s)
+        s->ops->close(s);
+    return ok;
 }
 
-int unlock_site(struct app *c, const char *run_id) {
+int site_lock_remove(struct app *c, const char *run_id) {
     const char *site = store_site_id(c->arena, c->site->name);
-    struct site_taker by = {0};
+    struct site_taker now = {0};
     struct store *s;
-    if (!journal_open(c, JOURNAL_LOOK, &s) || (s && !s->ops->site_taker(s, site, c->arena, &by, c->err)))
-        return app_report(c);
-    show(c, s, &by);
-    if (s)
-        s->ops->close(s);
-    if (!run_id)
-        return by.owner ? EXIT_LOCKED : EXIT_DONE;
-    if (s && !journal_open(c, JOURNAL_WRITE, &s))
-        return app_report(c);
-    const int status = free_site(c, s, site, &by, run_id);
-    if (s)
-        s->ops->close(s);
-    const int told = app_report(c);
-    return status ? status : told;
+    if (!journal_open(c, JOURNAL_WRITE, &s))
+        return EXIT_DONE;
+    /* acquire the run first, so that no other process can resume the run at the same time */
+    const bool is_taken = s->ops->own(s, run_id, c->err) && s->ops->take_site(s, site, run_id, &now, c->err);
+    const int status = !is_taken && now.owner ? refused(c, s, &now) : EXIT_DONE;
+    if (is_taken && s->ops->give_site(s, site, false, c->err))
+        out_printf(stdout, "removed\n");
+    s->ops->close(s);
+    return status;
 }

@@ -57,9 +57,9 @@ static int op_continue(lua_State *L, int status, lua_KContext k) {
 }
 
 int op_wait(lua_State *L, struct op *op) {
-    const struct engine_lock *lock = op->co->task->spec.world->lock;
-    if (op->changing && lock && engine_lock_lost(lock))
-        return op_refuse(L, op, engine_lock_lost(lock));
+    const struct quorum_lock *lock = op->co->task->spec.world->lock;
+    if (op->changing && lock && quorum_lock_lost(lock))
+        return op_refuse(L, op, quorum_lock_lost(lock));
     if (!lua_isyieldable(L))
         return luaL_error(L, "a function of ctx cannot wait here: do not call it in a callback of a library function such as table.sort");
     return lua_yieldk(L, 0, (lua_KContext)op, op_continue);
@@ -86,7 +86,7 @@ static void op_go(void *ud) {
     struct op *op = ud;
     const struct task *t = op->co->task;
     op->held = false;
-    op->lost = engine_lock_lost(t->spec.world->lock);
+    op->lost = quorum_lock_lost(t->spec.world->lock);
     if (t->ending || op->lost)
         op_finished(op);
     else
@@ -94,9 +94,9 @@ static void op_go(void *ud) {
 }
 
 static void op_start(struct op *op) {
-    struct engine_lock *lock = op->co->task->spec.world->lock;
+    struct quorum_lock *lock = op->co->task->spec.world->lock;
     op->waiting = true;
-    op->held = op->changing && lock && !engine_lock_sure(lock, op_go, op);
+    op->held = op->changing && lock && !quorum_lock_sure(lock, op_go, op);
     if (!op->held)
         op->kind->start(op);
 }

@@ -10,7 +10,7 @@
 #include "base/map.h"
 #include "docker/engines.h"
 #include "io/http.h"
-#include "docker/engine_lock.h"
+#include "lock/quorum_lock.h"
 #include "io/loop.h"
 #include "lua/library.h"
 
@@ -29,7 +29,7 @@ struct task_world {
     const char *site_dir;    /* folder for relative paths in permissions. NULL: the working directory */
     struct arena *arena;     /* for the entries of `contacted` */
     struct map *contacted;   /* HOST[:PORT] of each ctx.http → "HOST: reason" if it got no answer, or "". Can be NULL */
-    struct engine_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
+    struct quorum_lock *lock; /* after this lock is lost, tasks start no more changes. NULL: the tasks need no lock */
 };
 
 enum task_rights { TASK_READ, TASK_CHANGE };

@@ -88,7 +88,7 @@ static void on_arrival(void *ud) {
         buf_adds(&m->body, "{\"Volumes\":[{\"Name\":\"my-quorate-lock\"}");
         if (e->holder.token) {
             buf_addc(&m->body, ',');
-            lock_request(&e->holder, &m->body);
+            volume_print(&e->holder, &m->body);
         }
         buf_adds(&m->body, "],\"Warnings\":null}");
     } else if (m->method == 'P') {
@@ -108,12 +108,12 @@ static void on_arrival(void *ud) {
         m->status = e->no_leader ? 500 : 404;
     }
     if (m->status < 204 && m->method != 'L')
-        lock_request(&e->holder, &m->body);
+        volume_print(&e->holder, &m->body);
     loop_timer(s->loop, delay(s) + e->slow, on_answered, m);
 }
 
-static void sim_call(struct lock_wire *w, const struct engine_call *call) {
-    struct operator *op = (struct operator *)w;
+static void sim_call(void *ud, const struct engine_call *call) {
+    struct operator *op = ud;
     struct sim *s = op->sim;
     if (op->dead)
         return;
@@ -126,7 +126,7 @@ static void sim_call(struct lock_wire *w, const struct engine_call *call) {
         assert_string_equal(call->path, m->method == 'P' ? "/volumes/create" : "/volumes/quorate-lock");
     s->messages = m;
     if (call->body)
-        assert_true(lock_read(s->a, call->body, strlen(call->body), &m->holder));
+        assert_true(volume_read(s->a, call->body, strlen(call->body), &m->holder));
     m->timeout = loop_timer(s->loop, call->timeout_ms, on_timeout, m);
     if (is_cut(op, m->name) && below(s, 2))
         loop_timer(s->loop, 1, on_refusal, m);
@@ -147,12 +147,12 @@ static void on_released(void *ud) {
     struct operator *op = ud;
     op->over = true;
     for (size_t i = 0; i < op->sim->names; i++)
-        op->left[i] = engine_lock_left(op->lock, i);
+        op->left[i] = quorum_lock_left(op->lock, i);
 }
 
 static void release(struct operator *op) {
     op->holds = false;
-    engine_lock_release(op->lock, on_released, op);
+    quorum_lock_release(op->lock, on_released, op);
 }
 
 static void act(void *ud) {
@@ -165,13 +165,13 @@ static void act(void *ud) {
         op->holds = false;
         return;
     }
-    if (engine_lock_lost(op->lock)) {
+    if (quorum_lock_lost(op->lock)) {
         s->lost++;
         release(op);
         return;
     }
     for (size_t i = 0; s->takeover && i < s->nops; i++)
-        if (&s->ops[i] != op && s->ops[i].holds && !engine_lock_lost(s->ops[i].lock))
+        if (&s->ops[i] != op && s->ops[i].holds && !quorum_lock_lost(s->ops[i].lock))
             fail_msg("seed %llu: operator %d acts, but operator %d may act, too", s->seed, op->id, s->ops[i].id);
     /* An operator may make a change only if it really holds the lock on a majority of the engines, or if lock.minority was approved. */
     if (!op->approved && !s->takeover && really_held(s, op) < lock_majority(s->n))
@@ -186,11 +186,11 @@ static void act(void *ud) {
 static void on_verdict(void *ud) {
     struct operator *op = ud;
     struct sim *s = op->sim;
-    switch (engine_lock_verdict(op->lock)) {
+    switch (quorum_lock_verdict(op->lock)) {
     case LOCK_HELD:
         s->held++;
         for (size_t i = 0; i < s->nops; i++)
-            if (s->ops[i].holds && !s->ops[i].approved && !s->takeover && !engine_lock_lost(s->ops[i].lock))
+            if (s->ops[i].holds && !s->ops[i].approved && !s->takeover && !quorum_lock_lost(s->ops[i].lock))
                 fail_msg("seed %llu: operators %d and %d both hold the lock", s->seed, op->id, s->ops[i].id);
         break;
     case LOCK_MINORITY:
@@ -207,13 +207,13 @@ static void on_verdict(void *ud) {
         return;
     }
     op->holds = true;
-    engine_lock_watch(op->lock);
+    quorum_lock_watch(op->lock);
     loop_timer(s->loop, op->approved ? (int64_t)below(s, 3000) : 0, act, op);
 }
 
 static void begin(void *ud) {
     struct operator *op = ud;
-    engine_lock_take(op->lock, on_verdict, op);
+    quorum_lock_take(op->lock, on_verdict, op);
 }
 
 const char *const nowhere[] = {NULL};
@@ -221,13 +221,14 @@ static const char *const node_names[max_engines + 1] = {"n1", "n2", "n3", "n4", 
 
 void add_operator(struct sim *s, const char *run, bool resume, int64_t starts) {
     struct operator *op = &s->ops[s->nops];
-    *op = (struct operator){.wire = {.call = sim_call}, .sim = s, .id = (int)s->nops, .starts = starts, .acts = (int)below(s, 12)};
+    *op = (struct operator){.sim = s, .id = (int)s->nops, .starts = starts, .acts = (int)below(s, 12)};
+    op->wire = volume_wire_through(s->a, s->loop, sim_call, op);
     const char **nodes = arena_array(s->a, const char *, s->names + 1);
     memcpy(nodes, node_names, s->names * sizeof *nodes);
     nodes[s->names] = NULL;
-    const struct engine_lock_spec spec = {.loop = s->loop, .wire = &op->wire, .nodes = nodes, .held = resume ? nowhere : NULL,
+    const struct quorum_lock_spec spec = {.loop = s->loop, .wire = op->wire, .nodes = nodes, .held = resume ? nowhere : NULL,
                                      .who = {.run = run, .user = "u", .host = "h", .pid = 1}};
-    op->lock = engine_lock_new(s->a, &spec);
+    op->lock = quorum_lock_new(s->a, &spec);
     s->nops++;
     loop_timer(s->loop, starts, begin, op);
 }

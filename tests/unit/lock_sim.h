@@ -2,7 +2,8 @@
 #ifndef UNIT_LOCK_SIM_H
 #define UNIT_LOCK_SIM_H
 
-#include "docker/engine_lock.h"
+#include "docker/volume_wire.h"
+#include "lock/quorum_lock.h"
 
 enum { max_engines = 7, max_operators = 4, request_timeout = 5000 };
 
@@ -15,7 +16,8 @@ struct sim_engine {
     int removals, removals_by_others;
     long refuses;              /* HTTP status with which the engine rejects all requests; 0: the engine rejects no request */
     int64_t slow;              /* additional ms for each answer */
-    bool no_leader;            /* answers 500 for a missing volume, as a manager without a leader does from API 1.42 on (see docker/engine_lock_ask.c) */
+    /* answers 500 for a missing volume, as a manager without a leader does from API 1.42 on (see docker/volume_wire.c) */
+    bool no_leader;
     bool plugin_hangs;         /* a request for a missing volume gets no answer, and for a minute the engine answers only requests for the list of volumes */
     int64_t busy_until;        /* time when the minute of `plugin_hangs` ends */
     char hangs;                /* the requests that get no answer: G for the volume by its name, L for the list of volumes; 0: none */
@@ -24,10 +26,10 @@ struct sim_engine {
 };
 
 struct operator {
-    struct lock_wire wire;
+    struct lock_wire *wire;
     struct sim *sim;
     int id;
-    struct engine_lock *lock;
+    struct quorum_lock *lock;
     int64_t starts;
     int acts;             /* number of changes that this operator will still make */
     bool left[max_engines]; /* by node ("n1" is 0): the lock has reported that the engine still has the volume */
@@ -69,7 +71,7 @@ void add_operator(struct sim *s, const char *run, bool resume, int64_t starts);
 /* Puts the lock of a run on all engines, as if the run's process had died. */
 void leave_lock(struct sim *s, const char *run);
 
-/* on_done is a engine_lock_fn that sets a bool. wait_done waits until the bool is set, and then clears it. */
+/* on_done is a quorum_lock_fn that sets a bool. wait_done waits until the bool is set, and then clears it. */
 void on_done(void *ud);
 void wait_done(struct sim *s, bool *done);
 

@@ -109,8 +109,8 @@ static void labels_are_read_back_and_unsafe_characters_are_escaped(void **state)
     struct buf b = BUF_INIT, text = BUF_INIT;
     const struct lock_holder h = {.run = "r1", .user = "eve\033[2J\n", .host = "h", .token = "t", .pid = 7, .since = 1767225600000, .fence = 9};
     struct lock_holder back;
-    lock_request(&h, &b);
-    assert_true(lock_read(a, b.data, b.len, &back));
+    volume_print(&h, &b);
+    assert_true(volume_read(a, b.data, b.len, &back));
     assert_string_equal(back.run, "r1");
     assert_string_equal(back.token, "t");
     assert_int_equal(back.pid, 7);
@@ -121,12 +121,12 @@ static void labels_are_read_back_and_unsafe_characters_are_escaped(void **state)
     static const char *const odd[] = {"{\"Name\":\"quorate-lock\",\"Labels\":null}", "{\"Name\":\"quorate-lock\",\"Labels\":[1]}",
                                       "{\"Name\":\"quorate-lock\",\"Labels\":{\"quorate.run\":7,\"quorate.pid\":\"x\"}}"};
     for (size_t i = 0; i < sizeof odd / sizeof *odd; i++) {
-        assert_true(lock_read(a, odd[i], strlen(odd[i]), &back));
+        assert_true(volume_read(a, odd[i], strlen(odd[i]), &back));
         assert_string_equal(back.run, "");
         assert_int_equal(back.pid, 0);
     }
-    assert_false(lock_read(a, "{}", 2, &back));
-    assert_false(lock_read(a, "[", 1, &back));
+    assert_false(volume_read(a, "{}", 2, &back));
+    assert_false(volume_read(a, "[", 1, &back));
     buf_done(&b);
     buf_done(&text);
     arena_free(a);
@@ -251,17 +251,17 @@ static void the_lock_of_a_dead_run_refuses_all_runs_except_its_own_resume(void *
         for (size_t i = 0; i < s.n; i++)
             assert_string_equal(s.engines[i].holder.token, "old");
         size_t n;
-        const struct lock_answer *answers = engine_lock_answers(s.ops[0].lock, &n);
+        const struct lock_answer *answers = quorum_lock_answers(s.ops[0].lock, &n);
         assert_int_equal(answers[0].seen, LOCK_OTHERS);
         assert_string_equal(answers[0].holder.run, "a");
         add_operator(&s, "a", true, 0);
         s.ops[2].acts = 3;
         sim_run(&s);
         assert_int_equal(s.held, 1);
-        assert_true(engine_lock_holder(s.ops[2].lock)->fence > 9000000000000000);
-        assert_true(engine_lock_untouched(s.ops[2].lock)); /* engine_lock_tell() was not called for this lock */
-        engine_lock_tell(s.ops[2].lock, told_lost, NULL);
-        assert_false(engine_lock_untouched(s.ops[2].lock));
+        assert_true(quorum_lock_holder(s.ops[2].lock)->fence > 9000000000000000);
+        assert_true(quorum_lock_untouched(s.ops[2].lock)); /* quorum_lock_tell() was not called for this lock */
+        quorum_lock_tell(s.ops[2].lock, told_lost, NULL);
+        assert_false(quorum_lock_untouched(s.ops[2].lock));
         sim_end(&s);
     }
 }
@@ -295,9 +295,9 @@ static void unlock_removes_only_locks_with_the_given_id(void **state) {
         leave_lock(&s, "a");
         s.engines[0].holder.run = "other";
         add_operator(&s, "x", false, 3600 * 1000);
-        engine_lock_look(s.ops[0].lock, on_done, &done);
+        quorum_lock_look(s.ops[0].lock, on_done, &done);
         wait_done(&s, &done);
-        engine_lock_break(s.ops[0].lock, "a", on_done, &done);
+        quorum_lock_break(s.ops[0].lock, "a", on_done, &done);
         wait_done(&s, &done);
         assert_non_null(s.engines[0].holder.token);
         for (size_t i = 1; i < s.n; i++)
@@ -313,23 +313,23 @@ static void a_removed_lock_is_noticed_and_reported_once(void **state) {
     bool done = false;
     sim_begin(&s, 7);
     add_operator(&s, "a", false, 3600 * 1000);
-    struct engine_lock *k = s.ops[0].lock;
-    engine_lock_take(k, on_done, &done);
+    struct quorum_lock *k = s.ops[0].lock;
+    quorum_lock_take(k, on_done, &done);
     wait_done(&s, &done);
-    assert_int_equal(engine_lock_verdict(k), LOCK_HELD);
-    engine_lock_tell(k, told_lost, &told);
-    engine_lock_watch(k);
+    assert_int_equal(quorum_lock_verdict(k), LOCK_HELD);
+    quorum_lock_tell(k, told_lost, &told);
+    quorum_lock_watch(k);
     const int64_t from = loop_now(s.loop);
     while (loop_now(s.loop) < from + 20000)
         assert_true(loop_once(s.loop));
-    assert_null(engine_lock_lost(k));
+    assert_null(quorum_lock_lost(k));
     for (size_t i = 0; i < s.n; i++)
         s.engines[i].holder.token = NULL;
     while (loop_now(s.loop) < from + 60000)
         assert_true(loop_once(s.loop));
-    assert_non_null(engine_lock_lost(k));
+    assert_non_null(quorum_lock_lost(k));
     assert_int_equal(told, 1);
-    engine_lock_release(k, on_done, &done);
+    quorum_lock_release(k, on_done, &done);
     wait_done(&s, &done);
     sim_end(&s);
 }
@@ -339,9 +339,10 @@ static void a_removed_lock_is_noticed_and_reported_once(void **state) {
 enum { over_http = 3 };
 static const char *const nodes[over_http + 1] = {"n1", "n2", "n3", NULL};
 
-static struct engine_lock *http_locker(struct arena *a, struct loop *l, struct engines *e, const char *run) {
-    const struct engine_lock_spec spec = {.loop = l, .wire = lock_wire_engines(a, e), .nodes = nodes, .who = {.run = run, .user = "u", .host = "h", .pid = 1}};
-    return engine_lock_new(a, &spec);
+static struct quorum_lock *http_locker(struct arena *a, struct loop *l, struct engines *e, const char *run) {
+    const struct quorum_lock_spec spec = {.loop = l, .wire = volume_wire_new(a, l, e), .nodes = nodes,
+                                          .who = {.run = run, .user = "u", .host = "h", .pid = 1}};
+    return quorum_lock_new(a, &spec);
 }
 
 static void http_wait(struct loop *l, bool *done) {
@@ -368,31 +369,31 @@ static void over_http_one_of_two_runs_gets_the_lock_and_releases_it(void **state
     }
     for (int trial = 0; trial < 8; trial++) {
         bool first = false, second = false;
-        struct engine_lock *one = http_locker(a, l, e, "a"), *two = http_locker(a, l, e, "b");
-        engine_lock_take(one, on_done, &first);
-        engine_lock_take(two, on_done, &second);
+        struct quorum_lock *one = http_locker(a, l, e, "a"), *two = http_locker(a, l, e, "b");
+        quorum_lock_take(one, on_done, &first);
+        quorum_lock_take(two, on_done, &second);
         http_wait(l, &first);
         http_wait(l, &second);
-        assert_int_equal((engine_lock_verdict(one) == LOCK_HELD) + (engine_lock_verdict(two) == LOCK_HELD), 1);
-        struct engine_lock *winner = engine_lock_verdict(one) == LOCK_HELD ? one : two;
+        assert_int_equal((quorum_lock_verdict(one) == LOCK_HELD) + (quorum_lock_verdict(two) == LOCK_HELD), 1);
+        struct quorum_lock *winner = quorum_lock_verdict(one) == LOCK_HELD ? one : two;
         size_t n;
-        assert_int_equal(engine_lock_answers(winner, &n)[0].seen, LOCK_OURS);
-        engine_lock_release(winner, on_done, &first);
+        assert_int_equal(quorum_lock_answers(winner, &n)[0].seen, LOCK_OURS);
+        quorum_lock_release(winner, on_done, &first);
         http_wait(l, &first);
-        struct engine_lock *look = http_locker(a, l, e, "c");
-        engine_lock_look(look, on_done, &first);
+        struct quorum_lock *look = http_locker(a, l, e, "c");
+        quorum_lock_look(look, on_done, &first);
         http_wait(l, &first);
         for (size_t i = 0; i < over_http; i++)
-            assert_int_equal(engine_lock_answers(look, &n)[i].seen, LOCK_FREE);
+            assert_int_equal(quorum_lock_answers(look, &n)[i].seen, LOCK_FREE);
     }
     fake_engine_stop(fakes[2]); /* with one dead engine, a majority answers. With two, only a minority answers */
     for (int k = 0; k < 2; k++) {
         bool done = false;
-        struct engine_lock *one = http_locker(a, l, e, "a");
-        engine_lock_take(one, on_done, &done);
+        struct quorum_lock *one = http_locker(a, l, e, "a");
+        quorum_lock_take(one, on_done, &done);
         http_wait(l, &done);
-        assert_int_equal(engine_lock_verdict(one), k ? LOCK_MINORITY : LOCK_HELD);
-        engine_lock_release(one, on_done, &done);
+        assert_int_equal(quorum_lock_verdict(one), k ? LOCK_MINORITY : LOCK_HELD);
+        quorum_lock_release(one, on_done, &done);
         http_wait(l, &done);
         if (!k)
             fake_engine_stop(fakes[1]);
@@ -425,15 +426,15 @@ static void over_http_an_engine_with_two_addresses_has_one_vote(void **state) {
     for (int alone = 0; alone < 2; alone++) {
         bool done = false;
         size_t n;
-        struct engine_lock *k = http_locker(a, l, e, "a");
-        engine_lock_take(k, on_done, &done);
+        struct quorum_lock *k = http_locker(a, l, e, "a");
+        quorum_lock_take(k, on_done, &done);
         http_wait(l, &done);
-        assert_int_equal(engine_lock_verdict(k), alone ? LOCK_MINORITY : LOCK_HELD);
-        const struct lock_answer *answers = engine_lock_answers(k, &n);
-        assert_int_equal(lock_engines(answers, n), 2);
-        engine_lock_release(k, on_done, &done);
+        assert_int_equal(quorum_lock_verdict(k), alone ? LOCK_MINORITY : LOCK_HELD);
+        const struct lock_answer *answers = quorum_lock_answers(k, &n);
+        assert_int_equal(lock_node_count(answers, n), 2);
+        quorum_lock_release(k, on_done, &done);
         http_wait(l, &done);
-        engine_lock_look(k, on_done, &done);
+        quorum_lock_look(k, on_done, &done);
         http_wait(l, &done);
         assert_int_not_equal(answers[0].seen, LOCK_OURS);
         assert_int_not_equal(answers[2].seen, LOCK_OURS);

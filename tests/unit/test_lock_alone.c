@@ -22,25 +22,27 @@ static void run_for(struct sim *s, int64_t ms) {
     }
 }
 
-/* Adds an operator that never starts, and returns its engine_lock for the test to use. held: the operator resumes a run that held the lock on these nodes. */
-static struct engine_lock *add_idle(struct sim *s, const char *run, const char *const *held) {
+/* Adds an operator that never starts, and returns its quorum_lock for the test to use. held: the operator resumes a run that held
+ * the lock on these nodes. */
+static struct quorum_lock *add_idle(struct sim *s, const char *run, const char *const *held) {
     add_operator(s, run, held != NULL, 100 * 3600 * 1000);
     struct operator *op = &s->ops[s->nops - 1];
     static const char *const names[] = {"n1", "n2", "n3", "n4"};
     const char **nodes = arena_array(s->a, const char *, s->names + 1);
     memcpy(nodes, names, s->names * sizeof *nodes);
     nodes[s->names] = NULL;
-    const struct engine_lock_spec spec = {.loop = s->loop, .wire = &op->wire, .nodes = nodes, .held = held, .who = {.run = run, .user = "u", .host = "h", .pid = 1}};
-    return op->lock = engine_lock_new(s->a, &spec);
+    const struct quorum_lock_spec spec = {.loop = s->loop, .wire = op->wire, .nodes = nodes, .held = held,
+                                          .who = {.run = run, .user = "u", .host = "h", .pid = 1}};
+    return op->lock = quorum_lock_new(s->a, &spec);
 }
 
-static enum lock_verdict take_now(struct sim *s, struct engine_lock *k) {
+static enum lock_verdict take_now(struct sim *s, struct quorum_lock *k) {
     bool done = false;
-    engine_lock_take(k, on_done, &done);
+    quorum_lock_take(k, on_done, &done);
     wait_done(s, &done);
-    if (engine_lock_verdict(k) != LOCK_REFUSED)
-        engine_lock_watch(k);
-    return engine_lock_verdict(k);
+    if (quorum_lock_verdict(k) != LOCK_REFUSED)
+        quorum_lock_watch(k);
+    return quorum_lock_verdict(k);
 }
 
 static void cut_off(struct sim *s, size_t op, size_t engine, int64_t ms) {
@@ -49,11 +51,11 @@ static void cut_off(struct sim *s, size_t op, size_t engine, int64_t ms) {
     s->ops[op].cut_to = s->ops[op].cut_from + ms;
 }
 
-static void break_now(struct sim *s, struct engine_lock *by, const char *run) {
+static void break_now(struct sim *s, struct quorum_lock *by, const char *run) {
     bool done = false;
-    engine_lock_look(by, on_done, &done);
+    quorum_lock_look(by, on_done, &done);
     wait_done(s, &done);
-    engine_lock_break(by, run, on_done, &done);
+    quorum_lock_break(by, run, on_done, &done);
     wait_done(s, &done);
 }
 
@@ -62,19 +64,19 @@ static void an_operator_who_reaches_a_single_engine_still_notices_that_the_lock_
     for (int resumes = 0; resumes < 2; resumes++) {
         struct sim s;
         three(&s);
-        struct engine_lock *first = add_idle(&s, "a", NULL);
+        struct quorum_lock *first = add_idle(&s, "a", NULL);
         assert_int_equal(take_now(&s, first), LOCK_HELD);
         cut_off(&s, 0, 1, 3600 * 1000);
         cut_off(&s, 0, 2, 3600 * 1000);
         run_for(&s, 10000);
-        assert_null(engine_lock_lost(first)); /* quorate assumes that silent engines still have the lock */
+        assert_null(quorum_lock_lost(first)); /* quorate assumes that silent engines still have the lock */
         if (!resumes)
             break_now(&s, add_idle(&s, "", NULL), "a");
-        struct engine_lock *second = add_idle(&s, resumes ? "a" : "b", resumes ? nowhere : NULL);
+        struct quorum_lock *second = add_idle(&s, resumes ? "a" : "b", resumes ? nowhere : NULL);
         assert_int_equal(take_now(&s, second), LOCK_HELD);
         run_for(&s, 10000);
-        assert_null(engine_lock_lost(second));
-        assert_non_null(engine_lock_lost(first));
+        assert_null(quorum_lock_lost(second));
+        assert_non_null(quorum_lock_lost(first));
         sim_end(&s);
     }
 }
@@ -86,15 +88,15 @@ static void a_resume_replaces_the_lock_without_a_free_moment(void **state) {
         three(&s);
         leave_lock(&s, "a");
         s.engines[2].slow = 800;
-        struct engine_lock *k = add_idle(&s, "a", nowhere);
+        struct quorum_lock *k = add_idle(&s, "a", nowhere);
         bool done = false;
-        engine_lock_take(k, on_done, &done);
+        quorum_lock_take(k, on_done, &done);
         if (stops) {
             run_for(&s, 1800); /* all engines have answered, and the first locks are already replaced */
-            engine_lock_stop(k);
+            quorum_lock_stop(k);
         }
         wait_done(&s, &done);
-        assert_int_equal(engine_lock_verdict(k), stops ? LOCK_REFUSED : LOCK_HELD);
+        assert_int_equal(quorum_lock_verdict(k), stops ? LOCK_REFUSED : LOCK_HELD);
         for (size_t i = 0; i < s.n; i++) {
             assert_non_null(s.engines[i].holder.token);
             assert_string_equal(s.engines[i].holder.run, "a");
@@ -110,15 +112,15 @@ static void unlock_keeps_a_lock_that_was_replaced_after_the_question(void **stat
     bool done = false;
     three(&s);
     leave_lock(&s, "a");
-    struct engine_lock *unlocks = add_idle(&s, "", NULL);
-    engine_lock_look(unlocks, on_done, &done);
+    struct quorum_lock *unlocks = add_idle(&s, "", NULL);
+    quorum_lock_look(unlocks, on_done, &done);
     wait_done(&s, &done);
-    struct engine_lock *resumes = add_idle(&s, "a", nowhere);
+    struct quorum_lock *resumes = add_idle(&s, "a", nowhere);
     assert_int_equal(take_now(&s, resumes), LOCK_HELD);
-    engine_lock_break(unlocks, "a", on_done, &done); /* the operator confirms `unlock` at this late point */
+    quorum_lock_break(unlocks, "a", on_done, &done); /* the operator confirms `unlock` at this late point */
     wait_done(&s, &done);
     run_for(&s, 10000);
-    assert_null(engine_lock_lost(resumes));
+    assert_null(quorum_lock_lost(resumes));
     for (size_t i = 0; i < s.n; i++)
         assert_non_null(s.engines[i].holder.token);
     sim_end(&s);
@@ -131,9 +133,9 @@ static void slow_engines_can_be_taken_over_released_and_unlocked(void **state) {
     three(&s);
     leave_lock(&s, "a");
     s.engines[2].slow = 1500;
-    struct engine_lock *k = add_idle(&s, "a", nowhere);
+    struct quorum_lock *k = add_idle(&s, "a", nowhere);
     assert_int_equal(take_now(&s, k), LOCK_HELD);
-    engine_lock_release(k, on_done, &done);
+    quorum_lock_release(k, on_done, &done);
     wait_done(&s, &done);
     for (size_t i = 0; i < s.n; i++)
         assert_null(s.engines[i].holder.token);
@@ -152,15 +154,15 @@ static void an_engine_that_was_silent_during_the_resume_loses_its_old_lock_or_is
         bool done = false;
         three(&s);
         leave_lock(&s, "a");
-        struct engine_lock *k = add_idle(&s, "a", held);
+        struct quorum_lock *k = add_idle(&s, "a", held);
         cut_off(&s, 0, 2, comes_back ? 20000 : 3600 * 1000);
         assert_int_equal(take_now(&s, k), LOCK_HELD);
         run_for(&s, 30000);
-        engine_lock_release(k, on_done, &done);
+        quorum_lock_release(k, on_done, &done);
         wait_done(&s, &done);
-        assert_int_equal(engine_lock_left(k, 2), !comes_back);
+        assert_int_equal(quorum_lock_left(k, 2), !comes_back);
         assert_int_equal(s.engines[2].holder.token != NULL, !comes_back);
-        assert_false(engine_lock_left(k, 0));
+        assert_false(quorum_lock_left(k, 0));
         sim_end(&s);
     }
 }
@@ -172,13 +174,13 @@ static void old_locks_of_the_same_run_do_no_harm_when_their_engines_return(void 
     bool done = false;
     three(&s);
     leave_lock(&s, "a");
-    struct engine_lock *k = add_idle(&s, "a", held);
+    struct quorum_lock *k = add_idle(&s, "a", held);
     cut_off(&s, 0, 1, 20000);
     cut_off(&s, 0, 2, 20000);
     assert_int_equal(take_now(&s, k), LOCK_MINORITY);
     run_for(&s, 40000);
-    assert_null(engine_lock_lost(k));
-    engine_lock_release(k, on_done, &done);
+    assert_null(quorum_lock_lost(k));
+    quorum_lock_release(k, on_done, &done);
     wait_done(&s, &done);
     for (size_t i = 0; i < s.n; i++)
         assert_null(s.engines[i].holder.token);
@@ -191,19 +193,19 @@ static void after_a_long_sleep_the_engines_are_asked_before_a_change(void **stat
         struct sim s;
         bool sure = false;
         three(&s);
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         assert_int_equal(take_now(&s, k), LOCK_HELD);
         run_for(&s, 20000);
-        assert_true(engine_lock_sure(k, on_done, &sure));
+        assert_true(quorum_lock_sure(k, on_done, &sure));
         s.clock.wall += 3600 * 1000; /* the machine was asleep, and only the wall clock has advanced */
         if (broken)
             for (size_t i = 0; i < s.n; i++)
                 s.engines[i].holder.token = NULL;
-        assert_null(engine_lock_lost(k));
-        assert_false(engine_lock_sure(k, on_done, &sure));
+        assert_null(quorum_lock_lost(k));
+        assert_false(quorum_lock_sure(k, on_done, &sure));
         assert_false(sure);
         wait_done(&s, &sure);
-        assert_int_equal(engine_lock_lost(k) != NULL, broken);
+        assert_int_equal(quorum_lock_lost(k) != NULL, broken);
         sim_end(&s);
     }
 }
@@ -218,15 +220,15 @@ static void twice(struct sim *s, unsigned long long seed) {
     add_name(s, 0);
 }
 
-static size_t engines_of(const struct engine_lock *k) {
+static size_t engines_of(const struct quorum_lock *k) {
     size_t n;
-    const struct lock_answer *answers = engine_lock_answers(k, &n);
-    return lock_engines(answers, n);
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
+    return lock_node_count(answers, n);
 }
 
-static void release_now(struct sim *s, struct engine_lock *k) {
+static void release_now(struct sim *s, struct quorum_lock *k) {
     bool done = false;
-    engine_lock_release(k, on_done, &done);
+    quorum_lock_release(k, on_done, &done);
     wait_done(s, &done);
 }
 
@@ -235,18 +237,18 @@ static void an_engine_with_two_names_has_one_vote(void **state) {
     for (unsigned long long seed = 1; seed <= 40; seed++) {
         struct sim s;
         twice(&s, seed);
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         const bool reaches_both = seed % 2;
         if (!reaches_both)
             cut_off(&s, 0, 1, 3600 * 1000);
         assert_int_equal(take_now(&s, k), reaches_both ? LOCK_HELD : LOCK_MINORITY);
         assert_int_equal(engines_of(k), 2);
         run_for(&s, 10000);
-        assert_null(engine_lock_lost(k));
+        assert_null(quorum_lock_lost(k));
         release_now(&s, k);
         assert_int_equal(s.engines[0].removals, 1);
         assert_null(s.engines[0].holder.token);
-        assert_false(engine_lock_left(k, 0) || engine_lock_left(k, 2));
+        assert_false(quorum_lock_left(k, 0) || quorum_lock_left(k, 2));
         sim_end(&s);
     }
 }
@@ -256,11 +258,11 @@ static void one_answering_name_of_an_engine_is_enough(void **state) {
     for (unsigned long long seed = 1; seed <= 40; seed++) {
         struct sim s;
         twice(&s, seed);
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         assert_int_equal(take_now(&s, k), LOCK_HELD);
         cut_off(&s, 0, seed % 2 ? 0 : 2, 3600 * 1000);
         run_for(&s, 30000);
-        assert_null(engine_lock_lost(k));
+        assert_null(quorum_lock_lost(k));
         if (seed % 4 < 2) {
             release_now(&s, k);
             assert_null(s.engines[0].holder.token);
@@ -268,7 +270,7 @@ static void one_answering_name_of_an_engine_is_enough(void **state) {
         } else {
             s.engines[0].holder.token = NULL;
             run_for(&s, 30000);
-            assert_non_null(engine_lock_lost(k));
+            assert_non_null(quorum_lock_lost(k));
         }
         sim_end(&s);
     }
@@ -283,10 +285,10 @@ static void an_engine_with_two_names_is_taken_over_and_unlocked_once(void **stat
         leave_lock(&s, "a");
         s.engines[0].holder.node = labelled ? "n3" : "";
         s.engines[1].holder.node = labelled ? "n2" : "";
-        struct engine_lock *k = add_idle(&s, "a", nowhere);
+        struct quorum_lock *k = add_idle(&s, "a", nowhere);
         assert_int_equal(take_now(&s, k), LOCK_HELD);
         run_for(&s, 10000);
-        assert_null(engine_lock_lost(k));
+        assert_null(quorum_lock_lost(k));
         if (labelled)
             assert_int_equal(s.engines[0].removals, 1);
         s.engines[0].removals = 0;
@@ -294,7 +296,7 @@ static void an_engine_with_two_names_is_taken_over_and_unlocked_once(void **stat
         assert_int_equal(s.engines[0].removals, 1);
         assert_null(s.engines[0].holder.token);
         run_for(&s, 10000);
-        assert_non_null(engine_lock_lost(k));
+        assert_non_null(quorum_lock_lost(k));
         sim_end(&s);
     }
 }
@@ -304,7 +306,7 @@ static void a_second_name_is_recognized_when_it_answers_again(void **state) {
     for (unsigned long long seed = 1; seed <= 40; seed++) {
         struct sim s;
         twice(&s, seed);
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         cut_off(&s, 0, 2, 20000);
         s.engines[1].refuses = 503;
         assert_int_equal(take_now(&s, k), LOCK_MINORITY);
@@ -314,7 +316,7 @@ static void a_second_name_is_recognized_when_it_answers_again(void **state) {
         s.engines[1].refuses = 0;
         run_for(&s, 10000);
         assert_non_null(s.engines[1].holder.token);
-        assert_null(engine_lock_lost(k));
+        assert_null(quorum_lock_lost(k));
         release_now(&s, k);
         for (size_t i = 0; i < s.n; i++)
             assert_null(s.engines[i].holder.token);
@@ -331,20 +333,20 @@ static void an_engine_is_watched_through_the_name_that_answers(void **state) {
         s.quick = true;
         set_engines(&s, 3);
         add_name(&s, 0);
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         for (size_t name = 0; name < 4; name++)
             if (name != 1)
                 cut_off(&s, 0, name, 3600 * 1000);
         assert_int_equal(take_now(&s, k), LOCK_MINORITY);
-        s.engines[0].holder = *engine_lock_holder(k);
+        s.engines[0].holder = *quorum_lock_holder(k);
         s.engines[0].holder.node = "n1";
         s.ops[0].cut[3] = false;
         run_for(&s, 30000);
-        assert_null(engine_lock_lost(k));
+        assert_null(quorum_lock_lost(k));
         assert_int_equal(engines_of(k), 3);
         s.engines[0].holder.token = NULL;
         run_for(&s, 30000);
-        assert_non_null(engine_lock_lost(k));
+        assert_non_null(quorum_lock_lost(k));
         sim_end(&s);
     }
 }
@@ -360,40 +362,40 @@ static void a_missing_lock_is_found_although_plugins_or_the_swarm_block_requests
             s.engines[i].no_leader = !hangs;
             s.engines[i].plugin_hangs = hangs;
         }
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         assert_int_equal(take_now(&s, k), LOCK_HELD);
         release_now(&s, k);
         for (size_t i = 0; i < s.n; i++) {
             assert_null(s.engines[i].holder.token);
-            assert_false(engine_lock_left(k, i));
+            assert_false(quorum_lock_left(k, i));
         }
-        struct engine_lock *next = add_idle(&s, "b", NULL);
+        struct quorum_lock *next = add_idle(&s, "b", NULL);
         assert_int_equal(take_now(&s, next), LOCK_HELD);
         for (size_t i = 0; i < s.n; i++)
             s.engines[i].holder.token = NULL; /* as if an operator had removed the volumes */
         run_for(&s, 30000);
-        assert_non_null(engine_lock_lost(next));
+        assert_non_null(quorum_lock_lost(next));
         sim_end(&s);
     }
 }
 
 /* From API 1.42 on, a manager without a leader can need 20 s for the list of volumes. A volume plugin can delay the request for a single volume. See
- * docker/engine_lock_ask.c. */
+ * docker/volume_wire.c. */
 static void one_of_the_two_requests_for_volumes_is_enough(void **state) {
     (void)state;
     for (const char *hangs = "GL"; *hangs; hangs++) {
         struct sim s;
         three(&s);
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         assert_int_equal(take_now(&s, k), LOCK_HELD);
         for (size_t i = 0; i < s.n; i++)
             s.engines[i].hangs = *hangs;
         assert_int_equal(take_now(&s, add_idle(&s, "b", NULL)), LOCK_REFUSED);
         run_for(&s, 30000);
-        assert_null(engine_lock_lost(k));
+        assert_null(quorum_lock_lost(k));
         leave_lock(&s, "c");
         run_for(&s, 30000);
-        assert_non_null(engine_lock_lost(k));
+        assert_non_null(quorum_lock_lost(k));
         sim_end(&s);
     }
 }
@@ -406,9 +408,9 @@ static void an_engine_that_refuses_requests_does_not_count_as_free(void **state)
         size_t n;
         three(&s);
         s.engines[0].refuses = s.engines[1].refuses = statuses[i];
-        struct engine_lock *k = add_idle(&s, "a", NULL);
+        struct quorum_lock *k = add_idle(&s, "a", NULL);
         assert_int_equal(take_now(&s, k), LOCK_MINORITY);
-        const struct lock_answer *answers = engine_lock_answers(k, &n);
+        const struct lock_answer *answers = quorum_lock_answers(k, &n);
         assert_int_equal(answers[0].seen, LOCK_SILENT);
         assert_non_null(strstr(answers[0].why, arena_printf(s.a, "%ld", statuses[i])));
         sim_end(&s);

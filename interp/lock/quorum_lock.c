@@ -1,31 +1,17 @@
-#include "docker/engine_lock_priv.h"
+#include "lock/quorum_lock_priv.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 static const int64_t watch_ms = 3000;    /* time between two checks */
-/* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. A second `resume` that has already
- * read the labels of the earlier volume can still delete the new volume. Unless an engine is slow, that deletion happens within fresh_ms + remove_ms (see
- * engine_lock_ask.c). */
+/* After a resumed run has replaced its earlier lock, quorate waits this long to detect a second `resume` of the same run. A
+ * second `resume` that has already read the labels of the earlier marker can still delete the new marker. Unless a node is slow,
+ * that deletion happens within fresh_ms + lock_remove_ms (see quorum_lock_ask.c). */
 static const int64_t settle_ms = 4500;
-static const int64_t jitter_ms = 300;    /* minimum delay after LOCK_WAIT before quorate tries again to create the volumes. quorate adds a random delay */
+/* minimum delay after LOCK_WAIT before quorate tries again to create the markers. quorate adds a random delay */
+static const int64_t jitter_ms = 300;
 static const int64_t asleep_ms = 10000;  /* if the last check is older than this, the process or its machine may have been suspended */
 enum { max_tries = 8 };                  /* after this many LOCK_WAIT verdicts, quorate stops trying to acquire the lock */
-
-struct engines_wire {
-    struct lock_wire wire;
-    struct engines *engines;
-};
-
-static void wire_call(struct lock_wire *w, const struct engine_call *call) {
-    engines_call(((struct engines_wire *)w)->engines, call);
-}
-
-struct lock_wire *lock_wire_engines(struct arena *a, struct engines *e) {
-    struct engines_wire *w = arena_new_of(a, struct engines_wire);
-    *w = (struct engines_wire){.wire = {.call = wire_call}, .engines = e};
-    return &w->wire;
-}
 
 static bool is_in(const char *const *names, const char *name) {
     for (; names && *names; names++)
@@ -34,16 +20,16 @@ static bool is_in(const char *const *names, const char *name) {
     return false;
 }
 
-struct engine_lock *engine_lock_new(struct arena *a, const struct engine_lock_spec *spec) {
-    struct engine_lock *k = arena_new_of(a, struct engine_lock);
-    *k = (struct engine_lock){.arena = a, .spec = *spec, .who = spec->who};
+struct quorum_lock *quorum_lock_new(struct arena *a, const struct quorum_lock_spec *spec) {
+    struct quorum_lock *k = arena_new_of(a, struct quorum_lock);
+    *k = (struct quorum_lock){.arena = a, .spec = *spec, .who = spec->who};
     while (spec->nodes[k->n])
         k->n++;
-    k->engines = arena_array(a, struct site_engine, k->n + 1);
+    k->nodes = arena_array(a, struct lock_node, k->n + 1);
     k->answers = arena_array(a, struct lock_answer, k->n + 1);
     k->had = arena_array(a, bool, k->n + 1);
     for (size_t i = 0; i < k->n; i++) {
-        k->engines[i] = (struct site_engine){.k = k, .at = i, .via = i, .before = is_in(spec->held, spec->nodes[i])};
+        k->nodes[i] = (struct lock_node){.k = k, .at = i, .via = i, .before = is_in(spec->held, spec->nodes[i])};
         k->answers[i] = (struct lock_answer){.node = spec->nodes[i], .why = "not asked"};
         k->had[i] = false;
     }
@@ -52,7 +38,7 @@ struct engine_lock *engine_lock_new(struct arena *a, const struct engine_lock_sp
 
 /* ---- acquiring the lock ---- */
 
-static void finish(struct engine_lock *k, enum lock_verdict v) {
+static void finish(struct quorum_lock *k, enum lock_verdict v) {
     k->verdict = v;
     for (size_t i = 0; i < k->n; i++)
         k->had[i] = k->answers[i].seen == LOCK_OURS;
@@ -60,24 +46,24 @@ static void finish(struct engine_lock *k, enum lock_verdict v) {
     k->done(k->ud);
 }
 
-static void given_back(struct engine_lock *k) {
+static void given_back(struct quorum_lock *k) {
     finish(k, LOCK_REFUSED);
 }
 
-static bool may_be_left(const struct engine_lock *k, size_t i) {
-    const struct site_engine *e = &k->engines[i];
+static bool may_be_left(const struct quorum_lock *k, size_t i) {
+    const struct lock_node *e = &k->nodes[i];
     return e->ours || e->maybe || (k->gives_back && e->before && k->answers[i].seen == LOCK_SILENT);
 }
 
-static void clear_all(struct engine_lock *k, void (*next)(struct engine_lock *k)) {
-    engine_lock_round_begin(k, next);
+static void clear_all(struct quorum_lock *k, void (*next)(struct quorum_lock *k)) {
+    quorum_lock_round_begin(k, next);
     for (size_t i = 0; i < k->n; i++)
-        if (may_be_left(k, i) || (k->engines[i].busy && k->engines[i].op == OP_EXTEND))
-            engine_lock_round_clear(&k->engines[i]);
-    engine_lock_round_one_over(k);
+        if (may_be_left(k, i) || (k->nodes[i].busy && k->nodes[i].op == OP_EXTEND))
+            quorum_lock_round_clear(&k->nodes[i]);
+    quorum_lock_round_one_over(k);
 }
 
-static void refuse(struct engine_lock *k) {
+static void refuse(struct quorum_lock *k) {
     k->refused_for = arena_array(k->arena, struct lock_answer, k->n + 1);
     memcpy(k->refused_for, k->answers, k->n * sizeof *k->answers);
     if (k->resumed && k->stopped)
@@ -86,15 +72,15 @@ static void refuse(struct engine_lock *k) {
         clear_all(k, given_back);
 }
 
-static void create(struct engine_lock *k);
+static void create(struct quorum_lock *k);
 
 static void again(void *ud) {
-    struct engine_lock *k = ud;
+    struct quorum_lock *k = ud;
     k->timer = 0;
     create(k);
 }
 
-static void judge(struct engine_lock *k) {
+static void judge(struct quorum_lock *k) {
     const enum lock_verdict v = k->stopped ? LOCK_REFUSED : lock_judge(k->answers, k->n, k->who.run);
     if (v == LOCK_REFUSED || (v == LOCK_WAIT && ++k->tries >= max_tries)) {
         refuse(k);
@@ -107,16 +93,16 @@ static void judge(struct engine_lock *k) {
 }
 
 static void confirm(void *ud) {
-    struct engine_lock *k = ud;
+    struct quorum_lock *k = ud;
     k->timer = 0;
-    engine_lock_round_begin(k, judge);
+    quorum_lock_round_begin(k, judge);
     for (size_t i = 0; i < k->n; i++)
         if (k->answers[i].seen == LOCK_OURS)
-            engine_lock_round_ask(&k->engines[i], OP_LOOK);
-    engine_lock_round_one_over(k);
+            quorum_lock_round_ask(&k->nodes[i], OP_LOOK);
+    quorum_lock_round_one_over(k);
 }
 
-static void created(struct engine_lock *k) {
+static void created(struct quorum_lock *k) {
     if (!k->took_over || k->stopped) {
         judge(k);
         return;
@@ -125,38 +111,38 @@ static void created(struct engine_lock *k) {
     k->timer = loop_timer(k->spec.loop, settle_ms, confirm, k);
 }
 
-static void create(struct engine_lock *k) {
-    engine_lock_round_begin(k, created);
+static void create(struct quorum_lock *k) {
+    quorum_lock_round_begin(k, created);
     for (size_t i = 0; i < k->n && !k->stopped; i++)
         if (k->answers[i].seen == LOCK_FREE || k->answers[i].seen == LOCK_OTHERS)
-            engine_lock_round_ask(&k->engines[i], OP_CREATE);
-    engine_lock_round_one_over(k);
+            quorum_lock_round_ask(&k->nodes[i], OP_CREATE);
+    quorum_lock_round_one_over(k);
 }
 
-static void replaced(struct engine_lock *k) {
+static void replaced(struct quorum_lock *k) {
     k->replaces = false;
     create(k);
 }
 
-/* Removes the volumes that belonged to `run` in the last check. */
-static void clear_theirs(struct engine_lock *k, const char *run, void (*next)(struct engine_lock *k)) {
-    engine_lock_round_begin(k, next);
+/* Removes the markers that belonged to `run` in the last check. */
+static void clear_theirs(struct quorum_lock *k, const char *run, void (*next)(struct quorum_lock *k)) {
+    quorum_lock_round_begin(k, next);
     for (size_t i = 0; i < k->n; i++)
         if (k->answers[i].seen == LOCK_OTHERS && !strcmp(k->answers[i].holder.run, run)) {
-            k->engines[i].theirs = k->answers[i].holder;
-            engine_lock_round_clear(&k->engines[i]);
+            k->nodes[i].theirs = k->answers[i].holder;
+            quorum_lock_round_clear(&k->nodes[i]);
         }
-    engine_lock_round_one_over(k);
+    quorum_lock_round_one_over(k);
 }
 
-static void name_holder(struct engine_lock *k) {
+static void name_holder(struct quorum_lock *k) {
     struct clock *c = loop_clock(k->spec.loop);
     k->who.since = c->wall_ms(c);
     k->who.fence = lock_fence(k->answers, k->n, k->who.since);
     k->who.token = arena_printf(k->arena, "%016llx", (unsigned long long)c->random(c));
 }
 
-static void looked(struct engine_lock *k) {
+static void looked(struct quorum_lock *k) {
     bool own = false, others = k->stopped;
     for (size_t i = 0; i < k->n; i++)
         if (k->answers[i].seen == LOCK_OTHERS) {
@@ -177,45 +163,49 @@ static void looked(struct engine_lock *k) {
     clear_theirs(k, k->who.run, replaced);
 }
 
-static void look_all(struct engine_lock *k, void (*next)(struct engine_lock *k)) {
-    engine_lock_round_begin(k, next);
+static void look_all(struct quorum_lock *k, void (*next)(struct quorum_lock *k)) {
+    quorum_lock_round_begin(k, next);
     for (size_t i = 0; i < k->n; i++)
-        if (!k->engines[i].same)
-            engine_lock_round_ask(&k->engines[i], OP_LOOK);
-    engine_lock_round_one_over(k);
+        if (!k->nodes[i].same)
+            quorum_lock_round_ask(&k->nodes[i], OP_LOOK);
+    quorum_lock_round_one_over(k);
 }
 
-void engine_lock_take(struct engine_lock *k, engine_lock_fn *done, void *ud) {
+void quorum_lock_take(struct quorum_lock *k, quorum_lock_fn *done, void *ud) {
     k->done = done;
     k->ud = ud;
     look_all(k, looked);
 }
 
-void engine_lock_stop(struct engine_lock *k) {
+void quorum_lock_stop(struct quorum_lock *k) {
     k->stopped = true;
 }
 
-enum lock_verdict engine_lock_verdict(const struct engine_lock *k) {
+enum lock_verdict quorum_lock_verdict(const struct quorum_lock *k) {
     return k->verdict;
 }
 
-const struct lock_answer *engine_lock_answers(const struct engine_lock *k, size_t *ret_n) {
+const struct lock_answer *quorum_lock_answers(const struct quorum_lock *k, size_t *ret_n) {
     *ret_n = k->n;
     return k->refused_for ? k->refused_for : k->answers;
 }
 
-bool engine_lock_left(const struct engine_lock *k, size_t i) {
-    return may_be_left(k, i) || (k->engines[i].removed && k->answers[i].seen == LOCK_SILENT);
+bool quorum_lock_left(const struct quorum_lock *k, size_t i) {
+    return may_be_left(k, i) || (k->nodes[i].removed && k->answers[i].seen == LOCK_SILENT);
 }
 
-const struct lock_holder *engine_lock_holder(const struct engine_lock *k) {
+const struct lock_holder *quorum_lock_holder(const struct quorum_lock *k) {
     return &k->who;
+}
+
+const struct lock_wire *quorum_lock_wire(const struct quorum_lock *k) {
+    return k->spec.wire;
 }
 
 /* ---- watching ---- */
 
 static void tell(void *ud) {
-    struct engine_lock *k = ud;
+    struct quorum_lock *k = ud;
     if (k->told && k->lost) {
         void (*told)(void *, const char *) = k->told;
         k->told = NULL;
@@ -223,7 +213,7 @@ static void tell(void *ud) {
     }
 }
 
-static const char *lost_text(struct engine_lock *k) {
+static const char *lost_text(struct quorum_lock *k) {
     struct buf b = BUF_INIT;
     buf_adds(&b, "this run has lost the lock:");
     const size_t intro_len = b.len;
@@ -242,20 +232,21 @@ static const char *lost_text(struct engine_lock *k) {
     return s;
 }
 
-static void judge_watched(struct site_engine *e) {
-    struct engine_lock *k = e->k;
+static void judge_watched(struct lock_node *e) {
+    struct quorum_lock *k = e->k;
     const struct lock_answer *ans = &k->answers[e->at];
     if (k->minority && ans->seen == LOCK_FREE && !k->had[e->at] && !e->removed && e->op == OP_WATCH) {
-        engine_lock_ask(e, OP_EXTEND);
+        quorum_lock_ask(e, OP_EXTEND);
         return;
     }
     size_t ours = 0, others = 0;
-    for (size_t i = 0; i < k->n; i++) { /* check all answers: if e is another name of a known engine, the answer of that engine may have changed */
+    /* check all answers: if e is another name of a known node, the answer of that node may have changed */
+    for (size_t i = 0; i < k->n; i++) {
         k->had[i] |= k->answers[i].seen == LOCK_OURS;
         ours += k->answers[i].seen == LOCK_OURS;
         others += k->answers[i].seen == LOCK_OTHERS;
     }
-    if (k->minority && ours >= lock_majority(lock_engines(k->answers, k->n)) && !others)
+    if (k->minority && ours >= lock_majority(lock_node_count(k->answers, k->n)) && !others)
         k->minority = false;
     if (!k->lost && lock_lost(k->answers, k->had, k->n, k->minority)) {
         k->lost = lost_text(k);
@@ -263,32 +254,33 @@ static void judge_watched(struct site_engine *e) {
     }
 }
 
-static bool any_busy(const struct engine_lock *k) {
+static bool any_busy(const struct quorum_lock *k) {
     for (size_t i = 0; i < k->n; i++)
-        if (k->engines[i].busy)
+        if (k->nodes[i].busy)
             return true;
     return false;
 }
 
-void engine_lock_watched(struct site_engine *e) {
-    struct engine_lock *k = e->k;
+void quorum_lock_watched(struct lock_node *e) {
+    struct quorum_lock *k = e->k;
     if (!k->watching)
         return;
     if (e->again) {
         e->again = false;
-        engine_lock_ask(e, OP_WATCH);
+        quorum_lock_ask(e, OP_WATCH);
         return;
     }
     judge_watched(e);
     while (k->waiting && !any_busy(k)) {
         const struct waiting_act *w = k->waiting;
         k->waiting = w->next;
-        w->go(w->ud);
+        if (!k->partner || quorum_lock_sure(k->partner, w->go, w->ud))
+            w->go(w->ud);
     }
 }
 
 static void look_again(void *ud) {
-    struct engine_lock *k = ud;
+    struct quorum_lock *k = ud;
     struct clock *c = loop_clock(k->spec.loop);
     k->timer = 0;
     if (!k->watching)
@@ -296,17 +288,27 @@ static void look_again(void *ud) {
     k->looked_mono = c->mono_ms(c);
     k->looked_wall = c->wall_ms(c);
     for (size_t i = 0; i < k->n; i++)
-        if (!k->engines[i].busy && !k->engines[i].same && (k->minority || k->had[i]))
-            engine_lock_ask(&k->engines[i], OP_WATCH);
+        if (!k->nodes[i].busy && !k->nodes[i].same && (k->minority || k->had[i]))
+            quorum_lock_ask(&k->nodes[i], OP_WATCH);
     k->timer = loop_timer(k->spec.loop, watch_ms, look_again, k);
 }
 
-void engine_lock_watch(struct engine_lock *k) {
+void quorum_lock_watch(struct quorum_lock *k) {
     k->watching = true;
     look_again(k);
 }
 
-void engine_lock_tell(struct engine_lock *k, void (*told)(void *ud, const char *why), void *ud) {
+void quorum_lock_pair(struct quorum_lock *k, struct quorum_lock *partner) {
+    k->partner = partner;
+}
+
+struct quorum_lock *quorum_lock_partner(const struct quorum_lock *k) {
+    return k->partner;
+}
+
+void quorum_lock_tell(struct quorum_lock *k, void (*told)(void *ud, const char *why), void *ud) {
+    if (k->partner)
+        quorum_lock_tell(k->partner, told, ud);
     k->told = told;
     k->told_ud = ud;
     k->used |= told != NULL;
@@ -314,55 +316,57 @@ void engine_lock_tell(struct engine_lock *k, void (*told)(void *ud, const char *
         loop_timer(k->spec.loop, 0, tell, k);
 }
 
-bool engine_lock_sure(struct engine_lock *k, engine_lock_fn *go, void *ud) {
+bool quorum_lock_sure(struct quorum_lock *k, quorum_lock_fn *go, void *ud) {
     struct clock *c = loop_clock(k->spec.loop);
     /* the monotonic clock stops while the machine is suspended, but the wall clock continues (clock_gettime(2)) */
     const bool slept = c->mono_ms(c) - k->looked_mono > asleep_ms || c->wall_ms(c) - k->looked_wall > asleep_ms;
     if (!k->watching || (!slept && !k->waiting))
-        return true;
+        return !k->partner || quorum_lock_sure(k->partner, go, ud);
     struct waiting_act *w = arena_new_of(k->arena, struct waiting_act);
     *w = (struct waiting_act){.next = k->waiting, .go = go, .ud = ud};
     k->waiting = w;
     if (!slept)
         return false;
     for (size_t i = 0; i < k->n; i++)
-        k->engines[i].again = k->engines[i].busy;
+        k->nodes[i].again = k->nodes[i].busy;
     loop_timer_stop(k->spec.loop, k->timer);
     look_again(k);
     return false;
 }
 
-bool engine_lock_untouched(const struct engine_lock *k) {
+bool quorum_lock_untouched(const struct quorum_lock *k) {
     return k->resumed && !k->used;
 }
 
-const char *engine_lock_lost(const struct engine_lock *k) {
-    return k->lost;
+const char *quorum_lock_lost(const struct quorum_lock *k) {
+    return k->lost || !k->partner ? k->lost : k->partner->lost;
 }
 
-static void unwatch(struct engine_lock *k) {
+static void unwatch(struct quorum_lock *k) {
     k->watching = false;
     k->waiting = NULL;
     loop_timer_stop(k->spec.loop, k->timer);
     k->timer = 0;
 }
 
-void engine_lock_keep(struct engine_lock *k) {
+void quorum_lock_keep(struct quorum_lock *k) {
     unwatch(k);
     k->kept = true;
+    if (k->partner)
+        quorum_lock_keep(k->partner);
 }
 
-bool engine_lock_kept(const struct engine_lock *k) {
+bool quorum_lock_kept(const struct quorum_lock *k) {
     return k->kept;
 }
 
 /* ---- releasing the lock, and removing the lock of another run ---- */
 
-static void done(struct engine_lock *k) {
+static void done(struct quorum_lock *k) {
     k->done(k->ud);
 }
 
-void engine_lock_release(struct engine_lock *k, engine_lock_fn *fn, void *ud) {
+void quorum_lock_release(struct quorum_lock *k, quorum_lock_fn *fn, void *ud) {
     unwatch(k);
     k->gives_back = true;
     k->done = fn;
@@ -370,13 +374,13 @@ void engine_lock_release(struct engine_lock *k, engine_lock_fn *fn, void *ud) {
     clear_all(k, done);
 }
 
-void engine_lock_look(struct engine_lock *k, engine_lock_fn *fn, void *ud) {
+void quorum_lock_look(struct quorum_lock *k, quorum_lock_fn *fn, void *ud) {
     k->done = fn;
     k->ud = ud;
     look_all(k, done);
 }
 
-void engine_lock_break(struct engine_lock *k, const char *run, engine_lock_fn *fn, void *ud) {
+void quorum_lock_break(struct quorum_lock *k, const char *run, quorum_lock_fn *fn, void *ud) {
     k->done = fn;
     k->ud = ud;
     clear_theirs(k, run, done);
