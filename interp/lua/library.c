@@ -28,7 +28,8 @@ static void unknown(struct library *lib, const char *name, enum def_kind kind, s
     for (size_t i = 0; i < n; i++) {
         struct entry *e = library_entry(lib, names[i], READER_SITE);
         const struct def *def = e->kind < 0 ? entry_load(lib, lib->sandbox->L, e, err_new(err->arena)) : NULL;
-        if (def ? def->kind == kind : e->kind == (int)kind)
+        const int found = def ? (int)def->kind : e->kind;
+        if (found == (int)kind || (kind == DEF_ACTION && found == DEF_WAIT)) /* a step names both under `uses` */
             fit[k++] = names[i];
     }
     if (k)

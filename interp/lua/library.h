@@ -1,9 +1,10 @@
-/* library.h: the library of Lua files, which define actions, probes, rules, events, capabilities, findings and functions.
+/* library.h: the library of Lua files, which define actions, probes, waits, rules, events, capabilities, findings and functions.
  *
  * Files, with names as in value/files.h:
  *   stdlib/db/family.lua              the system of the family db (lua/family.h)
  *   stdlib/db/actions/leave.lua       the action db.leave
  *   stdlib/db/probes/cluster.lua      the probe db.cluster
+ *   stdlib/db/waits/until_led.lua     the wait db.until_led
  *   stdlib/db/functions.lua           a module with many definitions. Each definition begins with a line such as
  *                                     `functions.best_survivor = func {`. A module can have any name, and returns the table with its definitions
  *   stdlib/db/leave.lua               the definition db.leave, of any kind. Sites use this layout
@@ -24,7 +25,7 @@
 #include "value/files.h"
 #include "value/schema.h"
 
-enum def_kind { DEF_ACTION, DEF_PROBE, DEF_RULE, DEF_EVENT, DEF_CAPABILITY, DEF_FINDING, DEF_FAMILY, DEF_FUNC };
+enum def_kind { DEF_ACTION, DEF_PROBE, DEF_RULE, DEF_EVENT, DEF_CAPABILITY, DEF_FINDING, DEF_FAMILY, DEF_WAIT, DEF_FUNC };
 
 /* The Lua functions that a definition can have. The table `kinds` in library_decl.c has the functions of each kind. */
 enum def_fn {

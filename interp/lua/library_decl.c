@@ -141,6 +141,19 @@ static const struct field probe_fields[] = {
     {0},
 };
 
+static const struct field wait_fields[] = {
+    COMMON,
+    INPUTS,
+    {"needs", F_LIST, false, "the parts of the state that the wait reads", NULL, NULL},
+    {"wait_for", F_STRING, true, "the condition, as the text of an expression. It reads the inputs as with.NAME", NULL, NULL},
+    {"effect", F_MAP, false, "the state after a successful wait, as in a step", NULL, NULL},
+    {"title", F_STRING, false, "as in a step. It can contain ${{ with.NAME }}", NULL, NULL},
+    {"message", F_STRING, false, "as in a step. It can contain ${{ with.NAME }}", NULL, NULL},
+    {"every", F_DURATION, false, "as in a step (default 5s)", NULL, NULL},
+    {"timeout", F_DURATION, false, "as in a step (default 5m)", NULL, NULL},
+    {0},
+};
+
 static const struct field rule_fields[] = {
     COMMON,
     {"needs", F_LIST, false, "the parts of the state that the rule reads. quorate checks the rule only if the runbook probes all these parts", NULL, NULL},
@@ -237,6 +250,7 @@ static const struct {
     [DEF_CAPABILITY] = {"capability", capability_fields, 1u << FN_HOLDS},
     [DEF_FINDING] = {"finding", finding_fields, 1u << FN_WHEN},
     [DEF_FAMILY] = {"family", family_fields, 1u << FN_APPLIES},
+    [DEF_WAIT] = {"wait", wait_fields, 0},
     [DEF_FUNC] = {"func", func_fields, 1u << FN_CALL},
 };
 

@@ -66,6 +66,8 @@ static size_t begins_definition(const char *line, const char **name, int *kind) 
     const size_t word = strspn(p, name_chars);
     for (*kind = DEF_ACTION; *kind <= DEF_FUNC; ++*kind) {
         const char *s = def_kind_name((enum def_kind)*kind);
+        if (*kind == DEF_WAIT && !strspn(p + word + strspn(p + word, " "), "{(")) /* `m.wait = wait` exports a local function */
+            continue;
         if (*kind != DEF_FAMILY && strlen(s) == word && !memcmp(s, p, word)) /* a family has its own file */
             return n;
     }
@@ -127,6 +129,15 @@ static void add_helpers(struct library *lib, const char *name, const char *famil
     helpers_named(lib, name)[owner] = (struct helpers){.family = family, .file = file};
 }
 
+/* Returns the kind of all definitions in a folder of a family, or -1. */
+static int kind_of_folder(const char *name, size_t len) {
+    static const char *const folders[] = {[DEF_ACTION] = "actions", [DEF_PROBE] = "probes", [DEF_WAIT] = "waits"};
+    for (int kind = 0; kind < (int)(sizeof folders / sizeof *folders); kind++)
+        if (folders[kind] && strlen(folders[kind]) == len && !memcmp(folders[kind], name, len))
+            return kind;
+    return -1;
+}
+
 static void list_file(struct library *lib, const char *file) {
     struct arena *a = lib->arena;
     const bool own = files_is_own(lib->files, file);
@@ -134,14 +145,13 @@ static void list_file(struct library *lib, const char *file) {
     const size_t len = strlen(base) - strlen(".lua"), folder = slash && slash + 1 < base ? (size_t)(base - slash - 2) : 0;
     int kind = -1;
     if (folder) {
-        const bool actions = folder == 7 && !memcmp(slash + 1, "actions", folder), probes = folder == 6 && !memcmp(slash + 1, "probes", folder);
         if (folder == 3 && !memcmp(slash + 1, "lib", folder)) {
             const char *family = arena_strndup(a, rest, (size_t)(slash - rest));
             add_helpers(lib, arena_printf(a, "%s/%.*s", family, (int)len, base), family, file);
         }
-        if (!actions && !probes)
+        kind = kind_of_folder(slash + 1, folder);
+        if (kind < 0)
             return;
-        kind = actions ? DEF_ACTION : DEF_PROBE;
     }
     if (!len || slash == rest || (!own && !strcmp(files_path(file), old_names)))
         return;

@@ -180,7 +180,8 @@ static int load_definition(lua_State *L) {
     if (lua_type(L, -1) != LUA_TUSERDATA || !sandbox_has_mt(L, -1, b->mt_def)) {
         err_add(ld->err, mark_whole(ld->src), "no-definition",
                 e->module ? "the file must return a table with this definition"
-                          : "the file must return action {…}, probe {…}, rule {…}, event {…}, capability {…}, finding {…} or func {…}");
+                          : "the file must return action {…}, probe {…}, wait {…}, rule {…}, event {…}, capability {…}, "
+                            "finding {…} or func {…}");
         return 0;
     }
     ld->def->kind = (enum def_kind) * (int *)lua_touserdata(L, -1);

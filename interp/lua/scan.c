@@ -156,6 +156,26 @@ bool tok_is(const char *text, const struct tok *t, const char *word) {
 
 /* --- positions --- */
 
+size_t scan_template_end(const char *text, size_t len, size_t from) {
+    size_t pos = from, depth = 0;
+    for (;;) {
+        struct tok t = scan_next(text, len, &pos);
+        if (t.kind == TOK_END)
+            return 0;
+        if (tok_is(text, &t, "{"))
+            depth++;
+        else if (tok_is(text, &t, "}")) {
+            if (depth)
+                depth--;
+            else if (t.at + 1 < len && text[t.at + 1] == '}')
+                return t.at;
+            else
+                return 0;
+        } else if (t.kind == TOK_BAD && t.at + t.len == len && t.len > 1)
+            return 0;
+    }
+}
+
 struct mark scan_mark(struct mark at, const char *text, size_t off, size_t len) {
     if (!at.src || !at.line)
         return at;

@@ -17,6 +17,8 @@ struct tok scan_next(const char *text, size_t len, size_t *pos);
 /* Returns all tokens. The last token is TOK_END, which *ret_n does not count. */
 struct tok *scan_all(struct arena *a, const char *text, size_t len, size_t *ret_n);
 bool tok_is(const char *text, const struct tok *t, const char *word);
+/* Returns the position of the `}}` that ends the expression at `from`, or 0. Braces in Lua strings and tables do not count. */
+size_t scan_template_end(const char *text, size_t len, size_t from);
 
 /* Finds the references of an expression and stores them in e->refs. */
 void scan_refs(struct arena *a, struct expr *e, const struct tok *toks);

@@ -27,27 +27,6 @@ struct tmpl {
 
 enum { max_depth = 64, max_exprs = 1000 /* max_exprs: maximum number of expressions in one string */ };
 
-/* Returns the position of the `}}` that ends the expression at `from`, or 0. Braces in Lua strings and tables do not count. */
-static size_t expr_end(const char *text, size_t len, size_t from) {
-    size_t pos = from, depth = 0;
-    for (;;) {
-        struct tok t = scan_next(text, len, &pos);
-        if (t.kind == TOK_END)
-            return 0;
-        if (tok_is(text, &t, "{"))
-            depth++;
-        else if (tok_is(text, &t, "}")) {
-            if (depth)
-                depth--;
-            else if (t.at + 1 < len && text[t.at + 1] == '}')
-                return t.at;
-            else
-                return 0;
-        } else if (t.kind == TOK_BAD && t.at + t.len == len && t.len > 1)
-            return 0;
-    }
-}
-
 static void add_part(struct arena *a, struct tmpl *t, struct part p) {
     if (!(t->nparts & (t->nparts - 1))) { /* the array is full if nparts is 0 or a power of two */
         struct part *more = arena_array(a, struct part, t->nparts ? 2 * t->nparts : 1);
@@ -63,7 +42,7 @@ static bool parse_string(struct sandbox *sandbox, struct arena *a, const struct 
     size_t len = v->string.len, from = 0, n = 0;
     bool ok = true;
     for (const char *p = strstr(s, "${{"); p; p = strstr(s + from, "${{")) {
-        size_t open = (size_t)(p - s), start = open + 3, end = expr_end(s, len, start);
+        size_t open = (size_t)(p - s), start = open + 3, end = scan_template_end(s, len, start);
         if (!end) {
             struct diag *d = err_add(err, scan_mark(v->mark, s, open, 3), "template-open", "this ${{ has no closing }}");
             diag_hint(err, d, "in YAML, a space and # start a comment. Put the whole string in quotes");

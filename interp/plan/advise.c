@@ -77,12 +77,14 @@ static struct advisor *load(struct loader *ld, bool head) {
     struct advisor *ad = arena_new_of(ld->arena, struct advisor);
     const char *const *names;
     ad->ld = ld;
-    ad->n = runbook_names(ld, &names);
-    ad->entries = arena_array(ld->arena, struct entry, ad->n + 1);
-    ad->good = arena_array(ld->arena, const struct runbook *, ad->n + 1);
-    for (size_t i = 0; i < ad->n; i++) {
-        ad->entries[i].name = names[i];
-        entry_load(ld, &ad->entries[i], head);
+    const size_t n = runbook_names(ld, &names);
+    ad->entries = arena_array(ld->arena, struct entry, n + 1);
+    ad->good = arena_array(ld->arena, const struct runbook *, n + 1);
+    for (size_t i = 0; i < n; i++) {
+        struct entry e = {.name = names[i]};
+        entry_load(ld, &e, head);
+        if (!e.rb || !e.rb->helper)
+            ad->entries[ad->n++] = e;
     }
     qsort_r(ad->entries, ad->n, sizeof *ad->entries, by_layer, ld->lib);
     for (size_t i = 0; i < ad->n; i++)

@@ -189,7 +189,8 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         put(a, m, "known", known_name(l->known));
         put(a, m, "title", l->title);
         put(a, m, "why", l->why);
-        if (l->with)
+        /* The lines inside a helper have the inputs that matter. So a group can become a helper in a later release. */
+        if (l->with && !(l->step->sub && l->step->sub->helper && !l->arrival))
             val_map_set(a, m, "with", l->with);
         if (l->spare_inputs)
             val_map_set(a, m, "spare", l->spare_inputs);

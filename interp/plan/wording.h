@@ -29,6 +29,8 @@ struct phrase {
 struct wording {
     const struct val *item;  /* the item of the innermost list, or NULL */
     struct phrase title;     /* empty if the step has no `title` */
+    struct phrase *notes;    /* the sentences of `note` that are not empty */
+    size_t nnotes;
     struct phrase question;  /* `approve` */
     struct phrase request;   /* `manual`, or the description of `prompt` */
     struct phrase destroys;  /* the step's own `destroys` */
@@ -51,6 +53,11 @@ const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, con
                                    bool is_item);
 /* Returns NULL if the step does not have this input. */
 const struct phrase *wording_input(const struct wording *w, const char *name);
+
+/* Returns the sentences of the step's `note` as one text without a period at its end, or NULL. w can be NULL. */
+const char *wording_note(struct arena *a, const struct wording *w);
+/* Like wording_note, for a step of a run. */
+const char *step_note(struct arena *a, struct sandbox *sandbox, const struct step *st, const struct scope *scope);
 
 void phrase_add(struct arena *a, struct phrase *p, struct piece piece);
 void phrase_add_text(struct arena *a, struct phrase *p, const char *text);

@@ -72,6 +72,7 @@ void attempt(struct live *l, const struct val *with) {
         return;
     struct val *d = event_data(x);
     field_str(x, d, "title", live_title(l, with));
+    field_str(x, d, "note", live_caution(l));
     if (with)
         val_map_set(x->scratch, d, "with", with);
     if (before.value)

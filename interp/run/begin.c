@@ -29,6 +29,7 @@ static void begin_act(struct live *l) {
 static void record_start(struct live *l) {
     struct val *d = event_data(l->x);
     field_str(l->x, d, "title", live_title(l, NULL));
+    field_str(l->x, d, "note", live_caution(l));
     record_event(l->x, EV_STARTED, l->item->path, 1, d);
 }
 

@@ -21,7 +21,14 @@ static void add(struct coverage *c, const char *where, const char *what) {
     c->branches[c->n++] = (struct branch){.name = name};
 }
 
+static bool uses_helper(const struct step *st) {
+    return st->sub && st->sub->helper;
+}
+
+/* Like a group, a helper without checks of its own fails only through its steps. */
 static bool can_fail(const struct step *st) {
+    if (uses_helper(st))
+        return st->sub->nrequires + st->sub->npre + st->sub->npost > 0;
     return st->kind == STEP_ACTION || st->kind == STEP_COMMAND || st->kind == STEP_PROBE || st->kind == STEP_RUNBOOK;
 }
 
@@ -72,6 +79,8 @@ static void add_step(struct coverage *c, const char *owner, const struct step *s
     if (st->nrescue)
         add(c, path, "rescue");
     add_list(c, path, st->children, st->nchildren);
+    if (uses_helper(st))
+        add_list(c, path, st->sub->root->children, st->sub->root->nchildren);
     add_list(c, path, st->rescue, st->nrescue);
 }
 
@@ -120,9 +129,10 @@ void coverage_plan(struct coverage *c, const struct plan *p) {
         }
 }
 
-/* Returns the path of a step without the [ITEM] parts, such as "replace.join". */
-static const char *step_path(struct arena *a, const struct step *st) {
-    return st->parent && *st->parent->id ? path_step(a, step_path(a, st->parent), st) : st->id;
+/* Returns the path of a step without the [ITEM] parts, such as "replace.join". Only the branches of the runbook and of its helpers
+ * have these names. */
+static const char *step_path(struct arena *a, const struct fan *f) {
+    return f->owner->fan ? path_step(a, step_path(a, f->owner->fan), f->step) : f->step->id;
 }
 
 static bool declared(const struct step *st, const struct injection *in) {
@@ -132,7 +142,8 @@ static bool declared(const struct step *st, const struct injection *in) {
     return false;
 }
 
-static void ended(struct coverage *c, const struct step *st, const char *path, const struct event *e, struct injections *l) {
+static void ended(struct coverage *c, const struct fan *f, const char *path, const struct event *e, struct injections *l) {
+    const struct step *st = f->step;
     const enum outcome o = outcome_of(val_get_str(e->data, "outcome", NULL));
     const bool well = o == OUT_OK, badly = o == OUT_FAILED || o == OUT_REFUSED;
     const char *cause = val_get_str(e->data, "cause", "");
@@ -143,7 +154,7 @@ static void ended(struct coverage *c, const struct step *st, const char *path, c
     if (st->kind == STEP_WAIT && (well || badly) && !*cause) /* a wait that was interrupted has not timed out */
         visit(c, path, well ? "holds" : "timeout");
     if (well && st->parent && st->parent->kind == STEP_FIRST_OF)
-        visit(c, step_path(c->arena, st->parent), arena_printf(c->arena, "taken %s", st->id));
+        visit(c, step_path(c->arena, f->owner->fan), arena_printf(c->arena, "taken %s", st->id));
     const struct injection *in = st->kind == STEP_ACTION ? inject_outcome(l, e->path, e->attempt) : NULL;
     const bool unsettled = o == OUT_UNKNOWN && declared(st, in); /* after some declared outcomes, quorate cannot find out whether the action has happened */
     if (!can_fail(st) || !(well || badly || unsettled) || (o == OUT_REFUSED && st->kind != STEP_RUNBOOK))
@@ -171,10 +182,11 @@ void coverage_event(struct coverage *c, const struct run *r, const struct event 
     }
     const struct item *it = e->path ? run_item(r, e->path) : NULL;
     const struct fan *f = e->path ? run_fan(r, e->path) : NULL;
-    const struct step *st = f ? f->step : it && it->fan ? it->fan->step : NULL;
-    if (!st || st->in != c->rb)
+    const struct fan *own = f ? f : it ? it->fan : NULL;
+    if (!own || (own->step->in != c->rb && !own->step->in->helper))
         return;
-    const char *path = step_path(c->arena, st);
+    const struct step *st = own->step;
+    const char *path = step_path(c->arena, own);
     switch (e->type) {
     case EV_OPENED:
         visit(c, path, "if true");
@@ -193,13 +205,13 @@ void coverage_event(struct coverage *c, const struct run *r, const struct event 
         if (it && it->index > 1)
             visit(c, path, "second item tried");
         if (is_rescue(st))
-            visit(c, step_path(c->arena, st->parent), "rescue");
+            visit(c, step_path(c->arena, own->owner->fan), "rescue");
         break;
     case EV_ENDED:
         /* This event ends the rescue steps. The outcome of the step itself was recorded before the rescue steps. */
         if (it && it->rescuing && !val_get_bool(e->data, "rescue", false) && !val_get_bool(e->data, "retry", false))
             break;
-        ended(c, st, path, e, l);
+        ended(c, own, path, e, l);
         break;
     default:
         break;

@@ -2,7 +2,8 @@
  *
  * Examples of branches: a precondition does not hold, `if` is false, a list is empty, an action fails, a wait times out. The list of branches
  * depends only on the runbook and on the outcomes that its actions declare. If a plan is refused, the branch of the failed precondition counts as visited.
- * All other branches need a run. Steps of sub-runbooks do not count, because these runbooks have their own tests. */
+ * All other branches need a run. Steps of sub-runbooks do not count, because these runbooks have their own tests.
+ * A helper has no tests of its own, so its steps count for each step that uses it. */
 #ifndef RUN_COVERAGE_H
 #define RUN_COVERAGE_H
 

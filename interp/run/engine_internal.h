@@ -147,6 +147,10 @@ struct evaluated live_eval(struct live *l, eval_fn *key);
 /* If the result is not ok, the attempt fails for this reason. Returns r.ok. */
 bool live_require(struct live *l, struct evaluated r);
 const char *live_title(struct live *l, const struct val *with);
+/* Returns the text of the step's `note`, or NULL. */
+const char *live_caution(struct live *l);
+/* Returns the text, followed by the step's `note`. */
+const char *with_caution(struct live *l, const char *text);
 /* Evaluates the postconditions (if `post` is true) or the preconditions of a runbook step. The first failed check determines the status: CALL_OK if the
  * check is false, and CALL_UNOBSERVED if the check reads a missing fact. */
 struct evaluated live_check_runbook(struct live *l, bool post);

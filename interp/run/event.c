@@ -65,6 +65,7 @@ const struct event_info event_infos[EV_COUNT] = {
     [EV_BOUND] = {"runbook.bound", "The inputs of a runbook step are now fixed.", {{"inputs", "the values after binding"}}},
     [EV_STARTED] = {"step.started", "An attempt begins. The journal stores this event before the action begins.",
                     {{"title", "the title of the step, for people"},
+                     {"note", "the step's `note`, if it is not empty"},
                      {"with", "the values that the action gets"},
                      {"restores", "the IDs of the losses (see approval.asked) that the action brings back if it succeeds"},
                      {"before", "the result of the action's function `before`, which is later an argument of `done`"}}},

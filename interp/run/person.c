@@ -79,7 +79,7 @@ bool person_ask(struct live *l) {
     if (!live_require(l, task))
         return true;
     struct val *d = event_data(x);
-    field_str(x, d, "question", val_cstr(task.value));
+    field_str(x, d, "question", with_caution(l, val_cstr(task.value)));
     record_event(x, EV_ASKED, l->item->path, 0, d);
     const struct val *given = st->prompt ? given_answer(l) : NULL, *value = given ? converted(l, given) : NULL;
     if (value)

@@ -122,7 +122,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
                 x->scratch,
                 attest_is_used(with, member) ? "%s. This step needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
                                              : "%s. This step needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
-                title, what, member);
+                with_caution(l, title), what, member);
             ask(l, event_data(x), text, with, missing, NULL, false);
             return true;
         }
@@ -133,7 +133,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     const struct evaluated question = eval_text(&x->ev, origin_of_item(l->item), "approve", st->approve);
     if (!live_require(l, question))
         return true;
-    const char *text = st->approve ? val_cstr(question.value) : title;
+    const char *text = with_caution(l, st->approve ? val_cstr(question.value) : title);
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
     const bool no_return = destroys && st->def && val_get_bool(st->def->decl, "no_return", false);
     struct val *d = event_data(x);

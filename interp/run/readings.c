@@ -39,7 +39,8 @@ static void see_template(const struct tmpl *t, void (*see)(void *, const struct 
 /* The expressions that an item evaluates before it begins. */
 static void see_before(const struct item *it, void (*see)(void *, const struct expr *), struct needs *n) {
     const struct step *st = it->fan->step;
-    const struct tmpl *const templates[] = {step_inputs(st), st->title, st->approve, st->manual, st->destroys, st->timeout};
+    const struct tmpl *const templates[] = {step_inputs(st), st->title,    st->note,   st->approve,
+                                            st->manual,      st->destroys, st->timeout};
     see(n, step_checks_again(st) ? st->cond : NULL);
     see(n, st->unless);
     for (size_t i = 0; i < sizeof templates / sizeof *templates; i++)

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "plan/fixes.h"
+#include "plan/wording.h"
 
 #include <string.h>
 
@@ -21,6 +22,17 @@ bool live_require(struct live *l, struct evaluated r) {
 const char *live_title(struct live *l, const struct val *with) {
     const struct scope sc = eval_scope(&l->x->ev, origin_of_item(l->item));
     return step_title(l->x->scratch, l->x->spec->ld, l->item->fan->step, &sc, with);
+}
+
+const char *live_caution(struct live *l) {
+    const struct scope sc = eval_scope(&l->x->ev, origin_of_item(l->item));
+    return step_note(l->x->scratch, l->x->spec->ld->sandbox, l->item->fan->step, &sc);
+}
+
+const char *with_caution(struct live *l, const char *text) {
+    const char *note = live_caution(l);
+    const bool has_stop = *text && strchr(".?!", text[strlen(text) - 1]);
+    return note ? arena_printf(l->x->scratch, "%s%s %s", text, has_stop ? "" : ".", note) : text;
 }
 
 struct evaluated live_check_runbook(struct live *l, bool post) {

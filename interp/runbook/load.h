@@ -62,6 +62,12 @@ const struct val *step_wrap(struct loading *ld, const struct val *v);
 /* Returns a list with the undo step that the step's action declares, or NULL. */
 const struct val *step_declared_undo(struct loading *ld, const struct step *st);
 
+/* ---- step_wait.c ---- */
+/* If the step uses a wait of the library, makes it a STEP_WAIT and returns it with the keys of the wait. Otherwise returns v. */
+const struct val *step_expand_wait(struct loading *ld, const struct val *v, struct step *st);
+/* Names the file of the step's wait in each later error that can come from the text of this wait. */
+void step_blame_wait(struct loading *ld, const struct step *st, const struct diag *since);
+
 /* ---- step_command.c ---- */
 /* Reads `command` or `shell`, and `stdin`. */
 void command_load(struct loading *ld, const struct val *v, struct step *st);

@@ -334,6 +334,11 @@ static void check_step(struct loading *ld, const struct step *st) {
                  after = {.ld = ld, .st = st, .own_item = true, .self = true};
     see_condition(outside, st->cond);
     see_all(&outside, st->for_each);
+    see_all(&inside, st->note);
+    const size_t errors = ld->err->nerrors;
+    see_all(&inside, st->wait_inputs);
+    if (ld->err->nerrors != errors)
+        return; /* the keys of the wait would repeat these errors */
     const struct tmpl *const templates[] = {st->title, st->message, st->approve, st->with, st->argv, st->timeout, st->context, st->manual,
                                             st->destroys};
     for (size_t i = 0; i < sizeof templates / sizeof *templates; i++)
@@ -397,6 +402,9 @@ void refs_check(struct loading *ld) {
                 see_all(&outside, c->fixes[k].value);
             }
         }
-    for (size_t i = 0; i < rb->nall; i++)
+    for (size_t i = 0; i < rb->nall; i++) {
+        const struct diag *since = ld->err->last;
         check_step(ld, rb->all[i]);
+        step_blame_wait(ld, rb->all[i], since);
+    }
 }

@@ -286,6 +286,7 @@ static void read_whole(struct loading *ld, const struct val *doc) {
     rb->description = val_get_str(doc, "description", NULL);
     rb->source = val_get(doc, "source");
     rb->routine = val_get_bool(doc, "routine", false);
+    rb->helper = val_get_bool(doc, "helper", false);
     check_word(ld, "runbook");
     check_word(ld, "version");
     if (rb->name)

@@ -57,6 +57,8 @@ struct step {
     const struct input *prompt; /* or NULL */
     struct expr *until;      /* or NULL */
     struct expr *wait;       /* the condition of wait_for, or NULL */
+    const struct def *wait_def; /* the wait of the library that the step uses, or NULL. The step has the keys of this wait */
+    struct tmpl *wait_inputs;   /* its `with`, or NULL. Only for checks, because the other keys contain these expressions */
     int64_t every_ms;        /* how often wait_for or until checks its condition; default 5 s */
     struct step **children;  /* the steps of a group or the alternatives of first_of, in the order of the list */
     size_t nchildren;
@@ -66,6 +68,7 @@ struct step {
     const struct step *wrapped;
 
     struct tmpl *title;      /* or NULL */
+    struct tmpl *note;       /* a list of sentences, or of expressions that return sentences; or NULL */
     struct tmpl *message;    /* only for wait_for: advice for the operator while the step waits; or NULL */
     struct tmpl *approve;    /* or NULL */
     struct tmpl *destroys;   /* or NULL. An action can also declare what it destroys */
@@ -141,6 +144,7 @@ struct runbook {
     const struct val *doc;    /* the whole file as a value */
     const struct val *source; /* the document that the runbook implements: {document, section, url}; or NULL */
     bool routine;             /* for backups and similar work: `diagnose` does not suggest the runbook as a repair */
+    bool helper;              /* a part of other runbooks: it is not listed, and its branches count for these runbooks */
     struct input *inputs;
     size_t ninputs;
     /* first the entries of `state:`, then the other parts that `requires` or the actions use. The probe of each other part is NAME.cluster */

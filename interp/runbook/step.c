@@ -193,6 +193,10 @@ static void check_keys(struct loading *ld, const struct val *v, const struct ste
                      (needs_change && st->kind == STEP_PROBE)))
             err_add(ld->err, p->mark, "misplaced-key", "'%s' can only be used with %s", r->key, r->text);
     }
+    if (val_get(v, "note") && (st->kind == STEP_GROUP || st->kind == STEP_FIRST_OF || st->kind == STEP_RUNBOOK))
+        diag_hint(ld->err, err_add(ld->err, val_pair(v, "note")->mark, "misplaced-key",
+                                   "a step with other steps inside cannot have 'note', because the plan shows only these steps"),
+                  "move the note to the step that it describes");
     if (val_get(v, "until") && val_get(v, "retry"))
         err_add(ld->err, val_pair(v, "retry")->mark, "misplaced-key",
             "a step cannot have both 'until' and 'retry', because 'until' repeats the step");
@@ -238,8 +242,16 @@ static void read_outputs(struct loading *ld, const struct val *v, struct step *s
     }
 }
 
+static const struct val *note_list(struct arena *a, const struct val *v) {
+    struct val *list = v ? val_list_new(a) : NULL;
+    for (size_t i = 0; v && i < (val_is(v, VAL_LIST) ? val_len(v) : 1); i++)
+        val_list_add(a, list, val_one_line(a, val_is(v, VAL_LIST) ? val_at(v, i) : v));
+    return list;
+}
+
 static void read_common(struct loading *ld, const struct val *v, struct step *st) {
     st->title = template_of(ld, val_one_line(ld->arena, val_get(v, "title")));
+    st->note = template_of(ld, note_list(ld->arena, val_get(v, "note")));
     st->message = template_of(ld, val_get(v, "message"));
     st->approve = template_of(ld, val_get(v, "approve"));
     st->unplanned = unplanned_load(ld, val_get(v, "unplanned"));
@@ -420,7 +432,8 @@ static struct step *step_load(struct loading *ld, const struct val *written, str
     *st = (struct step){.id = id_of(ld, v, parent, role, position), .mark = at, .kind = is_wrapper ? STEP_GROUP : form->kind, .in = ld->rb,
                         .parent = parent, .doc = is_wrapper ? step_wrap(ld, v) : v, .wrapped = is_wrapper ? st : NULL,
                         .is_declared_undo = ld->declared_undo != NULL};
-    v = step_expand(ld, st->doc);
+    const struct diag *since = ld->err->last;
+    v = step_expand_wait(ld, step_expand(ld, st->doc), st);
     const struct step *other = same_id(ld, parent, st->id);
     if (other)
         tell_same_id(ld, v, st, other);
@@ -433,10 +446,11 @@ static struct step *step_load(struct loading *ld, const struct val *written, str
         command_load(ld, v, st);
     else if (st->kind == STEP_ASK)
         read_prompt(ld, v, st);
-    check_keys(ld, is_wrapper ? v : written, st);
+    check_keys(ld, is_wrapper || st->wait_def ? v : written, st);
     if (st->sub && st->sub->root->nalways && (val_get(v, "rescue") || val_get(v, "undo")))
         v = move_call_inside(ld, v, st);
     read_common(ld, v, st);
+    step_blame_wait(ld, st, since);
     if (st->kind == STEP_GROUP && !st->nchildren)
         group_load(ld, v, st, st);
     else if (st->kind == STEP_FIRST_OF)

@@ -265,6 +265,7 @@ static void add_details(const struct report *r, const struct history_entry *e, s
     const size_t max = detail == DETAIL_ALL ? 0 : detail == DETAIL_LONG ? long_value : short_value, nnotes = val_len(e->notes);
     const struct val *end = e->ended ? e->ended->data : NULL;
     html_add(a, row, "details", "Step", e->event->path);
+    add_detail(a, row, "Note", val_get(e->event->data, "note"), detail == DETAIL_ALL ? 0 : long_value);
     add_detail(a, row, "Reason", val_get(end, "message"), max);
     for (size_t i = detail == DETAIL_ALL || nnotes < max_notes ? 0 : nnotes - max_notes; i < nnotes; i++)
         add_detail(a, row, "Note", val_at(e->notes, i), max);
@@ -311,9 +312,10 @@ static void add_attempt(const struct report *r, const struct history_entry *e, i
     if (e->event->type == EV_STARTED && e->event->attempt > 1)
         add_tag(a, row, "warn", arena_printf(a, "attempt %d", e->event->attempt));
     const bool is_action = val_get(e->event->data, "with") || e->step->destroys;
-    if (is_action && val_len(e->notes))
+    if ((is_action && val_len(e->notes)) || val_get(e->event->data, "note"))
         add_tag(a, row, "plain", "note");
-    html_set_flag(a, row, "is_minor", !is_action && !e->step->is_group && history_outcome(e) == OUT_OK);
+    html_set_flag(a, row, "is_minor",
+                  !is_action && !val_get(e->event->data, "note") && !e->step->is_group && history_outcome(e) == OUT_OK);
     add_outcome(r, e, row);
     add_details(r, e, row);
     if (!e->ended || e->ended == e->event)

@@ -57,7 +57,7 @@ static void add_rows(struct listing *l, const struct plan_row *first, size_t dep
         buf_printf(&head, "%s%s", id, *id ? ":" : "");
         for (; i < row->ntexts && row->texts[i].role < TEXT_DETAIL; i++) {
             const enum text_role role = row->texts[i].role;
-            const bool is_sentence = role >= TEXT_LOSS || (role == TEXT_COMMAND && row->line && row->line->step->title);
+            const bool is_sentence = role >= TEXT_CAUTION || (role == TEXT_COMMAND && row->line && row->line->step->title);
             buf_printf(&head, "%s%s", !head.len ? "" : is_sentence ? " | " : " ", row_text_join(l->arena, &row->texts[i]));
         }
         const size_t own = add_text(l, depth, "", head.data, owner);

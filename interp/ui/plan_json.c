@@ -2,6 +2,7 @@
 
 #include "plan/attest.h"
 #include "plan/fixes.h"
+#include "plan/wording.h"
 
 static void put(struct arena *a, struct val *m, const char *key, const char *s) {
     if (s)
@@ -33,8 +34,9 @@ static const struct val *line_val(struct arena *a, const struct plan_line *l) {
     put(a, m, "will", will_name(l->will));
     put(a, m, "known", known_name(l->known));
     put(a, m, "title", l->title);
+    put(a, m, "note", wording_note(a, l->wording));
     put(a, m, "why", l->why);
-    put(a, m, "uses", l->step->def ? l->step->def->name : NULL);
+    put(a, m, "uses", l->step->def ? l->step->def->name : l->step->wait_def ? l->step->wait_def->name : NULL);
     put(a, m, "destroys", l->destroys);
     put(a, m, "approve", l->approve);
     put(a, m, "preview", l->preview);

@@ -3,6 +3,7 @@
 #include "base/redact.h"
 #include "plan/attest.h"
 #include "plan/explore.h"
+#include "plan/wording.h"
 #include "ui/plan_screen.h"
 
 #include <string.h>
@@ -126,6 +127,11 @@ static void print_line(const struct plan *p, const struct plan_line *l, struct s
         buf_addc(out, ')');
     }
     buf_addc(out, '\n');
+    if (l->wording && l->wording->nnotes) {
+        struct arena *a = arena_new();
+        below(out, s, l->depth, LOOK_WARN, "note: ", wording_note(a, l->wording));
+        arena_free(a);
+    }
     if (l->destroys)
         below(out, s, l->depth, LOOK_BAD, "destroys ", l->destroys);
     if (l->no_return)

@@ -34,7 +34,7 @@ bool line_is_shown(const struct tree_builder *b, const struct plan_line *l) {
     const enum step_kind kind = l->step->kind;
     if (!l->wording || kind == STEP_GROUP || kind == STEP_FIRST_OF)
         return false;
-    if (b->form == TREE_FULL)
+    if (b->form == TREE_FULL || (l->wording->nnotes && !line_is_spare(l)))
         return true;
     return kind == STEP_WAIT ? !l->holds && !line_is_spare(l) && l->will != WILL_NOT && !is_brief_wait(l) : kind != STEP_PROBE;
 }
@@ -233,6 +233,8 @@ void say_settings(struct tree_builder *b, struct instance *in, const struct step
     for (size_t i = 0; b->form == TREE_FULL && i < sizeof keys / sizeof *keys; i++)
         if (val_get(st->doc, keys[i]))
             phrase_add_value(a, say(a, in, TEXT_DETAIL, arena_printf(a, "%s: ", keys[i])), keys[i], val_get(st->doc, keys[i]));
+    if (b->form == TREE_FULL && st->wait_def)
+        phrase_add_value(a, say(a, in, TEXT_DETAIL, "wait_for: "), "wait_for", val_str(a, st->wait->text));
 }
 
 static void say_inputs(struct arena *a, struct instance *in) {
@@ -249,6 +251,8 @@ void say_line(struct tree_builder *b, struct instance *in) {
     if (st->kind == STEP_ACTION)
         say_action(b, in);
     say_remarks(b, in);
+    for (size_t i = 0; i < in->line->wording->nnotes; i++)
+        *say(b->arena, in, TEXT_CAUTION, NULL) = in->line->wording->notes[i];
     say_losses(b, in);
     say_warnings(b->arena, in);
     say_settings(b, in, st);

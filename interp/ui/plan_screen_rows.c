@@ -105,11 +105,12 @@ static void add_text(struct printer *p, const struct row_text *t, bool is_titled
     case TEXT_VERBATIM:
         para_keep(&p->para, LOOK_PLAIN, arena_printf(p->arena, "|%s%s", *word_at(t, 0) ? " " : "", word_at(t, 0)));
         break;
+    case TEXT_CAUTION:
     case TEXT_LOSS:
     case TEXT_WARNING:
     case TEXT_NOTE:
         para_keep(&p->para, LOOK_PLAIN, p->needs_stop ? "." : "");
-        add_words(p, t->role == TEXT_LOSS ? LOOK_BAD : t->role == TEXT_WARNING ? LOOK_WARN : LOOK_PLAIN, t, 0);
+        add_words(p, t->role == TEXT_LOSS ? LOOK_BAD : t->role == TEXT_NOTE ? LOOK_PLAIN : LOOK_WARN, t, 0);
         break;
     case TEXT_PLACE:
         add_words(p, LOOK_PLAIN, t, 0);

@@ -16,6 +16,7 @@ enum text_role {
     TEXT_COMMAND,
     TEXT_REMARK,   /* a few words in brackets, such as "(up to 2 min)" */
     TEXT_DOUBT,    /* like TEXT_REMARK, if the step may not run */
+    TEXT_CAUTION,  /* a sentence of the step's `note` */
     TEXT_LOSS,     /* a sentence about destroyed data, or about a refusal */
     TEXT_WARNING,  /* a sentence that needs the operator's attention */
     TEXT_NOTE,     /* any other sentence */

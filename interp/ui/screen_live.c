@@ -220,9 +220,12 @@ static void add_event(struct arena *a, struct live_screen *v, const struct event
     case EV_ASKED:
         add_question(a, v, e->data, out);
         return;
+    case EV_STARTED: /* the note stays on the screen, because it can describe work that the operator has to do later */
+        if (val_get(e->data, "note") && e->attempt == 1)
+            add_line(a, LOOK_WARN, "note", arena_printf(a, "%s%s", number_of(a, v, e->path), w.text), NULL, v->spec.style, out);
+        return;
     case EV_SKIPPED:
     case EV_OPENED:
-    case EV_STARTED:
     case EV_ANSWERED:
     case EV_RUN_ENDED:
         return;

@@ -115,8 +115,11 @@ struct event_words event_words(struct arena *a, const struct event *e, const str
         if (!verbose)
             break;
         return (struct event_words){"bound", LOOK_DIM, clip(a, val_get(d, "inputs"), 300), NULL};
-    case EV_STARTED:
-        return (struct event_words){"start", LOOK_PLAIN, val_get_str(d, "title", ""), e->attempt > 1 ? arena_printf(a, "attempt %d", e->attempt) : NULL};
+    case EV_STARTED: {
+        const char *title = val_get_str(d, "title", ""), *note = val_get_str(d, "note", NULL);
+        return (struct event_words){"start", LOOK_PLAIN, note ? arena_printf(a, "%s. %s", title, note) : title,
+                                    e->attempt > 1 ? arena_printf(a, "attempt %d", e->attempt) : NULL};
+    }
     case EV_ACTED:
         break;
     case EV_ENDED:

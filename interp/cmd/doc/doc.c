@@ -14,7 +14,11 @@ static void doc_steps(struct step *const *steps, size_t n, const char *why, int 
     static const char *const roles[] = {[ROLE_SETUP] = "setup: ", [ROLE_ALWAYS] = "always: "};
     for (size_t i = 0; i < n; i++) {
         const struct step *st = steps[i];
-        out_printf(stdout, "  %*s%-*s %s%s\n", depth, "", 24 - depth, st->id, st->role ? roles[st->role] : why, st->def ? st->def->name : st->sub ? st->sub->name : kinds[st->kind]);
+        const struct def *def = st->def ? st->def : st->wait_def;
+        out_printf(stdout, "  %*s%-*s %s%s\n", depth, "", 24 - depth, st->id, st->role ? roles[st->role] : why,
+                   def ? def->name : st->sub ? st->sub->name : kinds[st->kind]);
+        if (st->sub && st->sub->helper)
+            doc_steps(st->sub->root->children, st->sub->root->nchildren, "", depth + 2);
         doc_steps(st->children, st->nchildren, "", depth + 2);
         doc_steps(st->rescue, st->nrescue, "if it fails: ", depth + 2);
         doc_steps(st->undo, st->nundo, "to undo it: ", depth + 2);
@@ -53,7 +57,8 @@ static void doc_runbook(struct arena *a, const struct runbook *rb, const char *w
 }
 
 static const struct def *any_def(struct app *c, const char *name) {
-    static const enum def_kind kinds[] = {DEF_ACTION, DEF_PROBE, DEF_CAPABILITY, DEF_FINDING, DEF_FUNC, DEF_RULE, DEF_EVENT, DEF_FAMILY};
+    static const enum def_kind kinds[] = {DEF_ACTION, DEF_PROBE, DEF_WAIT,  DEF_CAPABILITY, DEF_FINDING,
+                                          DEF_FUNC,   DEF_RULE,  DEF_EVENT, DEF_FAMILY};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         const struct def *d = library_get(c->lib, name, kinds[i], mark_none(), err_new(c->arena));
         if (d)
@@ -132,7 +137,7 @@ static void list_topics(void) {
     out_adds(stdout, "\nreference: quorate doc TOPIC\n");
     for (size_t i = 0; i < ntopics; i++)
         out_printf(stdout, "  %-26s %s\n", topics[i].name, topics[i].text);
-    out_printf(stdout, "  %-26s %s\n", "action, probe, rule ...", "the keys of these Lua files");
+    out_printf(stdout, "  %-26s %s\n", "action, probe, wait ...", "the keys of these Lua files");
 }
 
 /* ---- lists ---- */
@@ -152,6 +157,8 @@ static size_t list_runbooks(struct app *c, const char *family) {
         if (!is_of(names[i], family))
             continue;
         const bool ok = runbook_load(&c->loader, names[i], mark_none(), &rb, err_new(c->arena));
+        if (ok && rb->helper)
+            continue;
         if (!listed++)
             out_adds(stdout, "runbooks\n");
         out_printf(stdout, "  %-26s %s\n", names[i], ok && rb->title ? rb->title : ok ? "" : "(invalid: see quorate check)");
@@ -197,7 +204,9 @@ static size_t list(struct app *c, const char *family) {
         int kind;
         bool always;
         const char *title;
-    } kinds[] = {{DEF_ACTION, true, "actions"}, {DEF_PROBE, true, "probes"}, {DEF_CAPABILITY, true, "capabilities, for `requires`"}, {DEF_FINDING, false, "findings of `quorate diagnose`"}, {DEF_FUNC, true, "functions"},
+    } kinds[] = {{DEF_ACTION, true, "actions"}, {DEF_PROBE, true, "probes"}, {DEF_WAIT, true, "waits"},
+                 {DEF_CAPABILITY, true, "capabilities, for `requires`"},
+                 {DEF_FINDING, false, "findings of `quorate diagnose`"}, {DEF_FUNC, true, "functions"},
                  {DEF_RULE, false, "rules that every plan must keep"}, {DEF_EVENT, false, "events that can happen during a run"}, {-1, true, "invalid"}};
     const char *const *all;
     const size_t nall = library_names(c->lib, NULL, &all);

@@ -95,6 +95,9 @@ void doc_def(struct arena *a, const struct def *d) {
         if (!strcmp(if_unknown, unknown[i].word))
             doc_beside(beside, "no answer", unknown[i].text);
     value("visible in", val_get(v, "settle"), " at most");
+    value("until", val_get(v, "wait_for"), "");
+    value("every", val_get(v, "every"), "");
+    value("timeout", val_get(v, "timeout"), "");
     value("why", val_get(v, "why"), "");
     if (val_get_bool(v, "planned", false))
         doc_text("This action can only be planned and rehearsed.");
