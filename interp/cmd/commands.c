@@ -103,6 +103,8 @@ const struct option_info option_infos[] = {
      "for 'new site': an engine of the cluster, as unix://PATH, tcp://HOST:PORT or ssh://[USER@]HOST. Without DIR, the default is the engine that docker uses"},
     {"inventory", 0, "FILE", OPT_FROM, KIND_TEXT, offsetof(struct options, inventory),
      "for 'new site': take the machines from the output of ansible-inventory --list. '-' is standard input"},
+    {"example", 0, "NAME", OPT_FROM, KIND_TEXT, offsetof(struct options, example),
+     "for 'new site DIR': copy a complete example site with runbooks and tests: etcd, postgresql, redis or rolling-restart"},
     {"update", 0, NULL, OPT_FROM, KIND_FLAG, offsetof(struct options, update),
      "for 'new site': add the machines that the site file lacks, and keep everything else in the file"},
     {"ignore-run", 0, NULL, OPT_UNFINISHED, KIND_FLAG, offsetof(struct options, ignore_run),

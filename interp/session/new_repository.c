@@ -8,19 +8,23 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Returns the path of an embedded file in the new repository, or NULL if the file is not part of the skeleton. */
-static const char *skeleton_path(const struct embedded_file *f) {
-    static const char prefix[] = "interp/cmd/new/skeleton/";
-    return strncmp(f->name, prefix, sizeof prefix - 1) ? NULL : f->name + sizeof prefix - 1;
+/* Returns the path of an embedded file in the new repository, or NULL if the repository does not get the file. */
+static const char *repository_path(struct app *c, const struct embedded_file *f) {
+    const char *prefix = "interp/cmd/new/skeleton/";
+    if (c->opt.example && !strcmp(f->name, "interp/cmd/new/example_ci.yaml"))
+        return ".github/workflows/quorate.yml";
+    if (c->opt.example)
+        prefix = arena_printf(c->arena, FILES_EXAMPLES "%s/", c->opt.example);
+    return strncmp(f->name, prefix, strlen(prefix)) ? NULL : f->name + strlen(prefix);
 }
 
 bool repository_check_folder(struct app *c, const char *dir) {
     if (!*dir)
         err_add(c->err, mark_none(), "usage", "the name of the folder is empty. Name a folder: quorate new site DIR");
     for (const struct embedded_file *f = embedded_files; f->name && !c->err->nerrors; f++) {
-        if (!skeleton_path(f))
+        if (!repository_path(c, f))
             continue;
-        const char *path = path_join(c->arena, dir, skeleton_path(f));
+        const char *path = path_join(c->arena, dir, repository_path(c, f));
         struct stat st;
         if (!lstat(path, &st))
             diag_hint(c->err, err_add(c->err, mark_none(), "file", "'%s' exists already", path), "choose another folder: quorate new site DIR");
@@ -47,7 +51,7 @@ static bool create_parents(struct app *c, const char *path, struct val *created)
 bool repository_write(struct app *c, const char *dir, const char *site_head) {
     struct val *created = val_list_new(c->arena);
     for (const struct embedded_file *f = embedded_files; f->name; f++) {
-        const char *name = skeleton_path(f);
+        const char *name = repository_path(c, f);
         if (!name)
             continue;
         const char *path = path_join(c->arena, dir, name);
@@ -66,11 +70,12 @@ void repository_finish(struct app *c, const char *dir) {
     const char *why = git_init(c->arena, dir);
     out_printf(stdout, "quorate created these files in %s:\n", dir);
     for (const struct embedded_file *f = embedded_files; f->name; f++)
-        if (skeleton_path(f))
-            out_printf(stdout, "  %s\n", skeleton_path(f));
+        if (repository_path(c, f))
+            out_printf(stdout, "  %s\n", repository_path(c, f));
     if (why)
         out_printf(stdout, "The files work without git, but 'git init' failed: %s\n", why);
-    out_adds(stdout, "Check the nodes in site.yaml. Then run:\n");
+    out_adds(stdout, c->opt.example ? "Read README.md, and put your nodes and settings in site.yaml. Then run:\n"
+                                    : "Check the nodes in site.yaml. Then run:\n");
     out_printf(stdout, "  cd %s%s\n", *dir == '-' ? "./" : "", arena_shell_word(c->arena, dir));
     out_adds(stdout, "  quorate test\n  quorate diagnose\n");
 }

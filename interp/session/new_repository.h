@@ -1,4 +1,5 @@
-/* new_repository.h: creates the repository of `quorate new site DIR` from the files in interp/cmd/new/skeleton, which the binary contains. */
+/* new_repository.h: creates the repository of `quorate new site DIR` from files that the binary contains.
+ * The files are those of interp/cmd/new/skeleton, or with --example those of this example. */
 #ifndef SESSION_NEW_REPOSITORY_H
 #define SESSION_NEW_REPOSITORY_H
 

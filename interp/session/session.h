@@ -20,7 +20,7 @@ struct words { /* the values of an option that users can give several times */
 
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
-    const char *inventory;
+    const char *inventory, *example;
     struct words inputs, attest, library, fail, event, accept_risk, approve, done, skip, answer;
     bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run;
 };

@@ -1,5 +1,6 @@
 #include "cmd/cmd.h"
 
+#include "cmd/new/example.h"
 #include "cmd/new/inventory.h"
 #include "docker/site/new_site.h"
 #include "session/embedded.h"
@@ -62,13 +63,14 @@ static bool write_from(struct app *c, const char *embedded, const char *name, co
 
 int cmd_new(struct app *c) {
     if (!strcmp(c->argv[0], "site"))
-        return c->opt.inventory ? new_site_from_inventory(c) : new_site(c);
+        return c->opt.example ? new_site_from_example(c) : c->opt.inventory ? new_site_from_inventory(c) : new_site(c);
     const char *option = c->opt.from ? "--from" : c->opt.update ? "--update" : c->opt.site ? "--site"
-                         : c->opt.inventory ? "--inventory" : NULL;
+                         : c->opt.inventory ? "--inventory" : c->opt.example ? "--example" : NULL;
     if (option || c->argc > 1) {
         struct diag *d = option ? err_add(c->err, mark_none(), "usage", "%s only works with 'new site'", option)
                                 : err_add(c->err, mark_none(), "usage", "'new' creates only one runbook at a time");
-        diag_hint(c->err, d, "use quorate new site --from ENGINE, or quorate new FILE.yaml");
+        diag_hint(c->err, d, "use quorate new site %s, or quorate new FILE.yaml",
+                  c->opt.example ? "DIR --example NAME" : "--from ENGINE");
         return app_report(c);
     }
     const char *file = c->argv[0], *stem = stem_of(c, file), *name = stem ? name_of(c, stem) : NULL;

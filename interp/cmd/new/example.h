@@ -1,0 +1,9 @@
+/* example.h: copies one of the example sites in runbooks/examples, which the binary contains. */
+#ifndef CMD_NEW_EXAMPLE_H
+#define CMD_NEW_EXAMPLE_H
+
+struct app;
+/* Carries out `quorate new site DIR --example NAME`, and returns the exit status. */
+int new_site_from_example(struct app *c);
+
+#endif
