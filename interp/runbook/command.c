@@ -36,9 +36,17 @@ static const char *context_unfit(struct arena *a, const struct val *with, const 
         if ((*ret_at = val_get(with, keys[i])) && !is_text(*ret_at))
             return not_text(a, arena_printf(a, "its '%s'", keys[i]), *ret_at);
     const struct val *env = val_get(with, "env");
-    for (size_t i = 0; i < val_len(env); i++)
+    if (!(*ret_at = env) || is_open(env))
+        return NULL;
+    if (env->kind != VAL_MAP)
+        return arena_printf(a, "its 'env' must be a map, but is %s", val_kind_name(env->kind));
+    for (size_t i = 0; i < val_len(env); i++) {
+        const char *name = env->map.pairs[i].key;
+        if (!command_is_env_name(name))
+            return arena_printf(a, "'%s' cannot be the name of an environment variable", name);
         if (!is_text(*ret_at = env->map.pairs[i].val))
-            return not_text(a, arena_printf(a, "the variable %s", env->map.pairs[i].key), *ret_at);
+            return not_text(a, arena_printf(a, "the variable %s", name), *ret_at);
+    }
     return NULL;
 }
 
@@ -87,9 +95,16 @@ static const struct val *overlay(struct arena *a, const struct val *under, const
     return both;
 }
 
+/* An expression for `env` can have a wrong or an unknown result. This result must reach command_unfit(). */
+static bool is_other_than_map(const struct val *env) {
+    return env && (env->kind != VAL_MAP || is_open(env));
+}
+
 const struct val *context_merge(struct arena *a, const struct val *outer, const struct val *inner) {
-    const struct val *both = overlay(a, outer, inner), *env = val_get(outer, "env");
-    return env ? val_map_with(a, both, "env", overlay(a, env, val_get(inner, "env"))) : both;
+    const struct val *both = overlay(a, outer, inner), *env = val_get(outer, "env"), *own = val_get(inner, "env");
+    if (!env || is_other_than_map(own))
+        return both;
+    return val_map_with(a, both, "env", is_other_than_map(env) ? env : overlay(a, env, own));
 }
 
 /* Numbers and booleans become text, as in the words of a command. */
@@ -109,8 +124,10 @@ const struct val *context_add(
     become = become ? become : val_get(node, "become");
     if (val_is(become, VAL_BOOL))
         become = become->boolean ? val_str(a, "root") : NULL;
+    if (!is_other_than_map(env))
+        env = val_len(env) ? texts_of(a, env) : NULL;
     const struct val_pair keys[] = {{.key = "on", .val = on}, {.key = "become", .val = become},
-        {.key = "cwd", .val = val_get(context, "cwd")}, {.key = "env", .val = val_len(env) ? texts_of(a, env) : NULL},
+        {.key = "cwd", .val = val_get(context, "cwd")}, {.key = "env", .val = env},
         {.key = "stdin", .val = val_get(with, "stdin") ? val_as_text(a, val_get(with, "stdin")) : NULL}};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (!keys[i].val || (def && !val_get(val_get(def->decl, "inputs"), keys[i].key)))
