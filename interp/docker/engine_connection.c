@@ -17,7 +17,7 @@ enum { volumes_newest = 41 };
 static const int64_t answer_ms = 5 * 1000, ping_after_ms = 2 * 1000, ssh_ready_ms = 15 * 1000;
 
 static void try_endpoint(struct connection *w);
-static void on_tunnel(void *ud, const char *why, bool is_refused);
+static void on_tunnel(void *ud, const char *why, struct engine_signs signs);
 
 void connection_init(struct connection *w) {
     buf_init(&w->why, 0);
@@ -130,8 +130,9 @@ static void settle(struct connection *w, size_t current) {
     w->settled(w->ud);
 }
 
-static void try_next(struct connection *w, enum http_failure failure, const char *why, bool is_refused) {
-    w->is_refused |= is_refused;
+static void try_next(struct connection *w, enum http_failure failure, const char *why, struct engine_signs signs) {
+    w->is_refused |= signs.is_refused;
+    w->nclosed += signs.is_closed;
     add_reason(w, &w->why, why);
     w->failure = failure;
     if (++w->trying < w->n)
@@ -147,7 +148,7 @@ static void found(struct connection *w, int oldest, int newest) {
     if (choose_version(w, oldest, newest, why, sizeof why))
         settle(w, w->trying);
     else
-        try_next(w, HTTP_BROKEN, why, true);
+        try_next(w, HTTP_BROKEN, why, (struct engine_signs){.is_refused = true});
 }
 
 /* Called when the requests to the endpoint have failed. */
@@ -168,8 +169,9 @@ static void not_found(struct connection *w, const char *path, const struct http_
     else
         snprintf(why, sizeof why, "%s", r->message);
     /* With the statuses 502 to 504, a proxy reports that it cannot reach the engine (RFC 9110, section 15.6). */
-    const bool is_refused = r->failure == HTTP_OK ? r->status < 502 || r->status > 504 : r->refused;
-    try_next(w, r->failure == HTTP_OK ? HTTP_BROKEN : r->failure, why, is_refused);
+    const struct engine_signs signs = {.is_refused = r->failure == HTTP_OK ? r->status < 502 || r->status > 504 : r->refused,
+                                       .is_closed = !is_ssh && r->is_port_closed}; /* the socket of a tunnel belongs to ssh */
+    try_next(w, r->failure == HTTP_OK ? HTTP_BROKEN : r->failure, why, signs);
 }
 
 static struct http_request *get(struct connection *w, const char *path, int64_t timeout_ms, void (*done)(void *ud, const struct http_result *r)) {
@@ -223,11 +225,11 @@ static void ask(struct connection *w) {
     w->look = get(w, "/version", answer_ms, on_look);
 }
 
-static void on_tunnel(void *ud, const char *why, bool is_refused) {
+static void on_tunnel(void *ud, const char *why, struct engine_signs signs) {
     struct connection *w = ud;
     stop_asking(w);
     if (why)
-        try_next(w, w->is_repaired ? HTTP_BROKEN : HTTP_CONNECT, why, is_refused);
+        try_next(w, w->is_repaired ? HTTP_BROKEN : HTTP_CONNECT, why, signs);
     else
         ask(w);
 }
@@ -237,7 +239,7 @@ static void on_slow_login(void *ud) {
     char why[60];
     snprintf(why, sizeof why, "ssh did not connect within %.0f s", (double)ssh_ready_ms / 1000);
     tunnel_stop(&w->endpoints[w->trying].tunnel);
-    on_tunnel(w, why, false);
+    on_tunnel(w, why, (struct engine_signs){0});
 }
 
 static void try_endpoint(struct connection *w) {
@@ -258,6 +260,7 @@ void connection_find(struct connection *w) {
     w->current = w->n;
     w->trying = 0;
     w->is_refused = false;
+    w->nclosed = 0;
     buf_clear(&w->why);
     try_endpoint(w);
 }

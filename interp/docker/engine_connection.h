@@ -40,6 +40,7 @@ struct connection {
     struct buf why;            /* "URL: reason" of each endpoint that failed in the last search, on one line */
     enum http_failure failure; /* the failure of the last endpoint that was tried */
     bool is_refused;           /* in the last search, an endpoint has failed in a way that proves that the machine runs */
+    size_t nclosed;            /* the number of endpoints on which nothing has listened in the last search */
 };
 
 void connection_init(struct connection *w); /* call this after setting the public fields */

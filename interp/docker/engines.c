@@ -113,8 +113,10 @@ static void request_free(struct engine_request *r) {
 }
 
 static void request_fail(struct engine_request *r, enum http_failure failure, const char *message) {
-    const struct http_result result = {.failure = failure, .message = message, .body = "",
-                                       .refused = failure != HTTP_CANCELLED && r->node->way.is_refused};
+    const struct connection *w = &r->node->way;
+    const bool was_tried = failure != HTTP_CANCELLED && w->n;
+    const struct http_result result = {.failure = failure, .message = message, .body = "", .names_url = was_tried,
+                                       .refused = was_tried && w->is_refused, .is_port_closed = was_tried && w->nclosed == w->n};
     r->done(r->ud, &result);
     request_free(r);
 }
@@ -139,7 +141,9 @@ static void on_answer(void *ud, const struct http_result *result) {
         request_wait(r);
         return;
     }
-    r->done(r->ud, result);
+    struct http_result last = *result;
+    last.is_port_closed = false; /* only a search tries all endpoints */
+    r->done(r->ud, &last);
     request_free(r);
 }
 

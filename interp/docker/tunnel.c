@@ -10,7 +10,7 @@ static const int64_t check_ms = 10 * 1000;
 
 /* sshd gives the same answer for a forbidden forwarding and for a missing socket (server_request_direct_streamlocal in
  * serverloop.c). */
-enum { status_missing = 71, status_forbidden, status_no_client };
+enum { status_missing = 71, status_forbidden, status_no_client, status_ssh = 255 };
 static const char check_script[] = "export LC_ALL=C; ls -dL -- \"$1\" >/dev/null || exit 71; [ -w \"$1\" ] || exit 72; "
                                    "command -v docker >/dev/null || exit 73; exec docker -H \"unix://$1\" system dial-stdio";
 
@@ -18,11 +18,12 @@ static void on_forward(void *ud, const struct ssh_result *r) {
     struct tunnel *t = ud;
     t->request = NULL;
     if (r->failure) {
-        t->done(t->ud, r->failure->text, r->failure->cause == SSH_LOGIN || r->failure->cause == SSH_HOST_KEY);
+        const bool is_refused = r->failure->cause == SSH_LOGIN || r->failure->cause == SSH_HOST_KEY;
+        t->done(t->ud, r->failure->text, (struct engine_signs){.is_refused = is_refused});
         return;
     }
     t->local = t->relay ? t->relay_path : r->socket;
-    t->done(t->ud, NULL, false);
+    t->done(t->ud, NULL, (struct engine_signs){0});
 }
 
 /* Also asks for the forwarding if the relay is in use, because this reports a failed login and keeps the login open. */
@@ -48,7 +49,7 @@ static void on_checked(void *ud, const struct shell_result *r) {
     char why[600];
     t->check = NULL;
     if (r->stage == SHELL_CONNECT && r->cause != SSH_LOGIN) { /* the connection has ended since tunnel_open */
-        t->done(t->ud, said, r->cause == SSH_HOST_KEY);
+        t->done(t->ud, said, (struct engine_signs){.is_refused = r->cause == SSH_HOST_KEY});
         return;
     }
     if (p->exit_status == 0 && t->relay)
@@ -68,7 +69,10 @@ static void on_checked(void *ud, const struct shell_result *r) {
         cause = *said ? said : "forwarding has failed, and so has docker system dial-stdio";
     if (cause)
         snprintf(why, sizeof why, "the ssh connection works, but %s does not answer there: %.300s", t->remote, cause);
-    t->done(t->ud, cause ? why : NULL, !is_missing && !is_stopped);
+    /* Without a docker client that knows dial-stdio (before 18.09), the failed forwarding is the only sign of a stopped engine. */
+    const bool is_closed = is_missing || (p->exit_status > 0 && !p->error && p->exit_status != status_missing &&
+                                          p->exit_status != status_forbidden && p->exit_status != status_ssh);
+    t->done(t->ud, cause ? why : NULL, (struct engine_signs){.is_refused = !is_missing && !is_stopped, .is_closed = is_closed});
 }
 
 void tunnel_repair(struct tunnel *t) {

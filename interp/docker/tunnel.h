@@ -8,15 +8,20 @@
 #include "io/shell.h"
 #include "io/ssh_relay.h"
 
+/* What a failed connection shows about an engine. */
+struct engine_signs {
+    bool is_refused; /* the machine runs, and so may its engine */
+    bool is_closed;  /* the engine's socket does not exist, or accepts no connection */
+};
+
 struct tunnel {
     struct loop *loop;
     struct shells *shells;
     struct arena *arena;
     struct ssh_host *host;
     const char *remote; /* the engine's socket */
-    /* Ends tunnel_open or tunnel_repair. why is NULL if `local` can be tried. is_refused: the machine runs, and so may its
-     * engine */
-    void (*done)(void *ud, const char *why, bool is_refused);
+    /* Ends tunnel_open or tunnel_repair. why is NULL if `local` can be tried */
+    void (*done)(void *ud, const char *why, struct engine_signs signs);
     void *ud;
     /* the next fields are private */
     const char *local, *relay_path;

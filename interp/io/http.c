@@ -97,7 +97,7 @@ static void finish_as(struct http_request *r, enum http_failure failure, const c
         loop_timer_stop(h->loop, r->soon);
     struct http_result result = {.failure = failure, .message = message, .status = status, .elapsed_ms = loop_now(h->loop) - r->started, .sent = r->sent};
     result.refused = refused;
-    result.is_port_closed = failure == HTTP_CONNECT && os == ECONNREFUSED;
+    result.is_port_closed = failure == HTTP_CONNECT && (os == ECONNREFUSED || os == ENOENT);
     result.certificate = server_certificate(r);
     http_answer_tell(&r->answer, &result);
     unlink_request(r);

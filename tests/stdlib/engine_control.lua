@@ -93,18 +93,6 @@ for _, shell in ipairs{ "sh", "busybox sh" } do
   end)
 end
 
-test("a socket that refuses connections differs from all other silent sockets", function()
-  local function refused(why) return control.refused(why) end
-  same(true, refused("unix:///var/run/docker.sock: connection refused"))
-  same(true, refused("unix:///var/run/docker.sock: there is no such socket"))
-  same(true, refused("ssh://a: the ssh connection works, but /var/run/docker.sock does not answer there: channel 2: open failed: connect failed: open failed"))
-  same(true, refused("ssh://a: the ssh connection works, but /s does not answer there: x; tcp://10.0.0.1:2376: connection refused"))
-  for _, why in ipairs{ "tcp://10.0.0.1:2376: no connection within 5.0 s", "tcp://10.0.0.1:2376: connected, but no answer within 5.0 s", "tcp://a:1: no route to host",
-                        "ssh://a: ssh: connect to host a port 22: Connection refused", "ssh://a: the ssh connection works, but /s does not answer there: connected, but no answer within 5.0 s",
-                        "unix:///s: connection refused; tcp://a:2376: what answers does not speak TLS", "GET /_ping answered 403", "" } do same(false, refused(why), why) end
-  same(false, refused(nil))
-end)
-
 test("the start command follows from the stop command", function()
   local function start(...) local words = control.start_command(list{ ... }) return words and table.concat(words, " ") end
   same("systemctl start docker", start("systemctl", "stop", "docker.socket", "docker"))

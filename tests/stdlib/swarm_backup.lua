@@ -120,7 +120,8 @@ local function run(name, with, o)
     return { get = function()
       local up = o.up
       if type(up) == "function" then up = up() end
-      return { ok = up or false, message = not up and (o.why or "unix:///s: connection refused") or nil }
+      return { ok = up or false, closed = not up and not o.why,
+               message = not up and (o.why or "unix:///s: connection refused") or nil }
     end }
   end
   function ctx.exec(c)

@@ -25,7 +25,7 @@ local function stoppable(changes, o)
   return answers
 end
 local systemctl = { node = "node2", command = { "systemctl", "stop", "docker.socket", "docker" } }
-local stopped = { ["GET /_ping"] = { status = false, message = "unix:///s: connection refused" } }
+local stopped = { ["GET /_ping"] = { status = false, closed = true, message = "unix:///s: connection refused" } }
 -- Returns a machine whose engine is stopping. The first search finds the engine's process, and the second search does not.
 local function ending()
   local looks = 0
@@ -101,12 +101,10 @@ end)
 
 test("an engine that does not answer is not known to be stopped", function()
   local state = { swarm = { engines = { node1 = { answers = true }, node2 = { answers = false } } } }
-  for why, want in E.pairs{ ["tcp://a:2376: connection refused"] = true, ["predicted: connection refused"] = true, ["tcp://a:2376: no connection within 5.0 s"] = "pending",
-                            ["403: no"] = "pending" } do
-    state.swarm.engines.node2.why = why
-    local done = swarm.stop_engine.done(state, { node = "node2" }, {})
-    same(want, type(done) == "table" or done, why)
-  end
+  state.swarm.engines.node2.why = "ssh://a: ssh: connect to host a port 22: Connection refused"
+  same("pending", swarm.stop_engine.done(state, { node = "node2" }, {}))
+  state.swarm.engines.node2.closed = true
+  same("table", type(swarm.stop_engine.done(state, { node = "node2" }, {})))
   same(false, swarm.stop_engine.done(state, { node = "node1" }, {}))
 end)
 

@@ -262,6 +262,7 @@ static void without_a_working_endpoint_each_endpoint_is_reported_with_its_reason
     assert_string_equal(c.message, want);
     assert_int_equal(c.r.failure, HTTP_CONNECT);
     assert_false(c.r.sent);
+    assert_true(c.r.is_port_closed);
     assert_string_equal(engines_unreached(b->engines, "n"), want);
     call(b, &c, "n", "/hello", 0); /* a second call must give the same error */
     assert_string_equal(c.message, want);
@@ -318,6 +319,7 @@ static void an_engine_that_does_not_answer_uses_up_the_time_limit_of_the_call(vo
     assert_false(c.r.sent);
     snprintf(want, sizeof want, "quorate could not reach the engine in time: %s: connection refused; %s: no answer yet", b->to_nobody, b->to_mute);
     assert_string_equal(c.message, want);
+    assert_false(c.r.is_port_closed);
     forget(&c);
 }
 
@@ -618,7 +620,7 @@ static void an_ssh_error_is_reported_with_the_text_of_ssh(void **state) {
     call(b, &c, "dead", "/hello", 20000);
     assert_non_null(strstr(c.message, ": ssh: connect to host 127.0.0.1 port "));
     assert_non_null(strstr(c.message, "Connection refused"));
-    assert_false(c.r.refused);
+    assert_false(c.r.refused || c.r.is_port_closed);
     forget(&c);
 }
 
@@ -635,6 +637,7 @@ static void a_stopped_engine_behind_ssh_is_not_reported_as_an_ssh_error(void **s
     call(b, &c, "n", "/hello", 20000);
     assert_non_null(strstr(c.message, ": the ssh connection works, but"));
     assert_false(c.r.refused);
+    assert_true(c.r.is_port_closed);
     assert_int_equal(b->sshd.logins, 1);
     forget(&c);
 }
@@ -667,6 +670,7 @@ static void without_forwarding_the_docker_client_carries_the_calls(void **state)
     call(b, each, "stopped", "/hello", 60000);
     assert_non_null(strstr(each->message, "does not answer there: connection refused"));
     assert_false(each->r.refused);
+    assert_true(each->r.is_port_closed);
     forget(each);
 }
 

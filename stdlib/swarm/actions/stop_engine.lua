@@ -94,7 +94,7 @@ return action {
       local is_empty = e.swarm_dir == "empty"
       lib.vanish(state, with.node)
       s.engines[with.node].swarm_dir = is_empty and "empty" or nil
-      s.engines[with.node].why = "predicted: connection refused"
+      s.engines[with.node].why, s.engines[with.node].closed = "predicted: connection refused", true
     end
     return known
   end,
@@ -103,7 +103,7 @@ return action {
   done = function(state, with, before)
     local e = state.swarm.engines[with.node]
     if not e or e.answers then return false end
-    return control.refused(e.why) and (before or {}) or "pending"
+    return e.closed and (before or {}) or "pending"
   end,
 
   put_back = function(ctx, with)

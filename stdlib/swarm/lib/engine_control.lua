@@ -178,19 +178,6 @@ function lib.processes(ctx, node, root, known)
   return pids
 end
 
--- Whether all URLs of an engine failed because the socket refuses connections or does not exist. `why`: the errors, as "URL: error; URL: error".
-function lib.refused(why)
-  local ways, refused = 0, 0
-  for way in string.gmatch(string.gsub(string.lower(tostring(why or "")), "; (%l+://)", "\n%1"), "[^\n]+") do
-    ways = ways + 1
-    local through = string.find(way, "the ssh connection works", 1, true) and not string.find(way, "no answer within", 1, true)
-    local socket = not string.find(way, "ssh: ", 1, true) and
-      (string.find(way, "connection refused", 1, true) or string.find(way, "there is no such socket", 1, true))
-    if through or socket then refused = refused + 1 end
-  end
-  return ways > 0 and refused == ways
-end
-
 -- The state of an engine, and the reason. The states are:
 -- - runs: the engine answers
 -- - stopping: its process runs, but does not answer; an engine that is starting has this state, too
@@ -202,7 +189,7 @@ function lib.state(ctx, node, root, known)
   local answer = ctx.docker(node):get("/_ping", { timeout = 5 })
   if answer.ok or answer.status then return "runs", "it answers" end
   if #pids > 0 then return "stopping", "its process " .. pids[1] .. " runs" end
-  if lib.refused(answer.message) then return "stopped" end
+  if answer.closed then return "stopped" end
   return "unknown", tostring(answer.message)
 end
 
@@ -233,6 +220,7 @@ function lib.started(state, with)
   local e = s.engines[with.node]
   if not e then return false end
   if e.answers and not with.restored then return true end
+  e.closed = nil
   local id, m = record_of(s.managers, with.node)
   local is_only_manager = id ~= nil and count(s.managers) == 1
   local others_decide = seen(s.quorum, "held") == true -- the other managers have returned, and do not need this one

@@ -332,6 +332,7 @@ return probe {
     engines = map_of({
       answers = flag("whether the engine reported its state"), why = evidence(text("why the engine did not report its state")),
       refuses = flag("the engine runs, but did not report its state"),
+      closed = evidence(flag("nothing listens on the sockets of the engine")),
       local_state = { type = "string", enum = { "inactive", "pending", "active", "locked", "error" }, description = "LocalNodeState" },
       control = flag("whether the engine is a manager: ControlAvailable"), node_id = text("node ID that the engine reports"),
       error = evidence(text("error of the engine")), address = text("address in the swarm"), site_address = text("address in the site"),

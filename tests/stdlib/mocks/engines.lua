@@ -59,7 +59,9 @@ function mocks.act(def, with, answers, o)
       if path == "/_ping" and a == nil then a = "OK" end
       if type(a) == "function" then a = a(body) end
       if a == nil then return { ok = false, status = 404, message = "no such thing: " .. key } end
-      if type(a) == "table" and a.status ~= nil then return { ok = false, status = a.status, message = a.message } end
+      if type(a) == "table" and a.status ~= nil then
+        return { ok = false, status = a.status, message = a.message, closed = a.closed }
+      end
       return { ok = true, status = 200, body = a }
     end
     return { get = function(_, path) return ask("GET", path) end, post = function(_, path, body) return ask("POST", path, body) end }
