@@ -96,10 +96,17 @@ static void note_lookalike(struct err *e, struct diag *d) {
         name = n ? utf8_lookalike(c, &use) : NULL;
         if (!name)
             continue;
-        if (!strstr(d->message, name))
-            diag_note(e, d, "column %zu has %s. Use %s instead", m.col + i - from, name, use);
+        diag_note(e, d, "column %zu has %s. Use %s instead", m.col + i - from, name, use);
         return;
     }
+}
+
+struct diag *err_add_lookalike(struct err *e, struct mark at, const char *code, const char *fmt, ...) {
+    va_list ap;
+    va_start(ap, fmt);
+    struct diag *d = add(e, at, SEV_ERROR, code, fmt, ap);
+    va_end(ap);
+    return d;
 }
 
 struct diag *err_add(struct err *e, struct mark at, const char *code, const char *fmt, ...) {

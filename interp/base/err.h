@@ -53,6 +53,10 @@ struct err {
 struct err *err_new(struct arena *a);
 /* Adds an error and returns it, so that the caller can add a hint and notes. */
 struct diag *err_add(struct err *e, struct mark at, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+/* err_add adds a note about a marked character that only looks like a space or a quote. Use this function if the message itself
+ * describes that character. */
+struct diag *err_add_lookalike(struct err *e, struct mark at, const char *code, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 struct diag *err_warn(struct err *e, struct mark at, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 struct diag *err_advise(struct err *e, struct mark at, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 void diag_hint(struct err *e, struct diag *d, const char *fmt, ...) __attribute__((format(printf, 3, 4)));

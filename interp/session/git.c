@@ -65,17 +65,24 @@ const char *git_init(struct arena *a, const char *dir) {
 
 /* ---- the files of a commit ---- */
 
-/* If git fails, quorate does not know whether the files have changed. The reason for the refusal then begins with this text. */
-static const char git_failed[] = "could not be compared with its commit, because git failed: ";
+/* Why a file does not count as a file of its commit. */
+struct objection {
+    const char *text; /* continues a sentence about the file. NULL: there is no objection */
+    bool git_failed;  /* quorate does not know whether the file has changed */
+};
+
+static struct objection git_failure(struct arena *a, const char *said) {
+    return (struct objection){arena_printf(a, "could not be compared with its commit, because git failed: %s", said), true};
+}
 
 /* Returns the checked-out commit, or NULL with the reason in *why. */
-static const char *head_of(struct arena *a, const char *dir, const char **why) {
+static const char *head_of(struct arena *a, const char *dir, struct objection *why) {
     const char *const argv[] = {"git", "-C", dir, "rev-parse", "--verify", "HEAD", NULL};
     const struct answer w = ask_with(a, argv, NULL, 0);
     if (w.text)
         return arena_strndup(a, w.text, strcspn(w.text, "\n"));
     const bool none = strstr(w.said, "not a git repository") || strstr(w.said, "Needed a single revision");
-    *why = none ? "is not in a git repository with a commit" : arena_printf(a, "%s%s", git_failed, w.said);
+    *why = none ? (struct objection){.text = "is not in a git repository with a commit"} : git_failure(a, w.said);
     return NULL;
 }
 
@@ -145,7 +152,7 @@ static const struct map *files_at(struct arena *a, const char *dir, const char *
 struct folder {
     const char *dir;
     const char *commit; /* the commit of --rev or the checked-out commit, or NULL */
-    const char *why;    /* why commit is NULL */
+    struct objection why; /* why commit is NULL */
 };
 
 /* Returns the folders of the library. In the last entry, dir is NULL. */
@@ -176,25 +183,27 @@ static struct answer read_blob(struct arena *a, const char *path, const char *co
     return ask_with(a, cat, NULL, 0);
 }
 
-/* Returns how a file differs from the commit, or NULL if the file is the same. */
-static const char *difference(struct arena *a, const struct source *src, const char *commit) {
+/* Returns how a file differs from the commit. */
+static struct objection difference(struct arena *a, const struct source *src, const char *commit) {
     const struct answer w = read_blob(a, src->name, commit);
     if (!w.text)
-        return strstr(w.said, "exists on disk, but not in") ? "is not a file of the commit" : arena_printf(a, "%s%s", git_failed, w.said);
+        return strstr(w.said, "exists on disk, but not in") ? (struct objection){.text = "is not a file of the commit"}
+                                                            : git_failure(a, w.said);
     const struct source *then = source_decoded(a, src->name, w.text, w.len);
-    return same_text(src, then->text, then->len) ? NULL : "differs from the commit";
+    return (struct objection){.text = same_text(src, then->text, then->len) ? NULL : "differs from the commit"};
 }
 
 /* Returns the first file or folder of the library that differs from its commit or could not be compared. *why is the reason. Returns NULL if all files are the
  * same. Compares the texts, because `git status` can miss changes. `git status` omits ignored files (git-status(1)), and files that are marked as unchanged
  * (git-update-index(1)). quorate reads each file only once, so it runs exactly the text that it has compared. */
-static const char *changed_file(struct app *c, const struct folder *f, const char **why) {
+static const char *changed_file(struct app *c, const struct folder *f, struct objection *why) {
+    *why = (struct objection){0};
     struct map *committed = map_new(c->arena);
     for (; f->dir; f++) {
         const char *said;
         const struct map *files = f->commit ? files_at(c->arena, f->dir, f->commit, &said) : NULL;
         if (!files) {
-            *why = f->commit ? arena_printf(c->arena, "%s%s", git_failed, said) : f->why;
+            *why = f->commit ? git_failure(c->arena, said) : f->why;
             return f->dir;
         }
         for (struct map_iter it = map_iter(files); map_next(&it);)
@@ -206,11 +215,13 @@ static const char *changed_file(struct app *c, const struct folder *f, const cha
         if (files_is_embedded(c->files, names[i]))
             continue;
         const struct source *now = files_read(c->files, names[i], err_new(c->arena)), *then = now ? map_get(committed, now->name) : NULL;
-        *why = !now ? "cannot be read" : !then ? "is not a file of the commit (links and submodules are not followed)" : "differs from the commit";
+        why->text = !now    ? "cannot be read"
+                    : !then ? "is not a file of the commit (links and submodules are not followed)"
+                            : "differs from the commit";
         if (!now || !then || !same_text(now, then->text, then->len))
             return now ? now->name : names[i];
     }
-    *why = "is a file of the commit, but not of the work tree";
+    why->text = "is a file of the commit, but not of the work tree";
     for (struct map_iter it = map_iter(committed); map_next(&it);) {
         struct stat st;
         if (stat(it.key, &st) || !S_ISREG(st.st_mode))
@@ -233,8 +244,9 @@ static bool is_file(struct app *c, const struct runbook *rb) {
 
 /* Whether the site file is the same as in its commit. The site file and the runbook can be in different repositories. */
 static bool site_is_clean(struct app *c) {
-    const char *why, *commit = c->site_text ? head_of(c->arena, path_dir(c->arena, c->site_text->name), &why) : NULL;
-    return !commit || !difference(c->arena, c->site_text, commit);
+    struct objection why;
+    const char *commit = c->site_text ? head_of(c->arena, path_dir(c->arena, c->site_text->name), &why) : NULL;
+    return !commit || !difference(c->arena, c->site_text, commit).text;
 }
 
 const struct val *git_of(struct app *c, const struct runbook *rb) {
@@ -247,10 +259,12 @@ const struct val *git_of(struct app *c, const struct runbook *rb) {
     }
     const bool on_disk = is_file(c, rb);
     const struct source *src = on_disk ? rb->src : c->site_text;
-    const char *why, *commit = src ? head_of(c->arena, path_dir(c->arena, src->name), &why) : NULL;
+    struct objection why;
+    const char *commit = src ? head_of(c->arena, path_dir(c->arena, src->name), &why) : NULL;
     if (!commit)
         return NULL;
-    const bool clean = !difference(c->arena, src, commit) && (!on_disk || site_is_clean(c)) && !changed_file(c, folders_of(c), &why);
+    const bool clean = !difference(c->arena, src, commit).text && (!on_disk || site_is_clean(c)) &&
+                       !changed_file(c, folders_of(c), &why);
     struct val *m = val_map_new(c->arena);
     val_map_set(c->arena, m, "commit", val_str(c->arena, commit));
     val_map_set(c->arena, m, "clean", val_bool(c->arena, clean));
@@ -259,11 +273,11 @@ const struct val *git_of(struct app *c, const struct runbook *rb) {
 
 /* ---- requirements of the site ---- */
 
-static bool refuse(struct app *c, const char *path, bool clean, const char *why) {
+static bool refuse(struct app *c, const char *path, bool clean, struct objection why) {
     struct diag *d = err_add(c->err, c->site->require_mark, "git-required",
                              "the command is refused, and nothing was changed. The site requires %s, but '%s' %s",
-                             clean ? "a clean work tree (clean: true)" : "a signed commit (signed: true)", path, why);
-    if (!strncmp(why, git_failed, strlen(git_failed)))
+                             clean ? "a clean work tree (clean: true)" : "a signed commit (signed: true)", path, why.text);
+    if (why.git_failed)
         diag_hint(c->err, d, "correct the problem that git names, then repeat the command");
     else /* --rev does not replace the site file */
         diag_hint(c->err, d, "commit the changes (for `signed: true`, sign the commit)%s",
@@ -279,15 +293,19 @@ static bool is_signed(struct app *c, const char *path, const char *dir, const ch
     const char *trust = arena_printf(c->arena, "gpg.minTrustLevel=%.*s", level ? (int)strcspn(level, "\n") : 8, level ? level : "marginal");
     const char *const verify[] = {"git", "-C", dir, "-c", trust, "verify-commit", commit, NULL};
     const struct answer w = ask_with(c->arena, verify, NULL, 0);
-    return w.text || refuse(c, path, false, arena_printf(c->arena, "comes from the commit %.12s, which git verify-commit did not accept: %s", commit,
-                                                         *w.said ? w.said : "the commit has no signature"));
+    if (w.text)
+        return true;
+    const char *why = arena_printf(c->arena, "comes from the commit %.12s, which git verify-commit did not accept: %s", commit,
+                                   *w.said ? w.said : "the commit has no signature");
+    return refuse(c, path, false, (struct objection){.text = why});
 }
 
 static bool file_required(struct app *c, const struct source *src) {
-    const char *why = NULL, *dir = path_dir(c->arena, src->name), *commit = head_of(c->arena, dir, &why);
+    struct objection why = {0};
+    const char *dir = path_dir(c->arena, src->name), *commit = head_of(c->arena, dir, &why);
     if (commit)
         why = difference(c->arena, src, commit);
-    return why ? refuse(c, src->name, c->site->require_clean, why) : is_signed(c, src->name, dir, commit);
+    return why.text ? refuse(c, src->name, c->site->require_clean, why) : is_signed(c, src->name, dir, commit);
 }
 
 /* `signed: true` also requires unchanged files, because a signature only covers the files in the commit. */
@@ -297,7 +315,8 @@ bool git_required(struct app *c, const struct runbook *rb) {
     if ((!c->commit && is_file(c, rb) && !file_required(c, rb->src)) || (c->site_text && !file_required(c, c->site_text)))
         return false;
     const struct folder *f = folders_of(c);
-    const char *why, *changed = c->commit ? NULL : changed_file(c, f, &why);
+    struct objection why;
+    const char *changed = c->commit ? NULL : changed_file(c, f, &why);
     if (changed)
         return refuse(c, changed, c->site->require_clean, why);
     while (f->dir && is_signed(c, f->dir, f->dir, f->commit))

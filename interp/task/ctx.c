@@ -36,7 +36,7 @@ static const struct host {
       "environment. Secrets may be in `stdin` and `env`. `become` is true or a user, for sudo. The default timeout is 600 "
       "seconds. "
       "Returns {ok, status, stdout, stderr, message, failure, cause, sent}. `sent` is false if the command has certainly not "
-      "started. "
+      "started, and `start_error` is then the reason. "
       "`failure` is connect, become, start, timeout, signal or file. After a failed ssh login, `cause` is resolve, "
       "unreachable, refused, host_key, login or "
       "other. If stdout goes to a file, the result has {bytes, sha256} instead of the text. "

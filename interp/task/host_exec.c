@@ -144,6 +144,11 @@ static int command_push(lua_State *L, struct op *op) {
         set_string(L, "message", message, strlen(message));
     if (failure)
         set_string(L, "failure", failure, strlen(failure));
+    if (r->error && !c->file_why)
+        lua_pushstring(L, right_shown(op, r->error));
+    else
+        lua_pushnil(L);
+    lua_setfield(L, -2, "start_error");
     if (c->cause)
         set_string(L, "cause", ssh_cause_name(c->cause), strlen(ssh_cause_name(c->cause)));
     lua_pushboolean(L, !r->error);

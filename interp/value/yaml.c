@@ -351,7 +351,8 @@ static bool find_lookalike(struct reader *r, const yaml_parser_t *p) {
         n = utf8_decode(r->src->text + i, r->src->len - i, &c);
         name = utf8_lookalike(c, &use);
         if (name && strchr("\n:-[{,", before)) {
-            struct diag *d = err_add(r->err, mark_at(r->src, i, n), "yaml-syntax", "there is %s here, which YAML reads as a letter", name);
+            struct diag *d = err_add_lookalike(r->err, mark_at(r->src, i, n), "yaml-syntax",
+                                               "there is %s here, which YAML reads as a letter", name);
             diag_hint(r->err, d, "use %s instead", use);
             return true;
         }

@@ -39,7 +39,7 @@ end
 
 -- Returns the reason why a script has failed, and the name of its node.
 function m.reason(with, result)
-  local said = not result.failure and result.stderr:match("([^\n]+)\n*$") or result.message:gsub("^sh could not be started: ", "")
+  local said = not result.failure and result.stderr:match("([^\n]+)\n*$") or result.start_error or result.message
   return (with.on and with.on .. ": " or "") .. said
 end
 

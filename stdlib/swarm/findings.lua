@@ -85,7 +85,7 @@ findings.no_quorum = finding {
     local available = q.answering .. " of " .. q.voters .. plural(q.voters, " manager", " managers") .. plural(q.answering, " is", " are") .. " available"
     local found = { what = q.answering >= q.needed and "The managers run, but do not reach each other, so the swarm has no quorum" or
                            "The swarm has no quorum: " .. available .. ", " .. q.needed .. plural(q.needed, " is", " are") .. " needed",
-                    evidence = list{ string.match(swarm.picture(s), "^(.-)%. %d+ of ") or swarm.picture(s), tostring(q.why),
+                    evidence = list{ swarm.describe_managers(s), tostring(q.why),
                                      "Running services continue, but nothing can be started, moved or changed" } }
     if next(s.clones or {}) ~= nil then return list{ found } end -- the finding swarm.clones gives the advice
     if leaderless.has_no_manager(s) then return with_restore(found, state, now) end

@@ -74,8 +74,8 @@ local function why_not(s, id, m)
   return e.local_state == "inactive" and "left" or e.local_state
 end
 
-observation.picture = func {
-  summary = "picture(swarm) → one line, such as \"node1 (leader), node2; no answer: node3. 2 of 3 managers, 2 needed: quorum\"",
+observation.describe_managers = func {
+  summary = "describe_managers(swarm) → one line, such as \"node1 (leader), node2; no answer: node3\"",
   call = function(s)
     local members = list{}
     for id, m in pairs(s.managers) do
@@ -89,7 +89,14 @@ observation.picture = func {
         members[#members + 1] = { name = name .. mark, state = "not counted" }
       end
     end
-    local line, voters, held = #members > 0 and text.members(sorted(members, "name")) or "no manager answers", seen(s.quorum, "voters"), seen(s.quorum, "held")
+    return #members > 0 and text.members(sorted(members, "name")) or "no manager answers"
+  end,
+}
+
+observation.picture = func {
+  summary = "picture(swarm) → one line, such as \"node1 (leader), node2; no answer: node3. 2 of 3 managers, 2 needed: quorum\"",
+  call = function(s)
+    local line, voters, held = swarm.describe_managers(s), seen(s.quorum, "voters"), seen(s.quorum, "held")
     if voters then line = line .. ". " .. s.quorum.answering .. " of " .. voters .. (voters == 1 and " manager, " or " managers, ") .. s.quorum.needed .. " needed" end
     return line .. ": " .. (s.split and "split brain" or held and "quorum" or held == false and "NO QUORUM" or "quorum not known")
   end,

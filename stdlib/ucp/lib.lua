@@ -126,8 +126,8 @@ end
 local ping_results = { healthy = "is healthy", unhealthy = "reports a fault", silent = "got no answer", unknown = "has no known result" }
 
 function lib.describe_ping(node, m)
-  local result = string.match(m.why or "", "^GET /_ping (.+)$")
-  return "GET /_ping of " .. node .. " " .. (result or (ping_results[m.ping] or ping_results.unknown) .. (m.why and " (" .. m.why .. ")" or ""))
+  local result = m.ping_answer or (ping_results[m.ping] or ping_results.unknown) .. (m.why and " (" .. m.why .. ")" or "")
+  return "GET /_ping of " .. node .. " " .. result
 end
 
 -- Whether UCP is installed, both databases have their quorum, and every manager is healthy. → true, or false and the reason

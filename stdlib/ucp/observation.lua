@@ -61,7 +61,10 @@ local function manager(seen, name)
   if p then
     m.ping = p.status == 200 and "healthy" or p.status and "unhealthy" or "silent"
     m.cert_expires = p.cert_expires
-    if m.ping ~= "healthy" then m.why = (p.status and "GET /_ping answered " or "GET /_ping got ") .. p.why end
+    if m.ping ~= "healthy" and m.answers then
+      m.ping_answer = (p.status and "answered " or "got ") .. p.why
+      m.why = "GET /_ping " .. m.ping_answer
+    end
   end
   if not m.answers then m.why = e and tostring(e.why) or "this manager is not in the site, so quorate did not ask it" end
   if m.ping == "unknown" and m.kv == "absent" then m.ping = "silent" end

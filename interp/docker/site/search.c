@@ -20,6 +20,7 @@ struct answer {
     const char *path;
     const struct val *body; /* NULL: the request failed, and `why` has the reason */
     const char *why;
+    bool names_url; /* `why` has the URL */
 };
 
 static void on_answer(void *ud, const struct http_result *r) {
@@ -29,6 +30,7 @@ static void on_answer(void *ud, const struct http_result *r) {
     an->s->open--;
     if (r->failure != HTTP_OK) {
         an->why = arena_strdup(a, r->message);
+        an->names_url = r->names_url;
     } else if (!json_parse(a, "the engine's answer", r->body, r->len, &v, err_new(a))) {
         an->why = arena_printf(a, "the answer to GET %s has the HTTP status %ld, but is not JSON", an->path, r->status);
     } else if (r->status != 200) {
@@ -118,8 +120,7 @@ static void judge(struct search *s, struct machine *m, size_t way, const struct 
     if (m->is_duplicate)
         return;
     if (!an->body) {
-        const size_t n = strlen(m->ways[way]); /* the reason can already begin with the URL */
-        m->whys[way] = !strncmp(an->why, m->ways[way], n) ? an->why : arena_printf(a, "%s: %s", m->ways[way], an->why);
+        m->whys[way] = an->names_url ? an->why : arena_printf(a, "%s: %s", m->ways[way], an->why);
     } else if (*id && strcmp(id, m->id) != 0) {
         m->whys[way] = arena_printf(a, "%s: another machine answers there, %s (node %s)", m->ways[way], val_get_str(an->body, "Name", "?"), id);
         m->other = id;
@@ -217,7 +218,7 @@ bool search_first(struct search *s) {
         return false;
     }
     if (!an->body) {
-        const bool named = !strncmp(an->why, s->from.url, strlen(s->from.url));
+        const bool named = an->names_url;
         struct diag *d = err_add(c->err, mark_none(), "no-engine", "the engine gave no usable answer (%s%s%s)", named ? "" : s->from.url, named ? "" : ": ", an->why);
         diag_hint(c->err, d, "choose another engine of the swarm with --from");
         return false;

@@ -360,6 +360,7 @@ end
 
 -- Why the newest task of a paused update has ended. With the order start-first, the old task still runs, so its slot has no
 -- problem.
+-- → the problem that has paused an update, and the engine's error if the problem's text does not have it
 local function pause_cause(view, service, is_global)
   local newest
   for _, tasks in ipairs(read_slots(view, service, is_global, false)) do
@@ -369,7 +370,9 @@ local function pause_cause(view, service, is_global)
   if not newest then return nil end
   local problem = failure(view, service, newest)
   problem.tasks = 0
-  return summarize(view, { problem })[1], newest[1].Status.Err or ""
+  local cause, err = summarize(view, { problem })[1], newest[1].Status.Err
+  local has_error = cause.kind == "loop" or cause.kind == "rejected" or cause.kind == "failure"
+  return cause, not has_error and err or nil
 end
 
 -- The status of the last update stays until the next one, so a completed rollback is only reported for a day.
@@ -383,7 +386,7 @@ local function update_problem(view, service, is_explained)
   if is_explained or status.State ~= "paused" and status.State ~= "rollback_paused" then return r end
   local cause, err = pause_cause(view, service, (service.Spec.Mode or {}).Global ~= nil)
   if cause then
-    r.what = r.what .. ", because " .. cause.what .. (string.find(cause.what, err, 1, true) and "" or " (" .. err .. ")")
+    r.what = r.what .. ", because " .. cause.what .. (err and " (" .. err .. ")" or "")
     r.next, r.nodes = cause.next .. ". " .. r.next, cause.nodes
   end
   return r

@@ -29,6 +29,7 @@ return probe {
       of = { type = "map", keys = {
         answers = flag("the manager's engine answers"), ping = words({ "healthy", "unhealthy", "silent", "unknown" }, "result of GET /_ping of this manager"),
         why = evidence(text("the answer of /_ping or of the engine")),
+        ping_answer = evidence(text("the result of a GET /_ping that has failed, such as \"answered 500\"")),
         cert_expires = evidence(text("time when the certificate of this manager's controller expires")),
         kv = words({ "running", "stopped", "absent", "unknown" }, "ucp-kv on this manager"),
         auth = words({ "running", "stopped", "absent", "unknown" }, "ucp-auth-store on this manager"), version = text("version of UCP on this manager") } } },
