@@ -7,7 +7,8 @@
 
 struct library *library_new(struct arena *a, struct sandbox *sandbox, const struct files *files) {
     struct library *lib = arena_new_of(a, struct library);
-    *lib = (struct library){.arena = a, .sandbox = sandbox, .files = files, .entries = map_new(a), .families = map_new(a), .loaded = map_new(a)};
+    *lib = (struct library){.arena = a, .sandbox = sandbox, .files = files, .entries = map_new(a), .families = map_new(a), .loaded = map_new(a),
+                            .copies = map_new(a)};
     sandbox->lib = lib;
     return lib;
 }
@@ -127,6 +128,8 @@ bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *
     size_t n = 0;
     for (size_t i = 0; i < lib->nnames; i++) {
         struct entry *e = library_entry(lib, lib->names[i], READER_SITE);
+        if (!e->own && !strcmp(e->family, CLUSTER_FAMILY) && kind != DEF_ACTION && kind != DEF_PROBE && kind != DEF_FUNC)
+            continue;
         if (e->shipped && !entry_can_be(lib, e, kind, err)) /* for example, a site's action does not replace a shipped rule with the same name */
             e = e->shipped;
         const struct def *d = entry_can_be(lib, e, kind, err) ? get(lib, e, kind, mark_none(), err) : NULL;

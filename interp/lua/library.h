@@ -42,6 +42,7 @@ enum def_fn {
     FN_NEVER,   /* rule: never(state, before, by) → message or nothing; by: "step" or "event" */
     FN_FINALLY, /* rule: finally(state) → message or nothing */
     FN_WHEN,    /* event: when(state) → boolean, or a list of the ways in which the event can happen; finding: when(state, now) → list of occurrences */
+    FN_REFUSES, /* rule: refuses(state, change) → message or nothing[, true if the objection can end without help] */
     FN_APPLIES, /* family: applies(site) → boolean[, "why not"] */
     FN_CALL,    /* func: call(…) */
     FN_COUNT
@@ -73,6 +74,11 @@ struct def {
 struct library;
 
 struct library *library_new(struct arena *a, struct sandbox *sandbox, const struct files *files);
+/* The template for the clusters of a site. Its rules, events and findings apply only through its copies. */
+#define CLUSTER_FAMILY "clusters"
+/* Adds a copy of CLUSTER_FAMILY with this name, which its files get as `...`. Call this before any other function. Returns false
+ * if quorate ships a family with this name. */
+bool library_add_cluster(struct library *lib, const char *name);
 /* Returns a definition, and loads it if necessary. `at` is the position of the name. If this position is in a shipped file, returns the definition
  * that shipped files use. Returns NULL and adds an error if the name is unknown, if the file cannot be loaded, or if the definition has another kind. */
 const struct def *library_get(struct library *lib, const char *name, enum def_kind kind, struct mark at, struct err *err);

@@ -159,6 +159,8 @@ static const struct field rule_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the rule reads. quorate checks the rule only if the runbook probes all these parts", NULL, NULL},
     {"never", F_ANY, false, "function(state, before, by): returns the problem with the change from `before` to `state`, or nothing. "
      "`by` is \"step\" or \"event\"", NULL, NULL},
+    {"refuses", F_ANY, false, "function(state, change): returns why a step must not begin now, or nothing. `change` has the step's "
+     "keys promotes, demotes, joins, stops and fences. With the second result true, a run waits for up to 60s", NULL, NULL},
     {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two leaders\". The plan reports if no explored path leads to this harm", NULL, NULL},
     {"finally", F_ANY, false, "function(state): returns the problem that is left at the end of a run, or nothing", NULL, NULL},
     {0},
@@ -245,7 +247,7 @@ static const struct {
     [DEF_ACTION] = {"action", action_fields, 1u << FN_RUN | 1u << FN_EFFECT | 1u << FN_BEFORE | 1u << FN_DONE | 1u << FN_ATTESTS | 1u << FN_FOLLOW | 1u << FN_IMAGES |
                                                  1u << FN_PUT_BACK | 1u << FN_PREVIEW},
     [DEF_PROBE] = {"probe", probe_fields, 1u << FN_RUN},
-    [DEF_RULE] = {"rule", rule_fields, 1u << FN_NEVER | 1u << FN_FINALLY},
+    [DEF_RULE] = {"rule", rule_fields, 1u << FN_NEVER | 1u << FN_FINALLY | 1u << FN_REFUSES},
     [DEF_EVENT] = {"event", event_fields, 1u << FN_WHEN | 1u << FN_EFFECT},
     [DEF_CAPABILITY] = {"capability", capability_fields, 1u << FN_HOLDS},
     [DEF_FINDING] = {"finding", finding_fields, 1u << FN_WHEN},
@@ -270,7 +272,7 @@ const char *def_fn_key(enum def_fn fn) {
     static const char *const keys[FN_COUNT] = {[FN_RUN] = "run",     [FN_EFFECT] = "effect", [FN_BEFORE] = "before",
                                                [FN_DONE] = "done",   [FN_ATTESTS] = "attests", [FN_FOLLOW] = "follow", [FN_IMAGES] = "images", [FN_HOLDS] = "holds",
                                                [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_APPLIES] = "applies", [FN_CALL] = "call",
-                                               [FN_PUT_BACK] = "put_back", [FN_PREVIEW] = "preview"};
+                                               [FN_REFUSES] = "refuses", [FN_PUT_BACK] = "put_back", [FN_PREVIEW] = "preview"};
     return keys[fn];
 }
 

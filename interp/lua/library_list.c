@@ -138,7 +138,8 @@ static int kind_of_folder(const char *name, size_t len) {
     return -1;
 }
 
-static void list_file(struct library *lib, const char *file) {
+/* copy: the name of the family that gets the definitions, or NULL for the family of the file. */
+static void list_file(struct library *lib, const char *file, const char *copy) {
     struct arena *a = lib->arena;
     const bool own = files_is_own(lib->files, file);
     const char *rest = files_path(file) + strlen(root), *slash = strchr(rest, '/'), *base = strrchr(file, '/') + 1;
@@ -155,7 +156,7 @@ static void list_file(struct library *lib, const char *file) {
     }
     if (!len || slash == rest || (!own && !strcmp(files_path(file), old_names)))
         return;
-    struct family *f = family_of(lib, slash ? arena_strndup(a, rest, (size_t)(slash - rest)) : "hooks");
+    struct family *f = family_of(lib, copy ? copy : slash ? arena_strndup(a, rest, (size_t)(slash - rest)) : "hooks");
     f->shipped |= !own;
     const char *member = arena_strndup(a, base, len);
     if (!folder && !strcmp(member, "lib")) {
@@ -195,6 +196,28 @@ static void list_old_names(struct library *lib) {
     }
 }
 
+static size_t files_of_family(struct library *lib, const char *family, const char *const **ret) {
+    return files_list(lib->files, arena_printf(lib->arena, "%s%s/", root, family), ".lua", ret);
+}
+
+static void list_copy(struct library *lib, const char *name) {
+    const char *const *files;
+    for (size_t i = 0, n = files_of_family(lib, CLUSTER_FAMILY, &files); i < n; i++) {
+        const char *hidden = files_hidden(lib->files, files[i]), *file = files_is_own(lib->files, files[i]) ? hidden : files[i];
+        if (file)
+            list_file(lib, file, name);
+    }
+}
+
+bool library_add_cluster(struct library *lib, const char *name) {
+    const char *const *files;
+    for (size_t i = 0, n = files_of_family(lib, name, &files); i < n; i++)
+        if (!files_is_own(lib->files, files[i]) || files_hidden(lib->files, files[i]))
+            return false;
+    map_put(lib->copies, name, lib);
+    return true;
+}
+
 void library_list(struct library *lib) {
     if (lib->listed)
         return;
@@ -204,10 +227,12 @@ void library_list(struct library *lib) {
     const size_t n = files_list(lib->files, root, ".lua", &files);
     for (size_t i = 0; i < n; i++) {
         const char *hidden = files_hidden(lib->files, files[i]);
-        list_file(lib, files[i]);
+        list_file(lib, files[i], NULL);
         if (hidden)
-            list_file(lib, hidden);
+            list_file(lib, hidden, NULL);
     }
+    for (struct map_iter it = map_iter(lib->copies); map_next(&it);)
+        list_copy(lib, it.key);
     lib->names = arena_array(lib->arena, const char *, map_count(lib->entries) + 1);
     for (struct map_iter it = map_iter(lib->entries); map_next(&it);)
         lib->names[lib->nnames++] = it.key;

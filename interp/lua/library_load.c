@@ -152,7 +152,7 @@ static void take(struct load *ld, lua_State *L) {
     }
     d->decl = data;
     ld->ok = decl_check(a, d->kind, checked, ld->src, ld->err) && ld->ok;
-    if (d->kind == DEF_RULE && !d->fn[FN_NEVER] && !d->fn[FN_FINALLY]) {
+    if (d->kind == DEF_RULE && !d->fn[FN_NEVER] && !d->fn[FN_FINALLY] && !d->fn[FN_REFUSES]) {
         err_add(ld->err, mark_whole(ld->src), "missing-key", "a rule needs 'never' or 'finally'");
         ld->ok = false;
     }
@@ -175,7 +175,8 @@ static int load_definition(lua_State *L) {
         lua_getfield(L, -1, e->member);
     } else {
         compile(L, ld->src, e->family, e->own);
-        lua_call(L, 0, 1);
+        lua_pushstring(L, e->family);
+        lua_call(L, 1, 1);
     }
     if (lua_type(L, -1) != LUA_TUSERDATA || !sandbox_has_mt(L, -1, b->mt_def)) {
         err_add(ld->err, mark_whole(ld->src), "no-definition",
@@ -221,7 +222,8 @@ struct load_module {
 static int run_module(lua_State *L) {
     struct load_module *ld = lua_touserdata(L, 1);
     compile(L, ld->m->src, ld->family, files_is_own(ld->lib->files, ld->m->file));
-    lua_call(L, 0, 1);
+    lua_pushstring(L, ld->family);
+    lua_call(L, 1, 1);
     if (!lua_istable(L, -1))
         luaL_error(L, "%s must return a table of definitions, but returned a %s", ld->m->file, view_type(L, -1));
     ld->m->ref = luaL_ref(L, LUA_REGISTRYINDEX);

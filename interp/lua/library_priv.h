@@ -57,6 +57,7 @@ struct library {
     bool listed;
     struct map *entries, *families; /* entries: name → struct entry, also for old names. families: name → struct family */
     struct map *helpers; /* FAMILY or FAMILY/NAME → struct helpers[READERS] */
+    struct map *copies;  /* the names of the copies of CLUSTER_FAMILY */
     const char **names;
     size_t nnames;
     struct map *loaded;   /* file → struct source */

@@ -111,11 +111,11 @@ size_t advise_runbooks(const struct advisor *ad, const struct runbook *const **r
 static const char *part_missing(struct arena *a, const struct runbook *rb, const struct advise_spec *spec) {
     for (size_t i = 0; i < rb->nparts; i++) {
         const struct part *p = &rb->parts[i];
-        if (p->reading)
+        if (p->reading && !model_has(spec->state, p->name))
             return arena_printf(a, "only quorate plan %s runs its readings", rb->name);
         if (!model_has(spec->state, p->name))
             return arena_printf(a, "state.%s was not observed", p->name);
-        for (size_t k = 0; spec->parts && k < spec->nparts; k++) {
+        for (size_t k = 0; !p->reading && spec->parts && k < spec->nparts; k++) {
             const struct part *was = &spec->parts[k];
             if (!strcmp(was->name, p->name) && was->probe != p->probe)
                 return arena_printf(a, "the runbook needs state.%s from the probe %s, but the probe %s was used", p->name, p->probe->name,

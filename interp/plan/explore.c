@@ -69,6 +69,8 @@ static void arrived(struct search *s, const struct node *from) {
         tell_fails(s, m->missed, m->nmissed);
         tell_fails(s, m->notes, m->nnotes);
     }
+    for (const struct refusal *r = m->refusals; m->nrefusals && r < m->refusals + m->nrefusals; r++)
+        tell_breach(s, &r->breach, from->record, &r->note, 1, r->note.after, r->note.after, false);
     if (m->nowhere || (!m->calm && !judge(s, from->at, from->record)))
         return;
     void **slot = table_slot(s->seen, node_key(m));

@@ -6,7 +6,7 @@
 
 static bool may_change_cluster(const struct step *st) {
     const struct def *d = st->kind == STEP_ACTION ? st->def : NULL;
-    bool may = st->neffects || st->sub || (d && (d->fn[FN_EFFECT] || d->fn[FN_ATTESTS] || d->noutcomes));
+    bool may = st->change || st->neffects || st->sub || (d && (d->fn[FN_EFFECT] || d->fn[FN_ATTESTS] || d->noutcomes));
     for (size_t i = 0; !may && i < st->nchildren + st->nrescue; i++)
         may = may_change_cluster(i < st->nchildren ? st->children[i] : st->rescue[i - st->nchildren]);
     return may;
@@ -43,6 +43,8 @@ static void store_result(struct machine *m, struct fan *f) {
 void machine_end_attempt(struct machine *m, struct item *it, enum outcome end) {
     if (end == OUT_REFUSED)
         it->cause = "precondition"; /* in the exploration, only preconditions cause refusals */
+    if (it->change)
+        change_end(m, it, end);
     it->begun = NULL;
     item_end(&m->agenda, it, end, after_attempt(it, end, it->cause));
     /* The exploration moves items within fan.items. So store the result of every item, even if this item has ended its step. */
@@ -115,7 +117,7 @@ static bool is_quiet(const struct machine *m, const struct item *it) {
     const struct step *st = it->fan->step;
     const struct def *d = st->kind == STEP_ACTION ? st->def : NULL;
     const bool changes = st->neffects || (d && (d->fn[FN_EFFECT] || d->fn[FN_ATTESTS] || d->noutcomes || step_membership(st)));
-    return item_is_ready(it) && !changes && !st->unless && !st->verify && !st->nrescue && !in_fragile_list(it->fan) && !machine_reads(m, st);
+    return item_is_ready(it) && !st->change && !changes && !st->unless && !st->verify && !st->nrescue && !in_fragile_list(it->fan) && !machine_reads(m, st);
 }
 
 /* Adds the item to m->quiet or counts it in m->busy. `it` must be a running act, a running wait, or an act that can start. */

@@ -41,6 +41,8 @@ void item_inside_over(struct machine *m, struct item *it) {
         machine_end_attempt(m, it, inside_outcome(it));
         return;
     }
+    if (it->change && !change_work(m, it))
+        return;
     struct plan_check *post;
     size_t n = 0;
     if (it->rb) {
@@ -112,10 +114,10 @@ static void begin_runbook(struct machine *m, struct item *it) {
         break;
     case BOUND_LATER:
         map_put(m->left_out, it->path, m);
-        if (m->calm || machine_choose(m, 2) == 0)
-            machine_end_attempt(m, it, OUT_OK);
-        else
+        if (!m->calm && machine_choose(m, 2) == 1)
             fail_attempt(m, it, "fails");
+        else if (!it->change || change_work(m, it))
+            machine_end_attempt(m, it, OUT_OK);
         break;
     case BOUND_REFUSED:
         machine_note(m, it->path, "is refused by a precondition of its runbook", "refused", OUT_REFUSED);
@@ -127,21 +129,18 @@ static void begin_runbook(struct machine *m, struct item *it) {
     }
 }
 
-/* Adds to state.attested the members that need an attestation before this action. In a run, the operator attests these members before the action
- * starts. */
-static void attest(struct machine *m, const struct item *it) {
-    const struct step *st = it->fan->step;
-    if (st->kind != STEP_ACTION || !st->def->fn[FN_ATTESTS])
+void machine_attest(struct machine *m, const struct def *action, const struct val *with) {
+    if (!action->fn[FN_ATTESTS])
         return;
     struct key k = key_of("attest");
-    key_add_ptr(&k, st->def);
-    key_add_ptr(&k, it->with);
+    key_add_ptr(&k, action);
+    key_add_ptr(&k, with);
     key_add_ptr(&k, m->at);
     const struct cluster *after = table_get(m->memo, k);
     const struct val *missing = NULL;
     if (after)
         m->at = after;
-    else if (plan_attests(m->scratch, st, m->at->model, it->with, NULL, &missing, err_new(m->scratch)) && missing)
+    else if (plan_attests(m->scratch, action, m->at->model, with, NULL, &missing, err_new(m->scratch)) && missing)
         m->at = cluster_attested(m->set, m->at, missing);
     *table_slot(m->memo, k) = (void *)(uintptr_t)m->at;
 }
@@ -159,7 +158,8 @@ static void begin_act(struct machine *m, struct item *it) {
         fail_attempt(m, it, why);
         return;
     }
-    attest(m, it);
+    if (it->fan->step->kind == STEP_ACTION)
+        machine_attest(m, it->fan->step->def, it->with);
     it->status = ITEM_ACTING;
     it->begun = m->at;
 }
@@ -203,7 +203,7 @@ static struct evaluated check_wait(struct machine *m, const struct item *it) {
 
 void item_begin(struct machine *m, struct item *it) {
     const struct step *st = it->fan->step;
-    if (!it->retries && !check_conditions(m, it))
+    if ((!it->retries && !check_conditions(m, it)) || (st->change && !change_begin(m, it)))
         return;
     if (step_is_act(st))
         begin_act(m, it);
@@ -287,8 +287,8 @@ void item_finish(struct machine *m, struct item *it) {
     m->at = e->to;
     it->outputs = e->outputs;
     machine_note(m, it->path, e->how, strcmp(e->outcome, "ok") ? e->outcome : NULL, machine_end(it, e->end));
-    if (e->end == OUT_OK)
-        item_verify(m, it);
-    else
+    if (e->end != OUT_OK)
         machine_end_attempt(m, it, e->end);
+    else if (!it->change || change_work(m, it))
+        item_verify(m, it);
 }

@@ -53,6 +53,7 @@ void item_values_key(struct key *k, const struct item *it) {
     key_add(k, (uint64_t)it->index << 1 | it->rescuing);
     key_add_ptr(k, it->item);
     key_add_ptr(k, it->with);
+    key_add_ptr(k, it->change);
     key_add_ptr(k, it->outputs);
     key_add_ptr(k, it->inputs);
 }

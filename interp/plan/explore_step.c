@@ -1,5 +1,7 @@
 #include "plan/explore_step.h"
 
+#include "runbook/clusters.h"
+
 #include <assert.h>
 #include <string.h>
 
@@ -163,7 +165,7 @@ void machine_look(struct machine *m, const struct cluster *at, int events) {
 bool machine_step(struct machine *m) {
     const unsigned can_go_on = !m->root->inside_over;
     m->nowhere = false;
-    m->nmissed = m->capmissed = 0;
+    m->nmissed = m->capmissed = m->nrefusals = m->caprefusals = 0;
     if (!can_go_on && !m->noccurrences)
         return false;
     const unsigned k = machine_choose(m, can_go_on + (unsigned)m->noccurrences);
@@ -194,7 +196,7 @@ static void read_see(void *ud, const struct expr *e) {
 }
 
 static void read_step(struct map *read, const struct step *st) {
-    const struct tmpl *tmpls[] = {st->with, st->argv, st->for_each, st->timeout, st->context};
+    const struct tmpl *tmpls[] = {st->with, st->argv, st->for_each, st->timeout, st->context, st->change ? st->change->with : NULL};
     for (size_t i = 0; i < sizeof tmpls / sizeof *tmpls; i++)
         if (tmpls[i])
             tmpl_each(tmpls[i], read_see, read);

@@ -24,6 +24,11 @@ struct note { /* describes one thing that happened in a transition: the end of a
     const struct cluster *after; /* the state of the cluster afterwards */
 };
 
+struct refusal { /* a rule objects to a step in an undisturbed run */
+    struct breach breach;
+    struct note note;
+};
+
 struct machine {
     const struct explore_spec *spec;
     const struct val *inputs; /* the inputs of the runbook, without the names that the sample lacks (sample.h) */
@@ -48,6 +53,8 @@ struct machine {
     size_t nnotes;
     struct note *missed;     /* the possible failures that machine_miss has recorded */
     size_t nmissed, capmissed;
+    struct refusal *refusals;
+    size_t nrefusals, caprefusals;
     bool tells;              /* machine_miss records failures */
     bool nowhere;            /* the transition leads to no new state, because the search omits all outcomes of the item */
     struct agenda agenda;
@@ -124,7 +131,15 @@ const struct act_ends *machine_act_ends(struct machine *m, struct item *it);
 /* Returns the state after the `effect` of the step. Ignores effects that cannot be evaluated. */
 const struct cluster *machine_effects(struct machine *m, const struct item *it, const struct cluster *c);
 
+/* explore_change.c: for a step with `change`. The first two functions return false if the attempt has ended. */
+bool change_begin(struct machine *m, struct item *it);
+/* Call this after the act, or the steps inside, have succeeded. */
+bool change_work(struct machine *m, struct item *it);
+void change_end(struct machine *m, struct item *it, enum outcome end);
+
 /* explore_item.c */
+/* Adds the members that need an attestation before this action to state.attested. In a run, the operator attests them. */
+void machine_attest(struct machine *m, const struct def *action, const struct val *with);
 /* Starts a new item, or retries an act. */
 void item_begin(struct machine *m, struct item *it);
 /* Ends an item with the status ITEM_ACTING. Chooses one of its possible outcomes. */

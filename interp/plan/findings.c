@@ -1,6 +1,8 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/findings.h"
 
+#include "runbook/reading.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -94,7 +96,7 @@ static void add(struct look *k, const struct def *d, struct finding f) {
 
 static const struct advice *advice_for(const struct look *k, const char *name, const struct val *inputs) {
     for (size_t i = 0; i < k->nall && !val_len(inputs); i++)
-        if (!strcmp(k->all[i].name, name))
+        if (!strcmp(k->all[i].name, name) && !(k->all[i].kind == ADVICE_UNTOLD && runbook_has_readings(k->all[i].rb, false)))
             return &k->all[i];
     const struct advice *a = advise_one(k->arena, k->advisor, k->spec, name, inputs);
     struct model *more =

@@ -186,17 +186,17 @@ bool rule_is_accepted(const char *const *accepted, const struct def *rule) {
     return false;
 }
 
-bool plan_attests(struct arena *a, const struct step *st, const struct model *state, const struct val *with, const struct val *attested,
+bool plan_attests(struct arena *a, const struct def *action, const struct model *state, const struct val *with, const struct val *attested,
                   const struct val **ret_missing, struct err *err) {
-    if (!st->def->fn[FN_ATTESTS])
+    if (!action->fn[FN_ATTESTS])
         return true;
     struct call_signal sig = {0};
     const struct val *all = NULL, *args[] = {with ? with : val_map_new(a)};
-    enum call_result r = model_call(state, st->def, FN_ATTESTS, args, 1, a, &all, NULL, &sig, err);
+    enum call_result r = model_call(state, action, FN_ATTESTS, args, 1, a, &all, NULL, &sig, err);
     if (r == CALL_ERROR)
         return false;
     if (r != CALL_OK) {
-        err_add(err, mark_none(), "unobserved", "quorate cannot find out whether %s needs an attestation: %s%s", st->def->name,
+        err_add(err, mark_none(), "unobserved", "quorate cannot find out whether %s needs an attestation: %s%s", action->name,
                 r == CALL_UNKNOWN ? "unknown value of " : "", sig.text ? sig.text : "?");
         return false;
     }
@@ -301,7 +301,7 @@ static void count_acts(struct plan *p) {
     for (size_t i = 0; i < p->nlines; i++) {
         struct plan_line *l = &p->lines[i];
         bool act = l->step->kind == STEP_ACTION || l->step->kind == STEP_COMMAND;
-        if (!act || (l->will != WILL_RUN && l->will != WILL_MAYBE)) {
+        if ((!act && !l->change) || (l->will != WILL_RUN && l->will != WILL_MAYBE)) {
             l->no_return = false;
             continue;
         }
@@ -309,10 +309,12 @@ static void count_acts(struct plan *p) {
             p->no_return = true;
             p->exit = last;
         }
+        if (!act)
+            continue;
         last = l;
         p->acts++;
         p->changes++;
-        p->modelled += l->step->neffects || (l->step->def && l->step->def->fn[FN_EFFECT]);
+        p->modelled += l->is_in_change || l->step->neffects || (l->step->def && l->step->def->fn[FN_EFFECT]);
     }
 }
 

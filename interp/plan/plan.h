@@ -49,6 +49,8 @@ struct plan_line {
     const char *destroys;     /* the data that the step destroys, as text; or NULL */
     const char *approve;      /* the question that the run asks before this step, or NULL */
     const struct val *attests; /* members that still need an attestation before this step: {member: why}; or NULL */
+    const struct val *change; /* the members that the step changes (steps/change.h), or NULL */
+    bool is_in_change;        /* the line, or a line around it, has `change`, which describes the effect of this step */
     const char *preview;      /* what the step would change, in several lines (session/preflight.c); or NULL */
     const char *digest;       /* the SHA-256 of the file that the step reads, or NULL */
     size_t items;             /* WILL_EACH: the number of items */
@@ -149,7 +151,7 @@ bool rule_is_accepted(const char *const *accepted, const struct def *rule);
 /* *ret_missing: the members that need an attestation before this action and are not in `attested`: {member: why}; or NULL. If the action has no
  * `attests`, *ret_missing is not written. So the caller must set *ret_missing to NULL first. Returns false if `attests` raised an error, or reads a fact
  * that is not known (code unobserved). In a run, the action must not start if this function returns false. */
-bool plan_attests(struct arena *a, const struct step *st, const struct model *state, const struct val *with, const struct val *attested,
+bool plan_attests(struct arena *a, const struct def *action, const struct model *state, const struct val *with, const struct val *attested,
                   const struct val **ret_missing, struct err *err);
 /* All members in `attests` and `attests_later`: {member: why}. */
 const struct val *plan_attests_all(struct arena *a, const struct plan *p);

@@ -28,6 +28,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
     *l = (struct plan_line){.path = f->at.item->fan == f->at.fan ? f->at.item->path : f->at.fan->path, .step = st, .depth = f->depth, .with = with,
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late, .unsure = f->unsure,
                             .title = untitled ? st->id : step_title(w->arena, w->ev.ld, st, &sc, with)};
+    l->is_in_change = f->is_in_change || st->change;
     l->wording = will == WILL_EACH || will == WILL_ELSE
                      ? NULL
                      : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);

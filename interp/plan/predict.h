@@ -26,6 +26,7 @@ struct prediction {
 
 /* The position of the prediction. A step passes a copy of this struct to its items and to its inner steps. */
 struct frame {
+    bool is_in_change; /* see plan_line.is_in_change */
     struct origin at;
     const struct bind *bind; /* the inputs of the runbook */
     enum known known;        /* the mark of the prediction that the item runs */

@@ -2,6 +2,7 @@
 
 #include "plan/attest.h"
 #include "runbook/reading.h"
+#include "steps/change.h"
 #include "steps/context.h"
 #include "plan/fixes.h"
 
@@ -219,12 +220,12 @@ static struct result predict_sub(struct prediction *w, const struct frame *f, st
 
 /* Finds the members that need an attestation before this action. If several actions need an attestation for the same member, keeps the reason of the first
  * action. The reasons of later actions describe only a predicted state. */
-static bool line_attests(struct prediction *w, struct plan_line *l) {
+static bool line_attests(struct prediction *w, const struct def *action, struct plan_line *l) {
     const struct val *all = NULL, *named = val_get(w->ev.run, "attested");
     struct err *errs = err_new(w->arena);
-    if (!plan_attests(w->arena, l->step, w->ev.state, l->with, NULL, &all, errs)) {
+    if (!plan_attests(w->arena, action, w->ev.state, l->with, NULL, &all, errs)) {
         l->why = errs->first->message; /* the plan does not need the missing fact, because the run calls plan_attests again before the action */
-        return !strcmp(errs->first->code, "unobserved") || plan_attests(w->arena, l->step, w->ev.state, l->with, NULL, &all, w->ev.err);
+        return !strcmp(errs->first->code, "unobserved") || plan_attests(w->arena, action, w->ev.state, l->with, NULL, &all, w->ev.err);
     }
     struct val *missing = val_map_new(w->arena);
     for (size_t i = 0; i < val_len(all); i++) {
@@ -304,7 +305,7 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
     l->destroys = eval_destroys(&w->ev, f->at);
     if (st->kind == STEP_ACTION) {
         l->no_return = val_get_bool(st->def->decl, "no_return", false);
-        const char *refusal = line_attests(w, l) ? predict_action(w, l, &outputs) : NULL;
+        const char *refusal = line_attests(w, st->def, l) ? predict_action(w, l, &outputs) : NULL;
         if (refusal)
             return predict_failure(w, at, refusal, known);
     } else if (known < KNOWN_ASSUMED) { /* the plan assumes that the program succeeds, or that the probe answers */
@@ -312,7 +313,7 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
         /* the run refuses a destructive step whose values differ from a reliable line */
         if (st->kind == STEP_COMMAND && !st->destroys)
             l->known = KNOWN_ASSUMED;
-        if (st->kind == STEP_COMMAND && !st->neffects)
+        if (st->kind == STEP_COMMAND && !st->neffects && !l->is_in_change)
             l->why = "assumed to change nothing in the state, because it has no 'effect'";
     }
     it->outputs = needs_outputs(st) ? outputs_predicted(w->arena, it, outputs) : NULL;
@@ -337,7 +338,7 @@ static const struct val *predict_inputs(struct prediction *w, const struct frame
     return r.value;
 }
 
-struct result predict_attempt(struct prediction *w, const struct frame *f, struct item *it) {
+static struct result predict_work(struct prediction *w, const struct frame *f, struct item *it) {
     const struct step *st = it->fan->step;
     const struct evaluated timeout = f->maybe ? predict_quietly(w, f, eval_timeout) : eval_timeout(&w->ev, f->at); /* an invalid timeout is not an error if the step may be skipped */
     const struct val *with = it->retries ? it->with : predict_inputs(w, f, it); /* all attempts use the inputs of the first attempt */
@@ -349,4 +350,41 @@ struct result predict_attempt(struct prediction *w, const struct frame *f, struc
         return predict_sub(w, f, it, with);
     it->with = with;
     return step_is_act(st) ? predict_act(w, f, it) : predict_group(w, f, it, f->bind, NULL);
+}
+
+/* Only the exploration checks the rules, because their result depends on the steps that run at the same time. */
+static struct result predict_change(struct prediction *w, struct frame f, struct item *it) {
+    const struct step *st = it->fan->step;
+    struct evaluator ev = w->ev;
+    ev.invalid = f.maybe ? NULL : ev.err;
+    const struct evaluated change = eval_change(&ev, f.at);
+    const bool is_known = change.ok && !plan_has_unknown(change.value);
+    const size_t at = w->nlines;
+    struct plan_line head = {.step = st, .with = change.value, .late = f.late};
+    if (change.status == CALL_UNOBSERVED)
+        err_add(ev.err, st->mark, "unobserved", "the step '%s' needs a fact that could not be observed: %s", it->path, change.detail);
+    if (predict_has_errors(w) || (is_known && !line_attests(w, st->change->model, &head)))
+        return result_open;
+    const bool has_begun = is_known && !change_apply(w->arena, w->ev.state, st, change.value, CHANGE_BEGIN);
+    f.is_in_change = true;
+    struct result r = predict_work(w, &f, it);
+    if (predict_has_errors(w))
+        return result_open;
+    struct plan_line *l = &w->lines[at];
+    l->change = change.ok ? change.value : NULL;
+    l->attests = head.attests ? head.attests : l->attests;
+    l->destroys = eval_destroys(&w->ev, f.at);
+    l->no_return = step_no_return(st) != NULL;
+    l->unpredicted |= !has_begun;
+    part_taint(w, st->change->cluster->name, has_begun ? KNOWN_ASSUMED : KNOWN_UNKNOWN);
+    const char *refusal = has_begun && !outcome_is_bad(r.end) ? change_apply(w->arena, w->ev.state, st, change.value, CHANGE_WORK) : NULL;
+    if (refusal)
+        r = predict_failure(w, at, refusal, r.known);
+    if (has_begun)
+        (void)change_apply(w->arena, w->ev.state, st, change.value, outcome_is_bad(r.end) ? CHANGE_FAILED : CHANGE_OK);
+    return r;
+}
+
+struct result predict_attempt(struct prediction *w, const struct frame *f, struct item *it) {
+    return it->fan->step->change ? predict_change(w, *f, it) : predict_work(w, f, it);
 }

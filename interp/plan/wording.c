@@ -1,5 +1,6 @@
 #include "plan/wording.h"
 
+#include "runbook/clusters.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -337,6 +338,21 @@ const char *step_note(struct arena *a, struct sandbox *sandbox, const struct ste
 
 /* ---- lines ---- */
 
+static struct phrase split_change(const struct writer *w, const struct tmpl *with) {
+    const struct tmpl *stops = tmpl_at(with, "stops"), *joins = tmpl_at(with, "joins");
+    const bool is_restart = stops && joins && val_equal(tmpl_source(stops), tmpl_source(joins));
+    struct phrase p = {0};
+    for (const char *const *key = member_change_keys; *key; key++) {
+        const struct tmpl *t = tmpl_at(with, *key);
+        if (!t || (is_restart && t == joins))
+            continue;
+        const struct phrase member = split(w, t, NULL, "member");
+        phrase_add_text(w->arena, &p, arena_printf(w->arena, "%s%s ", p.n ? " and " : "", is_restart && t == stops ? "restarts" : *key));
+        phrase_append(w->arena, &p, &member, false);
+    }
+    return p;
+}
+
 static struct wording *write_line(struct writer *w, const struct plan_line *l, bool is_item) {
     const struct step *st = l->step;
     struct wording *out = arena_new_of(w->arena, struct wording);
@@ -350,6 +366,8 @@ static struct wording *write_line(struct writer *w, const struct plan_line *l, b
     out->question = split_text(w, st->approve);
     out->request = split_text(w, st->manual);
     out->destroys = split_text(w, st->destroys);
+    if (st->change)
+        out->change = split_change(w, st->change->with);
     struct writer own = *w; /* a command passes nothing to its rescue steps */
     if (w->is_unexpected)
         add_context(st->takes_context ? &own : w, st, true);
@@ -368,6 +386,7 @@ static void add_inside(struct writer w, struct wording *top, size_t *cap, struct
                               .step = child,
                               .depth = owner.depth + 1,
                               .late = owner.late,
+                              .is_in_change = owner.is_in_change || child->change,
                               .will = is_rescue || (i && st->kind == STEP_FIRST_OF) || owner.will == WILL_SKIP ? WILL_ELSE
                                                                                                                : owner.will,
                               .known = owner.known};

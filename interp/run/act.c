@@ -1,4 +1,5 @@
 #include "plan/losses.h"
+#include "run/change.h"
 #include "run/interrupt.h"
 #include "run/step_log.h"
 
@@ -82,11 +83,13 @@ void attempt(struct live *l, const struct val *with) {
         val_map_set(x->scratch, d, "restores", restores);
     const struct val *effects = val_copy(x->arena, live_eval(l, eval_effects).value);
     predict(l, with, effects);
+    change_record_start(l, d);
     record_event(x, EV_STARTED, it->path, it->attempt + 1, d);
     /* The call gets a copy of `with`, because `with` can be in the scratch arena. The executor frees this arena at the end of the turn. */
     *call = (struct act_call){.step = st, .def = st->def, .path = it->path, .attempt = it->attempt,
                               .with = with ? val_copy(x->arena, with) : NULL, .effect = x->spec->runner->real ? NULL : effects,
                               .timeout_ms = timeout.value->integer, .log = step_log_add, .done = acted, .ud = step_log_new(l)};
+    call->change = it->change;
     if (st->until)
         until_begin(l, call);
     after_commit(l, act_go, call);
@@ -101,6 +104,8 @@ void begin_attempt(struct live *l) {
         live_timer(l, room_look_ms, begin_attempt);
         return;
     }
+    if (change_holds_back_inside(l, begin_attempt) || (l->item->change && change_holds_back(l, l->item->with, begin_attempt)))
+        return;
     if (!slot_take(l))
         return;
     attempt(l, l->item->with);

@@ -1,8 +1,15 @@
 #include "run/engine_internal.h"
 
+#include "run/change.h"
 #include "run/contract.h"
 
 #include <string.h>
+
+/* Continues after the members of a cluster were observed again. */
+static void begin_looked(struct live *l) {
+    l->looked = true;
+    begin(l);
+}
 
 static void begin_act(struct live *l) {
     struct exec *x = l->x;
@@ -16,7 +23,9 @@ static void begin_act(struct live *l) {
         end_item(l, OUT_REFUSED, NULL, arena_printf(x->scratch, "the step destroys data and differs from the plan: %s", change), "moved");
         return;
     }
-    if (st->kind == STEP_ASK ? person_ask(l) : request_approval(l, with, live_title(l, with)))
+    if (st->kind == STEP_ASK ? person_ask(l)
+        : st->change         ? change_holds_back(l, with, begin_looked)
+                             : request_approval(l, with, live_title(l, with)))
         return;
     if (!slot_take(l))
         return;
@@ -25,11 +34,16 @@ static void begin_act(struct live *l) {
     attempt(l, with);
 }
 
+static bool is_held_back(struct live *l) {
+    return l->item->fan->step->change && change_holds_back(l, NULL, begin_looked);
+}
+
 /* Records the start of a step that is not an act. */
 static void record_start(struct live *l) {
     struct val *d = event_data(l->x);
     field_str(l->x, d, "title", live_title(l, NULL));
     field_str(l->x, d, "note", live_caution(l));
+    change_record_start(l, d);
     record_event(l->x, EV_STARTED, l->item->path, 1, d);
 }
 
@@ -76,7 +90,7 @@ static void begin_runbook(struct live *l) {
     const struct evaluated pre = live_check_runbook(l, false);
     if (!pre.ok && pre.status != CALL_ERROR)
         end_item(l, OUT_REFUSED, NULL, pre.why, "precondition");
-    else if (live_require(l, pre) && plan_late(l))
+    else if (live_require(l, pre) && !is_held_back(l) && plan_late(l))
         record_start(l);
 }
 
@@ -102,7 +116,8 @@ void begin(struct live *l) {
     struct exec *x = l->x;
     struct item *it = l->item;
     const struct step *st = it->fan->step;
-    if (closed(x, it->fan) || it->status != ITEM_NEW || l->queued || l->bind || l->probes || too_late(it))
+    if (closed(x, it->fan) || it->status != ITEM_NEW || l->queued || l->bind || l->probes || (l->gate && l->next) ||
+        too_late(it))
         return;
     if (no_room(it)) {
         l->looked = false;
@@ -117,7 +132,7 @@ void begin(struct live *l) {
         end_item(l, OUT_REFUSED, NULL, st->kind == STEP_ASK ? person_refusal(l) : why, "approval");
         return;
     }
-    if (contract_skips(l) || refresh_state(l))
+    if (contract_skips(l) || refresh_state(l) || change_holds_back_inside(l, begin_looked))
         return;
     const struct evaluated needed = live_eval(l, eval_unless);
     if (!needed.ok) {
@@ -126,7 +141,7 @@ void begin(struct live *l) {
         begin_act(l);
     } else if (st->kind == STEP_RUNBOOK) {
         begin_runbook(l);
-    } else {
+    } else if (!is_held_back(l)) {
         record_start(l);
         if (st->kind == STEP_WAIT)
             wait_start(l);

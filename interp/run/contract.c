@@ -146,7 +146,7 @@ bool contract_stops(struct live *l, const struct val *with) {
         return false;
     if (st->unplanned)
         leave_alone(l, name);
-    else if (plan_attests(x->scratch, st, x->spec->state, with, x->run->attested, &attests, err_new(x->scratch)) &&
+    else if (plan_attests(x->scratch, st->def, x->spec->state, with, x->run->attested, &attests, err_new(x->scratch)) &&
         val_len(attests))
         return false; /* the operator is asked first */
     else

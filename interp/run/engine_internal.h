@@ -41,6 +41,8 @@ struct live {
     struct item *item;
     /* the step inside `item` that waits for readings before it opens. NULL: the data belongs to `item` itself */
     struct fan *opening;
+    struct gate *gate;       /* the checks of the members that are in progress (change.h), or NULL */
+    const struct val *change; /* the members for which this process has made these checks, or NULL */
     bool setting_up;         /* for a guard: steps that have begun earlier wait for the end of its setup */
     struct act_call *call;   /* for a step with `until`: the call that is repeated */
     bool acting;             /* the item occupies a slot (slot.c), from the beginning of an attempt until the attempt is settled */
@@ -61,6 +63,7 @@ struct live {
     const struct val *outputs;
     const char *message;
     const struct val *checks;      /* for a runbook step: its checks that do not hold, until end_item records them; or NULL */
+    struct prediction *members;    /* see predict_members; or NULL */
     struct prediction *prediction; /* the predicted changes of the attempt, or NULL */
     int64_t settle_ms;       /* maximum time until the change is visible */
     int64_t look_ms;         /* for settling: when the last probes began; monotonic ms */
@@ -263,6 +266,8 @@ bool unmask_given(struct exec *x, bool all_observed);
 
 /* Asks the operator whether an action has happened. */
 void ask_fact(struct live *l, const char *text);
+/* Asks for the first attestation that the action lacks. Returns false if it lacks none. */
+bool request_attestation(struct live *l, const struct def *action, const struct val *with, const char *title);
 /* Asks for missing attestations and approvals before an action. Returns true if the action must not begin now. In that case, quorate has asked a question, or
  * the item has ended with an error. */
 bool request_approval(struct live *l, const struct val *with, const char *title);
@@ -316,6 +321,8 @@ void predict(struct live *l, const struct val *with, const struct val *effects);
 /* Like predict, but for a resumed run in which an action has succeeded and is not settled yet. The prediction starts from the state that was
  * recorded before the action began. Commands get no prediction. */
 void predict_then(struct live *l);
+/* Keeps the state before a step that changes members, for predict_broken_rule. */
+void predict_members(struct live *l);
 enum seen { SEEN_NONE, SEEN_PENDING, SEEN_SOME, SEEN_ALL };
 /* Returns how much of the predicted change the state shows. If the state does not show the whole change, this function calls the action's function `done`. The
  * result is then SEEN_NONE for false, SEEN_PENDING for "pending", and otherwise SEEN_SOME. Without `done`, one visible value is enough for SEEN_SOME. *ret_text
@@ -323,7 +330,7 @@ enum seen { SEEN_NONE, SEEN_PENDING, SEEN_SOME, SEEN_ALL };
 enum seen predict_seen(struct live *l, const char **ret_text);
 /* Returns the name and the message of a rule that the observed change breaks, or NULL. If the operator accepted the risk of a broken rule, only adds a note
  * for that rule. */
-const char *predict_broken_rule(struct live *l);
+const char *predict_broken_rule(struct live *l, const struct prediction *p);
 
 /* ---- settle.c ---- */
 

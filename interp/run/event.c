@@ -68,6 +68,7 @@ const struct event_info event_infos[EV_COUNT] = {
                      {"note", "the step's `note`, if it is not empty"},
                      {"with", "the values that the action gets"},
                      {"restores", "the IDs of the losses (see approval.asked) that the action brings back if it succeeds"},
+                     {"change", "the members that the step changes: {promotes, demotes, joins, stops, fences, on}"},
                      {"before", "the result of the action's function `before`, which is later an argument of `done`"}}},
     [EV_ACTED] = {"step.acted", "The action or the wait is over, or its outcome is unknown.",
                   {{"outcome", "ok, failed or unknown"}, {"outputs", "the values that the action returned"}, {"message", "the reason, if the outcome is not ok"}}},

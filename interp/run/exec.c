@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/exits.h"
 #include "plan/explore.h"
+#include "run/change.h"
 #include "run/interrupt.h"
 #include "run/contract.h"
 #include "run/record.h"
@@ -155,6 +156,7 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
     } else if (rescue) {
         val_map_set(x->scratch, d, "rescue", val_bool(x->scratch, true));
     }
+    change_record_end(l, outcome);
     slot_free(l);
     x->changed = st->kind == STEP_GROUP || outcome == OUT_SKIPPED ? x->changed : x->order + 1;
     l->outcome = OUT_NONE;

@@ -40,6 +40,10 @@ static void take(struct exec *x, const struct pending_event *h) {
     *newest = (struct asked){.order = h->order, .at = h->at, .home = h->home};
     const struct val *v = h->yes ? h->value : val_unobserved(x->scratch, h->text ? h->text : "the probe failed");
     const struct val *old = map_get(x->run->state, part);
+    if (h->part->cluster) {
+        v = cluster_refresh(h->part->cluster, v, old, x->scratch);
+        newest->at = now_ms(x); /* a lost member delays each answer, so a second look would be no fresher */
+    }
     if (old && val_equal(old, v))
         return;
     struct val *d = event_data(x);
@@ -93,7 +97,7 @@ static void ask_go(struct live *l, void *arg) {
     q->order = ++l->x->order;
     q->at = now_ms(l->x);
     struct probe_call call = {.def = q->part->probe, .part = q->part->name, .hooks = q->part->hooks, .with = q->with, .done = answered,
-                              .reading = q->part->reading, .ud = q};
+                              .reading = q->part->reading, .cluster = q->part->cluster, .ud = q};
     r->ops->probe(r, &call);
 }
 
@@ -127,6 +131,10 @@ void observe(struct live *l, const struct item *home, struct map *set, live_fn *
         *q = (struct ask){.x = x, .live = l, .part = it.value, .home = home};
         if (q->part->reading) {
             ask_reading(q);
+            continue;
+        }
+        if (q->part->cluster) {
+            after_commit(l, ask_go, q);
             continue;
         }
         struct err *errs = err_new(x->scratch);

@@ -71,6 +71,13 @@ void predict(struct live *l, const struct val *with, const struct val *effects) 
     predict_from(l, with, effects, l->x->spec->state, observed(l->x, l->x->arena));
 }
 
+void predict_members(struct live *l) {
+    const struct step *st = l->item->fan->step;
+    l->members = arena_new_of(l->x->arena, struct prediction);
+    *l->members = (struct prediction){.parts = map_new(l->x->arena), .before = observed(l->x, l->x->arena)};
+    parts_of_changes(st->in, st->change->model, l->members->parts);
+}
+
 void predict_then(struct live *l) {
     struct exec *x = l->x;
     const struct resume *re = x->spec->resume;
@@ -142,9 +149,8 @@ static bool concerns(const struct def *rule, const struct prediction *p, const s
     return touched && rule->fn[FN_NEVER];
 }
 
-const char *predict_broken_rule(struct live *l) {
+const char *predict_broken_rule(struct live *l, const struct prediction *p) {
     struct exec *x = l->x;
-    const struct prediction *p = l->prediction;
     struct err *errs = err_new(x->scratch);
     const struct def *const *rules;
     size_t n;

@@ -105,28 +105,33 @@ static const char *describe_losses(struct live *l, const struct val *losses, con
                : destroys;
 }
 
+bool request_attestation(struct live *l, const struct def *action, const struct val *with, const char *title) {
+    struct exec *x = l->x;
+    const struct val *missing = NULL;
+    struct err *errs = err_new(x->scratch);
+    if (!plan_attests(x->scratch, action, x->spec->state, with, x->run->attested, &missing, errs)) {
+        end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
+        return true;
+    }
+    if (!val_len(missing))
+        return false;
+    const char *member = missing->map.pairs[0].key;
+    const char *what = attest_text(x->scratch, x->spec->ld->site, member, missing->map.pairs[0].val);
+    const char *text = arena_printf(
+        x->scratch,
+        attest_is_used(with, member)
+            ? "%s. This step needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
+            : "%s. This step needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
+        with_caution(l, title), what, member);
+    ask(l, event_data(x), text, with, missing, NULL, false);
+    return true;
+}
+
 bool request_approval(struct live *l, const struct val *with, const char *title) {
     struct exec *x = l->x;
     const struct step *st = l->item->fan->step;
-    if (st->def && st->kind == STEP_ACTION) {
-        const struct val *missing = NULL;
-        struct err *errs = err_new(x->scratch);
-        if (!plan_attests(x->scratch, st, x->spec->state, with, x->run->attested, &missing, errs)) {
-            end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
-            return true;
-        }
-        if (val_len(missing)) {
-            const char *member = missing->map.pairs[0].key;
-            const char *what = attest_text(x->scratch, x->spec->ld->site, member, missing->map.pairs[0].val);
-            const char *text = arena_printf(
-                x->scratch,
-                attest_is_used(with, member) ? "%s. This step needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
-                                             : "%s. This step needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
-                with_caution(l, title), what, member);
-            ask(l, event_data(x), text, with, missing, NULL, false);
-            return true;
-        }
-    }
+    if (st->kind == STEP_ACTION && request_attestation(l, st->def, with, title))
+        return true;
     const char *destroys = eval_destroys(&x->ev, origin_of_item(l->item));
     if ((!st->approve && !destroys) || is_approved(l, with))
         return false;
@@ -135,7 +140,7 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
         return true;
     const char *text = with_caution(l, st->approve ? val_cstr(question.value) : title);
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
-    const bool no_return = destroys && st->def && val_get_bool(st->def->decl, "no_return", false);
+    const bool no_return = step_no_return(st) != NULL;
     struct val *d = event_data(x);
     field_str(x, d, "subject", text);
     field_str(x, d, "destroys", destroys);

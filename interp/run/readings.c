@@ -21,7 +21,7 @@ static void see_parts(void *ud, const struct expr *e) {
     struct map *all = map_new(n->x->scratch);
     parts_of_expr(n->x->spec->ld, n->rb, e, all);
     for (struct map_iter i = map_iter(all); map_next(&i);)
-        if (((const struct part *)i.value)->reading)
+        if (part_is_read(i.value))
             map_put(n->parts, i.key, i.value);
 }
 
@@ -43,6 +43,7 @@ static void see_before(const struct item *it, void (*see)(void *, const struct e
                                             st->manual,      st->destroys, st->timeout};
     see(n, step_checks_again(st) ? st->cond : NULL);
     see(n, st->unless);
+    see_template(st->change ? st->change->with : NULL, see, n);
     for (size_t i = 0; i < sizeof templates / sizeof *templates; i++)
         see_template(templates[i], see, n);
     for (const struct item *c = context_first(it); c; c = context_next(it, c)) {
@@ -63,15 +64,22 @@ static void see_opening(const struct step *st, void (*see)(void *, const struct 
     see_template(st->for_each, see, n);
 }
 
+static bool has_read_parts(const struct runbook *rb) {
+    for (size_t i = 0; i < rb->nparts; i++)
+        if (part_is_read(&rb->parts[i]))
+            return true;
+    return false;
+}
+
 void readings_before(struct live *l, struct map *set) {
     struct needs n = {.x = l->x, .rb = l->item->fan->step->in, .parts = set};
-    if (runbook_has_readings(n.rb, false))
+    if (has_read_parts(n.rb))
         see_before(l->item, see_parts, &n);
 }
 
 void readings_after(struct live *l, struct map *set) {
     struct needs n = {.x = l->x, .rb = l->item->fan->step->in, .parts = set};
-    if (runbook_has_readings(n.rb, false))
+    if (has_read_parts(n.rb))
         see_after(l->item->fan->step, see_parts, &n);
 }
 
@@ -124,7 +132,7 @@ static void opening_read(struct live *l) {
 }
 
 bool readings_refresh_fan(struct exec *x, struct fan *f) {
-    if (!runbook_has_readings(f->step->in, false))
+    if (!has_read_parts(f->step->in))
         return false;
     struct needs n = {.x = x, .rb = f->step->in, .parts = map_new(x->scratch)};
     const struct item *home = origin_home(origin_of_fan(f));

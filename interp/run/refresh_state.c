@@ -51,7 +51,8 @@ bool parts_are_stale(const struct exec *x, const struct item *home, const struct
         if (!x->spec->runner->real || !a || now_ms(x) - a->at > fresh_ms)
             return true;
         /* no step declares that it changes a reading */
-        if (((const struct part *)it.value)->reading && (a->order < x->changed || a->home != home))
+        const struct part *p = it.value;
+        if ((p->reading && a->home != home) || ((p->reading || p->cluster) && a->order < x->changed))
             return true;
     }
     return false;

@@ -1,4 +1,4 @@
-#include "run/engine_internal.h"
+#include "run/change.h"
 
 #include "value/redacted.h"
 #include "value/suggest.h"
@@ -26,6 +26,10 @@ static void observed_now(struct exec *x) {
     const struct runbook *rb = x->run->rb;
     for (size_t i = 0; i < rb->nparts; i++) {
         const struct val *v = val_get(x->spec->plan->before, rb->parts[i].name), *old = map_get(x->run->state, rb->parts[i].name);
+        if (v && rb->parts[i].cluster) {
+            v = cluster_refresh(rb->parts[i].cluster, v, old, x->scratch);
+            model_set(x->spec->state, rb->parts[i].name, v);
+        }
         if (!v || (old && val_equal(old, v)))
             continue;
         struct val *d = event_data(x);
@@ -49,7 +53,7 @@ static const char *on_unknown(const struct live *l) {
     const struct step *st = l->item->fan->step;
     if (st->kind == STEP_PROBE || st->kind == STEP_ASK)
         return "again";
-    const char *otherwise = st->def && st->def->fn[FN_DONE] ? "check" : "ask";
+    const char *otherwise = st->change || (st->def && st->def->fn[FN_DONE]) ? "check" : "ask";
     const char *how = st->repeatable ? "again" : st->def ? val_get_str(st->def->decl, "on_unknown", otherwise) : otherwise;
     const bool matters = left_behind(l->x, l->item->fan) && undo_depends(l->item); /* a rollback never repeats an action, but may need its outcome */
     return matters && !strcmp(how, "again") ? otherwise : how;
@@ -88,6 +92,7 @@ static void again(struct live *l, const char *why) {
     field_str(x, d, "outcome", outcome_name(OUT_UNKNOWN));
     val_map_set(x->scratch, d, "again", val_bool(x->scratch, true));
     field_str(x, d, "message", why);
+    change_record_end(l, OUT_FAILED);
     slot_free(l);
     l->outcome = OUT_NONE;
     l->looked = false;
@@ -98,7 +103,7 @@ static void leave_open(struct live *l, const char *why) {
     struct exec *x = l->x;
     const char *path = arena_shell_word(x->scratch, l->item->path);
     const struct step *st = l->item->fan->step;
-    const bool can_show = (st->def && st->def->fn[FN_DONE]) || st->verify;
+    const bool can_show = (st->def && st->def->fn[FN_DONE]) || st->verify || st->change;
     const char *what = l->item->claimed ? arena_printf(x->scratch, "quorate does not accept --done %s: %s", path, why)
                        : can_show       ? arena_printf(x->scratch, "%s. If the action happened, resume the run with --done %s", why, path)
                                         : arena_printf(x->scratch, "%s. Check this yourself, then resume the run on a terminal and answer yes or no", why);
@@ -110,7 +115,7 @@ bool orphan_begin(struct live *l) {
     const struct item *it = l->item;
     const char *how = on_unknown(l);
     const bool can_tell = it->fan->step->def && it->fan->step->def->fn[FN_DONE];
-    if (it->claimed && !can_tell && (it->fan->step->verify || it->fan->step->wait)) {
+    if (it->claimed && !can_tell && (it->fan->step->verify || it->fan->step->wait || it->change)) {
         l->outcome = OUT_OK; /* settling still checks `verify` or the wait's condition */
         l->message = "done by hand, and the state confirms the result";
         return false;
@@ -129,7 +134,7 @@ bool orphan_begin(struct live *l) {
                                             : "the outcome is unknown, but the step can be repeated without harm");
         return true;
     }
-    if (!l->asked && can_tell && strcmp(how, "ask") != 0)
+    if (!l->asked && (can_tell || it->change) && strcmp(how, "ask") != 0)
         return false;
     orphan_end(l, false, l->message ? l->message : "quorate ended while the step was running");
     return true;

@@ -169,6 +169,7 @@ static bool on_started(struct run *r, const struct event *e, struct err *err) {
         it->started_at = e->at;
     it->with = it->with_recorded = val_get(e->data, "with");
     it->before = val_get(e->data, "before");
+    it->change = val_get(e->data, "change");
     it->masked |= e->masked;
     it->message = it->acted = NULL;
     it->orphan = it->claimed = false;

@@ -24,7 +24,7 @@ bool runner_probe_wait(struct runner *r, struct arena *a, const struct part *par
     struct waited *w = arena_new_of(a, struct waited); /* in the arena, because the answer can come after this function has returned */
     *w = (struct waited){.arena = a};
     const struct probe_call call = {.def = part->probe, .part = part->name, .reading = part->reading, .hooks = part->hooks, .with = with,
-                                    .done = answered, .ud = w};
+                                    .cluster = part->cluster, .done = answered, .ud = w};
     *ret_message = "interrupted";
     if (!is_stopped(r))
         r->ops->probe(r, &call);

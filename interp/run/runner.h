@@ -6,6 +6,7 @@
 #include "run/event.h"
 #include "run/inject.h"
 #include "run/mock.h"
+#include "steps/change.h"
 #include "task/task.h"
 
 struct runner;
@@ -14,6 +15,8 @@ struct probe_call {
     const struct def *def;
     const char *part;        /* the part of the state; NULL for a probe step */
     const struct reading *reading; /* if the part is a reading. `with` is then the result of reading_calls */
+    const struct site_cluster *cluster; /* if the part is a cluster of the site */
+    bool keeps_failures;     /* for a reading: the value of each item is {is_observation, outputs, message} */
     const struct val *hooks; /* the hook permissions that the runbook requests, or NULL */
     const struct val *with;
     int64_t timeout_ms;      /* 0: the default of the probe */
@@ -32,6 +35,7 @@ struct act_call {
     bool preview;               /* with `reading`: the runner calls the action's function `preview` */
     const struct val *with;     /* for a command: see command_words */
     const struct val *effect;   /* the step's evaluated `effect`, as a map from path to value. Can be NULL */
+    const struct val *change;   /* the members that the step changes (steps/change.h), or NULL */
     /* an earlier process began the action, and the action may still be running. The runner waits for the end of the action, and does not repeat it */
     bool follow;
     bool put_back;              /* the runner calls the action's function `put_back`. Only for a real runner */
@@ -53,6 +57,8 @@ struct runner_ops {
     /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` and conditions
      * on readings hold. NULL for a real cluster. */
     bool (*knows_outputs)(struct runner *r, const char *path);
+    /* Applies a stage to the simulated cluster, like change_apply. NULL for a real cluster. */
+    const char *(*change)(struct runner *r, const struct step *st, const struct val *change, enum change_stage stage);
     void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path. The runner still calls `done` */
     /* Ends the action of the item with this path, unless the action has sent a change. May be NULL. */
     void (*stop)(struct runner *r, const char *path);
@@ -72,6 +78,8 @@ struct runner {
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
 /* Observes a reading with the function `act` of a live runner. */
 void runner_read(struct runner *r, struct sandbox *sandbox, const struct probe_call *call);
+/* Observes call->cluster with a live runner. */
+void runner_ask_members(struct runner *r, const struct probe_call *call);
 /* Returns a runner that changes only a model of the cluster. At first, the model has the values in `state`, which come from a world file. */
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state);
 /* Sets the outcomes and events of a rehearsal. inject_check must have accepted the injections. attested: a list of names. The runner adds these names to

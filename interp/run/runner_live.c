@@ -40,6 +40,10 @@ static void probe_done(void *ud, const struct task_result *r) {
 
 static void live_probe(struct runner *r, const struct probe_call *call) {
     struct live_runner *lr = (struct live_runner *)r;
+    if (call->cluster) {
+        runner_ask_members(r, call);
+        return;
+    }
     if (call->reading) {
         runner_read(r, lr->world->sandbox, call);
         return;

@@ -54,6 +54,16 @@ static bool is_observation(const struct observing *o, enum outcome outcome, cons
 static const struct val *value_of(
     const struct observing *o, const struct val *call, enum outcome outcome, const struct val *outputs, const char *message) {
     struct arena *a = o->arena;
+    if (o->call.keeps_failures) {
+        struct val *result = val_map_new(a);
+        val_map_set(a, result, "is_observation", val_bool(a, is_observation(o, outcome, outputs)));
+        if (outputs)
+            val_map_set(a, result, "outputs",
+                        val_map_with(a, val_copy(a, outputs), "ok", val_bool(a, val_get_bool(outputs, "ok", outcome == OUT_OK))));
+        if (message)
+            val_map_set(a, result, "message", val_str(a, message));
+        return result;
+    }
     if (!is_observation(o, outcome, outputs))
         return val_unobserved(a, message ? message : "there was no answer");
     const struct val *v = val_copy(a, outputs);

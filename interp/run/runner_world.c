@@ -59,6 +59,8 @@ static void probe_due(void *ud) {
     const char *part = p->call.part && model_has(p->world->model, p->call.part) ? p->call.part : p->call.def->family;
     const struct val *v = NULL;
     const char *quoted;
+    if (p->call.cluster && model_get(p->world->model, part, a, &v, errs) && v) /* a test can set the role of a member */
+        model_set(p->world->model, part, cluster_refresh(p->call.cluster, v, NULL, a));
     if (p->fails)
         p->call.done(p->call.ud, false, NULL, "rehearsed: the probe fails");
     else if (!model_get(p->world->model, part, a, &v, errs))
@@ -140,6 +142,8 @@ static struct end go_well(struct world *w, const struct act_call *c, struct aren
             return (struct end){.outcome = OUT_FAILED, .message = arena_printf(a, "rehearsed: %s. The step changed nothing", refusal)};
         w->model = m;
     }
+    if (ok && c->change && (refusal = change_apply(a, w->model, c->step, c->change, CHANGE_WORK)))
+        return (struct end){.outcome = OUT_FAILED, .message = arena_printf(a, "rehearsed: %s. The step changed nothing", refusal)};
     if (!ok || !effects(w, c->effect, errs))
         return (struct end){.outcome = OUT_FAILED, .message = first_error(errs)};
     return (struct end){.outcome = OUT_OK, .outputs = c->def ? outputs_of(a, c->def, predicted) : command_outputs(a)};
@@ -321,6 +325,13 @@ static bool world_knows_outputs(struct runner *r, const char *path) {
     return (in && !strcmp(in->outcome, "timeout")) || mocks_has(w->mocks, path);
 }
 
+static const char *world_change(struct runner *r, const struct step *st, const struct val *change, enum change_stage stage) {
+    struct world *w = (struct world *)r;
+    if (w->attested && st->change->model->fn[FN_ATTESTS])
+        attest(w);
+    return change_apply(w->arena, w->model, st, change, stage);
+}
+
 static void world_cancel(struct runner *r, const char *path) {
     struct world *w = (struct world *)r;
     void *p = map_get(w->acts, path);
@@ -335,7 +346,7 @@ static void world_close(struct runner *r) {
 
 static const struct runner_ops ops = {
     .probe = world_probe, .act = world_act, .begun = world_begun, .waited = world_waited, .cancel = world_cancel, .close = world_close,
-    .knows_outputs = world_knows_outputs};
+    .knows_outputs = world_knows_outputs, .change = world_change};
 
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state) {
     struct world *w = arena_new_of(a, struct world);

@@ -1,3 +1,4 @@
+#include "run/change.h"
 #include "run/postconditions.h"
 
 #include <string.h>
@@ -16,6 +17,7 @@ void observe_step(struct live *l, live_fn *next) {
     const struct item *home = home_of(l->item);
     struct map *set = map_new(l->x->scratch);
     parts_of_changes(home->rb, st->def, set);
+    parts_of_changes(home->rb, st->change ? st->change->model : NULL, set);
     parts_of_effects(home->rb, st, set);
     parts_of_expr(l->x->spec->ld, home->rb, st->verify, set);
     parts_of_expr(l->x->spec->ld, home->rb, st->wait, set);
@@ -87,6 +89,41 @@ static bool settle_unknown(struct live *l) {
     return true;
 }
 
+/* Stops the run, because the result of the step breaks a rule. */
+static void break_rule(struct live *l, const char *rule, const char *difference, const char **ret_cause) {
+    struct exec *x = l->x;
+    const char *why = arena_printf(x->scratch, "the result differs from the prediction and breaks the rule %s (%s)", rule, difference);
+    live_note(l, why);
+    run_stop(x, arena_printf(x->scratch, "'%s': %s", l->item->path, why));
+    l->outcome = OUT_FAILED;
+    l->message = kept(l, arena_printf(x->scratch, "the step broke the rule %s", rule));
+    *ret_cause = "prediction";
+}
+
+/* Waits until the members have their predicted roles. Returns true if l->outcome is final. Two leaders can be an effect of asking
+ * the members one after the other during an election, so a rule must stay broken for some time. */
+static bool settle_members(struct live *l, const char **ret_cause) {
+    struct exec *x = l->x;
+    const char *missing = change_missing(x->scratch, x->spec->state, l->item->fan->step, l->item->change);
+    const char *rule = missing && l->members ? predict_broken_rule(l, l->members) : NULL;
+    if (!missing)
+        return true;
+    if (rule && l->deadline - now_ms(x) > 3 * look_every_ms)
+        l->deadline = now_ms(x) + 3 * look_every_ms;
+    if (may_look_again(l))
+        return false;
+    if (rule) {
+        break_rule(l, rule, missing, ret_cause);
+        return true;
+    }
+    struct buf b = BUF_INIT;
+    duration_print(&b, l->settle_ms);
+    l->outcome = OUT_FAILED;
+    l->message = kept(l, arena_printf(x->scratch, "the result is not visible after %s: %s", b.data, missing));
+    buf_done(&b);
+    return true;
+}
+
 /* Compares the observed state with the prediction. Returns true if l->outcome is final. The outcome is OUT_FAILED if no part of the predicted change
  * is visible, or if the observed change breaks a rule. The outcome is OUT_UNKNOWN if `done` reports that the change is pending. After a broken rule, the run
  * stops, and *ret_cause is set. */
@@ -108,17 +145,12 @@ static bool settle_prediction(struct live *l, const char **ret_cause) {
         buf_done(&b);
         return true;
     }
-    const char *rule = predict_broken_rule(l);
+    const char *rule = predict_broken_rule(l, l->prediction);
     if (!rule) {
         live_note(l, arena_printf(x->scratch, "the result differs from the prediction, but the run can continue (%s)", text));
         return true;
     }
-    const char *why = arena_printf(x->scratch, "the result differs from the prediction and breaks the rule %s (%s)", rule, text);
-    live_note(l, why);
-    run_stop(x, arena_printf(x->scratch, "'%s': %s", l->item->path, why));
-    l->outcome = OUT_FAILED;
-    l->message = kept(l, arena_printf(x->scratch, "the step broke the rule %s", rule));
-    *ret_cause = "prediction";
+    break_rule(l, rule, text, ret_cause);
     return true;
 }
 
@@ -137,6 +169,16 @@ static void settle(struct live *l) {
     const char *cause = NULL;
     const struct step *st = it->fan->step;
     if (l->outcome == OUT_UNKNOWN && st->def && st->def->fn[FN_DONE] && !settle_unknown(l))
+        return;
+    if (l->outcome == OUT_UNKNOWN && change_is_proven(l)) {
+        l->outcome = OUT_OK;
+        l->message = "the roles of the members show that the step has happened";
+    } else if (l->outcome == OUT_UNKNOWN && it->change && it->orphan) {
+        const char *missing = change_missing(x->scratch, x->spec->state, st, it->change);
+        orphan_end(l, false, missing ? missing : "the members have their expected roles, but the step may have ended early");
+        return;
+    }
+    if (l->outcome == OUT_OK && it->change && !settle_members(l, &cause))
         return;
     if (l->outcome == OUT_OK) {
         struct evaluated r = live_eval(l, eval_wait); /* a wait is settled here only in a resumed run */
@@ -167,6 +209,10 @@ static void settle_begin(struct live *l) {
     l->settle_ms = l->prediction ? settle_default_ms : 0;
     if (st->kind == STEP_ACTION && val_len(val_get(st->def->decl, "changes")))
         l->settle_ms = duration_or(val_get_str(st->def->decl, "settle", NULL), settle_default_ms);
+    if (st->change) {
+        const struct evaluated timeout = live_eval(l, eval_timeout);
+        l->settle_ms = st->timeout && timeout.ok ? timeout.value->integer : settle_default_ms;
+    }
     l->no_ms = -1;
     l->deadline = now_ms(l->x) + l->settle_ms;
     l->tell_ms = now_ms(l->x) + silence_ms;
@@ -249,6 +295,8 @@ void group_over(struct live *l) {
     l->outcome = OUT_OK;
     l->message = NULL;
     l->outputs = NULL;
+    if (!it->undoing && !it->rescuing && !it->inside_failed)
+        change_rehearse(l);
     if (it->undoing) {
         undo_over(l);
     } else if (it->rescuing) {

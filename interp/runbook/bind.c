@@ -258,7 +258,7 @@ static bool bind_part(struct bind *b, struct bound_part *p, size_t *n, struct er
             return false;
         }
     }
-    if (!p->part->reading && !def_values(b->arena, p->part->probe, b->spec.ld->site, with, p->part->mark, &with, err)) {
+    if (!part_is_read(p->part) && !def_values(b->arena, p->part->probe, b->spec.ld->site, with, p->part->mark, &with, err)) {
         err_while(err, before, "while checking the inputs of the probe for state.%s", p->part->name);
         b->failed = p->wanted = true;
         return false;

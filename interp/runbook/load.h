@@ -53,6 +53,16 @@ void group_load(struct loading *ld, const struct val *v, struct step *parent, st
 /* The step with this ID directly below parent, or NULL. *ret_broken: the step exists, but could not be read. ret_broken can be NULL. */
 struct step *step_find(const struct loading *ld, const struct step *parent, const char *id, bool *ret_broken);
 
+/* Reads a Lua expression. Returns NULL if v is NULL, or after an error. */
+struct expr *expression_load(struct loading *ld, const struct val *v);
+
+/* ---- step_change.c ---- */
+/* Returns the first of the keys such as `promotes` that the step has, or NULL. */
+const struct val_pair *step_change_key(const struct val *v);
+void step_change_load(struct loading *ld, const struct val *v, struct step *st);
+/* Adds a cluster of the site to the parts of the runbook. Returns NULL if the site has no cluster with this name. */
+const struct part *cluster_part_add(struct loading *ld, const char *name, struct mark at);
+
 /* ---- step_forms.c ---- */
 /* Returns a step with a short form such as `http` as a step with `uses` and `with`. Returns other steps unchanged. */
 const struct val *step_expand(struct loading *ld, const struct val *v);
@@ -107,6 +117,8 @@ void graph_load(struct loading *ld);
 /* ---- refs.c ---- */
 /* Checks all references in all expressions of the runbook. */
 void refs_check(struct loading *ld);
+/* Checks an expression that reads the answer of a reading, such as `parse`. e can be NULL. */
+void refs_check_answer(struct loading *ld, const struct reading *r, const struct expr *e, const char *key);
 
 /* The place of an expression in the runbook. The place determines which steps and items the expression can read. */
 struct place {
@@ -130,6 +142,7 @@ const struct step *refs_resolve(const struct place *p, const char *id, bool *ret
 /* ---- runbook.c ---- */
 /* Whether the name of a runbook is the path of a file, or "-". */
 bool runbook_is_path(const char *name);
+void part_add(struct loading *ld, struct part part);
 /* Adds the parts of the state with these names to the runbook, unless the runbook declares them itself. The probe of a part is NAME.cluster. */
 void parts_add(struct loading *ld, const struct val *names, struct mark at);
 /* Loads a runbook. outer: the runbook that uses this runbook in a step, or NULL. */

@@ -91,6 +91,10 @@ void part_each(const struct part *part, void (*fn)(void *ud, const struct expr *
 
 /* ---- readings of the runbooks that a runbook uses: all runbooks of a run share one state ---- */
 
+bool part_is_read(const struct part *p) {
+    return p->reading || p->cluster;
+}
+
 bool runbook_has_readings(const struct runbook *rb, bool deep) {
     for (size_t i = 0; i < rb->nparts; i++)
         if (rb->parts[i].reading)
@@ -225,7 +229,7 @@ static bool ref_reads(const struct expr_ref *r, const char *part) {
 
 const char *reading_in_expr(const struct runbook *rb, const struct expr *e) {
     for (const struct part *p = rb->parts; e && p < rb->parts + rb->nparts; p++)
-        for (size_t i = 0; p->reading && i < e->nrefs; i++)
+        for (size_t i = 0; part_is_read(p) && i < e->nrefs; i++)
             if (ref_reads(&e->refs[i], p->name))
                 return p->name;
     return NULL;

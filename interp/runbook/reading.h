@@ -16,7 +16,9 @@ struct reading {
 enum call_result reading_calls(struct loader *ld, const struct part *part, const struct scope *scope, const struct val *keys,
                                struct arena *a,
                                const struct val **ret, struct call_signal *sig, struct err *err);
-/* Returns the name of the first reading of the runbook that the expression reads, or NULL. e can be NULL. */
+/* Whether the part is a reading or a cluster of the site. Any step can change such a part without declaring it. */
+bool part_is_read(const struct part *p);
+/* Returns the name of the first such part that the expression reads, or NULL. e can be NULL. */
 const char *reading_in_expr(const struct runbook *rb, const struct expr *e);
 /* Whether this runbook has a reading. deep: or a runbook that it uses. */
 bool runbook_has_readings(const struct runbook *rb, bool deep);

@@ -1,5 +1,6 @@
 #include "runbook/load.h"
 
+#include "runbook/clusters.h"
 #include "runbook/probe_schema.h"
 #include "runbook/reading.h"
 
@@ -48,7 +49,7 @@ static const char **part_names(const struct loading *ld) {
 
 static const struct part *part_known(struct loading *ld, const char *name, struct mark at) {
     const struct runbook *rb = ld->rb;
-    const struct part *part = runbook_part(rb, name);
+    const struct part *part = runbook_part(rb, name) ? runbook_part(rb, name) : cluster_part_add(ld, name, at);
     if (part || ld->broken_parts)
         return part;
     struct diag *d = err_add(ld->err, at, "unknown-state", "the runbook does not probe state.%s", name);
@@ -110,6 +111,17 @@ static void check_word(const struct place *p, const struct expr_ref *r, size_t i
     diag_accepted(p->ld->err, d, r->names[i], names, n);
 }
 
+static void check_setting(const struct place *p, const struct expr_ref *r) {
+    const struct val *settings = p->ld->ld->site ? p->ld->ld->site->values : NULL;
+    const char **names = arena_array(p->ld->arena, const char *, val_len(settings) + 1);
+    for (size_t i = 0; i < val_len(settings); i++)
+        names[i] = settings->map.pairs[i].key;
+    if (settings)
+        check_word(p, r, 2, names, val_len(settings));
+    else
+        err_add(p->ld->err, r->marks[1], "unknown-field", "this runbook needs a site file with 'settings'");
+}
+
 /* Checks references to `site` and `run`. Only tasks can read the secrets and the TLS settings of a family. */
 static void check_words(const struct place *p, const struct expr_ref *r) {
     static const char *const of_site[] = {"name", "nodes", "groups"}, *const of_run[] = {"id", "attested", "rehearsal"};
@@ -120,6 +132,10 @@ static void check_words(const struct place *p, const struct expr_ref *r) {
     }
     if (r->n < 2 || is_one(r->names[1], of_site, n))
         return;
+    if (!strcmp(r->names[1], "settings")) {
+        check_setting(p, r);
+        return;
+    }
     const struct def *const *families;
     const size_t nfamilies = family_all(p->ld->ld->lib, &families, NULL);
     const char **names = arena_array(p->ld->arena, const char *, n + nfamilies);
@@ -150,7 +166,8 @@ static void check_family(const struct place *p, const struct expr_ref *r) {
     }
     const struct val *needs = val_get(cap->decl, "needs");
     for (size_t i = 0; i < val_len(needs); i++)
-        if (!runbook_part(ld->rb, val_cstr(val_at(needs, i))) && !ld->broken_parts)
+        if (!runbook_part(ld->rb, val_cstr(val_at(needs, i))) && !cluster_part_add(ld, val_cstr(val_at(needs, i)), r->mark) &&
+            !ld->broken_parts)
             err_add(ld->err, r->mark, "unknown-state", "%s reads state.%s, which the runbook does not probe", name,
                     val_cstr(val_at(needs, i)));
 }
@@ -347,6 +364,7 @@ static void check_step(struct loading *ld, const struct step *st) {
         see_condition(inside, st->unplanned->fixes[i].cond);
         see_all(&inside, st->unplanned->fixes[i].value);
     }
+    see_all(&inside, st->change ? st->change->with : NULL);
     see_condition(inside, st->unless);
     see_condition(inside, st->wait);
     see_condition(after, st->verify);
@@ -362,23 +380,26 @@ static void check_step(struct loading *ld, const struct step *st) {
     check_argv(ld, st);
 }
 
-static void check_reading(struct loading *ld, const struct reading *r) {
+void refs_check_answer(struct loading *ld, const struct reading *r, const struct expr *e, const char *key) {
     static const char *const of_command[] = {"stdout", "stderr", "status", "value", "ok", NULL};
     static const char *const of_request[] = {"body", "status", "value", "ok", NULL};
+    see(&(struct place){.ld = ld, .own_item = r->step.for_each != NULL, .names = r->step.kind == STEP_COMMAND ? of_command : of_request},
+        e);
+    for (size_t i = 0; e && i < e->nrefs; i++) {
+        const char *root = e->refs[i].names[0];
+        if (!strcmp(root, "state") || !strcmp(root, "run") || library_is_family(ld->ld->lib, root))
+            err_add(ld->err, e->refs[i].mark, "unknown-name", "'%s' can read only the outputs of its reading, item, inputs and site", key);
+    }
+}
+
+static void check_reading(struct loading *ld, const struct reading *r) {
     struct place outside = {.ld = ld}, inside = {.ld = ld, .own_item = r->step.for_each != NULL};
     see_all(&outside, r->step.for_each);
     see_all(&inside, r->step.with);
     see_all(&inside, r->step.argv);
     see_all(&inside, r->step.context);
     check_argv(ld, &r->step);
-    inside.names = r->step.kind == STEP_COMMAND ? of_command : of_request;
-    see(&inside, r->parse);
-    for (size_t i = 0; r->parse && i < r->parse->nrefs; i++) {
-        const char *root = r->parse->refs[i].names[0];
-        if (!strcmp(root, "state") || !strcmp(root, "run") || library_is_family(ld->ld->lib, root))
-            err_add(ld->err, r->parse->refs[i].mark, "unknown-name",
-                "'parse' can read only the outputs of its reading, item, inputs and site");
-    }
+    refs_check_answer(ld, r, r->parse, "parse");
 }
 
 void refs_check(struct loading *ld) {

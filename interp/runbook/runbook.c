@@ -1,6 +1,7 @@
 #include "runbook/load.h"
 
 #include "base/sha256.h"
+#include "runbook/clusters.h"
 #include "runbook/foreign.h"
 #include "value/file.h"
 #include "value/yaml.h"
@@ -88,6 +89,11 @@ static void read_state(struct loading *ld, const struct val *v) {
     for (size_t i = 0; i < val_len(v); i++) {
         const struct val_pair *p = &v->map.pairs[i];
         name_check(ld, p->mark, p->key, "the name of a part of the state");
+        if (site_cluster(ld->ld->site, p->key)) {
+            diag_hint(ld->err, err_add(ld->err, p->mark, "duplicate-state", "state.%s is a cluster of the site", p->key),
+                      "remove this entry, because each runbook can read the cluster. Or give the entry another name");
+            continue;
+        }
         if (reading_is_meant(p->val)) {
             const bool ok = reading_load(ld, p, &rb->parts[rb->nparts]);
             rb->nparts += ok;
@@ -109,20 +115,23 @@ static void read_state(struct loading *ld, const struct val *v) {
     }
 }
 
+void part_add(struct loading *ld, struct part part) {
+    struct runbook *rb = ld->rb;
+    struct part *parts = arena_array(ld->arena, struct part, rb->nparts + 1);
+    if (rb->nparts)
+        memcpy(parts, rb->parts, rb->nparts * sizeof *parts);
+    parts[rb->nparts++] = part;
+    rb->parts = parts;
+}
+
 void parts_add(struct loading *ld, const struct val *names, struct mark at) {
     struct runbook *rb = ld->rb;
     for (size_t i = 0; i < val_len(names); i++) {
         const char *name = val_cstr(val_at(names, i));
-        if (!name || runbook_part(rb, name))
+        if (!name || runbook_part(rb, name) || cluster_part_add(ld, name, at))
             continue;
-        struct part *parts = arena_array(ld->arena, struct part, rb->nparts + 1);
-        if (rb->nparts)
-            memcpy(parts, rb->parts, rb->nparts * sizeof *parts);
-        parts[rb->nparts] = (struct part){
-            .name = name, .mark = at, .hooks = val_get(rb->doc, "hooks"),
-            .probe = library_get(ld->ld->lib, arena_printf(ld->arena, "%s.cluster", name), DEF_PROBE, at, ld->err)};
-        rb->parts = parts;
-        rb->nparts++;
+        const struct def *probe = library_get(ld->ld->lib, arena_printf(ld->arena, "%s.cluster", name), DEF_PROBE, at, ld->err);
+        part_add(ld, (struct part){.name = name, .mark = at, .hooks = val_get(rb->doc, "hooks"), .probe = probe});
     }
 }
 

@@ -12,6 +12,7 @@ enum step_kind { STEP_ACTION, STEP_PROBE, STEP_RUNBOOK, STEP_COMMAND, STEP_GROUP
 enum step_role { ROLE_WORK, ROLE_SETUP, ROLE_ALWAYS };
 
 struct input;
+struct member_change;
 struct reading;
 struct runbook;
 
@@ -73,6 +74,7 @@ struct step {
     struct tmpl *approve;    /* or NULL */
     struct tmpl *destroys;   /* or NULL. An action can also declare what it destroys */
     bool repeatable;
+    const struct member_change *change; /* the keys such as `promotes` (clusters.h), or NULL */
     struct check *unplanned; /* only has fixes, see run/contract.h; or NULL */
     struct expr *cond;       /* the condition in `if`, or NULL */
     struct expr *unless, *verify;
@@ -118,6 +120,7 @@ struct part {                /* a part of the state, and its probe */
     struct mark mark;
     const struct def *probe; /* for a reading: a definition without functions */
     const struct reading *reading; /* or NULL */
+    const struct site_cluster *cluster; /* or NULL */
     struct tmpl *with;       /* or NULL */
     const struct val *hooks; /* `hooks` of the runbook, with the permissions for probes from the site's library; or NULL */
 };

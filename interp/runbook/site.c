@@ -31,7 +31,9 @@ static const struct field backups_fields[] = {
 
 const struct field site_fields[] = {
     {"site", F_STRING, true, "the name of the site", NULL, NULL},
+    {"settings", F_MAP, false, "your own values, such as ports and folders. Expressions read site.settings.NAME", NULL, NULL},
     {"nodes", F_MAP, true, "the machines, by name", NULL, NULL},
+    {"clusters", F_MAP, false, "the clusters, by name. See quorate doc cluster", NULL, NULL},
     {"store", F_STRING | F_MAP, false, "the journal, as sqlite:PATH or etcd://HOST:PORT,... For TLS or a password, use a map. Each key of TLS turns TLS on", store_fields,
      NULL},
     {"library", F_LIST, false, "folders with the site's own runbooks and Lua files", NULL, NULL},
@@ -178,6 +180,7 @@ bool site_read(struct arena *a, struct site *s, struct library *lib, bool (*chec
         err_add(err, val_pair(v, "nodes")->mark, "no-nodes", "the site has no nodes. Add at least one node under 'nodes'");
     read_store(&r, val_get(v, "store"));
     read_library(&r, val_get(v, "library"));
+    s->values = val_get(v, "settings") ? val_keep_texts(a, val_get(v, "settings")) : NULL;
     s->inputs = val_get(v, "inputs");
     for (size_t i = 0; i < val_len(s->inputs); i++)
         if (!val_is(s->inputs->map.pairs[i].val, VAL_MAP))

@@ -13,6 +13,8 @@ struct site_store {
     const char **password_from;   /* as in struct site_secret; can be empty */
 };
 
+struct site_cluster;
+
 struct site {
     const char *name;       /* "local" if there is no site file */
     const struct source *src; /* the text of the site file. NULL: there is no site file */
@@ -30,6 +32,9 @@ struct site {
     const struct val *backups; /* {folder, days}: the inputs of the probe docker.backup_folder; or NULL */
     bool require_clean, require_signed; /* the git checks that must pass before a run */
     struct mark require_mark;
+    const struct val *values;             /* the site's `settings`, or NULL */
+    struct site_cluster *clusters;        /* see clusters_load */
+    size_t nclusters;
     const struct val *doc;                /* the content of the site file, or NULL */
     const struct site_settings *settings; /* ends with an entry without a family */
 };

@@ -49,7 +49,7 @@ static struct tmpl *template_of(struct loading *ld, const struct val *v) {
 
 /* Reads a Lua expression. Also accepts a boolean, because the YAML parser reads `true` and `false` as booleans. Reports an error if the expression is inside
  * ${{ … }}. */
-static struct expr *expression_of(struct loading *ld, const struct val *v) {
+struct expr *expression_load(struct loading *ld, const struct val *v) {
     struct expr *e = NULL;
     if (!v)
         return NULL;
@@ -255,11 +255,11 @@ static void read_common(struct loading *ld, const struct val *v, struct step *st
     st->message = template_of(ld, val_get(v, "message"));
     st->approve = template_of(ld, val_get(v, "approve"));
     st->unplanned = unplanned_load(ld, val_get(v, "unplanned"));
-    st->cond = expression_of(ld, val_get(v, "if"));
-    st->unless = expression_of(ld, val_get(v, "unless"));
-    st->verify = expression_of(ld, val_get(v, "verify"));
-    st->wait = expression_of(ld, val_get(v, "wait_for"));
-    st->until = expression_of(ld, val_get(v, "until"));
+    st->cond = expression_load(ld, val_get(v, "if"));
+    st->unless = expression_load(ld, val_get(v, "unless"));
+    st->verify = expression_load(ld, val_get(v, "verify"));
+    st->wait = expression_load(ld, val_get(v, "wait_for"));
+    st->until = expression_load(ld, val_get(v, "until"));
     st->destroys = template_of(ld, val_get(v, "destroys"));
     st->repeatable = val_get(v, "until") || val_get_bool(v, "repeatable", false);
     st->context = context_load(ld, v);
@@ -451,6 +451,7 @@ static struct step *step_load(struct loading *ld, const struct val *written, str
         v = move_call_inside(ld, v, st);
     read_common(ld, v, st);
     step_blame_wait(ld, st, since);
+    step_change_load(ld, v, st);
     if (st->kind == STEP_GROUP && !st->nchildren)
         group_load(ld, v, st, st);
     else if (st->kind == STEP_FIRST_OF)

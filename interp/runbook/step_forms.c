@@ -58,13 +58,15 @@ const struct val *step_expand(struct loading *ld, const struct val *v) {
 /* ---- setup and always on a step that is not a plain group ---- */
 
 bool step_needs_wrapper(const struct val *v) {
+    if (val_get(v, "manual") && step_change_key(v)) /* the checks must come before the person begins */
+        return true;
     return (val_get(v, "setup") || val_get(v, "always")) &&
            (!val_get(v, "steps") || val_get(v, "rescue") || val_get(v, "verify") || val_get(v, "undo"));
 }
 
 static bool is_for_wrapper(const struct val *v, const char *key) {
     static const char *const keys[] = {"id", "if", "unless", "needs", "for_each", "try_each", "parallel", "setup", "max_failures",
-        "on_failure", "always", "become", "on", "env", "cwd"};
+        "on_failure", "always", "become", "on", "env", "cwd", "cluster", "promotes", "demotes", "joins", "stops", "fences"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
         if (!strcmp(keys[i], key))
             return true;

@@ -3,6 +3,7 @@
 #include "session/credentials.h"
 #include "session/embedded.h"
 #include "docker/engine_choice.h"
+#include "runbook/clusters.h"
 #include "store/store.h"
 #include "ui/out.h"
 #include "value/file.h"
@@ -118,7 +119,13 @@ bool app_language(struct app *c) {
     c->sandbox = sandbox_new(NULL);
     c->lib = library_new(c->arena, c->sandbox, c->files);
     c->loader = (struct loader){.arena = c->arena, .sandbox = c->sandbox, .files = c->files, .lib = c->lib, .site = c->site};
-    return (!c->site || site_read(c->arena, c->site, c->lib, engines_check_url, c->err)) && ok;
+    if (!c->site)
+        return ok;
+    const size_t errors = c->err->nerrors;
+    clusters_declare(c->lib, c->site, c->err);
+    return c->err->nerrors == errors && site_read(c->arena, c->site, c->lib, engines_check_url, c->err) && ok &&
+           (!val_get(c->site->doc, "clusters") ||
+            clusters_load(&c->loader, c->site, site_seen(c->arena, c->site, site_nodes_val(c->site, c->arena)), c->err));
 }
 
 /* ---- the cluster ---- */

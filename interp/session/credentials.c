@@ -1,5 +1,6 @@
 #include "session/credentials.h"
 
+#include "runbook/clusters.h"
 #include "value/file.h"
 
 #include <string.h>
@@ -78,8 +79,40 @@ static bool read_secret(struct app *c, const struct site_settings *s, const stru
     return true;
 }
 
+/* Reads the inputs of a cluster, and computes the commands or requests for its members. Errors go to c->err. */
+static bool prepare_cluster(struct app *c, struct site_cluster *cluster) {
+    struct bind_spec spec = {.ld = &c->loader, .rb = cluster->asking, .state = model_new(c->sandbox), .site = cluster->site_val};
+    const struct bind_want *wants;
+    size_t n = 0;
+    if (inputs_from_sources(c, spec.rb, &spec.given) && bind_step(bind_new(c->arena, &spec), &wants, &n, c->err) == BIND_WANTS && n)
+        cluster->calls = wants[0].with;
+    model_free(spec.state);
+    return cluster->calls != NULL;
+}
+
+/* Without a runbook, an error only makes the cluster unobserved, because diagnose must still examine the other systems. */
+static bool prepare_clusters(struct app *c, const struct runbook *rb) {
+    struct err *outer = c->err;
+    for (size_t i = 0; !c->world && i < c->site->nclusters; i++) {
+        struct site_cluster *cluster = &c->site->clusters[i];
+        if (cluster->calls || (rb && !runbook_part(rb, cluster->name)))
+            continue;
+        c->err = rb ? outer : err_new(c->arena);
+        if (!prepare_cluster(c, cluster) && !rb) {
+            const struct diag *d = c->err->first;
+            cluster->why_not_asked = d->nnotes ? arena_printf(c->arena, "%s (%s)", d->message, d->notes[0]) : d->message;
+        }
+        c->err = outer;
+        if (rb && !cluster->calls)
+            return false;
+    }
+    return true;
+}
+
 bool credentials_for(struct app *c, const struct runbook *rb) {
     if ((!rb || rb->nparts) && !app_require_http(c)) /* do not ask for a password that quorate cannot send */
+        return false;
+    if (!prepare_clusters(c, rb))
         return false;
     for (const struct site_settings *s = c->site->settings; !c->world && s->family; s++) {
         if (rb && !runbook_needs(c, s, rb))

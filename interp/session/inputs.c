@@ -1,4 +1,4 @@
-#include "session/session.h"
+#include "session/credentials.h"
 
 #include "value/file.h"
 #include "value/yaml.h"
@@ -220,6 +220,15 @@ bool inputs_saved(struct app *c, const struct runbook *rb, const struct val **re
 }
 
 /* ---- collecting the inputs ---- */
+
+bool inputs_from_sources(struct app *c, const struct runbook *rb, const struct val **ret) {
+    const struct found f = {.given = val_map_new(c->arena), .where = val_map_new(c->arena)};
+    for (size_t i = 0; i < rb->ninputs; i++)
+        if (rb->inputs[i].from && !take_from(c, &rb->inputs[i], &f))
+            return false;
+    *ret = f.given;
+    return true;
+}
 
 bool inputs_given(struct app *c, const struct runbook *rb, const struct val **ret) {
     const struct found f = {.given = val_map_new(c->arena), .where = val_map_new(c->arena)};

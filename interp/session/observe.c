@@ -1,6 +1,9 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "session/observe.h"
 
+#include "runbook/clusters.h"
+#include "runbook/reading.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,7 +24,7 @@ struct choice {
 static int rank(const struct part *p) {
     const size_t n = strlen(p->name);
     const bool own = !strncmp(p->probe->name, p->name, n) && !strcmp(p->probe->name + n, ".cluster");
-    return 2 * own + !p->with;
+    return p->cluster ? 4 : 2 * own + !p->with;
 }
 
 static int by_layer(const void *a, const void *b, void *lib) {
@@ -71,7 +74,7 @@ static size_t choose(struct app *c, const struct advisor *ad, struct choice **re
     const struct runbook *const *books;
     const char *const *names;
     const size_t nbooks = advise_runbooks(ad, &books), nnames = library_names(c->lib, NULL, &names);
-    size_t max = nnames, n = 0;
+    size_t max = nnames + c->site->nclusters, n = 0;
     for (size_t i = 0; i < nbooks; i++)
         max += books[i]->nparts;
     struct choice *list = arena_array(c->arena, struct choice, max + 1);
@@ -82,6 +85,8 @@ static size_t choose(struct app *c, const struct advisor *ad, struct choice **re
     for (size_t i = 0; i < nnames; i++)
         if (family_part(c, names[i], &p))
             add(c, list, &n, &p, NULL);
+    for (const struct site_cluster *s = c->site->clusters; s && s < c->site->clusters + c->site->nclusters; s++)
+        add(c, list, &n, &(struct part){.name = s->name, .probe = s->probe, .cluster = s}, NULL);
     qsort_r(list, n, sizeof *list, by_layer, c->lib);
     *ret = list;
     return n;
@@ -140,7 +145,7 @@ static bool is_foreign(struct app *c, const struct seen *all, size_t n, const st
 }
 
 static void answer(struct app *c, struct model *state, struct seen *s, const struct val *with) {
-    if (!with) /* use the defaults of the probe's inputs */
+    if (!with && !s->part.cluster) /* use the defaults of the probe's inputs */
         (void)def_values(c->arena, s->part.probe, c->site, NULL, mark_none(), &with, err_new(c->arena));
     if (runner_probe_wait(c->runner, c->arena, &s->part, with, &s->val, &s->why)) {
         s->how = SEEN_PROBED;
@@ -183,7 +188,7 @@ static void ask_with(struct app *c, struct observed *o, struct seen *s, const st
 
 struct model *observe_with_inputs(void *ud, const struct runbook *rb, const struct val *inputs) {
     const struct observed *o = ud;
-    bool is_needed = false;
+    bool is_needed = runbook_has_readings(rb, false);
     for (size_t i = 0; i < o->n; i++)
         for (size_t k = 0; k < rb->nparts; k++)
             is_needed |= o->parts[i].how == SEEN_UNASKED && !strcmp(o->parts[i].part.name, rb->parts[k].name);
@@ -195,7 +200,7 @@ struct model *observe_with_inputs(void *ud, const struct runbook *rb, const stru
             model_set(copy.state, o->parts[i].part.name, o->parts[i].val);
     for (size_t i = 0; i < rb->nparts; i++) {
         struct seen s = {.part = rb->parts[i]};
-        if (s.part.with && model_has(o->state, s.part.name))
+        if (s.part.reading || (s.part.with && model_has(o->state, s.part.name)))
             ask_with(o->app, &copy, &s, rb, inputs);
     }
     return copy.state;

@@ -49,6 +49,9 @@ struct site *world_site(struct arena *a, const struct val *world, const struct s
     if (real) {
         s->inputs = real->inputs;
         s->settings = real->settings;
+        s->values = real->values;
+        s->clusters = real->clusters;
+        s->nclusters = real->nclusters;
         s->library = real->library;
         s->library_marks = real->library_marks;
     }
@@ -60,6 +63,8 @@ const struct val *site_seen(struct arena *a, const struct site *s, const struct 
     val_map_set(a, v, "name", val_str(a, s->name));
     val_map_set(a, v, "nodes", nodes);
     val_map_set(a, v, "groups", site_groups_val(a, nodes));
+    if (s->values)
+        val_map_set(a, v, "settings", s->values);
     for (const struct site_settings *settings = s->settings; settings && settings->family; settings++)
         val_map_set(a, v, settings->family->family, settings->values);
     return v;

@@ -177,7 +177,7 @@ struct evaluated eval_until(const struct evaluator *ev, struct origin o, const s
 
 const char *eval_destroys(const struct evaluator *ev, struct origin o) {
     const struct step *st = o.fan->step;
-    const char *declared = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
+    const char *declared = step_declared_loss(st);
     if (!st->destroys)
         return declared;
     const struct scope sc = eval_scope(ev, o);

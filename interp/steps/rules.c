@@ -1,5 +1,7 @@
 #include "steps/rules.h"
 
+#include "runbook/clusters.h"
+
 bool outcome_is_bad(enum outcome o) {
     return o == OUT_FAILED || o == OUT_UNKNOWN || o == OUT_REFUSED;
 }
@@ -14,6 +16,23 @@ const struct tmpl *step_inputs(const struct step *st) {
 
 const char *step_membership(const struct step *st) {
     return st->def ? val_get_str(st->def->decl, "membership", NULL) : NULL;
+}
+
+/* Returns the step's action, or the model of its change, if that definition has the key. */
+static const struct def *declaring(const struct step *st, const char *key) {
+    if (st->change && val_get(st->change->model->decl, key))
+        return st->change->model;
+    return st->kind == STEP_ACTION && val_get(st->def->decl, key) ? st->def : NULL;
+}
+
+const struct def *step_no_return(const struct step *st) {
+    const struct def *d = declaring(st, "no_return");
+    return d && val_get_bool(d->decl, "no_return", false) ? d : NULL;
+}
+
+const char *step_declared_loss(const struct step *st) {
+    const struct def *d = declaring(st, "destroys");
+    return d ? val_get_str(d->decl, "destroys", NULL) : NULL;
 }
 
 int64_t retry_delay(const struct step *st, int retries) {

@@ -15,6 +15,10 @@ bool step_is_act(const struct step *st);
 const struct tmpl *step_inputs(const struct step *st);
 /* The membership that the action changes, or NULL. Actions with the same membership never run at the same time. */
 const char *step_membership(const struct step *st);
+/* The action that makes the step a point of no return, or NULL. */
+const struct def *step_no_return(const struct step *st);
+/* What the library says that the step destroys, or NULL. */
+const char *step_declared_loss(const struct step *st);
 /* Returns the delay in ms after a failed attempt. retries: the number of retries so far, which is 0 after the first attempt. */
 int64_t retry_delay(const struct step *st, int retries);
 

@@ -62,6 +62,7 @@ struct item {
     const struct val *approval; /* the values in the last request for approval. After a resume, secrets in them are masked. NULL: no request, or not recorded */
     const char *destroys;    /* the loss that the last request for approval has named, or NULL */
     const struct val *with, *before, *outputs;
+    const struct val *change; /* the members that the attempt changes (change.h), or NULL */
     const struct val *answer; /* the value for a prompt, or NULL */
     bool masked;             /* secrets are masked in the values that were read from the journal */
     const char *message;

@@ -2,6 +2,7 @@
 
 #include "plan/fixes.h"
 #include "plan/explore.h"
+#include "runbook/clusters.h"
 #include "store/none.h"
 
 #include <string.h>
@@ -73,6 +74,15 @@ static const struct val *world_of_site(struct arena *a, const struct site *site)
     return world;
 }
 
+/* Adds a healthy state for each cluster of the site that the world lacks. */
+static const struct val *with_clusters(struct trial *x, const struct site *site, const struct val *state) {
+    for (const struct site_cluster *c = site->clusters; c && c < site->clusters + site->nclusters; c++) {
+        const struct val *v = val_get(state, c->name) ? NULL : cluster_call(c, "simulate", c->description, c->members, x->arena, x->t->c->err);
+        state = v ? val_map_with(x->arena, state, c->name, v) : state;
+    }
+    return state;
+}
+
 /* Returns the entries of the file for a key, and then those of the case. */
 static const struct val *entries_of(struct trial *x, const char *key) {
     const struct val *all = val_get(x->f->doc, key), *own = val_get(x->kase, key);
@@ -95,6 +105,11 @@ static bool set_up(struct trial *x) {
         return false;
     const struct val *attest = test_value(x->f, x->kase, "attest");
     struct site *site = world_site(a, world, NULL);
+    if (c->site) {
+        site->values = c->site->values;
+        site->clusters = c->site->clusters;
+        site->nclusters = c->site->nclusters;
+    }
     x->world = world;
     x->ld = c->loader;
     x->ld.site = site;
@@ -102,7 +117,7 @@ static bool set_up(struct trial *x) {
     x->run = run_seen(a, attest ? attest : val_list_new(a), true);
     clock_virtual_init(&x->clock, 1767225600000 /* 2026-01-01 */, 1);
     x->loop = loop_new(&x->clock.base);
-    x->runner = runner_world(a, x->loop, c->sandbox, val_get(world, "state"));
+    x->runner = runner_world(a, x->loop, c->sandbox, with_clusters(x, site, val_get(world, "state")));
     x->injections = injections_new(a);
     bool ok = val_get(x->kase, "world") || change_world(x, val_get(x->f->doc, "set"), c->err); /* a case with its own `world` ignores the file's `set` */
     ok = change_world(x, val_get(x->kase, "set"), c->err) && ok;

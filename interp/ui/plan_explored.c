@@ -30,6 +30,8 @@ static void print_breach(const struct explore_breach *b, struct style s, struct 
     if (*b->before) {
         buf_printf(&t, "before  %s", b->before);
         line(out, s, 4, LOOK_PLAIN, t.data);
+    }
+    if (*b->before && b->from != b->to) {
         buf_clear(&t);
         buf_printf(&t, "after   %s", b->after);
         line(out, s, 4, LOOK_PLAIN, t.data);
@@ -108,7 +110,8 @@ static void print_number(struct buf *b, size_t n) {
 bool line_has_unknown_effect(const struct plan_line *l) {
     const bool is_act = l->step->kind == STEP_ACTION || l->step->kind == STEP_COMMAND;
     const bool may_run = l->will != WILL_SKIP && l->will != WILL_ALREADY && !l->items;
-    return may_run && (l->unpredicted || ((is_act || l->will == WILL_ELSE || l->will == WILL_NOT) && !step_is_modelled(l->step)));
+    return may_run && (l->unpredicted || (!l->is_in_change && (is_act || l->will == WILL_ELSE || l->will == WILL_NOT) &&
+                                          !step_is_modelled(l->step)));
 }
 
 /* Returns the IDs of the steps whose effect is not known, or NULL. */

@@ -42,6 +42,8 @@ static const struct val *line_val(struct arena *a, const struct plan_line *l) {
     put(a, m, "preview", l->preview);
     if (l->with)
         val_map_set(a, m, "with", l->with);
+    if (l->change)
+        val_map_set(a, m, "change", l->change);
     if (val_len(l->attests))
         val_map_set(a, m, "attests", l->attests);
     if (line_has_unknown_effect(l))

@@ -1,6 +1,7 @@
 #include "ui/plan_nodes.h"
 
 #include "plan/losses.h"
+#include "steps/rules.h"
 
 static void say_named_losses(struct tree_builder *b, struct instance *in, const struct val *losses, const char *verb) {
     struct arena *a = b->arena;
@@ -33,7 +34,7 @@ struct collected {
 
 static void collect_loss(void *ud, const struct step *st) {
     const struct collected *c = ud;
-    const char *text = st->kind == STEP_ACTION ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
+    const char *text = step_declared_loss(st);
     if (text)
         val_map_set(c->arena, c->texts, text, val_null());
     if (st->destroys)
@@ -55,8 +56,8 @@ void say_losses(struct tree_builder *b, struct instance *in) {
     const struct plan_line *l = in->line;
     const struct val *decl = l->step->kind == STEP_ACTION ? l->step->def->decl : NULL;
     const char *verb = line_is_unsure(l) || line_is_spare(l) ? "Can destroy " : "Destroys ";
-    const char *text = val_get_str(decl, "destroys", NULL);
-    if (l->step->sub)
+    const char *text = step_declared_loss(l->step);
+    if (l->step->sub && !l->step->change)
         say_hidden_losses(b->arena, in);
     else if (val_len(val_get(decl, "losses")))
         say_named_losses(b, in, val_get(decl, "losses"), verb);

@@ -105,7 +105,7 @@ static void add_shape(const struct instance *in, struct buf *out) {
 }
 
 static bool is_unpredicted(const struct collector *c, const struct plan_line *l) {
-    return l->unpredicted || !step_is_modelled(l->step) || map_get(c->left_out, l->path);
+    return l->unpredicted || (!l->is_in_change && !step_is_modelled(l->step)) || map_get(c->left_out, l->path);
 }
 
 static void add_row(struct collector *c, struct node *step, struct node **cursor, const struct plan_line *l, struct turn *turn) {
@@ -135,7 +135,7 @@ static void add_step(struct collector *c, struct node *parent, struct node **cur
                 *row = NULL;
     const bool has_steps = l->step->sub && inside.at < inside.end && inside.at->step->in == l->step->sub;
     map_put(c->b->tree->nodes, l->path, n);
-    if (!has_steps && line_is_shown(c->b, l))
+    if ((!has_steps || l->step->change) && line_is_shown(c->b, l))
         add_row(c, n, &row, l, turn);
     add_lines(c, n, row, inside, turn);
 }

@@ -1,5 +1,6 @@
 #include "ui/plan_print.h"
 
+#include "steps/change.h"
 #include "base/redact.h"
 #include "plan/attest.h"
 #include "plan/explore.h"
@@ -130,6 +131,11 @@ static void print_line(const struct plan *p, const struct plan_line *l, struct s
     if (l->wording && l->wording->nnotes) {
         struct arena *a = arena_new();
         below(out, s, l->depth, LOOK_WARN, "note: ", wording_note(a, l->wording));
+        arena_free(a);
+    }
+    if (l->change) {
+        struct arena *a = arena_new();
+        below(out, s, l->depth, LOOK_PLAIN, "", change_text(a, l->change));
         arena_free(a);
     }
     if (l->destroys)

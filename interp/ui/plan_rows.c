@@ -1,5 +1,6 @@
 #include "ui/plan_nodes.h"
 
+#include "steps/change.h"
 #include "ui/plan_screen.h"
 
 #include <string.h>
@@ -63,10 +64,8 @@ struct risks {
 
 static void note_risks(void *ud, const struct step *st) {
     struct risks *r = ud;
-    const struct val *decl = st->kind == STEP_ACTION ? st->def->decl : NULL;
-    r->destroys |= st->destroys || val_get(decl, "destroys");
-    if (!r->no_return && val_get_bool(decl, "no_return", false))
-        r->no_return = st->def;
+    r->destroys |= st->destroys || step_declared_loss(st);
+    r->no_return = r->no_return ? r->no_return : step_no_return(st);
 }
 
 /* Returns the first part of the state that cannot be restored after this action. Returns "" if the action names no part. Returns
@@ -91,7 +90,10 @@ static void add_act(struct layout *y, struct level *at, struct node *n) {
     const struct plan_line *l = n->instances[0].line;
     const struct phrase *sentence = &n->instances[0].sayings[0].phrase;
     struct risks risks = {0};
-    each_hidden_step(l->step, note_risks, &risks);
+    if (l->step->change) /* the steps inside have their own rows */
+        note_risks(&risks, l->step);
+    else
+        each_hidden_step(l->step, note_risks, &risks);
     struct plan_row *row = add_row(y, at, n, l->step->id);
     row->line = l;
     row->has_verb = sentence->n && sentence->pieces[0].kind == PIECE_TEXT && *sentence->pieces[0].text;
@@ -295,8 +297,10 @@ static void add_step(struct layout *y, struct level *at, struct node *n) {
     for (rescue = first; rescue && !is_rescue(rescue);)
         rescue = rescue->next;
     struct node *work = skip_role(first, rescue, ROLE_SETUP), *always = skip_role(work, rescue, ROLE_WORK);
-    add_list(y, at, first, work);
-    (n->step->kind == STEP_FIRST_OF ? add_alternatives : add_list)(y, at, work, always);
+    /* the row of a group that changes members is the heading of its steps */
+    struct level inner = {.heading = at->last, .loops = at->loops}, *body = n->step->change && at->last != before ? &inner : at;
+    add_list(y, body, first, work);
+    (n->step->kind == STEP_FIRST_OF ? add_alternatives : add_list)(y, body, work, always);
     set_rows(n, at, before, y->b->tree->first);
     add_always(y, at, n, always, rescue);
     set_rows(n, at, before, y->b->tree->first);
@@ -444,6 +448,7 @@ static void note_change(void *ud, const struct step *st) {
     for (size_t i = 0; i < st->neffects; i++)
         c->is_found |= !strncmp(st->effects[i].path, c->part, len) && strchr(".", st->effects[i].path[len]);
     c->is_found |= st->kind == STEP_ACTION && def_changes(st->def, c->part);
+    c->is_found |= st->change && def_changes(st->change->model, c->part);
 }
 
 bool plan_tree_may_change(const struct plan_tree *t, const char *part) {

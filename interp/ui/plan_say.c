@@ -1,6 +1,6 @@
 #include "ui/plan_nodes.h"
 
-#include "steps/keys.h"
+#include "steps/change.h"
 #include "ui/plan_screen.h"
 
 #include <ctype.h>
@@ -32,7 +32,7 @@ static bool is_brief_wait(const struct plan_line *l) {
 
 bool line_is_shown(const struct tree_builder *b, const struct plan_line *l) {
     const enum step_kind kind = l->step->kind;
-    if (!l->wording || kind == STEP_GROUP || kind == STEP_FIRST_OF)
+    if (!l->wording || ((kind == STEP_GROUP || kind == STEP_FIRST_OF) && !l->step->change))
         return false;
     if (b->form == TREE_FULL || (l->wording->nnotes && !line_is_spare(l)))
         return true;
@@ -72,6 +72,8 @@ static void say_sentence(struct arena *a, struct instance *in) {
         phrase_add_filled(a, p, val_get_str(st->def->decl, "describe", val_get_str(st->def->decl, "summary", st->def->name)), w);
     else if (st->kind == STEP_ASK)
         add_request(a, p, st, w, st->prompt ? "ask you for a value" : "ask you to do this, and to confirm it");
+    else if (st->nchildren)
+        phrase_add_text(a, p, "run these steps");
     else if (st->sub)
         phrase_add_text(a, p, st->sub->title ? st->sub->title : arena_printf(a, "run the runbook %s", st->sub->name));
     else
@@ -188,6 +190,11 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
         say(a, in, TEXT_REMARK,
             arena_printf(a, "(repeats until %s%s%s)", st->until->text, limit ? ", for up to " : "", limit ? limit : ""));
     }
+    if (st->change) {
+        struct phrase *p = say(a, in, TEXT_REMARK, "(");
+        phrase_append(a, p, &l->wording->change, false);
+        phrase_add_text(a, p, ")");
+    }
     if (st->retry.attempts > 1)
         say(a, in, TEXT_REMARK, arena_printf(a, "(up to %d attempts)", st->retry.attempts));
     if (st->continue_on_failure && st->kind != STEP_WAIT)
@@ -199,13 +206,13 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
 }
 
 static void note_attests(void *ud, const struct step *st) {
-    *(bool *)ud |= st->kind == STEP_ACTION && st->def->fn[FN_ATTESTS];
+    *(bool *)ud |= (st->kind == STEP_ACTION && st->def->fn[FN_ATTESTS]) || (st->change && st->change->model->fn[FN_ATTESTS]);
 }
 
 static void say_warnings(struct arena *a, struct instance *in) {
     const struct plan_line *l = in->line;
     bool may_attest = false;
-    if (l->step->sub || l->will == WILL_NOT || line_is_spare(l))
+    if ((l->step->sub && !l->change) || l->will == WILL_NOT || line_is_spare(l))
         each_hidden_step(l->step, note_attests, &may_attest);
     if (may_attest)
         say(a, in, TEXT_WARNING, "Can need an attestation");

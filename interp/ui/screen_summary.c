@@ -86,11 +86,10 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
     *ret_all_failed = true;
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value;
-        const struct def *d = it->fan && it->fan->step->kind == STEP_ACTION ? it->fan->step->def : NULL;
-        const char *text = it->destroys && it->fan->step->destroys ? it->destroys : d ? val_get_str(d->decl, "destroys", NULL) : NULL;
+        const char *text = !it->fan ? NULL : it->destroys && it->fan->step->destroys ? it->destroys : step_declared_loss(it->fan->step);
         if (!text || !it->attempt || (it->outcome != OUT_OK && it->outcome != OUT_UNKNOWN && it->outcome != OUT_FAILED))
             continue;
-        if (d && val_get_bool(d->decl, "no_return", false)) {
+        if (step_no_return(it->fan->step)) {
             *ret_final = true;
             *ret_all_failed &= it->outcome == OUT_FAILED;
         }

@@ -167,7 +167,7 @@ static void an_action_does_not_start_if_its_attestations_are_not_known(void **st
     struct model *m = model_new(k->sandbox);
     const struct val *missing = NULL;
     model_set(m, "demo", kit_json(k, silent));
-    assert_false(plan_attests(k->a, p->lines[0].step, m, NULL, NULL, &missing, k->err));
+    assert_false(plan_attests(k->a, p->lines[0].step->def, m, NULL, NULL, &missing, k->err));
     assert_has(kit_errors(k), "quorate cannot find out whether demo.force needs an attestation: n2: no answer");
     model_free(m);
 }

@@ -83,6 +83,7 @@ static const struct topic {
     {"expressions", "what expressions can read and call", doc_expressions},
     {"test", "the keys of a runbook's tests", doc_test_keys},
     {"site", "the keys of a site file", NULL},
+    {"cluster", "how a site describes a cluster, and what quorate then refuses", doc_cluster_keys},
     {"family", "how a family describes its system", doc_family},
     {"schema", "what a probe can return", doc_schema},
     {"ctx", "how probes and actions reach the cluster", doc_ctx},

@@ -26,6 +26,7 @@ void doc_runbook_keys(void);
 void doc_inputs(void);
 void doc_schema(void);
 void doc_step_keys(void);
+void doc_cluster_keys(void);
 void doc_test_keys(void);
 void doc_site_keys(struct app *c);
 void doc_expressions(void);

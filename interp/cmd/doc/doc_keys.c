@@ -59,6 +59,7 @@ static const struct {
     {"where a command runs. A group passes these keys down", {"on", "become", "env", "cwd"}},
     {"details", {"with", "stdin", "until", "every", "message", "timeout"}},
     {"whether the step runs, and when", {"if", "unless", "needs", "approve", "destroys"}},
+    {"what the step does to a cluster", {"promotes", "demotes", "joins", "stops", "fences", "cluster"}},
     {"before and after the step", {"setup", "always"}},
     {"for each item of a list", {"for_each", "try_each", "parallel", "max_failures"}},
     {"if the step fails or is rolled back", {"retry", "repeatable", "on_failure", "rescue", "undo"}},

@@ -32,6 +32,7 @@ return action {
     key = { type = "path", exists = true, description = "file with the key of the client certificate" },
     verify = { type = "boolean", description = "false: quorate does not check the server's certificate" },
     timeout = { type = "duration", description = "the time limit of one request (default: that of the step, or 30s)" },
+    any_failure = { type = "boolean", description = "true: a missing answer is a result, too" },
     any_status = { type = "boolean", description = "true: each status and a refused connection are results, not failures" },
   },
   outputs = {
@@ -39,6 +40,8 @@ return action {
     status = { type = "integer", description = "the status, or 0 after a refused connection" },
     body = { type = "string", description = "the text of the answer" },
     value = { description = "the answer, if it is JSON" },
+    failure = { type = "string", description = "with any_failure: the kind of the error, such as timeout" },
+    unreachable = { type = "boolean", description = "with any_failure: whether the machine did not react to the connection" },
     error = { type = "string", description = "why the connection has failed" },
   },
 
@@ -52,6 +55,10 @@ return action {
     }
     local request = method .. " " .. tostring(with.url)
     if answer.closed and with.any_status then return { ok = false, status = 0, body = "", error = answer.message } end
+    if not answer.status and with.any_failure then
+      return { ok = false, status = 0, body = "", error = answer.message, failure = answer.failure,
+               unreachable = answer.unreachable }
+    end
     if not answer.status then
       ctx.fail(request .. " failed: " .. answer.message, { unknown = answer.unknown and not with.any_status })
     end

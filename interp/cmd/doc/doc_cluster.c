@@ -1,0 +1,41 @@
+#include "cmd/doc/doc.h"
+
+#include "runbook/clusters.h"
+
+/* Prints the keys of a cluster in the site, and the meaning of the keys with which a step changes its members. */
+
+static const char *const roles[][2] = {
+    {"leading", "`leads` holds"},
+    {"following", "`follows` holds"},
+    {"alone", "the member answers, but neither leads nor follows"},
+    {"down", "its machine cannot be reached, its HTTP port refuses the connection, or `down` holds"},
+    {"unknown", "any other failure, such as a refused login or a timeout. quorate concludes nothing from it"},
+};
+
+static const char *const steps[][2] = {
+    {"promotes", "Before: no other member leads, follows or is unknown. With kind majority, fewer than a majority answer. The "
+                 "member is not behind another one. Each member that is down is fenced or attested. The loss has lasted for "
+                 "`confirm`. After: the member leads. With kind majority, it is the only voter. This is the point of no return"},
+    {"demotes", "Before: the member leads, and another one follows it. After: it does not lead. Followers then do not block "
+                "`promotes`, which waits until its member has caught up. One step can have both keys"},
+    {"joins", "Before: one other member leads, and no other member is joining. After: the member follows"},
+    {"stops", "Before: the cluster keeps its leader, or with kind majority its majority. After: the member is down. With `joins` "
+              "for the same member, the step is a restart, and the member leads or follows afterwards"},
+    {"fences", "After: the member is down, and its followers are alone. You promise that it cannot return. If the step fails, the "
+               "member needs an attestation instead"},
+};
+
+void doc_cluster_keys(void) {
+    doc_text("Under `clusters: NAME:`, a site describes how to ask a member for its role. diagnose then examines the cluster, each "
+             "runbook can read state.NAME, and quorate refuses steps that can give two leaders. `quorate doc clusters.members` "
+             "describes state.NAME, and `quorate doc clusters` lists the rules and findings.");
+    doc_heading("keys");
+    doc_fields(2, cluster_fields);
+    doc_heading("roles. state.NAME has a sorted list for each");
+    for (size_t i = 0; i < sizeof roles / sizeof *roles; i++)
+        doc_entry(2, roles[i][0], "", roles[i][1]);
+    doc_heading("keys of a step. quorate waits for the result for the step's `timeout`, or 60s");
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
+        doc_entry(2, steps[i][0], "", steps[i][1]);
+    doc_example("example", "interp/cmd/doc/doc_cluster.yaml");
+}

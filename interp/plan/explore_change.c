@@ -1,0 +1,102 @@
+#include "plan/explore_step.h"
+
+#include "steps/change.h"
+
+/* Steps that change the members of a cluster (steps/change.h).
+ *
+ * A run checks the rules just before such a step, and refuses the step after an objection. So an objection after a failure or an
+ * event is only another way for the run to end. An objection in an undisturbed run refuses the plan. */
+
+struct objections {
+    struct objection *list;
+    size_t n;
+};
+
+static struct key change_key(const char *what, const struct machine *m, const struct item *it, const struct val *change) {
+    struct key k = key_of(what);
+    key_add_ptr(&k, it->fan->step->change->model);
+    key_add_ptr(&k, change);
+    key_add_ptr(&k, m->at);
+    return k;
+}
+
+/* Returns the state after a stage, or NULL if the stage is impossible. */
+static const struct cluster *after_stage(struct machine *m, const struct item *it, enum change_stage stage) {
+    struct key k = change_key("stage", m, it, it->change);
+    key_add(&k, stage);
+    const void *found = table_get(m->memo, k);
+    if (!found) {
+        struct model *model = model_branch(m->at->model);
+        const bool is_possible = !change_apply(m->scratch, model, it->fan->step, it->change, stage);
+        if (!is_possible)
+            model_free(model);
+        found = is_possible ? (const void *)cluster_intern(m->set, model) : m;
+        *table_slot(m->memo, k) = (void *)(uintptr_t)found;
+    }
+    return found == m ? NULL : found;
+}
+
+static void apply_stage(struct machine *m, const struct item *it, enum change_stage stage) {
+    const struct cluster *after = after_stage(m, it, stage);
+    m->at = after ? after : m->at;
+}
+
+static bool is_refused(struct machine *m, const struct item *it, const struct val *change) {
+    const struct key k = change_key("objections", m, it, change);
+    struct objections *all = table_get(m->memo, k);
+    if (!all) {
+        all = arena_new_of(m->arena, struct objections);
+        all->n = change_objections(m->arena, m->spec->ld->lib, m->at->model, it->fan->step, change, &all->list);
+        *table_slot(m->memo, k) = all;
+    }
+    bool refused = false;
+    for (size_t i = 0; i < all->n; i++)
+        refused |= !rule_is_accepted(m->spec->accepted, all->list[i].rule);
+    for (size_t i = 0; m->calm && i < all->n; i++)
+        *arena_push(m->scratch, m->refusals, m->nrefusals, m->caprefusals) =
+            (struct refusal){{all->list[i].rule, all->list[i].message}, {.step = it->path, .how = "begins", .after = m->at}};
+    if (refused && !m->calm)
+        machine_note(m, it->path, "is refused by a rule", "refused", OUT_REFUSED);
+    return refused;
+}
+
+bool change_begin(struct machine *m, struct item *it) {
+    const struct step *st = it->fan->step;
+    const struct evaluated r = machine_eval(m, eval_change, origin_of_item(it), NULL, st->change->with);
+    if (!r.ok) {
+        machine_note(m, it->path, "fails because it names no member", "failed", machine_end(it, OUT_FAILED));
+        machine_end_attempt(m, it, OUT_FAILED);
+        return false;
+    }
+    if (plan_has_unknown(r.value)) {
+        map_put(m->left_out, it->path, m);
+        return true;
+    }
+    if (is_refused(m, it, r.value)) {
+        m->nowhere |= m->calm;
+        machine_end_attempt(m, it, OUT_REFUSED);
+        return false;
+    }
+    it->change = r.value;
+    machine_attest(m, st->change->model, it->change);
+    apply_stage(m, it, CHANGE_BEGIN);
+    return true;
+}
+
+bool change_work(struct machine *m, struct item *it) {
+    const struct cluster *done = after_stage(m, it, CHANGE_WORK);
+    if (done) {
+        m->at = done;
+        return true;
+    }
+    machine_note(m, it->path, "fails", "failed", machine_end(it, OUT_FAILED));
+    machine_end_attempt(m, it, OUT_FAILED);
+    return false;
+}
+
+void change_end(struct machine *m, struct item *it, enum outcome end) {
+    if (end != OUT_OK && !m->calm && machine_choose(m, 2) == 1) /* a step can fail after its work */
+        apply_stage(m, it, CHANGE_WORK);
+    apply_stage(m, it, end == OUT_OK ? CHANGE_OK : CHANGE_FAILED);
+    it->change = NULL;
+}

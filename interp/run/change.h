@@ -1,0 +1,23 @@
+/* change.h: checks the members of a cluster before and after a step that changes them (steps/change.h). */
+#ifndef RUN_CHANGE_H
+#define RUN_CHANGE_H
+
+#include "run/engine_internal.h"
+
+/* Call this last before an attempt begins. Looks at the members, checks the rules, asks for attestations and approvals, and waits
+ * until the loss of a leader has lasted long enough. Returns false if the attempt can begin now. Otherwise the item has ended,
+ * or waits for an answer, or `again` is called later. with: the inputs of an act, or NULL. */
+bool change_holds_back(struct live *l, const struct val *with, live_fn *again);
+/* Whether a group around the item began its change before the run was resumed, and must be checked again. Like
+ * change_holds_back. */
+bool change_holds_back_inside(struct live *l, live_fn *again);
+/* Adds the members to the data of EV_STARTED, and records in the state that the change has begun. */
+void change_record_start(struct live *l, struct val *data);
+/* Call this after the steps inside a group have succeeded. A rehearsal then changes its simulated cluster. */
+void change_rehearse(struct live *l);
+/* Call this before EV_ENDED, unless the same item makes another attempt. */
+void change_record_end(struct live *l, enum outcome outcome);
+/* Whether the state proves that an act with an unknown outcome has happened. */
+bool change_is_proven(struct live *l);
+
+#endif

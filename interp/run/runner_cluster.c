@@ -1,0 +1,91 @@
+#include "run/runner.h"
+
+#include "runbook/clusters.h"
+#include "runbook/reading.h"
+
+/* Observes a cluster of the site: asks each member, evaluates the site's expressions for each answer, and lets the cluster's
+ * probe compute the state. */
+
+struct asking {
+    struct arena *arena;
+    struct runner *runner;
+    struct probe_call call;
+};
+
+static const struct val *evaluate(const struct asking *q, const struct expr *e, const struct scope *scope) {
+    struct arena *a = q->arena;
+    struct call_signal sig = {0};
+    struct err *errors = err_new(a);
+    const struct val *v = NULL;
+    if (expr_eval(q->call.cluster->ld->sandbox, e, scope, a, &v, &sig, errors) == CALL_OK)
+        return val_map_with(a, val_map_new(a), "value", v);
+    return val_map_with(a, val_map_new(a), "error", val_str(a, errors->first ? errors->first->message : sig.text));
+}
+
+/* result: see probe_call.keeps_failures. */
+static const struct val *answer_of(const struct asking *q, const struct val *call, const struct val *result) {
+    static const char *const passed[] = {"ok", "status", "failure", "cause", "error", "unreachable"};
+    const struct site_cluster *c = q->call.cluster;
+    struct arena *a = q->arena;
+    const struct val *outputs = val_get(result, "outputs");
+    struct val *answer = val_map_new(a), *facts = val_map_new(a);
+    for (size_t i = 0; i < sizeof passed / sizeof *passed; i++)
+        if (val_get(outputs, passed[i]))
+            val_map_set(a, answer, passed[i], val_get(outputs, passed[i]));
+    if (val_get(result, "message"))
+        val_map_set(a, answer, "message", val_get(result, "message"));
+    if (q->call.reading->step.def)
+        val_map_set(a, answer, "is_request", val_bool(a, true));
+    else if (command_node(val_get(call, "with")))
+        val_map_set(a, answer, "on", val_str(a, command_node(val_get(call, "with"))));
+    if (!val_get_bool(result, "is_observation", false) || val_get(outputs, "failure"))
+        return answer;
+    const struct scope scope = {.lib = c->ld->lib, .inputs = val_get(c->calls, "inputs"), .site = c->site_val,
+                                .item = val_get(call, "item"), .index = val_get_int(call, "index", 0),
+                                .names = val_get(outputs, "value") ? outputs : val_map_with(a, outputs, "value", val_null())};
+    for (size_t i = 0; i < c->nfacts; i++)
+        val_map_set(a, facts, c->facts[i].name, evaluate(q, c->facts[i].expr, &scope));
+    val_map_set(a, answer, "facts", facts);
+    return answer;
+}
+
+static void pass_on(void *ud, bool ok, const struct val *value, const char *message) {
+    struct asking *q = ud;
+    q->call.done(q->call.ud, ok, value, message);
+    arena_free(q->arena);
+}
+
+static void answered(void *ud, bool ok, const struct val *results, const char *message) {
+    (void)ok, (void)message; /* a reading with items reports its failures in the items */
+    struct asking *q = ud;
+    const struct site_cluster *c = q->call.cluster;
+    const struct val *calls = val_get(c->calls, "calls");
+    struct val *answers = val_map_new(q->arena);
+    for (size_t i = 0; i < val_len(calls); i++) {
+        const char *member = val_get_str(val_at(calls, i), "key", "");
+        val_map_set(q->arena, answers, member, answer_of(q, val_at(calls, i), val_copy(q->arena, val_get(results, member))));
+    }
+    const struct probe_call call = {.def = c->probe, .part = c->name, .done = pass_on, .ud = q,
+                                    .with = val_map_with(q->arena, c->description, "answers", answers)};
+    q->runner->ops->probe(q->runner, &call);
+}
+
+static void refuse(void *ud) {
+    const struct asking *q = ud;
+    pass_on(ud, false, NULL, q->call.cluster->why_not_asked);
+}
+
+void runner_ask_members(struct runner *r, const struct probe_call *call) {
+    const struct site_cluster *c = call->cluster;
+    struct arena *a = arena_new();
+    struct asking *q = arena_new_of(a, struct asking);
+    *q = (struct asking){.arena = a, .runner = r, .call = *call};
+    q->call.reading = c->asking->parts[0].reading;
+    if (!c->calls) {
+        loop_timer(r->loop, 0, refuse, q);
+        return;
+    }
+    const struct probe_call read = {.def = c->asking->parts[0].probe, .part = c->name, .reading = q->call.reading,
+                                    .with = c->calls, .keeps_failures = true, .done = answered, .ud = q};
+    runner_read(r, c->ld->sandbox, &read);
+}

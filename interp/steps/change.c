@@ -1,0 +1,84 @@
+#include "steps/change.h"
+
+#include <string.h>
+
+static bool has_text(const struct val *list, const char *text) {
+    for (size_t i = 0; i < val_len(list); i++)
+        if (val_cstr(val_at(list, i)) && !strcmp(val_cstr(val_at(list, i)), text))
+            return true;
+    return false;
+}
+
+struct evaluated eval_change(const struct evaluator *ev, struct origin o) {
+    const struct member_change *change = o.fan->step->change;
+    struct evaluated r = eval_template(ev, o, NULL, change ? change->with : NULL);
+    for (const char *const *key = member_change_keys; change && r.ok && *key; key++) {
+        const struct val *v = val_get(r.value, *key);
+        const char *name = v ? val_cstr(val_as_text(ev->arena, v)) : NULL;
+        if (!tmpl_at(change->with, *key) || val_unknown_provider(v))
+            continue;
+        if (name && has_text(change->cluster->members, name)) {
+            r.value = val_map_with(ev->arena, r.value, *key, val_str(ev->arena, name));
+            continue;
+        }
+        r.ok = false;
+        r.detail = r.why = name ? arena_printf(ev->arena, "'%s' names '%s', which is not a member of %s", *key, name, change->cluster->name)
+                                : arena_printf(ev->arena, "'%s' names no member of %s", *key, change->cluster->name);
+        if (ev->invalid)
+            err_add(ev->invalid, tmpl_source(tmpl_at(change->with, *key))->mark, "unknown-node", "the step '%s' cannot run: %s",
+                    o.item->path, r.why);
+    }
+    return r;
+}
+
+const char *change_apply(struct arena *a, struct model *state, const struct step *st, const struct val *change,
+                         enum change_stage stage) {
+    static const char *const names[] = {"begin", "work", "ok", "failed"};
+    struct err *errors = err_new(a);
+    const char *refusal = NULL;
+    if (!model_effect(state, st->change->model, val_map_with(a, change, "stage", val_str(a, names[stage])), a, NULL, &refusal, errors))
+        return errors->first->message;
+    return refusal;
+}
+
+static const char *unknown_fact(struct arena *a, const struct call_signal *sig, const struct err *errors) {
+    return arena_printf(a, "quorate cannot check the members: %s", errors->first ? errors->first->message : sig->text);
+}
+
+size_t change_objections(struct arena *a, struct library *lib, const struct model *state, const struct step *st,
+                         const struct val *change, struct objection **ret) {
+    const struct def *const *rules;
+    size_t nrules, n = 0;
+    (void)library_of_kind(lib, DEF_RULE, &rules, &nrules, err_new(a)); /* the exploration reports rules that cannot be loaded */
+    *ret = arena_array(a, struct objection, nrules + 1);
+    for (size_t i = 0; i < nrules; i++) {
+        if (!rules[i]->fn[FN_REFUSES] || !has_text(val_get(rules[i]->decl, "needs"), st->change->cluster->name))
+            continue;
+        struct call_signal sig = {0};
+        struct err *errors = err_new(a);
+        const struct val *message = NULL, *may_pass = NULL;
+        if (model_call(state, rules[i], FN_REFUSES, &change, 1, a, &message, &may_pass, &sig, errors) != CALL_OK)
+            (*ret)[n++] = (struct objection){.rule = rules[i], .message = unknown_fact(a, &sig, errors)};
+        else if (val_cstr(message))
+            (*ret)[n++] = (struct objection){rules[i], val_cstr(message), val_is(may_pass, VAL_BOOL) && may_pass->boolean};
+    }
+    return n;
+}
+
+const char *change_missing(struct arena *a, const struct model *state, const struct step *st, const struct val *change) {
+    struct call_signal sig = {0};
+    struct err *errors = err_new(a);
+    const struct val *done = NULL, *why = NULL;
+    if (model_call(state, st->change->model, FN_DONE, &change, 1, a, &done, &why, &sig, errors) != CALL_OK)
+        return unknown_fact(a, &sig, errors);
+    return val_is(done, VAL_BOOL) && done->boolean ? NULL : val_cstr(why) ? val_cstr(why) : "the result is not visible";
+}
+
+const char *change_text(struct arena *a, const struct val *change) {
+    const char *text = NULL;
+    for (const char *const *key = member_change_keys; *key; key++)
+        if (val_get(change, *key))
+            text = arena_printf(a, "%s%s%s %s", text ? text : "", text ? " and " : "", *key,
+                                val_get_str(change, *key, "a member that only the run can name"));
+    return text;
+}

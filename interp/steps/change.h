@@ -1,0 +1,36 @@
+/* change.h: the meaning of `promotes`, `demotes`, `joins`, `stops` and `fences` (runbook/clusters.h).
+ *
+ * Such a step begins only if no rule refuses it. Planning, exploration and runs then apply the same stages to their state. */
+#ifndef STEPS_CHANGE_H
+#define STEPS_CHANGE_H
+
+#include "runbook/clusters.h"
+#include "steps/keys.h"
+
+enum change_stage {
+    CHANGE_BEGIN, /* the step has begun */
+    CHANGE_WORK,  /* the members have their new roles. A run observes the roles instead */
+    CHANGE_OK,    /* the step has succeeded */
+    CHANGE_FAILED,
+};
+
+struct objection {
+    const struct def *rule; /* NULL: no rule refuses the step */
+    const char *message;
+    bool may_pass;          /* the objection can end without help */
+};
+
+/* Call this with origin_of_item. value: the members that the step names, as {KEY: NAME}. */
+eval_fn eval_change;
+/* Applies a stage to the state. Returns NULL, or the reason why the stage cannot be applied. The state is then unchanged. */
+const char *change_apply(struct arena *a, struct model *state, const struct step *st, const struct val *change,
+                         enum change_stage stage);
+/* Stores the objections of all rules in *ret, and returns their number. A rule that cannot be evaluated objects, too. */
+size_t change_objections(struct arena *a, struct library *lib, const struct model *state, const struct step *st,
+                         const struct val *change, struct objection **ret);
+/* Returns NULL if the state shows the result of the change. Otherwise returns what is missing. */
+const char *change_missing(struct arena *a, const struct model *state, const struct step *st, const struct val *change);
+/* Returns a text such as "stops db1 and joins db1". */
+const char *change_text(struct arena *a, const struct val *change);
+
+#endif

@@ -1,0 +1,3 @@
+return action((library "clusters/change").action(..., {
+  summary = "The model of a step with `demotes`, `joins`, `stops` or `fences`",
+}))

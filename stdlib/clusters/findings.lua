@@ -1,0 +1,166 @@
+local name = ...
+local members, checks, text = library "clusters/members", library "clusters/checks", library "common/text"
+local findings = {}
+
+local function evidence(c, names)
+  return map(take(names, 12), function(member)
+    local position = c.members[member].position
+    return members.describe(c, member) .. (position and ", at position " .. members.position_text(position) or "")
+  end)
+end
+
+local function runbooks(c) return c.runbooks or {} end
+
+-- names: one runbook, a list of runbooks, or nil.
+local function fixes(names, inputs)
+  return names and map(type(names) == "table" and names or list{ names }, function(n) return { runbook = n, inputs = inputs } end)
+end
+
+local function has_one_leader(c) return #members.with_role(c, "leading") == 1 end
+
+findings.healthy = capability {
+  summary = "One member leads, all others follow, and no entry of the site's `faults` holds",
+  needs = { name },
+  holds = function(state)
+    local c = state[name]
+    local bad = members.names(c, function(m) return not members.works(m) end)
+    if bad[1] then return false, members.describe(c, bad[1]) end
+    if c.faulty[1] then return false, c.faulty[1] .. ": " .. c.members[c.faulty[1]].faults[1].message end
+    return has_one_leader(c), #c.leading == 0 and "no member leads" or members.subject(c.leading, "leads", "lead")
+  end,
+}
+
+findings.two_leaders = finding {
+  summary = "Several members lead",
+  severity = "fault",
+  needs = { name },
+  when = function(state)
+    local c = state[name]
+    if #c.leading < 2 then return nil end
+    return list{ {
+      what = name .. " has " .. (#c.leading == 2 and "two" or #c.leading) .. " leaders: " .. text.few_names(c.leading),
+      evidence = evidence(c, sorted(keys(c.members))),
+      advice = "Each leader can have writes that the others lack. Choose the leader that stays. Stop the other leaders, and " ..
+        "keep a copy of their data. Then run " .. suggest "diagnose" .. " again.",
+      fix = fixes(runbooks(c).resolve),
+    } }
+  end,
+}
+
+-- Returns the advice, and whether a promotion is the right repair.
+local function advise(c)
+  if c.unknown[1] then
+    return "Find out why quorate cannot read " .. text.few_names(c.unknown) .. ". Until then, quorate promotes no member."
+  elseif c.following[1] then
+    return "A leader still runs, because " .. members.subject(c.following, "follows", "follow") .. " it. If this lasts, " ..
+      "repair the network between this machine and the leader."
+  elseif not c.best then
+    return "Start the members. quorate knows no position, so it cannot choose a member to promote.", #c.down == count(c.members)
+  elseif checks.majority_answers(c, { promotes = c.best }) then
+    return "A majority of the members answers, but elects no leader. Repair the network between them, and read their logs."
+  end
+  local start = c.down[1] and "Start " .. text.few_names(c.down) .. " again, if you can. A promotion can lose the newest writes."
+  if runbooks(c).repair then return start or nil, true end
+  return (start and start .. " " or "") .. "To promote " .. c.best .. ", write a runbook with 'promotes', and name it under " ..
+    "'repair' in the site."
+end
+
+findings.no_leader = finding {
+  summary = "No member leads",
+  severity = "fault",
+  needs = { name },
+  when = function(state)
+    local c = state[name]
+    if c.leading[1] then return nil end
+    local advice, can_promote = advise(c)
+    return list{ {
+      what = (c.unknown[1] or c.following[1]) and "quorate finds no leader of " .. name or name .. " has no leader",
+      evidence = evidence(c, sorted(keys(c.members))), advice = advice,
+      fix = can_promote and fixes(runbooks(c).repair) or nil,
+    } }
+  end,
+}
+
+findings.member_fault = finding {
+  summary = "An entry of the site's `faults` holds for a member",
+  severity = "fault",
+  needs = { name },
+  when = function(state)
+    local c, by_message, found, unchecked = state[name], {}, list{}, list{}
+    for _, member in ipairs(sorted(keys(c.members))) do
+      unchecked[#unchecked + 1] = c.members[member].unchecked
+      for _, fault in ipairs(c.members[member].faults or {}) do
+        local same = by_message[fault.message] or { names = list{}, repair = fault.repair }
+        by_message[fault.message], same.names[#same.names + 1] = same, member
+      end
+    end
+    for message, same in pairs(by_message) do
+      found[#found + 1] = { what = name .. ": " .. message, evidence = list{ "reported by " .. text.few_names(same.names) },
+                            fix = has_one_leader(c) and fixes(same.repair) or nil }
+    end
+    return found, unchecked
+  end,
+}
+
+-- Without exactly one leader, the findings above describe all members.
+local function each_member(c, role, advice)
+  return has_one_leader(c) and map(c[role], function(member)
+    local can_rejoin = role ~= "unknown" and runbooks(c).rejoin ~= nil and not c.members[member].unreachable
+    return { what = name .. ": " .. members.describe(c, member), advice = not can_rejoin and advice(member) or nil,
+             fix = can_rejoin and fixes(runbooks(c).rejoin, { node = member }) or nil }
+  end) or nil
+end
+
+findings.member_alone = finding {
+  summary = "A member answers, but neither leads nor follows",
+  severity = "fault",
+  needs = { name },
+  when = function(state)
+    local c = state[name]
+    return each_member(c, "alone", function(member) return "Read the log of " .. member .. ". It must follow " .. c.leader .. "." end)
+  end,
+}
+
+findings.member_down = finding {
+  summary = "A member is down",
+  severity = "fault",
+  needs = { name },
+  when = function(state)
+    local c = state[name]
+    return each_member(c, "down", function(member)
+      if c.kind == "majority" then
+        return "Start " .. member .. ". But if the cluster was rebuilt without it, " .. member .. " must not start with its old data."
+      end
+      return "If " .. member .. " was the leader, it must not start with its old settings, because it would lead again. " ..
+        "Otherwise, start it."
+    end)
+  end,
+}
+
+findings.member_unknown = finding {
+  summary = "quorate cannot find out the role of a member",
+  severity = "fault",
+  needs = { name },
+  when = function(state)
+    return each_member(state[name], "unknown", function(member)
+      return "Check the login to " .. member .. ", and the command or request under 'clusters' in the site."
+    end)
+  end,
+}
+
+findings.no_reserve = finding {
+  summary = "The cluster cannot lose another member",
+  severity = "warning",
+  needs = { name },
+  when = function(state)
+    local c = state[name]
+    local is_enough = c.kind == "majority" and #members.voters(c, members.works) > members.needed(c) or
+      c.kind == "primary" and c.following[1] ~= nil
+    if not has_one_leader(c) or is_enough or c.unknown[1] then return nil end
+    local why = c.kind == "primary" and "no member follows " .. c.leader or
+      #members.voters(c, members.works) .. " of " .. #members.voters(c) .. " members work, and " .. members.needed(c) .. " are needed"
+    return list{ { what = name .. " cannot lose another member: " .. why } }
+  end,
+}
+
+return findings

@@ -1,0 +1,80 @@
+local name = ...
+local members, checks, text = library "clusters/members", library "clusters/checks", library "common/text"
+local functions = {}
+
+local remembered = { "fenced", "voter", "pending", "promoted_at", "may_lead", "keeps_leader" }
+
+functions.refresh = func {
+  summary = "refresh(cluster, earlier) → the cluster with all its lists, and with the facts that only the run knows",
+  call = function(observed, earlier)
+    local c = copy(observed)
+    for member, was in pairs(earlier and earlier.members or {}) do
+      local m = c.members[member]
+      if m then
+        for _, key in ipairs(remembered) do m[key] = copy(was[key]) end
+        if m.position == nil then m.position = copy(was.position) end
+      end
+    end
+    if earlier then c.demoted, c.promoted = earlier.demoted, earlier.promoted end
+    return members.summarize(c)
+  end,
+}
+
+functions.simulate = func {
+  summary = "simulate(description, names) → a healthy cluster whose first member leads, for tests",
+  call = function(description, names)
+    local c = { kind = description.kind, runbooks = description.runbooks, members = {} }
+    for i, member in ipairs(names) do c.members[member] = { role = i == 1 and "leading" or "following", position = 1 } end
+    return members.summarize(c)
+  end,
+}
+
+functions.loss_to_confirm = func {
+  summary = "loss_to_confirm(cluster, change) → the loss that must last for `confirm` before the step, or nil",
+  call = function(c, with)
+    if not with.promotes or checks.is_switchover(c, with) or c.members[with.promotes].role == "leading" then return nil end
+    return name .. " has no leader"
+  end,
+}
+
+local labels = { alone = "alone", down = "down", unknown = "unknown" }
+
+functions.picture = func {
+  summary = "picture(cluster) → one line, such as \"db2 (leader), db3; down: db1\"",
+  call = function(c)
+    local all, leaders = list{}, members.with_role(c, "leading")
+    for _, member in ipairs(sorted(keys(c.members))) do
+      local m = c.members[member]
+      all[#all + 1] = { name = member .. (m.role == "leading" and " (leader)" or ""),
+                        state = m.fenced and m.role == "down" and "fenced" or labels[m.role] }
+    end
+    local may_lead = #members.with_role(c, "unknown") + #members.with_role(c, "following") > 0
+    return text.members(all) .. (#leaders > 1 and ". SPLIT BRAIN" or #leaders == 1 and "" or
+                                 may_lead and ". No leader answers" or ". NO LEADER")
+  end,
+}
+
+local drawn = { leading = { "leader" }, following = { "up", "follows" }, alone = { "faulty", "alone" },
+                down = { "silent", "down" }, unknown = { "unknown" } }
+
+functions.drawing = func {
+  summary = "drawing(cluster) → the members and their roles, for HTML pages",
+  call = function(c)
+    local group, notes, leaders = { members = list{} }, list{}, members.with_role(c, "leading")
+    for i, member in ipairs(sorted(keys(c.members))) do
+      local m = c.members[member]
+      group.members[i] = { name = member, state = drawn[m.role][1], label = m.fenced and "fenced" or drawn[m.role][2] }
+      if m.position then notes[#notes + 1] = member .. " " .. members.position_text(m.position) end
+    end
+    if c.kind == "majority" then
+      group.quorum = { available = #members.voters(c, members.works), voters = #members.voters(c), needed = members.needed(c) }
+      if #leaders > 0 or #members.with_role(c, "unknown") + #members.with_role(c, "following") == 0 then
+        group.quorum.held = #leaders > 0
+      end
+    end
+    return { title = name, unit = "member", groups = list{ group }, split = #leaders > 1,
+             notes = notes[1] and list{ "Positions: " .. text.names(notes, 12) } }
+  end,
+}
+
+return functions

@@ -1,0 +1,119 @@
+-- The checks before a step that changes members. Each check gets the cluster and the keys of the step, and returns its objection
+-- or nil. A second result `true` means that the objection can end without help, so a run waits.
+
+local members = library "clusters/members"
+local subject = members.subject
+local lib = {}
+
+function lib.is_switchover(c, with) return with.demotes ~= nil or c.demoted ~= nil end
+
+-- A resumed run checks a promotion again. If the member leads by then, the other members may follow it.
+local function is_promoted(c, with)
+  local m = c.members[with.promotes]
+  return m.role == "leading" and members.was_tried(m, "promotes")
+end
+
+function lib.old_leader(c, with)
+  local new = with.promotes
+  if not new then return nil end
+  local leaders = filter(members.with_role(c, "leading", new), function(name) return name ~= with.demotes end)
+  if #leaders > 0 then
+    return subject(leaders, "leads", "lead") .. ", so the promotion of " .. new .. " would give two leaders"
+  end
+  local rival = members.names(c, function(m, name) return name ~= new and members.is_running(m, "promotes") end)[1]
+  if rival then return "the promotion of " .. rival .. " has not ended, so " .. new .. " could become a second leader" end
+  if lib.is_switchover(c, with) or is_promoted(c, with) then return nil end
+  local followers = members.with_role(c, "following")
+  if #followers == 0 then return nil end
+  if c.members[new].role == "leading" then return new .. " leads already" end
+  return subject(followers, "follows", "follow") .. " a leader, so the old leader still runs, even if quorate cannot reach it"
+end
+
+function lib.unknown_member(c, with)
+  local unknown = with.promotes and members.with_role(c, "unknown", with.promotes)[1]
+  return unknown and members.describe(c, unknown) .. ". It may lead, so " .. with.promotes .. " could become a second leader"
+end
+
+function lib.majority_answers(c, with)
+  if not with.promotes or c.kind ~= "majority" or lib.is_switchover(c, with) or is_promoted(c, with) then return nil end
+  local answering = members.voters(c, members.answers)
+  if #answering < members.needed(c) then return nil end
+  return subject(answering, "answers", "answer") .. ". This is a majority, which can elect a leader without a loss. " ..
+    "Repair the network between the members"
+end
+
+function lib.behind(c, with)
+  local new = with.promotes
+  if not new or is_promoted(c, with) then return nil end
+  local own = c.members[new]
+  if with.demotes then -- the system itself hands over, and lets the member catch up
+    if own.role == "following" or members.was_tried(own, "promotes") then return nil end
+    return members.describe(c, new) .. ", so it can lack writes of " .. with.demotes
+  end
+  -- A restore from a snapshot can lower the position, so a repeated promotion counts with the position at its first try.
+  local position = own.position
+  if own.promoted_at and (not position or members.compare(own.promoted_at, position) > 0) then position = own.promoted_at end
+  if not position then return "the position of " .. new .. " is not known, so it can lack writes of the other members" end
+  local others = members.names(c, function(_, name) return name ~= new end)
+  local best = members.best(c, others)
+  if best and members.compare(c.members[best].position, position) > 0 then
+    return new .. " is behind " .. best .. " (position " .. members.position_text(position) .. " against " ..
+      members.position_text(c.members[best].position) .. "), so its promotion would lose writes", c.demoted ~= nil
+  end
+  local unread = filter(others, function(name) return members.answers(c.members[name]) and not c.members[name].position end)
+  return unread[1] and "the position of " .. unread[1] .. " is not known, so " .. new .. " can be behind it" or nil
+end
+
+function lib.switchover(c, with)
+  local old = with.demotes
+  if not old or members.was_tried(c.members[old], "demotes") then return nil end
+  if c.members[old].role ~= "leading" then return "only a leader can be demoted, but " .. members.describe(c, old) end
+  if #members.with_role(c, "following") == 0 then return "no member follows " .. old .. ", so no member could take over" end
+  return nil
+end
+
+local function is_joining(m) return members.is_running(m, "joins") and not members.is_running(m, "stops") end
+
+function lib.join(c, with)
+  local new = with.joins
+  if not new or with.stops == new or with.promotes then return nil end
+  local leaders = members.with_role(c, "leading")
+  if #leaders == 0 then return new .. " cannot join, because no member leads" end
+  if #leaders > 1 then return new .. " cannot join, because " .. subject(leaders, "leads", "lead") end
+  if leaders[1] == new then return new .. " cannot join, because it is the only leader" end
+  local other = members.names(c, function(m, name) return name ~= new and is_joining(m) end)[1]
+  return other and new .. " would join at the same time as " .. other .. ". Members must join one at a time"
+end
+
+local function is_leaving(m)
+  return members.is_running(m, "stops") or members.is_running(m, "fences") or members.is_running(m, "joins")
+end
+
+-- The voters that certainly work while the member `stopped` is down.
+function lib.remaining(c, stopped)
+  return members.voters(c, function(m, name) return name ~= stopped and members.works(m) and not is_leaving(m) end)
+end
+
+local function majority_objection(c, name)
+  local needed, left = members.needed(c), lib.remaining(c, name)
+  local may_work = members.voters(c, function(m) return members.works(m) or m.role == "unknown" end)
+  local may_have_majority = #may_work >= needed or #members.with_role(c, "leading") > 0
+  if #left >= needed or not may_have_majority or not contains(may_work, name) then return nil end
+  local missing = members.voters(c, function(_, other) return other ~= name and not contains(left, other) end)
+  local why = missing[1] and (is_leaving(c.members[missing[1]]) and missing[1] .. " stops at the same time"
+                              or members.describe(c, missing[1]))
+  return "without " .. name .. ", the cluster loses its majority (" .. #left .. " of " .. #members.voters(c) ..
+    " members work, " .. needed .. " needed)" .. (why and ": " .. why or "")
+end
+
+function lib.availability(c, with)
+  local name = with.stops
+  if not name then return nil end
+  if c.kind == "majority" then return majority_objection(c, name) end
+  local role = c.members[name].role
+  if with.demotes == name or #members.with_role(c, "leading", name) > 0 then return nil end
+  if role == "leading" then return name .. " is the leader, so the cluster would have no leader. Demote it first" end
+  return role == "unknown" and members.describe(c, name) .. ". It may be the leader" or nil
+end
+
+return lib

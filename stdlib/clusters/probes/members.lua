@@ -1,0 +1,115 @@
+-- Turns the answers of the members into the state of a cluster. The interpreter has run the site's command or request, and has
+-- evaluated the site's expressions. Each answer has `facts`: { KEY = { value } or { error } }.
+
+local members = library "clusters/members"
+
+local function holds(fact) return fact ~= nil and fact.value ~= nil and fact.value ~= false end
+
+local function failure_of(answer) return answer.error or answer.message or "the answer has the status " .. tostring(answer.status) end
+
+-- A refused ssh connection proves that the machine runs, and a failed jump host proves nothing about it.
+local function is_unreachable(name, answer)
+  return answer.unreachable or answer.failure == "connect" and answer.cause == "unreachable" and answer.on == name
+end
+
+-- Returns the role and the reason.
+local function role_of(name, answer)
+  if is_unreachable(name, answer) or answer.is_request and answer.status == 0 and not answer.failure then
+    return "down", failure_of(answer)
+  end
+  if not answer.facts then return "unknown", failure_of(answer) end
+  local facts = answer.facts
+  -- Some systems report a role through the status of a request. 401, 403 and 407 are refused logins (RFC 9110, 15.5).
+  local is_readable = answer.ok or answer.is_request and not contains({ 401, 403, 407 }, answer.status)
+  local leads, follows = is_readable and holds(facts.leads), is_readable and holds(facts.follows)
+  if holds(facts.down) and (leads or follows) then
+    return "unknown", "both 'down' and '" .. (leads and "leads" or "follows") .. "' hold"
+  end
+  if holds(facts.down) then return "down", not answer.ok and failure_of(answer) or nil end
+  if leads then return "leading" end
+  if not answer.ok and not follows then return "unknown", failure_of(answer) end
+  for _, key in ipairs(follows and { "leads" } or { "leads", "follows", "down" }) do
+    if facts[key] and facts[key].error then return "unknown", "'" .. key .. "' failed: " .. facts[key].error end
+  end
+  return follows and "following" or "alone"
+end
+
+-- Systems often send numbers with 64 bits as text.
+local function position_of(value)
+  if type(value) ~= "table" then return tonumber(value) end
+  local numbers = list{}
+  for i = 1, count(value) do
+    numbers[i] = tonumber(value[i])
+    if not numbers[i] then return nil end
+  end
+  return numbers[1] and numbers
+end
+
+local function member_of(name, answer, faults)
+  local m = { unreachable = is_unreachable(name, answer) or nil }
+  m.role, m.why = role_of(name, answer)
+  if m.role == "unknown" or not answer.facts then return m end
+  m.position = answer.facts.position and position_of(answer.facts.position.value)
+  m.value = answer.facts.parse and answer.facts.parse.value
+  for i, fault in ipairs(faults) do
+    local fact = answer.facts["fault " .. i]
+    if holds(fact) then
+      m.faults = m.faults or list{}
+      m.faults[#m.faults + 1] = { message = fault.message, repair = fault.repair }
+    elseif fact.error and members.answers(m) then
+      m.unchecked = "quorate could not check this fault of " .. name .. ": " .. fault.message .. " (" .. fact.error .. ")"
+    end
+  end
+  return m
+end
+
+local function names(description)
+  return { type = "list", required = true, of = { type = "string" }, description = description }
+end
+
+local member = { type = "map", keys = {
+  role = { type = "string", required = true, enum = members.roles, description = "what the member does" },
+  position = { moves = true, description = "how much data the member has: a number, or a list of numbers. nil: not known" },
+  value = { moves = true, description = "the result of the site's `parse`, or nil" },
+  why = { type = "string", evidence = true, description = "why the member is down or unknown" },
+  unreachable = { type = "boolean", description = "true: quorate cannot reach the member's machine" },
+  faults = { type = "list", description = "the entries of the site's `faults` that hold, as { message, repair }" },
+  unchecked = { type = "string", evidence = true, description = "an entry of `faults` that could not be evaluated" },
+  fenced = { type = "boolean", description = "true: this run has fenced the member" },
+  voter = { type = "boolean", description = "false: this run has promoted another member, and this one has not joined" },
+  pending = { type = "map", description = "the steps for this member that have not succeeded yet: KEY → running or failed" },
+  promoted_at = { description = "the position at the beginning of a promotion that has not succeeded yet" },
+  may_lead = { type = "boolean", description = "false: the member did not lead when this run stopped it" },
+  keeps_leader = { type = "boolean", description = "true: the other members must have a leader after this one has stopped" },
+} }
+
+return probe {
+  summary = "The members of a cluster and their roles",
+  inputs = {
+    kind = { type = "string", required = true, enum = { "primary", "majority" }, description = "as in the site" },
+    answers = { type = "map", required = true, description = "the answer of each member" },
+    faults = { type = "list", description = "as in the site" },
+    runbooks = { type = "map", description = "the site's `repair`, `rejoin` and `resolve`" },
+  },
+  schema = { type = "map", keys = {
+    kind = { type = "string", required = true, description = "primary or majority" },
+    members = { type = "map", required = true, of = member, description = "the members, by the name of their node" },
+    leader = { type = "string", description = "the leader. nil without a leader, or with several" },
+    best = { type = "string", moves = true, description = "the member with the highest known position, or nil" },
+    leading = names "the members that lead",
+    following = names "the members that follow a leader",
+    alone = names "the members that answer, but neither lead nor follow",
+    down = names "the members that do not run, or whose machine cannot be reached",
+    unknown = names "the members whose role quorate could not find out",
+    fenced = names "the members that this run has fenced",
+    faulty = names "the members for which an entry of the site's `faults` holds",
+    demoted = { type = "string", description = "the member that this run has demoted, until the next promotion" },
+    promoted = { type = "string", description = "the member that this run has promoted" },
+    runbooks = { type = "map", evidence = true, description = "the site's `repair`, `rejoin` and `resolve`" },
+  } },
+  run = function(_, with)
+    local c = { kind = with.kind, runbooks = with.runbooks, members = {} }
+    for name, answer in pairs(with.answers) do c.members[name] = member_of(name, answer, with.faults or {}) end
+    return members.summarize(c)
+  end,
+}
