@@ -89,7 +89,10 @@ static const char *server_certificate(const struct http_request *r) {
 static void finish_as(struct http_request *r, enum http_failure failure, const char *message, bool refused) {
     struct http *h = r->http;
     long status = 0, os = 0;
+    double resolved = 0, connected = 0;
     if (r->easy) {
+        h->curl.curl_easy_getinfo(r->easy, CURLINFO_NAMELOOKUP_TIME, &resolved);
+        h->curl.curl_easy_getinfo(r->easy, CURLINFO_CONNECT_TIME, &connected);
         h->curl.curl_easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &status);
         h->curl.curl_easy_getinfo(r->easy, CURLINFO_OS_ERRNO, &os);
     }
@@ -98,6 +101,8 @@ static void finish_as(struct http_request *r, enum http_failure failure, const c
     struct http_result result = {.failure = failure, .message = message, .status = status, .elapsed_ms = loop_now(h->loop) - r->started, .sent = r->sent};
     result.refused = refused;
     result.is_port_closed = failure == HTTP_CONNECT && (os == ECONNREFUSED || os == ENOENT);
+    result.is_unreachable = failure == HTTP_CONNECT ? os == EHOSTUNREACH || os == ENETUNREACH || os == EHOSTDOWN || os == ETIMEDOUT
+                                                    : failure == HTTP_TIMEOUT && resolved > 0 && !(connected > 0) && !r->sent;
     result.certificate = server_certificate(r);
     http_answer_tell(&r->answer, &result);
     unlink_request(r);

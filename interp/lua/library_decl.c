@@ -161,6 +161,8 @@ static const struct field rule_fields[] = {
      "`by` is \"step\" or \"event\"", NULL, NULL},
     {"refuses", F_ANY, false, "function(state, change): returns why a step must not begin now, or nothing. `change` has the step's "
      "keys promotes, demotes, joins, stops and fences. With the second result true, a run waits for up to 60s", NULL, NULL},
+    {"acceptable", F_STRING, false, "when the operator may accept the risk, such as \"you accept the loss\". A refused plan then "
+     "shows the command for this", NULL, NULL},
     {"harm", F_STRING, false, "the harm that the rule prevents, such as \"two leaders\". The plan reports if no explored path leads to this harm", NULL, NULL},
     {"finally", F_ANY, false, "function(state): returns the problem that is left at the end of a run, or nothing", NULL, NULL},
     {0},

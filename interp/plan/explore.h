@@ -34,8 +34,12 @@ struct explore_breach {
     const char *before, *after; /* one-line texts of the cluster's state before and after the change, or before and after the run for a `finally` rule */
     const struct model *from, *to; /* the states that `before` and `after` describe. Valid until explored_free, and only if explored.own is set */
     bool finally;              /* a `finally` rule that does not hold after a run without failures and events */
+    bool is_objection;         /* the rule refuses `step` in an undisturbed run (steps/change.h), so the state does not change */
     bool accepted;             /* the operator has accepted the risk of this rule, so quorate does not refuse the plan for this rule */
 };
+
+/* Returns the first objection whose risk is not accepted, or NULL. e can be NULL. */
+const struct explore_breach *explored_objection(const struct explored *e);
 
 /* One possible failure of a step, and the state of the cluster after this failure. */
 struct explore_fail {

@@ -81,7 +81,15 @@ void tell_breach(struct search *s, const struct breach *b, uint32_t parent, cons
                                        .step = nlast ? arena_strdup(s->arena, last[nlast - 1].step) : NULL,
                                        .before = arena_strdup(s->arena, cluster_picture(s->set, from)),
                                        .after = arena_strdup(s->arena, cluster_picture(s->set, to)), .finally = finally,
+                                       .is_objection = !finally && from == to,
                                        .from = from->model, .to = to->model, .accepted = rule_is_accepted(s->spec->accepted, b->rule)};
+}
+
+const struct explore_breach *explored_objection(const struct explored *e) {
+    for (size_t i = 0; e && i < e->nbreaches; i++)
+        if (e->breaches[i].is_objection && !e->breaches[i].accepted)
+            return &e->breaches[i];
+    return NULL;
 }
 
 /* ---- failures, and the state after them ---- */

@@ -338,7 +338,7 @@ const char *step_note(struct arena *a, struct sandbox *sandbox, const struct ste
 
 /* ---- lines ---- */
 
-static struct phrase split_change(const struct writer *w, const struct tmpl *with) {
+static struct phrase split_change(const struct writer *w, const struct tmpl *with, bool is_remark) {
     const struct tmpl *stops = tmpl_at(with, "stops"), *joins = tmpl_at(with, "joins");
     const bool is_restart = stops && joins && val_equal(tmpl_source(stops), tmpl_source(joins));
     struct phrase p = {0};
@@ -347,7 +347,8 @@ static struct phrase split_change(const struct writer *w, const struct tmpl *wit
         if (!t || (is_restart && t == joins))
             continue;
         const struct phrase member = split(w, t, NULL, "member");
-        phrase_add_text(w->arena, &p, arena_printf(w->arena, "%s%s ", p.n ? " and " : "", is_restart && t == stops ? "restarts" : *key));
+        const char *verb = is_restart && t == stops ? "restarts" : *key;
+        phrase_add_text(w->arena, &p, arena_printf(w->arena, "%s%.*s ", p.n ? " and " : "", (int)strlen(verb) - !is_remark, verb));
         phrase_append(w->arena, &p, &member, false);
     }
     return p;
@@ -367,7 +368,7 @@ static struct wording *write_line(struct writer *w, const struct plan_line *l, b
     out->request = split_text(w, st->manual);
     out->destroys = split_text(w, st->destroys);
     if (st->change)
-        out->change = split_change(w, st->change->with);
+        out->change = split_change(w, st->change->with, st->title != NULL);
     struct writer own = *w; /* a command passes nothing to its rescue steps */
     if (w->is_unexpected)
         add_context(st->takes_context ? &own : w, st, true);

@@ -34,7 +34,7 @@ struct wording {
     struct phrase question;  /* `approve` */
     struct phrase request;   /* `manual`, or the description of `prompt` */
     struct phrase destroys;  /* the step's own `destroys` */
-    struct phrase change;    /* such as "promotes db2" */
+    struct phrase change;    /* such as "promote db2", or "promotes db2" after a title */
     struct phrase list;      /* `for_each` or `try_each`, if the plan has no lines for the items */
     struct phrase command;   /* the words of a command, with spaces between them */
     struct named_phrase {

@@ -5,7 +5,8 @@
 #include "value/suggest.h"
 
 const char *next_command(struct app *c, const struct plan *p, const char *word) {
-    if (p->refused && !runbook_has_readings(p->rb, false)) /* diagnose does not show the readings of a runbook */
+    /* diagnose does not show the readings of a runbook */
+    if ((p->refused && !runbook_has_readings(p->rb, false)) || explored_objection(p->explored))
         return typed_as(c, "diagnose", NULL, NULL);
     if (plan_refusal(c->arena, p))
         return arena_printf(c->arena, "%s -v", typed_as(c, "plan", word, NULL));

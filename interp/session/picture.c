@@ -63,6 +63,31 @@ static const char *harms_text(struct app *c, const struct plan *p) {
     return text ? arena_printf(c->arena, "%s or %s", text, last) : last;
 }
 
+/* Adds the command that accepts the risks of a refused plan, if all its rules name a condition for this. */
+static void offer_risks(struct app *c, const struct plan *p, struct plan_words *w) {
+    struct val *fix = val_map_new(c->arena), *rules = val_list_new(c->arena);
+    const char *conditions = NULL;
+    for (size_t i = 0; p->explored && i < p->explored->nbreaches; i++) {
+        const struct explore_breach *b = &p->explored->breaches[i];
+        const char *condition = val_get_str(b->rule->decl, "acceptable", NULL);
+        if (b->accepted)
+            continue;
+        if (!condition)
+            return;
+        conditions = conditions ? arena_printf(c->arena, "%s, and %s", conditions, condition) : condition;
+        val_list_add(c->arena, rules, val_str(c->arena, b->rule->name));
+    }
+    if (!conditions)
+        return;
+    val_map_set(c->arena, fix, "runbook", val_str(c->arena, p->rb->name));
+    val_map_set(c->arena, fix, "accept", rules);
+    struct next_step *steps = arena_array(c->arena, struct next_step, 2);
+    steps[0] = (struct next_step){.command = w->command};
+    steps[1] = (struct next_step){arena_printf(c->arena, "Only if %s:", conditions), typed_fix(c, p->rb, fix, "plan")};
+    w->fixes = steps;
+    w->nfixes = 2;
+}
+
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command) {
     struct plan_words w = {.refusal = refusal_text(c, p), .command = command, .harms = harms_text(c, p), .difference = c->difference};
     const struct plan_check *failed = p->refused ? first_failed_check(p->pre, p->npre) : NULL;
@@ -72,6 +97,8 @@ struct plan_words plan_words_of(struct app *c, const struct plan *p, const char 
         fixes[w.nfixes] = (struct next_step){fix_advice(c->arena, fix), typed_fix(c, p->rb, fix, "plan")};
     }
     w.fixes = fixes;
+    if (!failed && command)
+        offer_risks(c, p, &w);
     return w;
 }
 

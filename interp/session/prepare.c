@@ -123,6 +123,9 @@ const char *plan_refusal(struct arena *a, const struct plan *p) {
     const char *missing = plan_missing(a, p);
     if (missing)
         return missing;
+    const struct explore_breach *objection = explored_objection(p->explored);
+    if (objection)
+        return arena_printf(a, "%s (step %s, rule %s)", objection->message, objection->step, objection->rule->name);
     for (size_t i = 0; p->explored && i < p->explored->nbreaches; i++) {
         const struct explore_breach *b = &p->explored->breaches[i];
         if (!b->accepted)

@@ -1,5 +1,7 @@
 #include "steps/change.h"
 
+#include "value/suggest.h"
+
 #include <string.h>
 
 static bool has_text(const struct val *list, const char *text) {
@@ -22,11 +24,14 @@ struct evaluated eval_change(const struct evaluator *ev, struct origin o) {
             continue;
         }
         r.ok = false;
-        r.detail = r.why = name ? arena_printf(ev->arena, "'%s' names '%s', which is not a member of %s", *key, name, change->cluster->name)
-                                : arena_printf(ev->arena, "'%s' names no member of %s", *key, change->cluster->name);
-        if (ev->invalid)
-            err_add(ev->invalid, tmpl_source(tmpl_at(change->with, *key))->mark, "unknown-node", "the step '%s' cannot run: %s",
-                    o.item->path, r.why);
+        const char *cluster = change->cluster->name;
+        r.detail = r.why = name ? arena_printf(ev->arena, "'%s' names '%s', which is not a member of %s", *key, name, cluster)
+                                : arena_printf(ev->arena, "'%s' names no member of %s", *key, cluster);
+        if (!ev->invalid)
+            continue;
+        struct diag *d = err_add(ev->invalid, tmpl_source(tmpl_at(change->with, *key))->mark, "unknown-node",
+                                 "the step '%s' cannot run: %s", o.item->path, r.why);
+        diag_hint(ev->invalid, d, "to see the members and their roles: %s", suggest(ev->arena, "diagnose", NULL, NULL));
     }
     return r;
 }

@@ -57,6 +57,7 @@ static const struct task_help fields[] = {
      TASK_READ},
     {"closed", "", "true if the connection has failed because nothing listens on the port. For an engine: at none of its URLs",
      TASK_READ},
+    {"unreachable", "", "true if there is no route to the machine, or the machine has not reacted to the connection", TASK_READ},
     {"date", "", "the Date header, or nil", TASK_READ},
     {"certificate", "", "the server's certificate as PEM, if the request asked for it", TASK_READ},
     {"elapsed", "", "seconds until the end of the answer, or until the error", TASK_READ},
@@ -112,6 +113,8 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op) {
     lua_setfield(L, -2, "sent");
     lua_pushboolean(L, r->refused);
     lua_setfield(L, -2, "refused");
+    lua_pushboolean(L, r->is_unreachable);
+    lua_setfield(L, -2, "unreachable");
     lua_pushboolean(L, r->is_port_closed);
     lua_setfield(L, -2, "closed");
     lua_pushboolean(L, !ok && op->changing && op->touched);

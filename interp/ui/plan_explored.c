@@ -31,7 +31,7 @@ static void print_breach(const struct explore_breach *b, struct style s, struct 
         buf_printf(&t, "before  %s", b->before);
         line(out, s, 4, LOOK_PLAIN, t.data);
     }
-    if (*b->before && b->from != b->to) {
+    if (*b->before && !b->is_objection) {
         buf_clear(&t);
         buf_printf(&t, "after   %s", b->after);
         line(out, s, 4, LOOK_PLAIN, t.data);

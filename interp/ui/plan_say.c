@@ -66,6 +66,10 @@ static void say_sentence(struct arena *a, struct instance *in) {
     const struct step *st = in->line->step;
     const struct wording *w = in->line->wording;
     struct phrase *p = say(a, in, TEXT_SENTENCE, NULL);
+    if (st->change && !st->title) {
+        phrase_append(a, p, &w->change, false);
+        phrase_add_text(a, p, ": ");
+    }
     if (st->title)
         phrase_append(a, p, &w->title, false);
     else if (st->def)
@@ -190,7 +194,7 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
         say(a, in, TEXT_REMARK,
             arena_printf(a, "(repeats until %s%s%s)", st->until->text, limit ? ", for up to " : "", limit ? limit : ""));
     }
-    if (st->change) {
+    if (st->change && st->title) {
         struct phrase *p = say(a, in, TEXT_REMARK, "(");
         phrase_append(a, p, &l->wording->change, false);
         phrase_add_text(a, p, ")");

@@ -100,7 +100,7 @@ static void note(struct buf *out, struct style s, enum look look, const char *te
 
 static void print_breach(struct arena *a, const struct explore_breach *b, struct style s, struct buf *out) {
     struct buf way = BUF_INIT;
-    for (size_t i = 0; i < b->npath && !b->finally; i++)
+    for (size_t i = 0; i < b->npath && !b->finally && !b->is_objection; i++)
         buf_printf(&way, "%s%s", i ? ", then " : " This happens when ", b->path[i]);
     note(out, s, b->accepted ? LOOK_WARN : LOOK_BAD,
          arena_printf(a, "%s %s: %s%s%s.", b->accepted ? "You accepted the risk of breaking" : "The plan can break the rule", b->rule->name,
@@ -136,7 +136,8 @@ static void print_notes(struct arena *a, const struct plan *p, const struct plan
     if (val_len(attested.disks))
         note(out, s, LOOK_PLAIN, arena_printf(a, "You attested that nothing needs the old data of %s.", names_text(a, attested.disks)));
     for (size_t i = 0; p->explored && i < p->explored->nbreaches; i++)
-        print_breach(a, &p->explored->breaches[i], s, out);
+        if (&p->explored->breaches[i] != explored_objection(p->explored)) /* the first line of the screen has this one */
+            print_breach(a, &p->explored->breaches[i], s, out);
     const struct plan_note assurance = plan_assurance(a, p, tree, w->harms);
     if (w->refusal && !assurance.text)
         return;
@@ -340,12 +341,14 @@ static void print_verdict(struct arena *a, const struct plan *p, const struct si
 
 void plan_screen(const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out) {
     struct arena *a = arena_new();
+    const bool is_objected = explored_objection(p->explored) != NULL;
     print_verdict(a, p, site, w, s, out);
     print_readings(a, p, s, out);
     print_before(w, s, out);
     if (!p->refused) {
         const struct plan_tree *tree = plan_tree_make(a, p, TREE_SHORT);
-        print_after(a, w, tree, s, out);
+        if (!is_objected)
+            print_after(a, w, tree, s, out);
         buf_addc(out, '\n');
         plan_rows_print(a, tree, s, out);
         buf_addc(out, '\n');
@@ -353,7 +356,7 @@ void plan_screen(const struct plan *p, const struct site *site, const struct pla
     }
     if (w->difference)
         plan_difference_print(w->difference, s, out);
-    if (val_len(p->attests) || val_len(p->attests_later))
+    if (!is_objected && (val_len(p->attests) || val_len(p->attests_later)))
         print_decision(a, p, site, w, s, out);
     if (w->command && (w->refusal || !(val_len(p->attests) || val_len(p->attests_later))))
         print_next(w, s, out);

@@ -2,8 +2,9 @@ local name = ...
 local members, checks = library "clusters/members", library "clusters/checks"
 local rules = {}
 
-local function check(summary, why, fn)
-  return { summary = summary, why = why, needs = { name }, refuses = function(state, with) return fn(state[name], with) end }
+local function check(summary, why, fn, acceptable)
+  return { summary = summary, why = why, acceptable = acceptable, needs = { name },
+           refuses = function(state, with) return fn(state[name], with) end }
 end
 
 rules.split_brain = rule {
@@ -22,13 +23,15 @@ rules.old_leader = rule(check("A member is promoted only while no other member l
   "a member that follows proves that a leader runs, for example behind a partition", checks.old_leader))
 
 rules.unknown_member = rule(check("A member is promoted only while the roles of all other members are known",
-  "a member that refuses the login or hangs may still be the leader", checks.unknown_member))
+  "a member that refuses the login or hangs may still be the leader", checks.unknown_member,
+  "you have made sure that this member is off, and stays off"))
 
 rules.majority_answers = rule(check("A member is promoted only while fewer than a majority of the members answer",
   "a majority can elect its own leader, and has all confirmed writes", checks.majority_answers))
 
 rules.behind = rule(check("The promoted member is not behind another member",
-  "the writes that only other members have are lost when these members join the new leader", checks.behind))
+  "the writes that only other members have are lost when these members join the new leader", checks.behind,
+  "you accept the loss of these writes"))
 
 rules.switchover = rule(check("Only a leader with a follower is demoted",
   "without a follower, no member has all writes of the leader", checks.switchover))
@@ -37,6 +40,7 @@ rules.join = rule(check("Members join one at a time, and only while there is one
   "a member that joins can give up its data, and can count as a voter before it works", checks.join))
 
 rules.availability = rule(check("A member stops only if the cluster keeps its leader or its majority",
-  "without a leader or a majority, the cluster accepts no writes", checks.availability))
+  "without a leader or a majority, the cluster accepts no writes", checks.availability,
+  "you accept that the cluster stops working"))
 
 return rules
