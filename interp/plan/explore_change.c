@@ -8,7 +8,7 @@
  * event is only another way for the run to end. An objection in an undisturbed run refuses the plan. */
 
 struct objections {
-    struct objection *list;
+    struct change_objection *list;
     size_t n;
 };
 

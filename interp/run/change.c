@@ -50,9 +50,9 @@ static bool refuse(struct live *l, const char *why) {
 static bool is_objected(struct live *l) {
     struct exec *x = l->x;
     struct gate *g = l->gate;
-    struct objection *all;
+    struct change_objection *all;
     const size_t n = change_objections(x->scratch, x->spec->ld->lib, x->spec->state, g->owner->fan->step, g->change, &all);
-    const struct objection *found = NULL;
+    const struct change_objection *found = NULL;
     for (size_t i = 0; i < n; i++)
         if (!rule_is_accepted(x->spec->accepted, all[i].rule) && (!found || (found->may_pass && !all[i].may_pass)))
             found = &all[i];

@@ -51,11 +51,11 @@ static const char *unknown_fact(struct arena *a, const struct call_signal *sig, 
 }
 
 size_t change_objections(struct arena *a, struct library *lib, const struct model *state, const struct step *st,
-                         const struct val *change, struct objection **ret) {
+                         const struct val *change, struct change_objection **ret) {
     const struct def *const *rules;
     size_t nrules, n = 0;
     (void)library_of_kind(lib, DEF_RULE, &rules, &nrules, err_new(a)); /* the exploration reports rules that cannot be loaded */
-    *ret = arena_array(a, struct objection, nrules + 1);
+    *ret = arena_array(a, struct change_objection, nrules + 1);
     for (size_t i = 0; i < nrules; i++) {
         if (!rules[i]->fn[FN_REFUSES] || !has_text(val_get(rules[i]->decl, "needs"), st->change->cluster->name))
             continue;
@@ -63,9 +63,9 @@ size_t change_objections(struct arena *a, struct library *lib, const struct mode
         struct err *errors = err_new(a);
         const struct val *message = NULL, *may_pass = NULL;
         if (model_call(state, rules[i], FN_REFUSES, &change, 1, a, &message, &may_pass, &sig, errors) != CALL_OK)
-            (*ret)[n++] = (struct objection){.rule = rules[i], .message = unknown_fact(a, &sig, errors)};
+            (*ret)[n++] = (struct change_objection){.rule = rules[i], .message = unknown_fact(a, &sig, errors)};
         else if (val_cstr(message))
-            (*ret)[n++] = (struct objection){rules[i], val_cstr(message), val_is(may_pass, VAL_BOOL) && may_pass->boolean};
+            (*ret)[n++] = (struct change_objection){rules[i], val_cstr(message), val_is(may_pass, VAL_BOOL) && may_pass->boolean};
     }
     return n;
 }

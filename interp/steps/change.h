@@ -14,7 +14,7 @@ enum change_stage {
     CHANGE_FAILED,
 };
 
-struct objection {
+struct change_objection {
     const struct def *rule; /* NULL: no rule refuses the step */
     const char *message;
     bool may_pass;          /* the objection can end without help */
@@ -27,7 +27,7 @@ const char *change_apply(struct arena *a, struct model *state, const struct step
                          enum change_stage stage);
 /* Stores the objections of all rules in *ret, and returns their number. A rule that cannot be evaluated objects, too. */
 size_t change_objections(struct arena *a, struct library *lib, const struct model *state, const struct step *st,
-                         const struct val *change, struct objection **ret);
+                         const struct val *change, struct change_objection **ret);
 /* Returns NULL if the state shows the result of the change. Otherwise returns what is missing. */
 const char *change_missing(struct arena *a, const struct model *state, const struct step *st, const struct val *change);
 /* Returns a text such as "stops db1 and joins db1". */
