@@ -69,7 +69,7 @@ static void on_checked(void *ud, const struct shell_result *r) {
         cause = *said ? said : "forwarding has failed, and so has docker system dial-stdio";
     if (cause)
         snprintf(why, sizeof why, "the ssh connection works, but %s does not answer there: %.300s", t->remote, cause);
-    /* Without a docker client that knows dial-stdio (before 18.09), the failed forwarding is the only sign of a stopped engine. */
+    /* Without a docker client that has dial-stdio (18.09), only the failed forwarding shows that the engine has stopped. */
     const bool is_closed = is_missing || (p->exit_status > 0 && !p->error && p->exit_status != status_missing &&
                                           p->exit_status != status_forbidden && p->exit_status != status_ssh);
     t->done(t->ud, cause ? why : NULL, (struct engine_signs){.is_refused = !is_missing && !is_stopped, .is_closed = is_closed});
