@@ -1,6 +1,7 @@
 #include "session/compare.h"
 
 #include "base/clock.h"
+#include "session/compare_files.h"
 #include "value/file.h"
 #include "value/yaml.h"
 
@@ -87,8 +88,10 @@ bool compare_with_commit(struct app *c, const char *name, const struct prepared 
         *d = (struct plan_difference){
             .rev = c->opt.compare, .commit = then.commit, .problem = has_plan ? NULL : first_error(then.err)};
         plan_difference_find(c->arena, has_plan ? old.plan : NULL, now->plan, d);
-        if (has_plan)
+        if (has_plan) {
+            compare_files(&then, old.plan, now->plan, d);
             prepared_free(&old);
+        }
         *ret = d;
     } else {
         c->err = then.err;

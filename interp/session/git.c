@@ -66,23 +66,23 @@ const char *git_init(struct arena *a, const char *dir) {
 /* ---- the files of a commit ---- */
 
 /* Why a file does not count as a file of its commit. */
-struct objection {
+struct git_objection {
     const char *text; /* continues a sentence about the file. NULL: there is no objection */
     bool git_failed;  /* quorate does not know whether the file has changed */
 };
 
-static struct objection git_failure(struct arena *a, const char *said) {
-    return (struct objection){arena_printf(a, "could not be compared with its commit, because git failed: %s", said), true};
+static struct git_objection git_failure(struct arena *a, const char *said) {
+    return (struct git_objection){arena_printf(a, "could not be compared with its commit, because git failed: %s", said), true};
 }
 
 /* Returns the checked-out commit, or NULL with the reason in *why. */
-static const char *head_of(struct arena *a, const char *dir, struct objection *why) {
+static const char *head_of(struct arena *a, const char *dir, struct git_objection *why) {
     const char *const argv[] = {"git", "-C", dir, "rev-parse", "--verify", "HEAD", NULL};
     const struct answer w = ask_with(a, argv, NULL, 0);
     if (w.text)
         return arena_strndup(a, w.text, strcspn(w.text, "\n"));
     const bool none = strstr(w.said, "not a git repository") || strstr(w.said, "Needed a single revision");
-    *why = none ? (struct objection){.text = "is not in a git repository with a commit"} : git_failure(a, w.said);
+    *why = none ? (struct git_objection){.text = "is not in a git repository with a commit"} : git_failure(a, w.said);
     return NULL;
 }
 
@@ -152,7 +152,7 @@ static const struct map *files_at(struct arena *a, const char *dir, const char *
 struct folder {
     const char *dir;
     const char *commit; /* the commit of --rev or the checked-out commit, or NULL */
-    struct objection why; /* why commit is NULL */
+    struct git_objection why; /* why commit is NULL */
 };
 
 /* Returns the folders of the library. In the last entry, dir is NULL. */
@@ -184,20 +184,20 @@ static struct answer read_blob(struct arena *a, const char *path, const char *co
 }
 
 /* Returns how a file differs from the commit. */
-static struct objection difference(struct arena *a, const struct source *src, const char *commit) {
+static struct git_objection difference(struct arena *a, const struct source *src, const char *commit) {
     const struct answer w = read_blob(a, src->name, commit);
     if (!w.text)
-        return strstr(w.said, "exists on disk, but not in") ? (struct objection){.text = "is not a file of the commit"}
+        return strstr(w.said, "exists on disk, but not in") ? (struct git_objection){.text = "is not a file of the commit"}
                                                             : git_failure(a, w.said);
     const struct source *then = source_decoded(a, src->name, w.text, w.len);
-    return (struct objection){.text = same_text(src, then->text, then->len) ? NULL : "differs from the commit"};
+    return (struct git_objection){.text = same_text(src, then->text, then->len) ? NULL : "differs from the commit"};
 }
 
 /* Returns the first file or folder of the library that differs from its commit or could not be compared. *why is the reason. Returns NULL if all files are the
  * same. Compares the texts, because `git status` can miss changes. `git status` omits ignored files (git-status(1)), and files that are marked as unchanged
  * (git-update-index(1)). quorate reads each file only once, so it runs exactly the text that it has compared. */
-static const char *changed_file(struct app *c, const struct folder *f, struct objection *why) {
-    *why = (struct objection){0};
+static const char *changed_file(struct app *c, const struct folder *f, struct git_objection *why) {
+    *why = (struct git_objection){0};
     struct map *committed = map_new(c->arena);
     for (; f->dir; f++) {
         const char *said;
@@ -244,7 +244,7 @@ static bool is_file(struct app *c, const struct runbook *rb) {
 
 /* Whether the site file is the same as in its commit. The site file and the runbook can be in different repositories. */
 static bool site_is_clean(struct app *c) {
-    struct objection why;
+    struct git_objection why;
     const char *commit = c->site_text ? head_of(c->arena, path_dir(c->arena, c->site_text->name), &why) : NULL;
     return !commit || !difference(c->arena, c->site_text, commit).text;
 }
@@ -259,7 +259,7 @@ const struct val *git_of(struct app *c, const struct runbook *rb) {
     }
     const bool on_disk = is_file(c, rb);
     const struct source *src = on_disk ? rb->src : c->site_text;
-    struct objection why;
+    struct git_objection why;
     const char *commit = src ? head_of(c->arena, path_dir(c->arena, src->name), &why) : NULL;
     if (!commit)
         return NULL;
@@ -273,7 +273,7 @@ const struct val *git_of(struct app *c, const struct runbook *rb) {
 
 /* ---- requirements of the site ---- */
 
-static bool refuse(struct app *c, const char *path, bool clean, struct objection why) {
+static bool refuse(struct app *c, const char *path, bool clean, struct git_objection why) {
     struct diag *d = err_add(c->err, c->site->require_mark, "git-required",
                              "the command is refused, and nothing was changed. The site requires %s, but '%s' %s",
                              clean ? "a clean work tree (clean: true)" : "a signed commit (signed: true)", path, why.text);
@@ -297,11 +297,11 @@ static bool is_signed(struct app *c, const char *path, const char *dir, const ch
         return true;
     const char *why = arena_printf(c->arena, "comes from the commit %.12s, which git verify-commit did not accept: %s", commit,
                                    *w.said ? w.said : "the commit has no signature");
-    return refuse(c, path, false, (struct objection){.text = why});
+    return refuse(c, path, false, (struct git_objection){.text = why});
 }
 
 static bool file_required(struct app *c, const struct source *src) {
-    struct objection why = {0};
+    struct git_objection why = {0};
     const char *dir = path_dir(c->arena, src->name), *commit = head_of(c->arena, dir, &why);
     if (commit)
         why = difference(c->arena, src, commit);
@@ -315,7 +315,7 @@ bool git_required(struct app *c, const struct runbook *rb) {
     if ((!c->commit && is_file(c, rb) && !file_required(c, rb->src)) || (c->site_text && !file_required(c, c->site_text)))
         return false;
     const struct folder *f = folders_of(c);
-    struct objection why;
+    struct git_objection why;
     const char *changed = c->commit ? NULL : changed_file(c, f, &why);
     if (changed)
         return refuse(c, changed, c->site->require_clean, why);
@@ -379,4 +379,25 @@ bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, st
 const struct source *git_read_file(struct app *c, const char *path) {
     const struct answer w = read_blob(c->arena, path, c->commit);
     return w.text ? source_decoded(c->arena, path, w.text, w.len) : NULL;
+}
+
+/* Returns the first word of git's answer, or NULL. */
+static const char *first_word(struct arena *a, const char *text) {
+    return text ? arena_strndup(a, text, strcspn(text, " \n")) : NULL;
+}
+
+bool git_find_versions(struct app *c, const char *path, struct git_versions *ret) {
+    struct arena *a = c->arena;
+    const char *dir = path_dir(a, path), *name = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+    const char *const has_commit[] = {"git", "-C", dir, "cat-file", "-e", c->commit, NULL},
+                      *const is_ignored[] = {"git", "-C", dir, "check-ignore", "--quiet", "--", name, NULL},
+                      *const find[] = {"git", "-C", dir, "cat-file", "--batch-check", "--follow-symlinks", NULL},
+                      *const hash[] = {"git", "-C", dir, "hash-object", "--", name, NULL};
+    const char *request = arena_printf(a, "%s:./%s\n", c->commit, name);
+    const char *found = ask_with(a, find, request, strlen(request)).text, *id = first_word(a, found);
+    ret->then = id && !strncmp(found + strlen(id), " blob ", 6) ? id : NULL; /* "ID blob SIZE", see git-cat-file(1) */
+    if (!ret->then && (!ask(a, has_commit) || ask(a, is_ignored)))
+        return false;
+    ret->now = first_word(a, ask(a, hash));
+    return true;
 }

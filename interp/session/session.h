@@ -363,5 +363,11 @@ bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, st
 bool git_resolve(struct app *c, const char *dir, struct mark at);
 /* Returns a file as it is in c->commit, or NULL if git cannot read it. */
 const struct source *git_read_file(struct app *c, const char *path);
+/* The object IDs of a file in the commit of git_resolve and in the work tree. NULL: the file does not exist there. */
+struct git_versions {
+    const char *then, *now;
+};
+/* Returns false if the file is outside the repository, or if git ignores the file. */
+bool git_find_versions(struct app *c, const char *path, struct git_versions *ret);
 
 #endif
