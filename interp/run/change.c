@@ -99,7 +99,8 @@ static bool is_unconfirmed(struct live *l) {
         buf_done(&b);
         g->passing_ms = g->look_ms;
     }
-    live_timer(l, look_every_ms, look);
+    const int64_t left = g->passing_ms + c->confirm_ms - now_ms(x);
+    live_timer(l, left < 0 ? 0 : left < look_every_ms ? left : look_every_ms, look);
     return true;
 }
 
