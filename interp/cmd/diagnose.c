@@ -34,10 +34,10 @@ static void add_number(struct buf *b, const struct val *quorum, const char *key,
         buf_printf(b, "%s%lld %s", b->len ? ", " : "", (long long)v->integer, text);
 }
 
-static const char *picture_of(struct app *c, const struct model *state, const struct seen *s) {
-    const char *text = picture_text(c, state, s->part.name);
-    if (text)
-        return text;
+static struct picture_line picture_of(struct app *c, const struct model *state, const struct seen *s) {
+    struct picture_line line = picture_line_of(c, state, s->part.name);
+    if (line.text)
+        return line;
     const struct val *quorum = val_get(s->val, "quorum"), *held = val_get(quorum, "held");
     struct buf b = BUF_INIT;
     if (val_is(held, VAL_BOOL))
@@ -47,9 +47,9 @@ static const char *picture_of(struct app *c, const struct model *state, const st
     add_number(&b, quorum, "needed", "needed");
     if (!b.len)
         buf_adds(&b, "observed");
-    text = arena_strdup(c->arena, b.data);
+    line.text = arena_strdup(c->arena, b.data);
     buf_done(&b);
-    return text;
+    return line;
 }
 
 /* ---- recommended commands ---- */
@@ -114,7 +114,7 @@ static void print_layer(struct app *c, const struct diagnosis *d, const struct s
         return; /* only a runbook of another layer uses this part, and inputs for its probe are missing */
     buf_addc(b, '\n');
     style_add(b, c->style, LOOK_BOLD, layer_name(c->lib, s->part.name), 0);
-    const char *text = s->val ? picture_of(c, d->seen.state, s) : s->why;
+    const char *text = s->val ? label_picture(c->arena, NULL, picture_of(c, d->seen.state, s)) : s->why;
     if (s->how == SEEN_PROBED)
         style_add(b, c->style, LOOK_PLAIN, arena_printf(c->arena, "  %s", text), 0);
     else
@@ -174,8 +174,11 @@ static void print_screen(struct app *c, const struct diagnosis *d, struct buf *b
                                    .in_doubt = val_len(d->wrong) > 0};
     for (size_t i = 0; i < d->seen.n; i++) {
         const struct seen *s = &d->seen.parts[i];
-        if (s->how == SEEN_UNOBSERVED || (s->how == SEEN_PROBED && !is_unneeded(d, s->part.name) && (picture_text(c, d->seen.state, s->part.name) || val_get(s->val, "quorum"))))
-            layers[w.nlayers++] = (struct layer_line){.title = layer_name(c->lib, s->part.name), .picture = s->val ? picture_of(c, d->seen.state, s) : NULL, .why = s->why,
+        const bool has_line = s->how == SEEN_PROBED && !is_unneeded(d, s->part.name) &&
+                              (val_get(s->val, "quorum") || picture_line_of(c, d->seen.state, s->part.name).text);
+        if (s->how == SEEN_UNOBSERVED || has_line)
+            layers[w.nlayers++] = (struct layer_line){.title = layer_name(c->lib, s->part.name), .why = s->why,
+                                                      .picture = s->val ? picture_of(c, d->seen.state, s) : (struct picture_line){0},
                                                       .healthy = is_healthy(d, s->part.name)};
     }
     if (d->run.id) {
@@ -246,7 +249,7 @@ static void print_json(struct app *c, const struct diagnosis *d) {
         set_text(a, m, "probe", s->part.probe->name);
         set_text(a, m, "seen", seen_name(s->how));
         set_text(a, m, "why", s->why);
-        set_text(a, m, "picture", s->val ? picture_of(c, d->seen.state, s) : NULL);
+        set_text(a, m, "picture", s->val ? label_picture(c->arena, NULL, picture_of(c, d->seen.state, s)) : NULL);
         for (size_t k = 0; k < d->found.nconditions; k++) {
             const struct condition *f = &d->found.conditions[k];
             if (strcmp(f->layer, s->part.name))

@@ -184,6 +184,8 @@ static const struct field capability_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the capability reads", NULL, NULL},
     {"holds", F_ANY, true, "function(state): returns true, or false and the reason. "
      "Returns nil and the reason if the cluster does not have the capability's product and does not need it", NULL, NULL},
+    {"names_layer", F_BOOL, false, "true if each reason names the layer. Otherwise, diagnose puts the name before the reason", NULL,
+     NULL},
     {0},
 };
 

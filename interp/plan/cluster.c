@@ -306,15 +306,23 @@ const struct occurrence *cluster_events(struct cluster_set *s, const struct clus
 
 /* ---- pictures ---- */
 
-/* Adds the one-line summary (`picture`) of one part of the state to b. labelled: the name of the part comes before the summary. */
-static void picture_of(struct cluster_set *s, const struct cluster *c, const char *part, bool labelled, struct buf *b) {
-    struct arena *a = arena_new();
+static const char *call_on_part(struct cluster_set *s, const struct cluster *c, const char *part, const char *function,
+                                struct arena *a) {
     struct err *quiet = err_new(a);
-    const char *name = arena_printf(a, "%s.picture", part);
+    const char *name = arena_printf(a, "%s.%s", part, function);
     const struct val *text = NULL;
     const struct def *d = library_has(s->lib, name) ? library_get(s->lib, name, DEF_FUNC, mark_none(), quiet) : NULL;
-    if (d && model_call_on_part(c->model, d, part, a, &text, quiet) == CALL_OK && val_cstr(text))
-        buf_printf(b, "%s%s%s%s", b->len ? ". " : "", labelled ? part : "", labelled ? ": " : "", val_cstr(text));
+    return d && model_call_on_part(c->model, d, part, a, &text, quiet) == CALL_OK ? val_cstr(text) : NULL;
+}
+
+/* Adds the one-line summary (`picture`) of one part of the state to b. labelled: a summary without a `heading` begins with the
+ * name of the part. */
+static void picture_of(struct cluster_set *s, const struct cluster *c, const char *part, bool labelled, struct buf *b) {
+    struct arena *a = arena_new();
+    const char *text = call_on_part(s, c, part, "picture", a), *heading = text ? call_on_part(s, c, part, "heading", a) : NULL;
+    const char *label = heading ? heading : labelled ? part : NULL;
+    if (text)
+        buf_printf(b, "%s%s%s%s", b->len ? ". " : "", label ? label : "", label ? ": " : "", text);
     arena_free(a);
 }
 

@@ -197,8 +197,8 @@ static const struct advice *repair_of(const struct look *k, const char *layer) {
 
 /* Returns the reason why a capability does not hold. The text includes the name of the layer. */
 static const char *named(const struct look *k, const struct condition *c) {
-    const char *title = layer_name(k->ld->lib, c->layer);
-    return strstr(c->why, title) ? c->why : arena_printf(k->arena, "%s: %s", title, c->why);
+    const bool has_name = val_get_bool(c->def->decl, "names_layer", false);
+    return has_name ? c->why : arena_printf(k->arena, "%s: %s", layer_name(k->ld->lib, c->layer), c->why);
 }
 
 static void add_conditions(struct look *k) {

@@ -4,8 +4,8 @@
 #include "ui/screens.h"
 #include "value/suggest.h"
 
-const char *picture_text(struct app *c, const struct model *state, const char *part) {
-    const char *name = arena_printf(c->arena, "%s.picture", part);
+static const char *call_on_part(struct app *c, const struct model *state, const char *part, const char *function) {
+    const char *name = arena_printf(c->arena, "%s.%s", part, function);
     struct err *quiet = err_new(c->arena); /* an error in the library's function must not end the command */
     if (!library_has(c->lib, name) || !library_get(c->lib, name, DEF_FUNC, mark_none(), quiet))
         return NULL;
@@ -19,16 +19,21 @@ const char *picture_text(struct app *c, const struct model *state, const char *p
     return val_cstr(v);
 }
 
-/* Returns one line of text about a part with the value v. If v is NULL, the value is unknown, and the result is also NULL. */
-static const char *picture_of_value(void *ud, const char *part, const struct val *v) {
+struct picture_line picture_line_of(struct app *c, const struct model *state, const char *part) {
+    const char *text = call_on_part(c, state, part, "picture");
+    return (struct picture_line){text ? call_on_part(c, state, part, "heading") : NULL, text};
+}
+
+/* Describes a part with the value v. If v is NULL, the value is unknown, and there is no line. */
+static struct picture_line picture_of_value(void *ud, const char *part, const struct val *v) {
     struct app *c = ud;
     if (!v)
-        return NULL;
+        return (struct picture_line){0};
     struct model *state = model_new(c->sandbox);
     model_set(state, part, v);
-    const char *text = picture_text(c, state, part);
+    const struct picture_line line = picture_line_of(c, state, part);
     model_free(state);
-    return text;
+    return line;
 }
 
 /* Returns why the plan is refused, or NULL. If a precondition could not be evaluated, names the missing fact instead of the expression. */
@@ -107,9 +112,10 @@ void plan_show(struct app *c, const struct prepared *p, const char *command, str
     struct plan_words w = plan_words_of(c, p->plan, command);
     w.pictures = pictures;
     for (size_t i = 0; i < p->rb->nparts; i++) {
-        const char *part = p->rb->parts[i].name, *before = picture_of_value(c, part, val_get(p->plan->before, part)),
-                   *after = picture_of_value(c, part, val_get(p->plan->after, part));
-        if (before || after)
+        const char *part = p->rb->parts[i].name;
+        const struct picture_line before = picture_of_value(c, part, val_get(p->plan->before, part)),
+                                  after = picture_of_value(c, part, val_get(p->plan->after, part));
+        if (before.text || after.text)
             pictures[w.npictures++] = (struct picture){part, before, after};
     }
     plan_screen(p->plan, c->site, &w, style, out);

@@ -20,9 +20,9 @@ void add_refusal_fixes(struct app *c, const struct plan *p, struct buf *b);
 
 /* ---- picture.c ---- */
 
-/* Calls the library's function PART.picture, which describes a part of the state in one line. Returns NULL if the library does not have this
- * function, or if the function fails. */
-const char *picture_text(struct app *c, const struct model *state, const char *part);
+/* Calls the library's functions PART.picture and PART.heading, which describe a part of the state in one line. A text is NULL if
+ * the library does not have its function, or if the function fails. */
+struct picture_line picture_line_of(struct app *c, const struct model *state, const char *part);
 /* Returns the texts that the screen and the HTML page of a plan share. Does not set the pictures. */
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command);
 /* Appends the short form of the plan (ui/plan_screen.h). command: the next command for the user, or NULL if quorate starts the run next. */

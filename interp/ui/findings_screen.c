@@ -98,11 +98,10 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
         entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
 }
 
-/* Returns a text such as "etcd 3.5.16 is healthy: …". l->picture can already begin with the name and the version of the product. */
+/* Returns a text such as "etcd 3.5.16 is healthy: …". */
 static const char *layer_text(struct arena *a, const struct layer_line *l) {
-    const char *text = strncmp(l->picture, l->title, strlen(l->title)) ? arena_printf(a, "%s: %s", l->title, l->picture) : l->picture;
-    const size_t name = strcspn(text, ":");
-    return l->healthy && text[name] ? arena_printf(a, "%.*s is healthy%s", (int)name, text, text + name) : text;
+    const char *name = l->picture.heading ? l->picture.heading : l->title;
+    return arena_printf(a, "%s%s: %s", name, l->healthy ? " is healthy" : "", l->picture.text);
 }
 
 void findings_screen(const struct findings *f, const struct findings_words *w, struct style s, struct buf *out) {
@@ -116,7 +115,7 @@ void findings_screen(const struct findings *f, const struct findings_words *w, s
     struct arena *a = arena_new();
     for (size_t i = 0; i < w->nlayers; i++) {
         const struct layer_line *l = &w->layers[i];
-        if (!l->picture)
+        if (!l->picture.text)
             entry(out, s, LOOK_WARN, "UNKNOWN", arena_printf(a, "%s could not be probed: %s", l->title, l->why), false);
         else if (!faults)
             entry(out, s, LOOK_GOOD, "now", layer_text(a, l), false);

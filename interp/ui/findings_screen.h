@@ -3,12 +3,12 @@
 #define UI_FINDINGS_SCREEN_H
 
 #include "plan/findings.h"
-#include "ui/style.h"
+#include "ui/plan_screen.h"
 
 /* One line about a layer. */
 struct layer_line {
     const char *title;
-    const char *picture; /* the state of the layer in one line. NULL: quorate could not probe the layer */
+    struct picture_line picture; /* no text: quorate could not probe the layer */
     const char *why;     /* why quorate could not probe the layer */
     bool healthy; /* the capability LAYER.healthy holds */
 };

@@ -8,7 +8,6 @@
 #include "ui/plan_screen_rows.h"
 
 #include <string.h>
-#include <strings.h>
 
 enum { label_column = 9 };
 
@@ -33,20 +32,18 @@ const char *duration_text(struct arena *a, int64_t ms) {
 
 /* ---- now and after ---- */
 
-const char *label_picture(struct arena *a, const char *part, const char *text) {
-    const size_t first_word = strcspn(text, " :"); /* compare a whole word, because the name of a node can begin with the name of the part */
-    if (!part || (first_word == strlen(part) && !strncasecmp(part, text, first_word)))
-        return text;
-    return arena_printf(a, "%s: %s", part, text);
+const char *label_picture(struct arena *a, const char *label, struct picture_line line) {
+    label = line.heading ? line.heading : label;
+    return label ? arena_printf(a, "%s: %s", label, line.text) : line.text;
 }
 
-static void print_picture(const char *label, const char *part, const char *text, struct style s, struct buf *out) {
+static void print_picture(const char *label, const char *part, struct picture_line line, struct style s, struct buf *out) {
     struct arena *a = arena_new();
     struct para p;
     para_begin(&p, out, s, 2, label_column);
     para_add(&p, LOOK_BOLD, label);
     para_column(&p, label_column);
-    para_add(&p, LOOK_PLAIN, label_picture(a, part, text));
+    para_add(&p, LOOK_PLAIN, label_picture(a, part, line));
     para_end(&p);
     arena_free(a);
 }
@@ -54,7 +51,7 @@ static void print_picture(const char *label, const char *part, const char *text,
 static void print_before(const struct plan_words *w, struct style s, struct buf *out) {
     const char *label = "now";
     for (size_t i = 0; i < w->npictures; i++)
-        if (w->pictures[i].before) {
+        if (w->pictures[i].before.text) {
             print_picture(label, w->npictures > 1 ? w->pictures[i].part : NULL, w->pictures[i].before, s, out);
             label = "";
         }
@@ -81,14 +78,18 @@ static void print_after(
         const struct picture *pic = &w->pictures[i];
         if (plan_tree_may_change(tree, pic->part)) {
             buf_printf(&later, "%s%s", later.len ? ", " : "", pic->part);
-        } else if (pic->after) {
-            const char *text = pic->before && !strcmp(pic->before, pic->after) ? "the same" : pic->after;
-            print_picture(label, w->npictures > 1 ? pic->part : NULL, unknown ? arena_printf(a, "%s, apart from the effect of %s", text, unknown) : text, s, out);
+        } else if (pic->after.text) {
+            const bool is_same =
+                pic->before.text && !strcmp(label_picture(a, NULL, pic->before), label_picture(a, NULL, pic->after));
+            struct picture_line line = is_same ? (struct picture_line){.text = "the same"} : pic->after;
+            if (unknown)
+                line.text = arena_printf(a, "%s, apart from the effect of %s", line.text, unknown);
+            print_picture(label, w->npictures > 1 ? pic->part : NULL, line, s, out);
             label = "";
         }
     }
     if (later.len)
-        print_picture(label, w->npictures > 1 ? later.data : NULL, "decided during the run", s, out);
+        print_picture(label, w->npictures > 1 ? later.data : NULL, (struct picture_line){.text = "decided during the run"}, s, out);
     buf_done(&later);
 }
 

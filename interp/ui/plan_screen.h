@@ -5,10 +5,16 @@
 #include "plan/plan.h"
 #include "ui/plan_difference.h"
 
-/* Describes a part of the state. `before` is one line about the observed state before the run, and `after` is one line about the predicted state after
- * the run. Both can be NULL. */
+/* One line about a part of the state. */
+struct picture_line {
+    const char *heading; /* the product and its version, such as "etcd 3.5.16"; or NULL */
+    const char *text;    /* NULL: there is no line */
+};
+
+/* Describes a part of the state: as observed before the run, and as predicted after the run. */
 struct picture {
-    const char *part, *before, *after;
+    const char *part;
+    struct picture_line before, after;
 };
 
 struct next_step {
@@ -30,8 +36,8 @@ struct plan_words {
 void plan_screen(const struct plan *p, const struct site *site, const struct plan_words *w, struct style s, struct buf *out);
 /* Prints the refusal of a run that needs attestations, but has no terminal for the questions. command: the command for this run with --attest. */
 void attest_refusal(const struct plan *p, const struct site *site, const char *command, struct style s, struct buf *out);
-/* Returns "PART: TEXT". Returns only the text if `part` is NULL, or if the text's first word is this name, as in "etcd 3.5: …". */
-const char *label_picture(struct arena *a, const char *part, const char *text);
+/* Returns "HEADING: TEXT". A line without a heading gets `label` instead, unless `label` is NULL. */
+const char *label_picture(struct arena *a, const char *label, struct picture_line line);
 /* Returns the keys of a map as text: "node1, node2 and node3". */
 const char *names_text(struct arena *a, const struct val *map);
 /* Returns a duration as text: "2 min", "1 h 30 min". */

@@ -123,8 +123,10 @@ static void add_block(struct arena *a, const struct live_screen *v, struct style
     if (n > most_running)
         para_line(out, s, word_column, word_column, LOOK_PLAIN, arena_printf(a, "and %zu more", n - most_running));
     const bool has_several_parts = map_count(v->summary.now) > 1;
-    for (struct map_iter i = map_iter(v->summary.now); waiting && map_next(&i);)
-        para_line(out, s, word_column, word_column + 5, LOOK_PLAIN, arena_printf(a, "now: %s", label_picture(a, has_several_parts ? i.key : NULL, i.value)));
+    for (struct map_iter i = map_iter(v->summary.now); waiting && map_next(&i);) {
+        const char *text = label_picture(a, has_several_parts ? i.key : NULL, *(const struct picture_line *)i.value);
+        para_line(out, s, word_column, word_column + 5, LOOK_PLAIN, arena_printf(a, "now: %s", text));
+    }
     if (n)
         add_hint(a, v, acting, s, out);
 }

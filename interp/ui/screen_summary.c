@@ -23,13 +23,14 @@ static char *tolerance_text(struct arena *a, struct library *lib, const char *pa
 }
 
 static void observe_part(struct summary *v, const char *part, const struct val *value) {
-    const char *text = v->spec->picture ? v->spec->picture(v->spec->ud, part, value) : NULL;
+    struct picture_line line = v->spec->picture ? v->spec->picture(v->spec->ud, part, value) : (struct picture_line){0};
     map_put(v->tolerance, part, tolerance_text(v->arena, v->spec->lib, part, value));
-    if (!text && map_get(v->now, part)) /* the earlier description of this part is out of date */
-        text = arena_printf(v->arena, "%s: not known", layer_name(v->spec->lib, part));
-    if (!text)
+    if (!line.text && map_get(v->now, part)) /* the earlier description of this part is out of date */
+        line = (struct picture_line){layer_name(v->spec->lib, part), "not known"};
+    if (!line.text)
         return;
-    char *copy = arena_strdup(v->arena, text);
+    struct picture_line *copy = arena_new_of(v->arena, struct picture_line);
+    *copy = (struct picture_line){line.heading ? arena_strdup(v->arena, line.heading) : NULL, arena_strdup(v->arena, line.text)};
     map_put(v->now, part, copy);
     if (!map_get(v->before, part))
         map_put(v->before, part, copy);
@@ -59,11 +60,13 @@ static void print_row(const char *label, const char *text, struct style s, struc
 }
 
 static void print_pictures(struct arena *a, const char *label, const struct map *pictures, bool shows_part_names, struct style s, struct buf *out) {
-    for (struct map_iter i = map_iter(pictures); map_next(&i);)
-        if (*(const char *)i.value) {
-            print_row(label, label_picture(a, shows_part_names ? i.key : NULL, i.value), s, out);
+    for (struct map_iter i = map_iter(pictures); map_next(&i);) {
+        const struct picture_line *line = i.value;
+        if (*line->text) {
+            print_row(label, label_picture(a, shows_part_names ? i.key : NULL, *line), s, out);
             label = "";
         }
+    }
 }
 
 static const struct val *find_restored(struct arena *a, const struct run *r) {
@@ -145,7 +148,9 @@ bool summary_print(const struct summary *v, const struct run *r, struct style s,
     const bool has_several_parts = map_count(v->now) > 1;
     print_pictures(a, "before", v->before, has_several_parts, s, out);
     print_pictures(a, "now", v->now, has_several_parts, s, out);
-    print_pictures(a, "", v->tolerance, false, s, out);
+    for (struct map_iter i = map_iter(v->tolerance); map_next(&i);)
+        if (*(const char *)i.value)
+            print_row("", i.value, s, out);
     print_gone(a, r, s, out, &final, &all_failed);
     print_kept(a, r, s, out);
     if (v->blocked)

@@ -7,7 +7,7 @@
 struct summary {
     struct arena *arena;
     const struct live_spec *spec;
-    struct map *before, *now; /* part of the state → one line of text about the part */
+    struct map *before, *now; /* part of the state → struct picture_line * */
     struct map *tolerance;    /* part of the state → a sentence about how many members can fail. "" if the quorum is lost, split or not known */
     size_t blocked;           /* number of steps that did not begin because of a failure */
 };

@@ -4,6 +4,7 @@
 
 #include "run/exec.h"
 #include "ui/next.h"
+#include "ui/plan_screen.h"
 #include "ui/style.h"
 
 #include <stdio.h>
@@ -19,7 +20,7 @@ struct live_spec {
     struct library *lib;      /* for the names of the layers */
     const struct plan *plan;  /* the plan, from which the steps get their numbers and titles; or NULL */
     const struct val *state;  /* the state before the run: {part: value} */
-    const char *(*picture)(void *ud, const char *part, const struct val *value); /* returns one line about a part, or NULL */
+    struct picture_line (*picture)(void *ud, const char *part, const struct val *value);
     void *ud;
     bool yes;                 /* --yes: do not show questions that ask for an approval */
 };

@@ -12,6 +12,7 @@ end
 capabilities.healthy = capability {
   summary = "DTR has its quorum, and every replica is healthy",
   needs = { "dtr" },
+  names_layer = true,
   holds = function(state)
     local d = state.dtr
     local missing = lib.missing(d)
@@ -19,7 +20,7 @@ capabilities.healthy = capability {
     if not d.quorum.held then return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. ")" end
     for id, r in pairs(d.replicas) do
       if r.health ~= "healthy" then
-        return false, "replica " .. id .. lib.where(r.node) .. " is not healthy. To replace it: " ..
+        return false, "DTR's replica " .. id .. lib.where(r.node) .. " is not healthy. To replace it: " ..
           suggest{ runbook = "dtr/repair-replicas" }
       end
     end
@@ -30,12 +31,15 @@ capabilities.healthy = capability {
 capabilities.quorum = capability {
   summary = "A majority of DTR's replicas is healthy and connected, and no second group has a quorum",
   needs = { "dtr" },
+  names_layer = true,
   holds = function(state)
     local d = state.dtr
     local missing = lib.missing(d)
     if missing then return without(d), missing end
     if d.quorum.held then
-      if lib.rivals(d, lib.view(d)) then return false, "two groups of replicas each have a quorum (" .. dtr.picture(d) .. ")" end
+      if lib.rivals(d, lib.view(d)) then
+        return false, "in DTR, two groups of replicas each have a quorum (" .. dtr.picture(d) .. ")"
+      end
       return true
     end
     return false, "DTR has no quorum (" .. tostring(d.quorum.why) .. "). To repair DTR: " ..

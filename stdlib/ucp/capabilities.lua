@@ -5,6 +5,7 @@ local capabilities = {}
 capabilities.healthy = capability {
   summary = "UCP is installed, both databases have their quorum, and every manager is healthy",
   needs = { "ucp" },
+  names_layer = true,
   holds = function(state)
     local ok, why = lib.well(state.ucp)
     if ok then
@@ -18,6 +19,7 @@ capabilities.healthy = capability {
 capabilities.installed = capability {
   summary = "UCP is installed",
   needs = { "ucp" },
+  names_layer = true,
   holds = function(state)
     if state.ucp.installed then return true end
     return false, "UCP is not installed (" .. tostring(state.ucp.why) .. "). " .. lib.advice(state.ucp)

@@ -246,8 +246,13 @@ local function state_of(u, m)
   return m.ping ~= "healthy" and m.ping or nil
 end
 
+functions.heading = func {
+  summary = "heading(ucp) → the words before the line of `picture`, such as \"UCP 3.2.5\"; nil if UCP may not be installed",
+  call = function(u) return seen(u, "installed") and "UCP " .. tostring(u.version or "of unknown version") or nil end,
+}
+
 functions.picture = func {
-  summary = "picture(ucp) → one line, such as \"UCP 3.2.5: node1; no answer: node2, node3. ucp-kv on 1 of 3 managers, 2 needed: NO QUORUM\"",
+  summary = "picture(ucp) → one line, such as \"node1; no answer: node2, node3. ucp-kv on 1 of 3 managers, 2 needed: NO QUORUM\"",
   call = function(u)
     local members = list{}
     for node, m in pairs(u.managers) do members[#members + 1] = { name = node, state = state_of(u, m) } end
@@ -259,7 +264,7 @@ functions.picture = func {
       return "no UCP: " .. names .. (left ~= "" and ". Parts of UCP are left on " .. left or "")
     end
     local q, a = u.quorum, u.auth
-    local line = "UCP " .. tostring(u.version or "of unknown version") .. ": " .. names .. ". ucp-kv on " .. q.answering .. " of " .. q.voters ..
+    local line = names .. ". ucp-kv on " .. q.answering .. " of " .. q.voters ..
       (q.voters == 1 and " manager, " or " managers, ") .. q.needed .. " needed: " .. (q.held and "quorum" or "NO QUORUM")
     if a.held ~= q.held then line = line .. ". ucp-auth-store on " .. a.answering .. " of " .. a.voters .. ": " .. (a.held and "quorum" or "NO QUORUM") end
     return line

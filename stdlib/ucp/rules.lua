@@ -57,7 +57,7 @@ rules.restore_over_installed = rule {
     local was = before.ucp
     if lib.installed(was) then
       if was.id == nil or state.ucp.id == was.id then return nil end
-      return "UCP is restored while another UCP is installed: " .. ucp.picture(was)
+      return "UCP is restored while another UCP is installed: " .. (ucp.heading(was) or "UCP") .. ": " .. ucp.picture(was)
     end
     local node, n = next(lib.left(was))
     if node then

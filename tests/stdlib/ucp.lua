@@ -73,7 +73,10 @@ end
 local function fine(before, after)
   for _, rule in ipairs{ "restore_over_installed", "uninstall_with_dead_nodes", "layer", "second_swarm" } do same(nil, never(rule, before, after), rule) end
 end
-local function picture(state) return ucp.picture(state.ucp) end
+local function picture(state)
+  local heading = ucp.heading(state.ucp)
+  return (heading and heading .. ": " or "") .. ucp.picture(state.ucp)
+end
 local function holds(name, state) return ucp[name].holds(state) end
 
 -- ---- versions ------------------------------------------------------------------------------------------------------
