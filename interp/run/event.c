@@ -99,7 +99,7 @@ const struct event_info event_infos[EV_COUNT] = {
                   {"check", "postcondition: its expression; absent if quorate could not evaluate it"},
                   {"message", "postcondition: its message"}}},
     [EV_STOPPING] = {"run.stopping", "From now on, no step begins.",
-                     {{"why", "the reason"}, {"cause", "'lock' if the lock on the engines was lost"}}},
+                     {{"why", "the reason"}, {"cause", "'lock' if the lock on the engines or members was lost"}}},
     [EV_RUN_ENDED] = {"run.ended", "The run is over.",
                       {{"outcome", "ok, failed, unknown, refused or undone"},
                        {"exit", "exit status"},
@@ -107,11 +107,12 @@ const struct event_info event_infos[EV_COUNT] = {
                        {"step", "if a step is the reason for the outcome: the path of the step instance"},
                        {"checks", "if checks are the reason for the outcome: a list of {id, check, message, unknown, fix}. "
                                   "unknown: a fact was missing. fix: a list of {runbook, inputs, attest, advice}"}}},
-    [EV_LOCK] = {"run.lock", "The lock was taken, lost, released or kept, or the run has no lock. The lock is on the engines, or in the journal if the site has no engines.",
-                 {{"what", "held, lost, released, minority (the operator approved a lock on fewer engines than a majority), "
+    [EV_LOCK] = {"run.lock", "The lock was taken, lost, released or kept, or the run has no lock. The lock is on the engines, "
+                             "or in the journal if the site has no engines. A run that promotes or fences also locks members.",
+                 {{"what", "held, lost, released, minority (the operator approved a lock on fewer nodes than a majority), "
                            "none (the operator approved a run without a lock), or kept (the lock stays until the run is resumed)"},
                   {"fence", "fencing number, greater than the numbers of all earlier locks"},
-                  {"on", "nodes whose engines have the lock"},
+                  {"on", "nodes that have the lock"},
                   {"silent", "nodes that did not answer: {node: why}"},
                   {"how", "if the operator approved a minority or no lock: the source of the approval, terminal or --yes"},
                   {"text", "a description for people"}}},

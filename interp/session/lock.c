@@ -2,6 +2,7 @@
 
 #include "docker/volume_wire.h"
 #include "lock/shell_wire.h"
+#include "runbook/clusters.h"
 #include "ui/out.h"
 #include "value/suggest.h"
 
@@ -80,7 +81,7 @@ struct quorum_lock *lock_on_engines(struct app *c, const char *run_id, const cha
 }
 
 struct quorum_lock *lock_on_members(struct app *c, const struct runbook *rb, const char *run_id, const char *const *held) {
-    const struct val *members = NULL; (void)rb;
+    const struct val *members = rb ? runbook_cluster_hosts(c->arena, rb) : site_cluster_hosts(c->arena, c->site);
     const char **nodes = arena_array(c->arena, const char *, val_len(members) + 1);
     size_t n = 0;
     for (size_t i = 0; i < val_len(members); i++)

@@ -66,6 +66,19 @@ bool repository_write(struct app *c, const char *dir, const char *site_head) {
     return true;
 }
 
+/* diagnose can say nothing about an example without a cluster, so the user then begins with the plan of its first runbook. */
+static const char *first_command(struct app *c) {
+    const char *runbook = NULL;
+    for (const struct embedded_file *f = embedded_files; c->opt.example && f->name; f++) {
+        const char *path = repository_path(c, f), *suffix = path ? strchr(path, '.') : NULL;
+        if (path && !strcmp(path, "site.yaml") && strstr((const char *)f->data, "\nclusters:"))
+            return "diagnose";
+        if (!runbook && suffix && !strcmp(suffix, ".yaml") && !strncmp(path, "runbooks/", 9))
+            runbook = arena_strndup(c->arena, path + 9, (size_t)(suffix - path) - 9);
+    }
+    return runbook ? arena_printf(c->arena, "plan %s", runbook) : "diagnose";
+}
+
 void repository_finish(struct app *c, const char *dir) {
     const char *why = git_init(c->arena, dir);
     out_printf(stdout, "quorate created these files in %s:\n", dir);
@@ -77,5 +90,5 @@ void repository_finish(struct app *c, const char *dir) {
     out_adds(stdout, c->opt.example ? "Read README.md, and put your nodes and settings in site.yaml. Then run:\n"
                                     : "Check the nodes in site.yaml. Then run:\n");
     out_printf(stdout, "  cd %s%s\n", *dir == '-' ? "./" : "", arena_shell_word(c->arena, dir));
-    out_adds(stdout, "  quorate test\n  quorate diagnose\n");
+    out_printf(stdout, "  quorate test\n  quorate %s\n", first_command(c));
 }

@@ -69,7 +69,8 @@ static void on_reply(void *ud, const struct lock_reply *r) {
 static struct asked *begin(struct bench *b, struct lock_wire *w, enum lock_request request, const char *run) {
     struct asked *q = arena_new_of(b->a, struct asked);
     *q = (struct asked){.bench = b};
-    const struct lock_holder who = {.run = run, .token = arena_printf(b->a, "of-%s", run), .user = "o'n \"$(id)\"\n*", .host = "h"};
+    const struct lock_holder who = {.run = run, .token = arena_printf(b->a, "of-%s", run),
+                                    .user = "o'n \"$(id)\"\n*", .host = "h"};
     b->pending++;
     w->call(w, &(struct lock_call){.node = "n1", .request = request, .holder = &who, .done = on_reply, .ud = q});
     return q;
