@@ -121,10 +121,12 @@ reached_or_ended() { quorate_ended "$1" || journal_has "$2"; }
 
 # ---- exactly three kills
 
-# planned_steps RUNBOOK OPTION...: prints the paths of the planned actions and waits, up to the last action.
+# planned_steps RUNBOOK OPTION...: prints the paths of the planned actions, commands and waits, up to the last action
+# or command.
 planned_steps() {
 	quorate_as plan plan "$@" -o json
-	said plan | jq -Rr 'fromjson? | select(.type == "plan") | .lines | map(select(.will == "wait" or (.will != "skip" and .will != "each" and .uses))) |
+	said plan | jq -Rr 'fromjson? | select(.type == "plan") | .lines | map(.uses //= (select(.will == "run").with // null)) |
+		map(select(.will == "wait" or (.will != "skip" and .will != "each" and .uses))) |
 		.[:1 + (map(.uses != null) | rindex(true) // -1)][].path'
 	[[ $(status_of plan) != 0 ]] || rm "$BATS_FILE_TMPDIR/plan.out"
 }
