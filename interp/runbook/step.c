@@ -188,6 +188,8 @@ static bool has_form(struct loading *ld, const struct val *v, const char *forms_
 static void check_keys(struct loading *ld, const struct val *v, const struct step *st) {
     for (const struct rule *r = rules; r < rules + sizeof rules / sizeof *rules; r++) {
         const struct val_pair *p = val_pair(v, r->key);
+        if (!strcmp(r->key, "timeout") && step_change_key(v)) /* it limits the wait for the member's new role */
+            continue;
         const bool needs_change = r->not_runbook && strcmp(r->key, "retry") && strcmp(r->key, "timeout");
         if (p && (!has_form(ld, v, r->forms) || (r->not_runbook && st->kind == STEP_RUNBOOK) ||
                      (needs_change && st->kind == STEP_PROBE)))
