@@ -173,7 +173,7 @@ static int unlock(struct app *c, const struct places *p, const char *run) {
     int status = unlock_confirm(c, &h, arena_new_of(c->arena, struct lock_waiting));
     if (!status && is_in_journal(p, run)) {
         const size_t errors = c->err->nerrors;
-        status = site_lock_remove(c, run);
+        status = site_lock_remove(c, run, p->nlocks > 0);
         if (c->err->nerrors > errors) /* another process may have resumed the run */
             return status;
     }

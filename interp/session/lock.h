@@ -40,7 +40,8 @@ int lock_site(struct app *c, bool resume, struct lock_waiting *w, struct executi
 struct site_taker;
 struct lock_holder site_lock_holder(const struct store_owner *o);
 bool site_lock_show(struct app *c, struct site_taker *ret); /* prints and returns the holder. false: c->err has an error */
-int site_lock_remove(struct app *c, const char *run_id);    /* returns the exit status, but EXIT_DONE with an error in c->err */
+/* Returns the exit status. After an error, also returns EXIT_DONE, so the caller must check c->err. */
+int site_lock_remove(struct app *c, const char *run_id, bool has_other_locks);
 
 /* ---- unlock_confirm.c ---- */
 

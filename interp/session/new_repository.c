@@ -90,5 +90,6 @@ void repository_finish(struct app *c, const char *dir) {
     out_adds(stdout, c->opt.example ? "Read README.md, and put your nodes and settings in site.yaml. Then run:\n"
                                     : "Check the nodes in site.yaml. Then run:\n");
     out_printf(stdout, "  cd %s%s\n", *dir == '-' ? "./" : "", arena_shell_word(c->arena, dir));
-    out_printf(stdout, "  quorate test\n  quorate %s\n", first_command(c));
+    out_adds(stdout, "  quorate test\n");
+    out_printf(stdout, "  quorate %s\n", first_command(c));
 }

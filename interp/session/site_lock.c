@@ -117,7 +117,7 @@ bool site_lock_show(struct app *c, struct site_taker *ret) {
     return ok;
 }
 
-int site_lock_remove(struct app *c, const char *run_id) {
+int site_lock_remove(struct app *c, const char *run_id, bool has_other_locks) {
     const char *site = store_site_id(c->arena, c->site->name);
     struct site_taker now = {0};
     struct store *s;
@@ -127,7 +127,7 @@ int site_lock_remove(struct app *c, const char *run_id) {
     const bool is_taken = s->ops->own(s, run_id, c->err) && s->ops->take_site(s, site, run_id, &now, c->err);
     const int status = !is_taken && now.owner ? refused(c, s, &now) : EXIT_DONE;
     if (is_taken && s->ops->give_site(s, site, false, c->err))
-        out_printf(stdout, "removed\n");
+        out_printf(stdout, "%sremoved\n", has_other_locks ? "journal: " : "");
     s->ops->close(s);
     return status;
 }
