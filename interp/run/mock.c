@@ -2,8 +2,8 @@
 
 #include "base/map.h"
 #include "run/step_name.h"
+#include "runbook/reading.h"
 #include "value/json.h"
-#include "value/schema.h"
 
 #include <string.h>
 
@@ -17,16 +17,22 @@ static const char http_action[] = "host.http";
 
 /* ---- checking ---- */
 
-static bool check_outputs(const struct step *st, const char *name, const struct val *outputs, struct err *err) {
+bool mock_check_outputs(
+    const struct step *st, const char *name, const struct val *outputs, const struct field *more, struct err *err) {
     static const struct field command_fields[] = {
         {"stdout", F_STRING | F_NUMBER | F_INT | F_BOOL, false, "the output", NULL, NULL},
         {"stderr", F_STRING, false, "the error output", NULL, NULL}, {"status", F_INT, false, "the exit status", NULL, NULL},
         {"value", F_ANY, false, "the output as JSON", NULL, NULL}, {0}};
     const char *what = arena_printf(err->arena, "the mock of '%s'", name);
-    if (st->kind == STEP_COMMAND)
-        return schema_check(outputs, command_fields, NULL, what, err);
-    const struct val *declared = val_get(st->def->decl, "outputs");
-    struct field *fields = arena_array(err->arena, struct field, val_len(declared) + 1);
+    const struct val *declared = st->def ? val_get(st->def->decl, "outputs") : NULL;
+    size_t n = st->def ? val_len(declared) : sizeof command_fields / sizeof *command_fields - 1, nmore = 0;
+    while (more && more[nmore].key)
+        nmore++;
+    struct field *fields = arena_array(err->arena, struct field, n + nmore + 1);
+    for (size_t i = 0; !st->def && i < n; i++)
+        fields[i] = command_fields[i];
+    for (size_t i = 0; i < nmore; i++)
+        fields[n + i] = more[i];
     for (size_t i = 0; i < val_len(declared); i++) {
         const char *type = val_get_str(declared->map.pairs[i].val, "type", "");
         fields[i] = (struct field){.key = declared->map.pairs[i].key,
@@ -37,9 +43,31 @@ static bool check_outputs(const struct step *st, const char *name, const struct 
     return schema_check(outputs, fields, NULL, what, err);
 }
 
+const struct part *mock_reading(const struct runbook *rb, const char *name) {
+    if (strncmp(name, "state.", 6) != 0 || (strchr(name, '[') && name[strlen(name) - 1] != ']'))
+        return NULL;
+    return reading_find(rb, name + 6, strcspn(name + 6, "["));
+}
+
+/* Adds a hint to the error about an unknown step, if the name seems to mean a reading. */
+static void suggest_reading(const struct runbook *rb, const char *written, struct err *err) {
+    const bool has_prefix = !strncmp(written, "state.", 6);
+    const char *name = has_prefix ? written + 6 : written;
+    const struct part *part = reading_find(rb, name, strcspn(name, "[."));
+    if (part)
+        diag_hint(err, err->last, "for the reading, write state.%s%s", part->name,
+            part->reading->step.for_each ? arena_printf(err->arena, " or state.%s[ITEM]", part->name) : "");
+    else if (has_prefix)
+        diag_hint(err, err->last, "the runbook has no such reading. For a probe or a cluster, use 'set'");
+}
+
 static bool check_mock(struct arena *a, const struct runbook *rb, const struct val_pair *p, struct err *err) {
     const struct named_step *named;
+    if (mock_reading(rb, p->key))
+        return true;
     const size_t nsteps = step_name_resolve(a, rb, p->key, true, p->mark, &named, err);
+    if (!nsteps)
+        suggest_reading(rb, p->key, err);
     const size_t ntries = val_is(p->val, VAL_LIST) ? val_len(p->val) : 1;
     bool ok = nsteps && ntries;
     if (!ntries)
@@ -48,11 +76,11 @@ static bool check_mock(struct arena *a, const struct runbook *rb, const struct v
         if (named[i].step->kind != STEP_COMMAND && named[i].step->kind != STEP_ACTION) {
             struct diag *d = err_add(
                 err, p->mark, "no-outputs", "'%s' is not a command or an action, so it cannot have a mock", named[i].path);
-            diag_hint(err, d, "to change the state that a step reads, use 'set' or 'happen'");
+            diag_hint(err, d, "to change the state that a step reads, use 'set', 'happen' or a mock of state.NAME");
             return false;
         }
         for (size_t k = 0; k < ntries; k++)
-            ok &= check_outputs(named[i].step, p->key, val_is(p->val, VAL_LIST) ? val_at(p->val, k) : p->val, err);
+            ok &= mock_check_outputs(named[i].step, p->key, val_is(p->val, VAL_LIST) ? val_at(p->val, k) : p->val, NULL, err);
     }
     return ok;
 }
@@ -131,7 +159,11 @@ static struct val *merged(struct arena *a, const struct val *below, const struct
 
 const struct val *mocks_next(
     struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with, const char **ret_failure) {
-    const struct val *mock = next_try(m, path);
+    return mock_outputs(a, st, next_try(m, path), with, ret_failure);
+}
+
+const struct val *mock_outputs(
+    struct arena *a, const struct step *st, const struct val *mock, const struct val *with, const char **ret_failure) {
     struct val *out = merged(a, NULL, mock);
     const long long status = val_get_int(mock, "status", is_http(st) ? 200 : 0);
     *ret_failure = NULL;

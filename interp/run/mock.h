@@ -3,6 +3,7 @@
 #define RUN_MOCK_H
 
 #include "runbook/runbook.h"
+#include "value/schema.h"
 
 struct mocks;
 
@@ -16,6 +17,14 @@ bool mocks_has(const struct mocks *m, const char *path);
  * *ret_failure: why a real step with these outputs would fail, or NULL. */
 const struct val *mocks_next(struct mocks *m, struct arena *a, const struct step *st, const char *path, const struct val *with,
                              const char **ret_failure);
+/* Like mocks_next, for the outputs of one try. */
+const struct val *mock_outputs(
+    struct arena *a, const struct step *st, const struct val *mock, const struct val *with, const char **ret_failure);
+/* Checks the keys of one try. more: further accepted keys, or NULL. */
+bool mock_check_outputs(
+    const struct step *st, const char *name, const struct val *outputs, const struct field *more, struct err *err);
+/* Returns the reading that a name such as state.disk or state.disk[db1] means, or NULL. */
+const struct part *mock_reading(const struct runbook *rb, const char *name);
 /* Returns the result of mocks_next with the other outputs of the rehearsed action. */
 const struct val *mock_completed(struct arena *a, const struct step *st, const struct val *mock, const struct val *rehearsed);
 

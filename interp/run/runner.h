@@ -6,6 +6,7 @@
 #include "run/event.h"
 #include "run/inject.h"
 #include "run/mock.h"
+#include "run/mock_readings.h"
 #include "steps/change.h"
 #include "task/task.h"
 
@@ -54,9 +55,13 @@ struct runner_ops {
     void (*begun)(struct runner *r, const char *path, const struct step *st, int attempt);
     /* Called if the condition of a wait_for is not true at the first check. A rehearsal then applies the step's effects. NULL for a real cluster. */
     void (*waited)(struct runner *r, const char *path, const struct step *st, const struct val *effect);
-    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` and conditions
-     * on readings hold. NULL for a real cluster. */
+    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` holds. NULL for a
+     * real cluster. */
     bool (*knows_outputs)(struct runner *r, const char *path);
+    bool (*knows_reading)(struct runner *r, const char *name); /* whether a test has a mock of it. NULL for a real cluster */
+    /* Called each time the condition of a wait_for or a verify is not true. Returns whether to assume that a wait for readings
+     * succeeds. NULL for a real cluster. */
+    bool (*wait_continues)(struct runner *r, const char *path, const struct expr *condition);
     /* Applies a stage to the simulated cluster, like change_apply. NULL for a real cluster. */
     const char *(*change)(struct runner *r, const struct step *st, const struct val *change, enum change_stage stage);
     void (*cancel)(struct runner *r, const char *path); /* cancels the action of the item with this path. The runner still calls `done` */
@@ -78,6 +83,9 @@ struct runner {
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
 /* Observes a reading with the function `act` of a live runner. */
 void runner_read(struct runner *r, struct sandbox *sandbox, const struct probe_call *call);
+/* Returns the value of one call of a reading that has ended in this way. Evaluates `parse`. */
+const struct val *reading_value(struct arena *a, struct sandbox *sandbox, const struct probe_call *probe, const struct val *call,
+    enum outcome outcome, const struct val *outputs, const char *message);
 /* Observes call->cluster with a live runner. */
 void runner_ask_members(struct runner *r, const struct probe_call *call);
 /* Returns a runner that changes only a model of the cluster. At first, the model has the values in `state`, which come from a world file. */
@@ -86,7 +94,9 @@ struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *
  * state.attested when the first action that needs an attestation starts. The library's events read state.attested, so that attested members never come back. */
 void runner_world_inject(struct runner *r, struct injections *injections, const struct val *attested);
 /* Sets the outputs of steps. An injected outcome has priority over a mock. */
-void runner_world_mock(struct runner *r, struct mocks *mocks);
+void runner_world_mock(struct runner *r, struct mocks *mocks, struct reading_mocks *readings);
+/* Reports the success of a step to the mocks of the readings. */
+void runner_world_succeeded(struct runner *r, const char *path);
 /* Sets a value in the model. path: a path below `state`, such as "db.cluster.autolock". If v is null, the function removes the value. */
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err);
 const struct model *runner_world_model(const struct runner *r);

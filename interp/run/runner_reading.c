@@ -73,6 +73,11 @@ static const struct val *value_of(
                : v;
 }
 
+const struct val *reading_value(struct arena *a, struct sandbox *sandbox, const struct probe_call *probe, const struct val *call,
+    enum outcome outcome, const struct val *outputs, const char *message) {
+    return value_of(&(struct observing){.sandbox = sandbox, .arena = a, .call = *probe}, call, outcome, outputs, message);
+}
+
 static void report(void *ud) {
     struct observing *o = ud;
     struct val *by_key = val_map_new(o->arena);

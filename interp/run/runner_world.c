@@ -17,6 +17,7 @@ struct world {
     struct map *acts; /* path → struct act *. For a finished action, the value is the address of this struct */
     struct injections *injections; /* or NULL */
     struct mocks *mocks;           /* or NULL */
+    struct reading_mocks *readings; /* NULL unless this is a test */
     const struct val *attested;    /* attested members that are not in the model yet, or NULL */
     bool fail_probe;               /* the probe step that begins now must fail */
 };
@@ -56,6 +57,8 @@ static void probe_due(void *ud) {
     struct probe *p = ud;
     struct arena *a = arena_new();
     struct err *errs = err_new(a);
+    if (p->call.reading && p->world->readings)
+        reading_mocks_read(p->world->readings, p->world->model, &p->call);
     const char *part = p->call.part && model_has(p->world->model, p->call.part) ? p->call.part : p->call.def->family;
     const struct val *v = NULL;
     const char *quoted;
@@ -65,6 +68,8 @@ static void probe_due(void *ud) {
         p->call.done(p->call.ud, false, NULL, "rehearsed: the probe fails");
     else if (!model_get(p->world->model, part, a, &v, errs))
         p->call.done(p->call.ud, false, NULL, first_error(errs));
+    else if (!v && p->call.reading && p->world->readings)
+        p->call.done(p->call.ud, false, NULL, arena_printf(a, "the test has no mock of state.%s", p->call.part));
     else if (!v)
         p->call.done(p->call.ud, false, NULL, arena_printf(a, "the world file of this rehearsal has no state.%s", part));
     else if (val_unobserved_why(v))
@@ -325,6 +330,22 @@ static bool world_knows_outputs(struct runner *r, const char *path) {
     return (in && !strcmp(in->outcome, "timeout")) || mocks_has(w->mocks, path);
 }
 
+static bool world_knows_reading(struct runner *r, const char *name) {
+    const struct world *w = (struct world *)r;
+    return w->readings && reading_mocks_has(w->readings, name);
+}
+
+/* A test states how its readings change, but a plain rehearsal cannot know this. */
+static bool world_wait_continues(struct runner *r, const char *path, const struct expr *condition) {
+    struct world *w = (struct world *)r;
+    const struct injection *in = inject_outcome(w->injections, path, 1);
+    if (in && !strcmp(in->outcome, "timeout"))
+        return false;
+    if (w->readings)
+        reading_mocks_wait_continues(w->readings, w->model, path, condition);
+    return !w->readings;
+}
+
 static const char *world_change(struct runner *r, const struct step *st, const struct val *change, enum change_stage stage) {
     struct world *w = (struct world *)r;
     if (w->attested && st->change->model->fn[FN_ATTESTS])
@@ -346,7 +367,8 @@ static void world_close(struct runner *r) {
 
 static const struct runner_ops ops = {
     .probe = world_probe, .act = world_act, .begun = world_begun, .waited = world_waited, .cancel = world_cancel, .close = world_close,
-    .knows_outputs = world_knows_outputs, .change = world_change};
+    .knows_outputs = world_knows_outputs, .knows_reading = world_knows_reading, .wait_continues = world_wait_continues,
+    .change = world_change};
 
 struct runner *runner_world(struct arena *a, struct loop *loop, struct sandbox *sandbox, const struct val *state) {
     struct world *w = arena_new_of(a, struct world);
@@ -362,8 +384,15 @@ void runner_world_inject(struct runner *r, struct injections *injections, const 
     w->attested = val_len(attested) ? attested : NULL;
 }
 
-void runner_world_mock(struct runner *r, struct mocks *mocks) {
-    ((struct world *)r)->mocks = mocks;
+void runner_world_mock(struct runner *r, struct mocks *mocks, struct reading_mocks *readings) {
+    struct world *w = (struct world *)r;
+    w->mocks = mocks;
+    w->readings = readings;
+}
+
+void runner_world_succeeded(struct runner *r, const char *path) {
+    struct world *w = (struct world *)r;
+    reading_mocks_step_succeeded(w->readings, w->model, path);
 }
 
 bool runner_world_set(struct runner *r, const char *path, const struct val *v, struct mark at, struct err *err) {

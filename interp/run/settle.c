@@ -154,13 +154,22 @@ static bool settle_prediction(struct live *l, const char **ret_cause) {
     return true;
 }
 
-/* Whether a test has given everything that `verify` reads. A mock gives the outputs of a step, but does not predict the state. */
+/* Whether a test has given everything that `verify` reads. Mocks give the outputs of steps and readings, but no other
+ * part of the state. */
 static bool verifies_mock(const struct live *l) {
     struct runner *r = l->x->spec->runner;
     const struct step *st = l->item->fan->step;
     struct map *parts = map_new(l->x->scratch);
+    if (!st->verify)
+        return false;
     parts_of_expr(l->x->spec->ld, st->in, st->verify, parts);
-    return r->ops->knows_outputs && r->ops->knows_outputs(r, l->item->path) && !map_count(parts);
+    for (struct map_iter it = map_iter(parts); map_next(&it);)
+        if (!r->ops->knows_reading || !r->ops->knows_reading(r, it.key))
+            return false;
+    bool needs_outputs = !map_count(parts);
+    for (const struct expr_ref *ref = st->verify->refs; ref && ref < st->verify->refs + st->verify->nrefs; ref++)
+        needs_outputs |= !strcmp(ref->names[0], "steps") && (ref->n < 2 || !strcmp(ref->names[1], st->id));
+    return !needs_outputs || (r->ops->knows_outputs && r->ops->knows_outputs(r, l->item->path));
 }
 
 static void settle(struct live *l) {
@@ -187,6 +196,8 @@ static void settle(struct live *l) {
         if (r.status == CALL_OK && !r.ok && !x->spec->runner->real && !step_is_modelled(st) && !verifies_mock(l)) {
             live_note(l, "quorate assumes that 'verify' holds, because no 'effect' predicts what the step changes");
         } else if (!r.ok) {
+            if (st->verify && x->spec->runner->ops->wait_continues)
+                (void)x->spec->runner->ops->wait_continues(x->spec->runner, it->path, st->verify);
             if (may_look_again(l))
                 return;
             l->outcome = OUT_FAILED;

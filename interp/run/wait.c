@@ -59,8 +59,8 @@ static void wait_look(struct live *l) {
     const struct evaluated r = eval_condition(&x->ev, origin_of_item(l->item), NULL, st->wait);
     const bool known = r.status == CALL_OK;
     struct runner *runner = x->spec->runner;
-    const bool is_assumed = !r.ok && l->announced && !st->neffects && reading_in_expr(st->in, st->wait) &&
-                            runner->ops->knows_outputs && !runner->ops->knows_outputs(runner, l->item->path);
+    const bool may_assume = !r.ok && runner->ops->wait_continues && runner->ops->wait_continues(runner, l->item->path, st->wait);
+    const bool is_assumed = may_assume && l->announced && !st->neffects && reading_in_expr(st->in, st->wait);
     if (is_assumed)
         live_note(l, "quorate assumes that the condition becomes true, because a rehearsal runs no readings");
     if (r.ok || is_assumed) {

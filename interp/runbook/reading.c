@@ -227,11 +227,27 @@ static bool ref_reads(const struct expr_ref *r, const char *part) {
     return !strcmp(r->names[0], "state") && (r->n < 2 || !strcmp(r->names[1], part));
 }
 
+bool expr_reads_part(const struct expr *e, const char *part) {
+    for (size_t i = 0; i < e->nrefs; i++)
+        if (ref_reads(&e->refs[i], part))
+            return true;
+    return false;
+}
+
+const struct part *reading_find(const struct runbook *rb, const char *name, size_t len) {
+    for (const struct part *p = rb->parts; p < rb->parts + rb->nparts; p++)
+        if (p->reading && strlen(p->name) == len && !memcmp(p->name, name, len))
+            return p;
+    const struct part *found = NULL;
+    for (size_t i = 0; !found && i < rb->nall; i++)
+        found = rb->all[i]->sub ? reading_find(rb->all[i]->sub, name, len) : NULL;
+    return found;
+}
+
 const char *reading_in_expr(const struct runbook *rb, const struct expr *e) {
     for (const struct part *p = rb->parts; e && p < rb->parts + rb->nparts; p++)
-        for (size_t i = 0; part_is_read(p) && i < e->nrefs; i++)
-            if (ref_reads(&e->refs[i], p->name))
-                return p->name;
+        if (part_is_read(p) && expr_reads_part(e, p->name))
+            return p->name;
     return NULL;
 }
 

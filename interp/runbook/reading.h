@@ -20,6 +20,9 @@ enum call_result reading_calls(struct loader *ld, const struct part *part, const
 bool part_is_read(const struct part *p);
 /* Returns the name of the first such part that the expression reads, or NULL. e can be NULL. */
 const char *reading_in_expr(const struct runbook *rb, const struct expr *e);
+bool expr_reads_part(const struct expr *e, const char *part);
+/* Returns the reading with this name in the runbook or in a runbook that it uses, or NULL. */
+const struct part *reading_find(const struct runbook *rb, const char *name, size_t len);
 /* Whether this runbook has a reading. deep: or a runbook that it uses. */
 bool runbook_has_readings(const struct runbook *rb, bool deep);
 /* Adds to `keys` the items of a reading that an expression reads, as in state.disk.db1 or state.disk[item]. Returns false if the

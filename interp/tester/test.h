@@ -44,6 +44,7 @@ struct trial {
     struct loop *loop;
     struct runner *runner;
     struct injections *injections;
+    struct reading_mocks *readings;
     const struct val *world, *site, *run, *answers;
     struct prepared prepared;
     /* the result */
@@ -53,6 +54,7 @@ struct trial {
     const struct val *checks; /* the checks that refused the plan or ended the run, as in the record run.ended; or NULL */
     const char **begun; /* paths of the started steps, in order */
     size_t nbegun, capbegun;
+    struct val *started; /* path of a step that `expect.with` names → its inputs as text, or else its title */
     /* the failed expectations, allocated in the program's arena */
     const char **faults;
     size_t nfaults;
@@ -84,6 +86,8 @@ void test_run(struct tester *t, const struct test_file *f, const struct val *kas
 /* These functions add lines about failed expectations. test_fault adds one line, and test_faults_of adds a line for each error in err. */
 void test_fault(struct trial *x, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void test_faults_of(struct trial *x, const struct err *err);
+/* Keeps the inputs of a step that has started, if `expect.with` needs them. */
+void test_step_started(struct trial *x, const struct event *e);
 /* Checks that the runbook has all steps that the expectations name. */
 bool test_expects(struct trial *x, struct err *err);
 /* Compares the expectation with the error that prevented a plan. */

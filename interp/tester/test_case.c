@@ -3,6 +3,7 @@
 #include "plan/fixes.h"
 #include "plan/explore.h"
 #include "runbook/clusters.h"
+#include "runbook/reading.h"
 #include "store/none.h"
 
 #include <string.h>
@@ -94,6 +95,22 @@ static const struct val *entries_of(struct trial *x, const char *key) {
     return entries;
 }
 
+/* A mock replaces the value of its reading, so the case's own `set` would have no effect. */
+static bool check_set_readings(struct trial *x, struct err *err) {
+    const struct val *set = without_state(x, val_get(x->kase, "set")), *mocks = entries_of(x, "mock");
+    for (size_t i = 0; i < val_len(set); i++)
+        for (size_t k = 0; k < val_len(mocks); k++) {
+            const struct val_pair *p = &set->map.pairs[i];
+            const struct part *part = mock_reading(x->f->rb, mocks->map.pairs[k].key);
+            if (!part || part != reading_find(x->f->rb, p->key, strcspn(p->key, ".")))
+                continue;
+            diag_hint(err, err_add(err, p->mark, "misplaced-key", "state.%s has a mock, so 'set' cannot change it", part->name),
+                "give this case its own mock of state.%s", part->name);
+            return false;
+        }
+    return true;
+}
+
 /* Creates the site, the simulated cluster, the loop and the clock. If the test file has an error, returns false with the error in x->t->c->err. */
 static bool set_up(struct trial *x) {
     struct app *c = x->t->c;
@@ -128,9 +145,12 @@ static bool set_up(struct trial *x) {
     x->answers = entries_of(x, "answer");
     ok = exec_answers_check(a, x->f->rb, site, x->answers, c->err) && ok;
     struct mocks *mocks = mocks_new(a, x->f->rb, entries_of(x, "mock"), c->err);
-    runner_world_mock(x->runner, mocks);
+    x->readings = reading_mocks_new(a, c->sandbox, x->f->rb, entries_of(x, "mock"), c->err);
+    x->started = val_map_new(a);
+    ok = check_set_readings(x, c->err) && ok;
+    runner_world_mock(x->runner, mocks, x->readings);
     runner_world_inject(x->runner, x->injections, attest);
-    return ok && mocks;
+    return ok && mocks && x->readings;
 }
 
 static void tear_down(struct trial *x) {
@@ -157,8 +177,11 @@ static void watch(struct screen *s, const struct event *e, const struct run *r) 
         x->message = val_get_str(e->data, "message", "");
         x->checks = val_get(e->data, "checks");
     }
+    if ((e->type == EV_ACTED || e->type == EV_ENDED) && outcome_of(val_get_str(e->data, "outcome", NULL)) == OUT_OK)
+        runner_world_succeeded(x->runner, e->path);
     if (!it || !it->fan)
         return;
+    test_step_started(x, e);
     if (x->nbegun == x->capbegun) {
         x->capbegun = x->capbegun ? 2 * x->capbegun : 64;
         const char **all = arena_array(x->arena, const char *, x->capbegun);
@@ -278,6 +301,10 @@ static const char *plan_key(struct trial *x) {
         val_list_add(x->arena, v, own ? own : val_null());
     }
     val_list_add(x->arena, v, val_get(x->f->doc, "set") && !val_get(x->kase, "world") ? val_get(x->f->doc, "set") : val_null());
+    const struct val *mocks = entries_of(x, "mock");
+    for (const struct val_pair *p = mocks->map.pairs; p && p < mocks->map.pairs + val_len(mocks); p++)
+        if (mock_reading(x->f->rb, p->key))
+            val_list_add(x->arena, v, val_map_with(x->arena, val_map_new(x->arena), p->key, p->val));
     val_digest(v, digest);
     return arena_strdup(x->arena, digest);
 }
@@ -310,6 +337,9 @@ static bool run_it(struct trial *x) {
     coverage_plan(x->f->coverage, x->prepared.plan);
     if (!refusal(x) && strcmp(val_get_str(x->expect, "verdict", "safe"), "refused") != 0)
         rehearse(x);
+    struct err *unused = err_new(x->arena);
+    if (!reading_mocks_judge(x->readings, val_get(x->kase, "mock"), unused))
+        test_faults_of(x, unused);
     return !x->t->interrupted;
 }
 

@@ -18,6 +18,8 @@ static const struct field expect_fields[] = {
     {"exit", F_INT, false, "The exit status. Default: 0, or 4 for a refused plan, or 3 for a refused input.", NULL, NULL},
     {"order", F_LIST, false, "Steps that begin in this order. Other steps can run between them.", NULL, NULL},
     {"never", F_LIST, false, "Steps that must not begin.", NULL, NULL},
+    {"with", F_MAP, false, "STEP → a text in the step's command line, in its other inputs, or in the text of a manual step.",
+     NULL, NULL},
     {"message", F_STRING, false, "A text in the last line of the run, in the refusal or in the error.", NULL, NULL},
     {"check", F_STRING, false,
      "The ID of the precondition that refuses the plan, or of a check that ends the run. Or a capability in `requires`.",
@@ -33,7 +35,10 @@ static const struct field expect_fields[] = {
     {"world", F_STRING | F_MAP, false, "The simulated cluster: a world file beside this file or in the library, or the content of a world file. " \
                                      "Default: the nodes of the site, with no state.", NULL, NULL}, \
         {"set", F_MAP, false, "Changes of the state before the test starts: path → value.", NULL, NULL},                           \
-        {"mock", F_MAP, false, "Outputs of commands and actions: STEP → {stdout, status, …}, or a list for successive tries.", NULL, NULL}, \
+        {"mock", F_MAP, false, "Outputs of commands and actions: STEP → {stdout, status, …}, or a list for successive tries. " \
+                               "For a reading, write state.NAME or state.NAME[ITEM]. Its answers can also have `unreachable: " \
+                               "true`. An answer with `after: STEP` begins when this step has succeeded. Any other answer " \
+                               "begins when a wait_for or a verify has rejected the answer before it.", NULL, NULL}, \
         {"answer", F_MAP, false, "Values for prompts: STEP → value.", NULL, NULL}, \
         {"inputs", F_MAP, false, "Inputs of the runbook.", NULL, NULL},                                                                \
         {"attest", F_LIST, false, "Members that cannot come back with their old state.", NULL, NULL},                                  \
@@ -45,6 +50,7 @@ static const struct field case_fields[] = {
     {"name", F_STRING, true, "A description of the behavior that the case tests.", NULL, NULL},
     COMMON,
     {"fail", F_MAP, false, "Outcomes of steps: STEP[#ATTEMPT] → outcome.", NULL, NULL},
+    {"fail_each", F_LIST, false, "Repeats the case for each of these steps. Each time, one step fails.", NULL, NULL},
     {"happen", F_MAP, false, "Changes of the cluster when a step begins: STEP → EVENT, EVENT=CHOICE, a list of events, or a map from paths in the state to "
                              "values.", NULL, NULL},
     {"expect", F_MAP, false, "The expected result. Default: the run succeeds.", expect_fields, NULL},
@@ -119,11 +125,39 @@ static bool names_unique(struct tester *t, const struct test_file *f) {
     return ok;
 }
 
+/* Replaces each case with `fail_each` by one case for each of its steps. */
+static bool expand_cases(struct app *c, struct test_file *f) {
+    struct val *cases = val_list_new(c->arena);
+    for (size_t i = 0; i < val_len(f->cases); i++) {
+        const struct val *kase = val_at(f->cases, i), *steps = val_get(kase, "fail_each"), *others = val_get(kase, "fail");
+        if (!steps)
+            val_list_add(c->arena, cases, kase);
+        for (size_t k = 0; steps && (!k || k < val_len(steps)); k++) {
+            const struct val *step = val_at(steps, k), *name = val_get(kase, "name");
+            if (!val_cstr(step)) {
+                err_add(c->err, (step ? step : steps)->mark, "wrong-type", "'fail_each' needs names of steps");
+                return false;
+            }
+            struct val *fail = val_map_new(c->arena);
+            for (const struct val_pair *p = others ? others->map.pairs : NULL; p && p < others->map.pairs + val_len(others); p++)
+                val_map_set_marked(c->arena, fail, p->key, p->mark, p->val);
+            val_map_set_marked(c->arena, fail, val_cstr(step), step->mark, val_str(c->arena, "failed"));
+            name = val_marked(c->arena, val_printf(c->arena, "%s (%s fails)", val_cstr(name), val_cstr(step)), name->mark);
+            const struct val *own = val_map_with(c->arena, val_map_with(c->arena, kase, "fail", fail), "name", name);
+            val_list_add(c->arena, cases, val_marked(c->arena, own, kase->mark));
+        }
+    }
+    f->cases = cases;
+    return true;
+}
+
 bool test_load(struct tester *t, const struct source *src, struct test_file *f) {
     struct app *c = t->c;
     if (!yaml_parse(c->arena, src, NULL, &f->doc, c->err) || !schema_check(f->doc, test_fields, NULL, "the file", c->err))
         return false;
     f->cases = val_get(f->doc, "cases");
+    if (!expand_cases(c, f))
+        return false;
     const struct val *named = val_get(f->doc, "runbook");
     const char *base = strrchr(f->name, '/');
     const char *file = arena_printf(c->arena, "%s/%s", f->dir, base ? base + 1 : f->name);

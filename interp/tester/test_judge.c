@@ -53,6 +53,7 @@ static bool expects_steps(struct trial *x, const char *key, struct err *err) {
 bool test_expects(struct trial *x, struct err *err) {
     bool ok = expects_steps(x, "plan", err);
     ok = expects_steps(x, "order", err) && ok;
+    ok = expects_steps(x, "with", err) && ok;
     return expects_steps(x, "never", err) && ok;
 }
 
@@ -212,6 +213,55 @@ static void judge_order(struct trial *x) {
     }
 }
 
+/* The words of a command are separated by spaces, so that a test can write them like a command line. */
+void test_step_started(struct trial *x, const struct event *e) {
+    const struct val *wanted = val_get(x->expect, "with"), *with = val_get(e->data, "with");
+    bool is_needed = false;
+    for (size_t i = 0; i < val_len(wanted); i++)
+        is_needed |= is_named(x, wanted->map.pairs[i].key, e->path);
+    if (!is_needed)
+        return;
+    const struct val *words = val_is(with, VAL_LIST) ? with : val_get(with, "command");
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; val_at(words, i); i++) {
+        val_show(val_at(words, i), &b, 0);
+        buf_addc(&b, ' ');
+    }
+    for (size_t i = 0; val_is(with, VAL_MAP) && i < val_len(with); i++) {
+        if (with->map.pairs[i].val == words)
+            continue;
+        buf_printf(&b, "%s: ", with->map.pairs[i].key);
+        val_show(with->map.pairs[i].val, &b, 0);
+        buf_addc(&b, ' ');
+    }
+    buf_adds(&b, val_len(with) ? "" : val_get_str(e->data, "title", ""));
+    b.len -= b.len && b.data[b.len - 1] == ' ';
+    val_map_set(x->arena, x->started, arena_strdup(x->arena, e->path), val_strn(x->arena, b.data, b.len));
+    buf_done(&b);
+}
+
+static void judge_with(struct trial *x) {
+    const struct val *wanted = val_get(x->expect, "with");
+    for (const struct val_pair *w = wanted ? wanted->map.pairs : NULL; w && w < wanted->map.pairs + val_len(wanted); w++) {
+        const char *text = val_cstr(val_as_text(x->arena, w->val));
+        const struct val_pair *first = NULL;
+        bool is_found = false;
+        for (size_t i = 0; text && i < val_len(x->started); i++) {
+            const struct val_pair *p = &x->started->map.pairs[i];
+            if (!is_named(x, w->key, p->key))
+                continue;
+            first = first ? first : p;
+            is_found |= strstr(val_cstr(p->val), text) != NULL;
+        }
+        if (!text)
+            test_fault(x, "'with' needs a text for '%s', not %s", w->key, val_kind_name(w->val->kind));
+        else if (!first)
+            test_fault(x, "expected that '%s' gets '%s', but it never began", w->key, text);
+        else if (!is_found)
+            test_fault(x, "expected that '%s' gets '%s', but '%s' got: %s", w->key, text, first->key, val_cstr(first->val));
+    }
+}
+
 static void judge_never(struct trial *x) {
     const struct val *never = val_get(x->expect, "never");
     for (size_t i = 0; i < val_len(never); i++)
@@ -264,5 +314,6 @@ void test_judge(struct trial *x) {
     judge_check(x);
     judge_order(x);
     judge_never(x);
+    judge_with(x);
     judge_state(x);
 }

@@ -38,6 +38,8 @@ const struct doc_function doc_functions[] = {
     {"take", "(list, n)", "the first n items", "count(take({4, 5, 6}, 2)) == 2"},
     {"concat", "(...)", "one list with the items of all lists. An argument that is not a list becomes one item",
      "concat(\"rm\", {\"a\", \"b\"})[3] == \"b\""},
+    {"to_map", "(t, key[, value])", "a map of the items. `key` and `value` are like fn. An item without a key is left out",
+     "to_map({{id = \"a\", n = 1}}, \"id\", \"n\").a == 1"},
     {"unique", "(t)", "a list of the items, without repetitions", "count(unique({\"a\", \"b\", \"a\"})) == 2"},
     {"sum", "(t[, fn])", "the sum of the items, or of the results of fn. A text with a number counts as this number",
      "sum({{n = 1}, {n = \"2\"}}, \"n\") == 3"},

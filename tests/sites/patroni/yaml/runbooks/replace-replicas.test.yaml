@@ -1,11 +1,15 @@
 inputs: { replicas: [p3], replace: true, issue: "prod#1", webhook: "https://chat.example/x" }
-set:
-  members:
-    ok: true
-    value:
-      - { name: p1, role: leader, state: running }
-      - { name: p2, role: replica, state: running, lag: 0 }
-      - { name: p3, role: replica, state: running, lag: 20323500032 }
+mock:
+  state.members:
+    - &before
+      value:
+        members:
+          - &p1 { name: p1, role: leader, state: running }
+          - &p2 { name: p2, role: replica, state: running, lag: 0 }
+          - { name: p3, role: replica, state: running, lag: 20323500032 }
+    - &drained { value: { members: [*p1, *p2, { name: p3, tags: { noloadbalance: true } }] } }
+    - &gone { value: { members: [*p1, *p2] } }
+    - &back { value: { members: [*p1, *p2, { <<: *p2, name: p3 }] } }
 cases:
   - name: a replica is drained, removed, and comes back
     mock: { clients: [{ stdout: "3" }, { stdout: "0" }] }
@@ -23,5 +27,5 @@ cases:
     mock: { clients: { stdout: "3" } }
     expect: { exit: 1, never: [stop] }
   - name: the replica is missing at the end
-    happen: { healthy: { members.value: [{ name: p1, role: leader, state: running }] } }
+    mock: { state.members: [*before, *drained, *gone, *back, { <<: *gone, after: healthy }] }
     expect: { exit: 11, message: Not every replica is back }

@@ -1,0 +1,232 @@
+#include "run/mock_readings.h"
+
+#include "run/runner.h"
+#include "run/step_name.h"
+#include "runbook/reading.h"
+
+#include <string.h>
+
+/* One item of a reading. A reading without for_each has one item with the key "". */
+struct cursor {
+    const struct val *answers; /* a list, or NULL if the test has no answers for this item */
+    size_t position;
+    const struct val *call, *with; /* of the first read. See reading_calls */
+    bool is_shared;                /* the answers are those for all items */
+    bool is_due;                   /* the model does not have the current answer yet */
+};
+
+struct mocked {
+    const struct part *part;
+    struct val *answers; /* key of an item → list. "": all other items */
+    struct map *cursors; /* key → struct cursor */
+};
+
+struct reading_mocks {
+    struct arena *arena;
+    struct sandbox *sandbox;
+    struct map *readings;  /* name → struct mocked */
+    struct val *succeeded; /* a map whose keys are the paths of the successful steps, in order */
+};
+
+/* ---- checking ---- */
+
+static const char *item_key(struct arena *a, const char *name) {
+    const char *open = strchr(name, '[');
+    return open ? arena_strndup(a, open + 1, strlen(open) - 2) : "";
+}
+
+static bool check_answer(struct arena *a, const struct runbook *rb, const struct part *part, const char *name,
+    const struct val *answer, bool is_first, struct err *err) {
+    static const struct field more[] = {
+        {"after", F_STRING, false, "the step after whose success this answer begins", NULL, NULL},
+        {"unreachable", F_BOOL, false, "true: there is no answer, so the value is unobserved", NULL, NULL}, {0}};
+    if (!mock_check_outputs(&part->reading->step, name, answer, more, err))
+        return false;
+    const struct val *after = val_get(answer, "after");
+    const struct named_step *named;
+    if (after && is_first) {
+        diag_hint(err, err_add(err, after->mark, "misplaced-key", "the first answer of %s cannot have 'after'", name),
+            "write a list that begins with the answer before the run");
+        return false;
+    }
+    return !after || step_name_resolve(a, rb, val_cstr(after), false, after->mark, &named, err);
+}
+
+static bool add_entry(struct reading_mocks *m, const struct runbook *rb, const struct val_pair *p, struct err *err) {
+    struct arena *a = m->arena;
+    const struct part *part = mock_reading(rb, p->key);
+    if (strchr(p->key, '[') && !part->reading->step.for_each) {
+        err_add(err, p->mark, "unknown-item", "state.%s has no items, because it has no for_each", part->name);
+        return false;
+    }
+    struct val *answers = val_list_new(a);
+    for (size_t i = 0; i < (val_is(p->val, VAL_LIST) ? val_len(p->val) : 1); i++) {
+        val_list_add(a, answers, val_is(p->val, VAL_LIST) ? val_at(p->val, i) : p->val);
+        if (!check_answer(a, rb, part, p->key, val_at(answers, i), !i, err))
+            return false;
+    }
+    if (!val_len(answers)) {
+        err_add(err, p->val->mark, "wrong-type", "the mock of '%s' needs at least one answer", p->key);
+        return false;
+    }
+    struct mocked *r = map_get(m->readings, part->name);
+    if (!r) {
+        r = arena_new_of(a, struct mocked);
+        *r = (struct mocked){.part = part, .answers = val_map_new(a), .cursors = map_new(a)};
+        map_put(m->readings, part->name, r);
+    }
+    val_map_set(a, r->answers, item_key(a, p->key), answers);
+    return true;
+}
+
+struct reading_mocks *reading_mocks_new(
+    struct arena *a, struct sandbox *sandbox, const struct runbook *rb, const struct val *written, struct err *err) {
+    struct reading_mocks *m = arena_new_of(a, struct reading_mocks);
+    *m = (struct reading_mocks){.arena = a, .sandbox = sandbox, .readings = map_new(a), .succeeded = val_map_new(a)};
+    bool ok = true;
+    for (size_t i = 0; i < val_len(written); i++)
+        if (mock_reading(rb, written->map.pairs[i].key))
+            ok &= add_entry(m, rb, &written->map.pairs[i], err);
+    return ok ? m : NULL;
+}
+
+bool reading_mocks_has(const struct reading_mocks *m, const char *name) {
+    return map_get(m->readings, name);
+}
+
+bool reading_mocks_judge(const struct reading_mocks *m, const struct val *written, struct err *err) {
+    const size_t errors = err->nerrors;
+    for (struct map_iter it = map_iter(m->readings); map_next(&it);) {
+        const struct mocked *r = it.value;
+        const char *prefix = arena_printf(err->arena, "state.%s[", it.key);
+        for (size_t i = 0; map_count(r->cursors) && i < val_len(written); i++) {
+            const struct val_pair *p = &written->map.pairs[i];
+            if (!strncmp(p->key, prefix, strlen(prefix)) && !map_get(r->cursors, item_key(err->arena, p->key)))
+                err_add(err, p->mark, "unknown-item", "state.%s has no item '%s'", it.key, item_key(err->arena, p->key));
+        }
+    }
+    return err->nerrors == errors;
+}
+
+/* ---- writing answers to the model ---- */
+
+static const struct val *value_of(struct reading_mocks *m, const struct mocked *r, const struct cursor *c, struct arena *a) {
+    const struct val *answer = val_at(c->answers, c->position);
+    if (val_get_bool(answer, "unreachable", false))
+        return val_unobserved(a, "rehearsed: there is no answer");
+    struct val *own = val_map_new(a);
+    for (const struct val_pair *p = answer->map.pairs; p && p < answer->map.pairs + val_len(answer); p++)
+        if (strcmp(p->key, "after") != 0 && strcmp(p->key, "unreachable") != 0)
+            val_map_set(a, own, p->key, p->val);
+    const char *failure;
+    const struct val *outputs = mock_outputs(a, &r->part->reading->step, own, val_get(c->call, "with"), &failure);
+    const struct probe_call probe = {.part = r->part->name, .reading = r->part->reading, .with = c->with};
+    return reading_value(a, m->sandbox, &probe, c->call, failure ? OUT_FAILED : OUT_OK, outputs, failure);
+}
+
+static void write_answers(struct reading_mocks *m, const struct mocked *r, struct model *model) {
+    struct arena *a = arena_new();
+    const struct val *old = NULL, *whole = NULL;
+    struct val *items = val_map_new(a);
+    if (model_get(model, r->part->name, a, &old, err_new(a)) && val_is(old, VAL_MAP) && !val_unobserved_why(old))
+        for (size_t i = 0; i < val_len(old); i++)
+            val_map_set(a, items, old->map.pairs[i].key, old->map.pairs[i].val);
+    for (struct map_iter it = map_iter(r->cursors); map_next(&it);) {
+        struct cursor *c = it.value;
+        if (c->answers && c->is_due)
+            val_map_set(a, items, it.key, whole = value_of(m, r, c, a));
+        else if (!c->answers && !val_get(items, it.key))
+            val_map_set(a, items, it.key,
+                val_unobserved(a, arena_printf(a, "the test has no mock of state.%s[%s]", r->part->name, it.key)));
+        c->is_due = false;
+    }
+    if (r->part->reading->step.for_each || whole)
+        model_set(model, r->part->name, r->part->reading->step.for_each ? items : whole);
+    arena_free(a);
+}
+
+/* ---- choosing the answers ---- */
+
+/* Returns the item of the reading that a step such as roll[db1].restart concerns, or NULL if it concerns all items. */
+static const struct cursor *item_of_step(struct reading_mocks *m, const struct mocked *r, const char *path) {
+    const struct cursor *found = NULL;
+    for (const char *open = strchr(path, '['); open && !found; open = strchr(open + 1, '['))
+        found = map_get(r->cursors, arena_strndup(m->arena, open + 1, strcspn(open + 1, "]")));
+    return found;
+}
+
+/* is_foreign: the step concerns another item of the reading. */
+typedef void follow_fn(struct cursor *c, const char *path, bool is_foreign);
+
+/* Skips answers that no wait has asked for. A step of another item counts only if `after` names that item. */
+static void follow_step(struct cursor *c, const char *path, bool is_foreign) {
+    size_t next = c->position + 1;
+    while (next < val_len(c->answers) && !val_get(val_at(c->answers, next), "after"))
+        next++;
+    const char *after = val_get_str(val_at(c->answers, next), "after", NULL);
+    if (after && (!is_foreign || strchr(after, '[')) && step_name_fits(after, path)) {
+        c->position = next;
+        c->is_due = true;
+    }
+}
+
+static void follow_wait(struct cursor *c, const char *path, bool is_foreign) {
+    (void)path;
+    const struct val *next = val_at(c->answers, c->position + 1);
+    if (next && !val_get(next, "after") && (!is_foreign || !c->is_shared)) {
+        c->position++;
+        c->is_due = true;
+    }
+}
+
+/* Calls `follow` for each item. only_new: only for the items that the model does not have yet.
+ * Returns whether an answer is due. */
+static bool advance(struct reading_mocks *m, struct mocked *r, const char *path, follow_fn *follow, bool only_new) {
+    const struct cursor *own = item_of_step(m, r, path);
+    bool is_due = false;
+    for (struct map_iter it = map_iter(r->cursors); map_next(&it);) {
+        struct cursor *c = it.value;
+        if (c->answers && (!only_new || c->is_due))
+            follow(c, path, own && own != c);
+        is_due |= c->is_due;
+    }
+    return is_due;
+}
+
+void reading_mocks_read(struct reading_mocks *m, struct model *model, const struct probe_call *call) {
+    struct mocked *r = map_get(m->readings, call->part);
+    if (!r)
+        return;
+    const struct val *calls = val_get(call->with, "calls"), *with = NULL;
+    for (size_t i = 0; i < val_len(calls); i++) {
+        const char *key = val_get_str(val_at(calls, i), "key", "");
+        if (map_get(r->cursors, key))
+            continue;
+        with = with ? with : val_copy(m->arena, call->with);
+        struct cursor *c = arena_new_of(m->arena, struct cursor);
+        *c = (struct cursor){.answers = val_get(r->answers, val_get(r->answers, key) ? key : ""), .with = with,
+                             .call = val_at(val_get(with, "calls"), i), .is_shared = !val_get(r->answers, key), .is_due = true};
+        map_put(r->cursors, arena_strdup(m->arena, key), c);
+    }
+    for (size_t i = 0; with && i < val_len(m->succeeded); i++) /* a runbook that a step uses is read late */
+        advance(m, r, m->succeeded->map.pairs[i].key, follow_step, true);
+    if (with || !model_has(model, call->part))
+        write_answers(m, r, model);
+}
+
+void reading_mocks_step_succeeded(struct reading_mocks *m, struct model *model, const char *path) {
+    if (!map_count(m->readings) || val_get(m->succeeded, path)) /* a step reports its success before and after its `verify` */
+        return;
+    val_map_set(m->arena, m->succeeded, arena_strdup(m->arena, path), val_null());
+    for (struct map_iter it = map_iter(m->readings); map_next(&it);) {
+        if (advance(m, it.value, path, follow_step, false))
+            write_answers(m, it.value, model);
+    }
+}
+
+void reading_mocks_wait_continues(struct reading_mocks *m, struct model *model, const char *path, const struct expr *condition) {
+    for (struct map_iter it = map_iter(m->readings); map_next(&it);) {
+        if (expr_reads_part(condition, it.key) && advance(m, it.value, path, follow_wait, false))
+            write_answers(m, it.value, model);
+    }
+}
