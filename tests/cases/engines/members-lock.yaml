@@ -1,0 +1,2 @@
+nodes:
+  m1: { is: manager }
