@@ -185,7 +185,7 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev
 # The tests start their own etcd, so they do not need the services of these packages.
 DEPS_ETCD := etcd-server etcd-client
-DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg shellcheck clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent sudo
+DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg shellcheck lua-check clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent sudo
 
 DEPS_PACKAGE := dpkg-dev cmake libssl-dev libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
 DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base
@@ -424,7 +424,7 @@ define HELP
   make test-corpus     the fuzz targets on the inputs that the repository keeps
   make fuzz T=NAME     one fuzz target (tests/fuzz/fuzz_NAME.c) for SECONDS=N (600)
   make test-lab        real engines in namespaces, as root; T="recover ucp" selects files, T=recover@28 an engine
-  make lint            layers, warnings, clang-tidy, shellcheck, luac, sizes
+  make lint            layers, warnings, clang-tidy, shellcheck, luac, luacheck, sizes
   make bench           what planning costs, and commands over ssh beside ansible-playbook (alone: make bench-ssh)
   make objs            compile all sources without linking; DIRS="base value" limits the folders
   make install         the program, manual pages, completions and schemas; PREFIX=/usr/local DESTDIR=; also: make uninstall

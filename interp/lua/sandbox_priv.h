@@ -96,7 +96,8 @@ struct scratch {
 struct scratch *scratch_push(lua_State *L);
 void scratch_done(struct scratch *s);
 
-/* sandbox_lib.c, sandbox_string.c, sandbox_pattern.c, sandbox_order.c, sandbox_data.c, sandbox_text.c: the functions for scripts. */
+/* sandbox_lib.c, sandbox_string.c, sandbox_pattern.c, sandbox_order.c, sandbox_data.c, sandbox_text.c: the functions for
+ * scripts. */
 void sandbox_open_libs(struct sandbox *b, lua_State *L);
 void sandbox_open_strings(lua_State *L, int globals);
 void sandbox_open_patterns(lua_State *L);

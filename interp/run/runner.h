@@ -55,8 +55,8 @@ struct runner_ops {
     void (*begun)(struct runner *r, const char *path, const struct step *st, int attempt);
     /* Called if the condition of a wait_for is not true at the first check. A rehearsal then applies the step's effects. NULL for a real cluster. */
     void (*waited)(struct runner *r, const char *path, const struct step *st, const struct val *effect);
-    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` holds. NULL for a
-     * real cluster. */
+    /* Whether a test has given the outputs or the outcome of this step. If not, a rehearsal assumes that `until` holds. NULL
+     * for a real cluster. */
     bool (*knows_outputs)(struct runner *r, const char *path);
     bool (*knows_reading)(struct runner *r, const char *name); /* whether a test has a mock of it. NULL for a real cluster */
     /* Called each time the condition of a wait_for or a verify is not true. Returns whether to assume that a wait for readings

@@ -69,7 +69,8 @@ const char *command_unfit(struct arena *a, const struct val *with, const struct 
     for (size_t i = 0; i < val_len(words); i++)
         if (!is_text(*ret_at = val_at(words, i)))
             return arena_printf(a, "%s%s", not_text(a, arena_printf(a, "word %zu of its command", i + 1), *ret_at),
-                val_is(*ret_at, VAL_LIST) ? ". To pass each item as a word, write command: ${{ concat(\"PROGRAM\", LIST) }}" : "");
+                val_is(*ret_at, VAL_LIST) ? ". To pass each item as a word, write command: ${{ concat(\"PROGRAM\", LIST) }}"
+                                          : "");
     return NULL;
 }
 

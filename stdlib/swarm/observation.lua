@@ -38,8 +38,10 @@ observation.describe_engine = func {
 observation.obstacle_to_forcing = func {
   summary = "obstacle_to_forcing(swarm) → the problem to repair instead of forcing a new cluster, or \"\" if a new cluster can be forced",
   call = function(s)
-    for id, names in pairs(s.clones or {}) do
-      return text.names(names) .. " seem to be clones, because they have the same node ID " .. id .. ". Switch off the copies, and leave the original on"
+    local shared_id, copies = next(s.clones or {})
+    if shared_id then
+      return text.names(copies) .. " seem to be clones, because they have the same node ID " .. shared_id ..
+        ". Switch off the copies, and leave the original on"
     end
     local locked = keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #locked > 0 then return lib.unlock_advice(locked) end

@@ -5,7 +5,7 @@
 -- UCP removes a demoted manager from both databases if the databases have their quorum. quorate also assumes that, without the quorum, a lost manager stays a
 -- member until UCP is restored.
 
-local address, docker, products, swarm = library "common/address", library "docker", library "products", library "swarm"
+local address, docker, products = library "common/address", library "docker", library "products"
 
 local lib = {}
 

@@ -290,9 +290,9 @@ end
 -- Sends a GET request without secrets to a manager or to UCP's URL. quorate assumes that a manager's certificate does not always contain the manager's address.
 -- So if quorate cannot verify the certificate with the site's CA, it sends the request without verification.
 local function ask(ctx, url)
-  local ucp, answer = ctx.site.ucp, nil
+  local ucp = ctx.site.ucp
   if ucp and ucp.ca and not ucp.insecure then
-    answer = ctx.http{ url = url, ca = ucp.ca, cert = ucp.cert, key = ucp.key, certificate = true, timeout = http_timeout }
+    local answer = ctx.http{ url = url, ca = ucp.ca, cert = ucp.cert, key = ucp.key, certificate = true, timeout = http_timeout }
     if answer.status or answer.failure ~= "tls" then return answer end
   end
   return ctx.http{ url = url, insecure = true, cert = ucp and ucp.cert, key = ucp and ucp.key, certificate = true, timeout = http_timeout }

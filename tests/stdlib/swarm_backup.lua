@@ -138,7 +138,7 @@ local function run(name, with, o)
     return a
   end
   function ctx.temporary(path) got.removed[#got.removed + 1] = path end
-  function docker.keep(_, part, file, manifest) got.manifest = manifest return o.kept ~= false, "why" end
+  function docker.keep(_, _, _, manifest) got.manifest = manifest return o.kept ~= false, "why" end
   local ok, r = pcall(swarm[name].run, ctx, with)
   if ok then got.outputs = r else assert(type(r) == "table", r) got.failed, got.unknown = r.failed, r.unknown end
   return got

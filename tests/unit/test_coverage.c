@@ -88,7 +88,8 @@ static void every_branch_of_a_runbook_is_listed(void **state) {
     struct lab x;
     lab_open(&x, *state, HEAD "requires: [demo.quorum]\npreconditions: [ { check: state.demo.n > 0, message: m } ]\n"
                       "steps:\n  - { id: a, if: state.demo.held, unless: state.demo.n == 1, uses: demo.form }\n"
-                      "  - id: g\n    for_each: ${{ take({ 1, 2 }, 2) }}\n    steps:\n      - { id: w, wait_for: state.demo.n == 2 }\n"
+                      "  - id: g\n    for_each: ${{ take({ 1, 2 }, 2) }}\n"
+                      "    steps:\n      - { id: w, wait_for: state.demo.n == 2 }\n"
                       "postconditions: [ { check: state.demo.held, message: m } ]\n");
     static const char *const names[] = {"requires: demo.quorum", "precondition: state.demo.n > 0", "a: if true", "a: if false", "a: unless true", "a: ok",
                                         "a: failed", "a: half", "g: list empty", "g: list not empty", "g.w: holds", "g.w: timeout", "postcondition: state.demo.held"};

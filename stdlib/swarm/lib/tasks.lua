@@ -223,7 +223,7 @@ local function patience(service, state)
   return starting + milliseconds(check.StartPeriod) + milliseconds(check.Interval) * (check.Retries or 3)
 end
 
-local function hanging(view, service, task)
+local function hanging(service, task)
   local state, image = task.Status.State, (task.Spec.ContainerSpec or {}).Image or "IMAGE"
   local function describe(nodes)
     local where = text.few_names(nodes)
@@ -264,7 +264,7 @@ local function judge_slot(view, service, tasks, is_job, memo)
   end
   if endings[1] and is_periodic(service, endings[1]) then return "finished" end
   if is_live[state] and is_recent(view, current.Status.Timestamp, patience(service, state)) == false then
-    return hanging(view, service, current)
+    return hanging(service, current)
   end
   if endings[1] then return failure(view, service, endings) end
   return view.now and starting_problem(current) or nil

@@ -48,7 +48,7 @@ function mocks.act(def, with, answers, o)
   function ctx.exec(c)
     local answer = mocks.scripted(o and o.machine or {}, c)
     if answer then return answer end
-    got.words[#got.words + 1] = (c.on or "here") .. ": " .. table.concat(c.argv, " ") 
+    got.words[#got.words + 1] = (c.on or "here") .. ": " .. table.concat(c.argv, " ")
     return o and o.exec and o.exec[c.argv[1]] or { ok = true, stdout = "" }
   end
   function ctx.docker(node)
