@@ -185,7 +185,8 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev
 # The tests start their own etcd, so they do not need the services of these packages.
 DEPS_ETCD := etcd-server etcd-client
-DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg shellcheck lua-check clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent sudo
+DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg \
+	shellcheck lua-check clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent sudo
 
 DEPS_PACKAGE := dpkg-dev cmake libssl-dev libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
 DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base

@@ -1,4 +1,4 @@
-# Change this example. `quorate doc runbook` lists the keys, and `quorate doc` lists the probes and actions.
+# Change this example. `quorate doc runbook` lists the keys, and `quorate doc` the actions.
 runbook: restart-service
 version: 1.0.0
 title: Restart the tasks of a service that is not protected
