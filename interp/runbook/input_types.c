@@ -131,7 +131,7 @@ static bool as_bytes(const struct conversion *c, const struct val *v, const stru
 static bool as_node(const struct conversion *c, const struct val *v, const struct val **ret) {
     if (!as_string(c, v, ret))
         return false;
-    if (!c->site || site_node(c->site, val_cstr(v)))
+    if (!c->site || c->site->has_any_node || site_node(c->site, val_cstr(v)))
         return true;
     const char **names = arena_array(c->a, const char *, c->site->nnodes + 1);
     for (size_t i = 0; i < c->site->nnodes; i++)

@@ -18,6 +18,7 @@ struct site_cluster;
 struct site {
     const char *name;       /* "local" if there is no site file */
     const struct source *src; /* the text of the site file. NULL: there is no site file */
+    bool has_any_node;      /* the nodes are not known yet, so each name counts as a node */
     bool is_world;          /* the nodes come from a world file. quorate sends no requests to these nodes */
     const char *dir;        /* the folder of the site file. Paths in the file are relative to this folder */
     struct site_node *nodes;

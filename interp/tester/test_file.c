@@ -81,12 +81,22 @@ static const char *runbook_name(struct tester *t, const struct test_file *f, con
     return f->embedded && !strncmp(base, "runbooks/", 9) ? base + 9 : path_yaml(a, base);
 }
 
+/* Each case has its own nodes, but the settings and the clusters of the site. */
+static const struct site *without_nodes(struct arena *a, const struct site *real) {
+    struct site *s = site_none(a);
+    s->has_any_node = true;
+    s->values = real->values;
+    s->clusters = real->clusters;
+    s->nclusters = real->nclusters;
+    return s;
+}
+
 static bool load_runbook(struct tester *t, struct test_file *f, const char *name, struct mark at) {
     struct app *c = t->c;
     f->rb = map_get(t->runbooks, name);
     if (!f->rb) {
         struct loader ld = c->loader;
-        ld.site = NULL; /* each case has its own nodes */
+        ld.site = c->site ? without_nodes(c->arena, c->site) : NULL;
         if (!runbook_load(&ld, name, at, &f->rb, c->err))
             return false;
         map_put(t->runbooks, name, (void *)(uintptr_t)f->rb);
