@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016
-# A runbook in YAML alone restarts an application on three hosts without engines. quorate logs in as a user who is not root, and uses sudo.
+# The example rolling-restart, on three hosts without engines. quorate logs in as a user who is not root, and uses sudo.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -18,7 +18,8 @@ prepare_host() {
 			while [ -e /srv/app/hold ]; do sleep 0.2; done
 			[ -e /srv/app/broken ] || cp /etc/app.conf /srv/www/health
 		END
-		printf '%s\n' '[Unit]' StartLimitIntervalSec=0 '[Service]' Type=oneshot ExecStart=/srv/start >/etc/systemd/system/app.service
+		printf '%s\n' '[Unit]' StartLimitIntervalSec=0 '[Service]' Type=oneshot ExecStart=/srv/start \
+			>/etc/systemd/system/app.service
 		chmod +x /srv/start /srv/www/cgi-bin/*
 		systemd-run --quiet busybox httpd -f -p 8080 -h /srv/www
 	SH
@@ -27,14 +28,13 @@ prepare_host() {
 setup_file() {
 	hosts_up 3
 	[[ -z $WHY_NOT ]] || return 0
-	export SITE=$QUORATE_LAB/shop.yaml RUNBOOK=$QUORATE_LAB/restart.yaml WEBHOOK=http://10.99.$QUORATE_LAB_NET.1:8080/cgi-bin/hook-k3y
-	cp "$BATS_TEST_DIRNAME/rolling-restart.yaml" "$RUNBOOK"
-	echo 'port 2' >"$QUORATE_LAB/app.conf"
-	printf 'site: shop\nnodes:\n' >"$SITE"
-	local n
+	local shop=$QUORATE_LAB/shop n
+	export SITE=$shop/site.yaml WEBHOOK=http://10.99.$QUORATE_LAB_NET.1:8080/cgi-bin/hook-k3y
+	"$QUORATE" new site "$shop" --example rolling-restart
+	echo 'port 2' >"$shop/runbooks/files/app.conf"
 	for n in 1 2 3; do
 		prepare_host "node$n"
-		echo "  node$n: { $(site_node "node$n"), groups: [app] }" >>"$SITE"
+		sed -i "s|^  app$n: .*|  node$n: { $(site_node "node$n"), groups: [app] }|" "$SITE"
 	done
 }
 teardown_file() { lab_close; }
@@ -50,7 +50,7 @@ message() { on node1 cat /srv/message | jq -r .text; }
 
 # begin ARGUMENT...: runs up to the manual step, and starts the rest in the background under the name `roll`.
 begin() {
-	quorate_as first run "$RUNBOOK" --yes "$@"
+	quorate_as first run restart --yes "$@"
 	exits first 5
 	same '0 0 0' restarts
 	quorate_start roll resume last --yes --done confirm
@@ -66,7 +66,7 @@ begin_and_hold_node2() {
 signal() { kill "-$1" "$(pgrep -P "$(<"$BATS_FILE_TMPDIR/roll.pid")")"; }
 
 resume_completes_it() {
-	quorate_as again resume last --yes
+	quorate_as again resume last --yes "$@"
 	exits again 0
 	same 'no no no' flags
 	same 'port 2 port 2 port 2' each 'cat /srv/www/health'
@@ -74,7 +74,7 @@ resume_completes_it() {
 }
 
 @test "all hosts restart in maintenance, and undo puts the old files back" {
-	quorate_as plan plan "$RUNBOOK"
+	quorate_as plan plan restart
 	exits plan 0
 	says plan '\+ ?port 2'
 	begin
@@ -98,6 +98,8 @@ resume_completes_it() {
 	same '1 1 0' restarts
 	same 'no no no' flags
 	same 'Restart: failed' message
+	on node2 'rm /srv/app/broken; cp /etc/app.conf /srv/www/health'
+	resume_completes_it --retry
 }
 
 @test "after Ctrl-C the running command ends, and the cleanup runs" {
@@ -124,7 +126,7 @@ resume_completes_it() {
 
 @test "a host that is dead at first refuses the run" {
 	"$lab" cut node2
-	quorate_as first run "$RUNBOOK" --yes
+	quorate_as first run restart --yes
 	"$lab" heal node2
 	exits first 4
 	says first node2
