@@ -70,6 +70,8 @@ const struct field schema_fields[] = {
 static const struct field loss_fields[] = {
     {"text", F_STRING, true, "the data, such as \"the labels of ${node}\". ${NAME} becomes the value of the input NAME", NULL, NULL},
     {"id", F_STRING, false, "the name by which `restores` refers to the data, such as \"labels ${node}\"", NULL, NULL},
+    {"from", F_STRING, false, "the field with the lost value in the result of `before`. Only this value restores the data", NULL,
+     NULL},
     {0},
 };
 
@@ -184,8 +186,8 @@ static const struct field capability_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the capability reads", NULL, NULL},
     {"holds", F_ANY, true, "function(state): returns true, or false and the reason. "
      "Returns nil and the reason if the cluster does not have the capability's product and does not need it", NULL, NULL},
-    {"names_layer", F_BOOL, false, "true if each reason names the layer. Otherwise, diagnose puts the name before the reason", NULL,
-     NULL},
+    {"names_layer", F_BOOL, false, "true if each reason names the layer. Otherwise, diagnose puts the name before the reason",
+     NULL, NULL},
     {0},
 };
 

@@ -1,5 +1,8 @@
 #include "plan/losses.h"
 
+#include "base/sha256.h"
+#include "value/json.h"
+
 #include <string.h>
 
 /* Returns NULL if the entry has no ID, or if the ID contains an input that has no value or is only known during the run. */
@@ -11,6 +14,21 @@ static const char *fill_id(struct arena *a, const struct val *entry, const struc
             return NULL;
     }
     return id ? text_with(a, id, with) : NULL;
+}
+
+/* Whether the value is known, and has data that could be lost. */
+static bool has_data(const struct val *v) {
+    return !val_is_null(v) && !plan_has_unknown(v) && (val_len(v) || (!val_is(v, VAL_MAP) && !val_is(v, VAL_LIST)));
+}
+
+/* Returns the ID of a thing that has exactly this value. */
+static const char *id_with_value(struct arena *a, const char *id, const struct val *v) {
+    struct buf b = BUF_INIT;
+    char hex[65];
+    json_print(v, JSON_COMPACT | JSON_SORTED, &b);
+    sha256_hex(b.data, b.len, hex);
+    buf_done(&b);
+    return arena_printf(a, "%s #%.16s", id, hex);
 }
 
 static const struct val *declared(const struct step *st, const char *key) {
@@ -26,24 +44,39 @@ const struct val *step_restores(struct arena *a, const struct step *st, const st
             continue;
         ids = ids ? ids : val_list_new(a);
         val_list_add(a, ids, val_str(a, id));
+        if (input && has_data(val_get(with, input)))
+            val_list_add(a, ids, val_str(a, id_with_value(a, id, val_get(with, input))));
     }
     return ids;
 }
 
-const struct val *step_losses(struct arena *a, const struct step *st, const struct val *with) {
-    const struct val *entries = st->destroys ? NULL : declared(st, "losses"); /* the list lacks the step's own text */
-    struct val *losses = val_list_new(a);
+/* Returns a field of the result of the action's `before`, or NULL. */
+static const struct val *lost_value(struct arena *a, const struct def *action, const struct model *state, const struct val *with,
+                                    const char *field) {
+    const struct val *before = NULL;
+    struct call_signal sig = {0};
+    if (!field || !action->fn[FN_BEFORE])
+        return NULL;
+    return model_call(state, action, FN_BEFORE, &with, 1, a, &before, NULL, &sig, err_new(a)) == CALL_OK ? val_get(before, field)
+                                                                                                         : NULL;
+}
+
+const struct val *step_losses(struct arena *a, const struct step *st, const struct model *state, const struct val *with) {
+    const struct val *entries = declared(st, "losses");
     bool has_id = false;
-    for (size_t i = 0; i < val_len(entries); i++) {
+    for (size_t i = 0; i < val_len(entries); i++)
+        has_id |= fill_id(a, val_at(entries, i), with) != NULL;
+    struct val *losses = has_id ? val_list_new(a) : NULL;
+    for (size_t i = 0; losses && i < val_len(entries); i++) {
         const char *id = fill_id(a, val_at(entries, i), with);
+        const struct val *value = id ? lost_value(a, st->def, state, with, val_get_str(val_at(entries, i), "from", NULL)) : NULL;
         struct val *loss = val_map_new(a);
         val_map_set(a, loss, "text", val_str(a, text_with(a, val_get_str(val_at(entries, i), "text", ""), with)));
         if (id)
-            val_map_set(a, loss, "id", val_str(a, id));
+            val_map_set(a, loss, "id", val_str(a, has_data(value) ? id_with_value(a, id, value) : id));
         val_list_add(a, losses, loss);
-        has_id |= id != NULL;
     }
-    return has_id ? losses : NULL;
+    return losses;
 }
 
 /* ---- in a plan ---- */
@@ -74,7 +107,7 @@ static struct map *index_restorers(struct arena *a, const struct plan *p) {
 
 const struct plan_line *plan_find_restorer(struct arena *a, const struct plan *p, struct map **index, const struct plan_line *l,
                                            const struct val *loss) {
-    const char *id = is_expected(l) ? fill_id(a, loss, l->with) : NULL;
+    const char *id = is_expected(l) ? val_get_str(loss, "id", NULL) : NULL;
     if (id && !*index)
         *index = index_restorers(a, p);
     const struct restorers *r = id ? map_get(*index, id) : NULL;

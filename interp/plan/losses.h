@@ -1,16 +1,17 @@
 /* losses.h: an action names what it destroys in `losses`, and what it brings back in `restores`. Both identify a thing by an ID,
- * which can contain the inputs of the action. So plans, runs and reports can find the later step that restores a loss. */
+ * which can contain the inputs of the action. So plans, runs and reports can find the later step that restores a loss. If
+ * the lost value is known, the ID ends with its checksum. So only a step with the same value restores the loss. */
 #ifndef PLAN_LOSSES_H
 #define PLAN_LOSSES_H
 
 #include "plan/plan.h"
 
-/* Returns the first later line that is expected to restore the loss, or NULL. loss: an entry of the action's `losses`.
+/* Returns the first later line that is expected to restore the loss, or NULL. loss: an entry from step_losses, or NULL.
  * *index is a cache for this plan, and is NULL before the first call. */
 const struct plan_line *plan_find_restorer(struct arena *a, const struct plan *p, struct map **index, const struct plan_line *l,
                                            const struct val *loss);
-/* Returns the losses of a step with these inputs as a list of {text, id}. Returns NULL if no loss has an ID. */
-const struct val *step_losses(struct arena *a, const struct step *st, const struct val *with);
+/* Returns the losses of a step as a list of {text, id}, or NULL if no loss has an ID. state: the state before the step. */
+const struct val *step_losses(struct arena *a, const struct step *st, const struct model *state, const struct val *with);
 /* Returns the IDs of the things that a step with these inputs restores, or NULL. */
 const struct val *step_restores(struct arena *a, const struct step *st, const struct val *with);
 /* Notes in `restored` (ID → position) that a step has restored these IDs. Later steps have higher positions. */

@@ -46,7 +46,9 @@ struct plan_line {
     const char *why;          /* an explanation for the operator, or NULL */
     const struct val *with;   /* the inputs of the step, with val_unknown for values that are only known during the run; or NULL */
     const struct val *spare_inputs; /* WILL_ELSE: path → inputs, for the step and the steps inside it, as far as they are known */
+    const struct val *undo_values; /* see pinned_undo_values */
     const char *destroys;     /* the data that the step destroys, as text; or NULL */
+    const struct val *losses; /* see step_losses */
     const char *approve;      /* the question that the run asks before this step, or NULL */
     const struct val *attests; /* members that still need an attestation before this step: {member: why}; or NULL */
     const struct val *change; /* the members that the step changes (steps/change.h), or NULL */

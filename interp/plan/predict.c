@@ -1,5 +1,7 @@
 #include "plan/predict.h"
 
+#include "plan/losses.h"
+#include "plan/pinned.h"
 #include "plan/wording.h"
 #include "steps/guard.h"
 
@@ -29,6 +31,7 @@ struct plan_line *line_add(struct prediction *w, const struct frame *f, enum wil
                             .will = maybe ? WILL_MAYBE : will, .known = maybe ? KNOWN_UNKNOWN : known, .late = f->late, .unsure = f->unsure,
                             .title = untitled ? st->id : step_title(w->arena, w->ev.ld, st, &sc, with)};
     l->is_in_change = f->is_in_change || st->change;
+    l->losses = with ? step_losses(w->arena, st, w->ev.state, with) : NULL;
     l->wording = will == WILL_EACH || will == WILL_ELSE
                      ? NULL
                      : wording_make(w->arena, w->ev.ld->sandbox, l, &sc, f->at.item->fan == f->at.fan);
@@ -113,6 +116,10 @@ struct result predict_item(struct prediction *w, const struct frame *f, struct i
         item_end(&w->agenda, it, r.end, AFTER_RETRY);
         w->nlines = at; /* the plan has only one line for all attempts */
         r = predict_attempt(w, f, it);
+    }
+    if (st->nundo && at < w->nlines && !predict_has_errors(w)) {
+        const struct scope after = eval_scope(&w->ev, f->at);
+        w->lines[at].undo_values = pinned_undo_values(w->arena, w->ev.ld->sandbox, &w->lines[at], &after);
     }
     if (st->nrescue && !predict_has_errors(w))
         r = predict_rescue(w, rescue, it, r);

@@ -40,8 +40,9 @@ const struct val *predict_spare_inputs(const struct prediction *w, struct frame 
     for (const struct plan_line *l = side.lines; l && l < side.lines + side.nlines; l++) {
         if (l->with)
             val_map_set(a, inputs, l->path, l->with);
-        for (size_t i = 0; i < val_len(l->spare_inputs); i++)
-            val_map_set(a, inputs, l->spare_inputs->map.pairs[i].key, l->spare_inputs->map.pairs[i].val);
+        const struct val *more = l->spare_inputs ? l->spare_inputs : l->undo_values;
+        for (size_t i = 0; i < val_len(more); i++)
+            val_map_set(a, inputs, more->map.pairs[i].key, more->map.pairs[i].val);
     }
     return inputs;
 }

@@ -1,5 +1,6 @@
 #include "plan/saved.h"
 
+#include "plan/pinned.h"
 #include "base/map.h"
 #include "runbook/probe_schema.h"
 #include "value/json.h"
@@ -46,8 +47,9 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {"why", F_STRING, false, "an explanation", NULL, NULL},
                                        {"with", F_ANY, false, "the inputs of the step", NULL, NULL},
                                        {"digest", F_STRING, false, "the SHA-256 of the file that the step reads", NULL, NULL},
-                                       {"spare", F_MAP, false, "for a step that runs only after a failure: path → inputs", NULL,
-                                        NULL},
+                                       {"spare", F_MAP, false, "path → inputs, for steps that run only after a failure or in a rollback",
+                                        NULL, NULL},
+                                       {"approve", F_STRING, false, "the question that the run asks before the step", NULL, NULL},
                                        {"destroys", F_STRING, false, "the data that the step destroys", NULL, NULL},
                                        {"attests", F_MAP, false, "member → why the member needs an attestation", NULL, NULL},
                                        {0}};
@@ -192,8 +194,9 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         /* The lines inside a helper have the inputs that matter. So a group can become a helper in a later release. */
         if (l->with && !(l->step->sub && l->step->sub->helper && !l->arrival))
             val_map_set(a, m, "with", l->with);
-        if (l->spare_inputs)
-            val_map_set(a, m, "spare", l->spare_inputs);
+        if (l->spare_inputs || l->undo_values)
+            val_map_set(a, m, "spare", l->spare_inputs ? l->spare_inputs : l->undo_values);
+        put(a, m, "approve", pinned_question(l));
         put(a, m, "destroys", l->destroys);
         put(a, m, "digest", l->digest);
         if (val_len(l->attests))
@@ -266,11 +269,16 @@ static const char *spare_difference(const struct val *then, const struct val *no
     return NULL;
 }
 
+/* Format 1.0 lacks the question. */
+static bool same_question(const struct val *then, const struct val *now) {
+    return !text_at(then, "approve") || !text_at(now, "approve") || same_text(text_at(then, "approve"), text_at(now, "approve"));
+}
+
 static bool same_line(struct arena *a, const struct val *then, const struct val *now, const struct val *attested) {
     return same_text(text_at(then, "path"), text_at(now, "path")) && same_text(text_at(then, "will"), text_at(now, "will")) &&
            same_text(text_at(then, "destroys"), text_at(now, "destroys")) && same_inputs(val_get(then, "with"), val_get(now, "with")) &&
            same_text(members(a, then, attested), members(a, now, attested)) && !spare_difference(then, now) &&
-           same_text(text_at(then, "digest"), text_at(now, "digest"));
+           same_text(text_at(then, "digest"), text_at(now, "digest")) && same_question(then, now);
 }
 
 static const char *shown(struct arena *a, const struct val *v) {
@@ -321,6 +329,8 @@ static const char *line_text(struct arena *a, const struct val *line, const stru
             detail = arena_printf(a, "destroys %s", val_get_str(line, "destroys", "nothing"));
         else if (!same_text(text_at(line, "digest"), text_at(other, "digest")))
             detail = arena_printf(a, "reads a file with the SHA-256 %s", val_get_str(line, "digest", "(none)"));
+        else if (!same_question(line, other))
+            detail = arena_printf(a, "asks: %s", text_at(line, "approve"));
         else if (!same_text(mine, members(a, other, attested)))
             detail = arena_printf(a, "needs attestations: %s", mine ? mine : "none");
     }
@@ -386,6 +396,8 @@ static bool will_is(const struct val *line, enum will will) {
 static const struct val *essence(struct arena *a, const struct val *line) {
     if (will_is(line, WILL_SKIP) || will_is(line, WILL_ALREADY) || will_is(line, WILL_NOT) || will_is(line, WILL_EACH))
         return NULL;
+    if (val_get(line, "approve"))
+        line = val_map_with(a, line, "approve", val_null());
     if (will_is(line, WILL_TIME_OUT))
         line = val_map_with(a, line, "will", val_str(a, will_name(WILL_WAIT)));
     return val_get(line, "destroys") ? val_map_with(a, line, "destroys", val_str(a, "data")) : line;

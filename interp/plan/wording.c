@@ -354,13 +354,59 @@ static struct phrase split_change(const struct writer *w, const struct tmpl *wit
     return p;
 }
 
+/* Whether the value is the same after any failure. A function of the library can read the state without naming it. */
+static bool is_fixed(const struct expr *e) {
+    for (const struct expr_ref *r = e->refs; r && r < e->refs + e->nrefs; r++) {
+        const char *root = r->names[0];
+        if (strcmp(root, "inputs") && strcmp(root, "item") && strcmp(root, "index") && strcmp(root, "site") &&
+            !(r->call && r->n == 1))
+            return false;
+    }
+    return true;
+}
+
+static void note_unfixed(void *ud, const struct expr *e) {
+    *(bool *)ud |= !is_fixed(e);
+}
+
+/* Returns false if the condition of a spare step certainly does not have the wanted value. Stores the condition in *ret_open if
+ * only the run knows its value. */
+static bool may_pass(const struct writer *w, const struct expr *e, bool wanted, const struct expr **ret_open) {
+    struct call_signal sig = {0};
+    bool value = wanted;
+    if (e && (!is_fixed(e) || expr_test(w->sandbox, e, &w->scope, w->arena, &value, &sig, err_new(w->arena)) != CALL_OK))
+        *ret_open = e;
+    return *ret_open || value == wanted;
+}
+
+/* Returns false if the list of a spare step is certainly empty. A list that is empty now can have items after a failure. */
+static bool may_have_items(const struct writer *w, const struct tmpl *t, struct phrase *list) {
+    bool is_unfixed = false;
+    if (list->n != 1 || list->pieces->kind != PIECE_VALUE || val_len(list->pieces->value))
+        return true;
+    tmpl_each(t, note_unfixed, &is_unfixed);
+    const char *name = list->pieces->name;
+    list->n = 0;
+    phrase_add_value(w->arena, list, name, NULL);
+    return is_unfixed;
+}
+
+/* Returns NULL for a spare step that can never run. */
 static struct wording *write_line(struct writer *w, const struct plan_line *l, bool is_item) {
     const struct step *st = l->step;
+    const bool is_spare = w->is_unexpected && l->will != WILL_NOT;
     struct wording *out = arena_new_of(w->arena, struct wording);
+    if (is_spare && !(is_item && st->for_each) && !may_pass(w, st->cond, true, &out->condition))
+        return NULL;
     if (st->for_each && !(is_item && !val_unknown_provider(w->scope.item))) {
         out->list = split(w, st->for_each, NULL, NULL);
+        if (w->is_unexpected && !may_have_items(w, st->for_each, &out->list))
+            return NULL;
         w->scope.item = val_unknown(w->arena, arena_printf(w->arena, "%s.item", l->path));
+        w->scope.index = 0; /* the index of an outer loop would be wrong here */
     }
+    if (is_spare && !may_pass(w, st->unless, false, &out->exception))
+        return NULL;
     out->item = w->scope.item;
     out->title = split_text(w, st->title);
     add_notes(w, out, st->note);
@@ -392,6 +438,8 @@ static void add_inside(struct writer w, struct wording *top, size_t *cap, struct
                                                                                                                : owner.will,
                               .known = owner.known};
         l.wording = write_line(&inner, &l, false);
+        if (!l.wording)
+            continue;
         *arena_push(w.arena, top->inside, top->ninside, *cap) = l;
         add_inside(inner, top, cap, l);
     }
@@ -420,7 +468,8 @@ const struct wording *wording_make(struct arena *a, struct sandbox *sandbox, con
     if (w.is_unexpected)
         add_outer_contexts(&w, l->step->parent, !is_item || !l->step->for_each);
     struct wording *out = write_line(&w, l, is_item);
-    if (w.is_unexpected && !(is_item && l->will == WILL_ELSE)) /* a later item of try_each has the same steps as the first item */
+    /* a later item of try_each has the same steps as the first item */
+    if (out && w.is_unexpected && !(is_item && l->will == WILL_ELSE))
         add_inside(w, out, &cap, *l);
     return out;
 }

@@ -35,6 +35,7 @@ struct wording {
     struct phrase request;   /* `manual`, or the description of `prompt` */
     struct phrase destroys;  /* the step's own `destroys` */
     struct phrase change;    /* such as "promote db2", or "promotes db2" after a title */
+    const struct expr *condition, *exception; /* the `if` and `unless` of a spare step, if only the run knows their values */
     struct phrase list;      /* `for_each` or `try_each`, if the plan has no lines for the items */
     struct phrase command;   /* the words of a command, with spaces between them */
     struct named_phrase {

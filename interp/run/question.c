@@ -144,7 +144,8 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     struct val *d = event_data(x);
     field_str(x, d, "subject", text);
     field_str(x, d, "destroys", destroys);
-    const struct val *losses = destroys ? step_losses(x->scratch, st, with) : NULL;
+    /* the list would lack the text of the step's own `destroys` */
+    const struct val *losses = destroys && !st->destroys ? step_losses(x->scratch, st, x->spec->state, with) : NULL;
     if (losses)
         val_map_set(x->scratch, d, "losses", losses);
     destroys = describe_losses(l, losses, destroys);

@@ -116,6 +116,7 @@ static bool on_asked(struct run *r, const struct event *e, struct err *err) {
     it->status = ITEM_ASKED;
     it->question = val_get_str(e->data, "question", "");
     it->destroys = val_get_str(e->data, "destroys", it->destroys);
+    it->losses = val_get(e->data, "destroys") ? val_get(e->data, "losses") : it->losses;
     if (!it->asked_after && !val_get(e->data, "attest"))
         it->approval = val_get(e->data, "with");
     return true;

@@ -61,6 +61,7 @@ struct item {
     const char *question;    /* the text of the question in ITEM_ASKED */
     const struct val *approval; /* the values in the last request for approval. After a resume, secrets in them are masked. NULL: no request, or not recorded */
     const char *destroys;    /* the loss that the last request for approval has named, or NULL */
+    const struct val *losses; /* the same in detail (step_losses), or NULL */
     const struct val *with, *before, *outputs;
     const struct val *change; /* the members that the attempt changes (change.h), or NULL */
     const struct val *answer; /* the value for a prompt, or NULL */

@@ -8,7 +8,7 @@ static void say_named_losses(struct tree_builder *b, struct instance *in, const 
     const struct plan_line *l = in->line;
     struct phrase *lost = NULL;
     for (size_t i = 0; i < val_len(losses); i++) {
-        if (plan_find_restorer(a, b->plan, &b->restorers, l, val_at(losses, i)))
+        if (plan_find_restorer(a, b->plan, &b->restorers, l, val_at(l->losses, i)))
             continue;
         if (lost)
             phrase_add_text(a, lost, " and ");
@@ -17,7 +17,7 @@ static void say_named_losses(struct tree_builder *b, struct instance *in, const 
         phrase_add_filled(a, lost, val_get_str(val_at(losses, i), "text", ""), l->wording);
     }
     for (size_t i = 0; i < val_len(losses); i++) {
-        const struct plan_line *restorer = plan_find_restorer(a, b->plan, &b->restorers, l, val_at(losses, i));
+        const struct plan_line *restorer = plan_find_restorer(a, b->plan, &b->restorers, l, val_at(l->losses, i));
         if (!restorer)
             continue;
         struct phrase *p = say(a, in, TEXT_NOTE, "Step ");

@@ -135,6 +135,10 @@ static void add_step(struct collector *c, struct node *parent, struct node **cur
                 *row = NULL;
     const bool has_steps = l->step->sub && inside.at < inside.end && inside.at->step->in == l->step->sub;
     map_put(c->b->tree->nodes, l->path, n);
+    if (l->wording) {
+        n->condition = l->step->for_each ? NULL : l->wording->condition;
+        n->exception = l->wording->exception;
+    }
     if ((!has_steps || l->step->change) && line_is_shown(c->b, l))
         add_row(c, n, &row, l, turn);
     add_lines(c, n, row, inside, turn);
@@ -183,6 +187,7 @@ static void add_lines(struct collector *c, struct node *parent, struct node *cur
         if (l->items) {
             add_items(c, loop, l, inside, turn);
         } else if (l->wording) {
+            loop->condition = l->wording->condition;
             add_loop(c, loop, l, turn, 0);
             add_step(c, loop, &first, l, inside, turn);
         }

@@ -48,6 +48,7 @@ struct node {
     struct instance *instances; /* NODE_ROW and NODE_LOOP */
     size_t ninstances, cap;
     bool is_spare;              /* the step runs only if another step fails */
+    const struct expr *condition, *exception; /* see struct wording */
     bool is_shown;              /* the node is or contains a NODE_ROW */
     bool is_open;               /* NODE_LOOP: the plan has no lines for the items */
     bool is_unpredicted;        /* NODE_ROW: see plan_row.unpredicted */

@@ -20,6 +20,7 @@ struct layout {
     struct plan_row *top;   /* the current row of the top level */
     struct map *lost;       /* the parts of the state that cannot be restored after the rows so far */
     const char *order;      /* a remark for the next row, which names the steps for which the row waits; or NULL */
+    const char *doubt;      /* the conditions of the next row, or NULL */
 };
 
 /* Adds a row. n: the node with its instances. */
@@ -37,7 +38,9 @@ static struct plan_row *add_row(struct layout *y, struct level *at, struct node 
     y->top = at->heading ? y->top : row;
     for (size_t i = 0; y->order && i < n->ninstances; i++)
         say(a, &n->instances[i], TEXT_REMARK, y->order);
-    y->order = NULL;
+    for (size_t i = 0; y->doubt && i < n->ninstances; i++)
+        say(a, &n->instances[i], TEXT_DOUBT, arena_printf(a, "(%s)", y->doubt));
+    y->order = y->doubt = NULL;
     *arena_push(a, t->rows, t->nrows, t->cap) = row;
     *arena_push(a, y->sources, y->nsources, y->cap) = n;
     return row;
@@ -182,9 +185,13 @@ static struct node *make_group_heading(struct layout *y, const struct step *st) 
     return make_heading(a, *st->id ? arena_printf(a, "the steps of '%s'", st->id) : "the steps of the runbook");
 }
 
+static bool is_one_row(const struct node *n) {
+    return count_acts(n) < 2 || (n->kind == NODE_LOOP && !n->step->try_each && has_loop_heading(n));
+}
+
 /* Adds a step as one row, so that other steps can name it. */
 static void add_as_one_row(struct layout *y, struct level *at, struct node *n) {
-    if (count_acts(n) < 2 || (n->kind == NODE_LOOP && !n->step->try_each && has_loop_heading(n))) {
+    if (is_one_row(n)) {
         add_node(y, at, n);
         return;
     }
@@ -358,10 +365,12 @@ static void add_spare_items(struct layout *y, struct level *at, struct node *loo
             continue;
         struct instance *out = arena_push(a, row->instances, row->ninstances, row->cap);
         *out = (struct instance){.turn = in->turn};
-        struct phrase *p = say(a, out, TEXT_SENTENCE,
-                               arena_printf(a, "only if %s fails: the same for ", node_reference(a, loop)));
-        phrase_add_value(a, p, "list", list_turns(y, in->turns + in->nturns - in->nspare, in->nspare, false));
-        phrase_add_text(a, p, ", until one succeeds");
+        const size_t tried = in->nturns - in->nspare;
+        struct phrase *p = say(a, out, TEXT_SENTENCE, arena_printf(a, "only if %s fails for ", node_reference(a, loop)));
+        phrase_add_value(a, p, "tried", list_turns(y, in->turns, tried, false));
+        phrase_add_text(a, p, loop->first_row == loop->last_row ? ": repeat it for " : ": repeat them for ");
+        phrase_add_value(a, p, "list", list_turns(y, in->turns + tried, in->nspare, false));
+        phrase_add_text(a, p, in->nspare > 1 || loop->ninstances > 1 ? ", until one of these succeeds" : "");
     }
     if (row->ninstances)
         add_row(y, at, row, loop->step->id)->spare = true;
@@ -400,13 +409,37 @@ static bool is_spare_by_condition(const struct node *n) {
     return n->parent->step->kind != STEP_FIRST_OF || n == n->parent->first;
 }
 
-static struct node *make_condition_heading(struct arena *a, const struct step *st) {
-    return make_heading(a, arena_printf(a, "only if %s", st->cond ? st->cond->text : "another step fails"));
+/* A long expression would hide the steps, so the short form only says that there is a condition. */
+static const char *add_condition(const struct layout *y, const char *so_far, const char *words, const struct expr *e) {
+    enum { longest = 60 };
+    if (!e)
+        return so_far;
+    const bool is_shown = y->b->form == TREE_FULL || strlen(e->text) <= longest;
+    return arena_printf(y->b->arena, "%s%s%s %s", so_far ? so_far : "", so_far ? ", and " : "", words,
+                        is_shown ? e->text : "a condition of the runbook holds");
+}
+
+/* Returns the heading with the conditions of a spare step, or NULL. A step with one row gets a remark instead. */
+static struct node *place_conditions(struct layout *y, const struct node *n) {
+    struct arena *a = y->b->arena;
+    const bool needs_heading = is_spare_by_condition(n);
+    const char *text = needs_heading ? arena_printf(a, "only if %s", n->step->cond ? n->step->cond->text : "another step fails")
+                                     : add_condition(y, NULL, "only if", n->condition);
+    text = add_condition(y, text, "skipped if", n->exception);
+    if (text && (needs_heading || !is_one_row(n)))
+        return make_heading(a, text);
+    if (text)
+        y->doubt = y->doubt ? arena_printf(a, "%s, and %s", y->doubt, text) : text;
+    return NULL;
 }
 
 static void add_node(struct layout *y, struct level *at, struct node *n) {
     struct plan_row *before = at->last;
-    struct node *heading = is_spare_by_condition(n) ? make_condition_heading(y->b->arena, n->step) : make_settings_heading(y, n);
+    struct node *heading = place_conditions(y, n);
+    if (!heading)
+        heading = make_settings_heading(y, n);
+    else if (n->kind == NODE_STEP && n->step->nchildren)
+        say_settings(y->b, heading->instances, n->step);
     struct level inner = heading ? open_heading(y, at, heading, n->step->id) : (struct level){0};
     (n->kind == NODE_ROW ? add_act : n->kind == NODE_LOOP ? add_loop : add_step)(y, heading ? &inner : at, n);
     if (heading || n->kind == NODE_ROW)

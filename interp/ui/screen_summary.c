@@ -96,7 +96,7 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
             *ret_final = true;
             *ret_all_failed &= it->outcome == OUT_FAILED;
         }
-        text = losses_remaining(a, step_losses(a, it->fan->step, it->with), text, restored, it->started_at);
+        text = losses_remaining(a, it->losses, text, restored, it->started_at);
         if (!text)
             continue;
         text = it->outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
