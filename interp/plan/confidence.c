@@ -44,6 +44,11 @@ struct known_see {
     enum known known;
 };
 
+/* name NULL: the expression can read all inputs. */
+static enum known known_input(const struct frame *f, const char *name) {
+    return known_worst(f->given_known, f->bind && (!name || bind_from_state(f->bind, name)) ? KNOWN_PROBED : KNOWN_PROVED);
+}
+
 static void known_see(void *ud, const struct expr *e) {
     struct known_see *s = ud;
     for (size_t i = 0; i < e->nrefs; i++) {
@@ -53,7 +58,7 @@ static void known_see(void *ud, const struct expr *e) {
         if (!strcmp(root, "state"))
             k = name ? part_known(s->w, name) : any_part_known(s->w);
         else if (!strcmp(root, "inputs"))
-            k = s->f->bind && (!name || bind_from_state(s->f->bind, name)) ? KNOWN_PROBED : KNOWN_PROVED;
+            k = known_input(s->f, name);
         else if (!strcmp(root, "item") || !strcmp(root, "index"))
             k = s->f->item_known;
         else if (!strcmp(root, "outcome"))

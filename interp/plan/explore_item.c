@@ -103,7 +103,7 @@ static void begin_runbook(struct machine *m, struct item *it) {
     struct bound *b = table_get(m->memo, k);
     if (!b) {
         b = arena_new_of(m->arena, struct bound);
-        b->how = with && plan_has_unknown(with) ? BOUND_LATER : bind_sub(m, it, with);
+        b->how = with && !st->sub->helper && plan_has_unknown(with) ? BOUND_LATER : bind_sub(m, it, with);
         b->inputs = it->inputs;
         *table_slot(m->memo, k) = b;
     }

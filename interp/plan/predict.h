@@ -31,6 +31,7 @@ struct frame {
     const struct bind *bind; /* the inputs of the runbook */
     enum known known;        /* the mark of the prediction that the item runs */
     enum known item_known;   /* the mark of `item` and `index` */
+    enum known given_known;  /* in a helper: the mark of the `with` of the step that uses it */
     struct model *untried;   /* for rescue steps and alternatives: the state before the step whose failure they answer */
     const char *outcome;     /* for always steps: the predicted value of `outcome` */
     unsigned depth;

@@ -121,6 +121,8 @@ static struct result predict_group(struct prediction *w, const struct frame *f, 
     const size_t at = w->nlines;
     struct frame inner = *f;
     inner.bind = bind;
+    if (it->rb)
+        inner.given_known = it->rb->helper ? known_tmpl(w, f, it->fan->step->with) : KNOWN_PROVED;
     (void)line_add(w, f, WILL_RUN, f->known, with);
     item_enter(&w->agenda, it);
     const enum outcome end = predict_inside(w, inner, it);
@@ -198,7 +200,7 @@ static struct result predict_late(struct prediction *w, const struct frame *f, s
 }
 
 static struct result predict_sub(struct prediction *w, const struct frame *f, struct item *it, const struct val *with) {
-    if (plan_has_unknown(with))
+    if (!it->rb->helper && plan_has_unknown(with))
         return predict_late(w, f, it, with, "the inputs are not known yet");
     struct bind *b = eval_bind(w->arena, &w->ev, it->fan->step, with, false);
     bind_forget_readings(b);

@@ -129,8 +129,8 @@ void coverage_plan(struct coverage *c, const struct plan *p) {
         }
 }
 
-/* Returns the path of a step without the [ITEM] parts, such as "replace.join". Only the branches of the runbook and of its helpers
- * have these names. */
+/* Returns the path of a step without the [ITEM] parts, such as "replace.join". Only the branches of the runbook and of
+ * its helpers have these names. */
 static const char *step_path(struct arena *a, const struct fan *f) {
     return f->owner->fan ? path_step(a, step_path(a, f->owner->fan), f->step) : f->step->id;
 }

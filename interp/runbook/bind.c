@@ -161,8 +161,10 @@ static void bind_given(struct bind *b, struct err *err) {
                 bound(b, in, val_null(), "default");
             continue;
         }
-        const struct val *v;
-        if (input_convert(b->arena, in->input, s->ld->site, p->val, p->val->mark, &v, err))
+        const struct val *v = p->val;
+        /* Like the steps of a group, the steps of a helper are planned and explored even if some of their values are open. */
+        if ((s->rb->helper && s->inner && input_is_open(v)) ||
+            input_convert(b->arena, in->input, s->ld->site, v, v->mark, &v, err))
             bound(b, in, v, "given");
         else
             input_fail(b, in, err->last->message);

@@ -153,12 +153,11 @@ bool input_adapt(struct arena *a, const struct input *in, const struct site *sit
 
 /* ---- the inputs of an action or a probe ---- */
 
-/* Whether a value, or a value inside it, is only known during the run, or could not be observed. */
-static bool is_open(const struct val *v) {
+bool input_is_open(const struct val *v) {
     if (val_unknown_provider(v) || val_unobserved_why(v))
         return true;
     for (size_t i = 0; i < val_len(v); i++)
-        if (is_open(v->kind == VAL_LIST ? v->list.items[i] : v->map.pairs[i].val))
+        if (input_is_open(v->kind == VAL_LIST ? v->list.items[i] : v->map.pairs[i].val))
             return true;
     return false;
 }
@@ -189,7 +188,7 @@ bool def_values(struct arena *a, const struct def *d, const struct site *site, c
             ok &= v || !in.required;
             continue;
         }
-        if (is_open(v))
+        if (input_is_open(v))
             continue;
         if (input_adapt(a, &in, site, def_value(a, p->val, v), place, &fit, err))
             val_map_set_marked(a, out, p->key, p->mark, fit);

@@ -212,6 +212,8 @@ bool def_values(struct arena *a, const struct def *d, const struct site *site, c
 extern const char *const input_sources[];
 /* Whether the word has one of the forms in input_sources. */
 bool input_source_fits(const char *word);
+/* Whether a value, or a value inside it, is only known during the run, or could not be observed. */
+bool input_is_open(const struct val *v);
 /* Whether the input is a secret or a list of secrets. */
 bool input_is_secret(const struct input *in);
 const struct part *runbook_part(const struct runbook *rb, const char *name);
