@@ -7,18 +7,26 @@ unreachable:
 
 cases:
   - name: every layer is backed up
-    expect: { verdict: safe, order: [dtr.backup, ucp.backup, swarm.stop, swarm.archive, swarm.start], state: [ state.swarm.quorum.held, ucp.problem_summary(state.ucp) == "" ] }
+    expect:
+      verdict: safe
+      order: [dtr.backup, ucp.backup, swarm.stop, swarm.archive, swarm.start]
+      state: [ state.swarm.quorum.held, ucp.problem_summary(state.ucp) == "" ]
 
   - name: layers that are not installed are skipped
     set: { dtr.installed: false, ucp.installed: false }
     expect: { plan: { dtr: skip, ucp: skip }, order: [swarm.archive] }
 
   - name: if it is not known whether UCP is installed, the backup is refused
-    set: { ucp.installed: { $unobserved: "these machines do not answer and could have UCP: node2" }, ucp.doubt: silence }
+    set:
+      ucp.installed: { $unobserved: "these machines do not answer and could have UCP: node2" }
+      ucp.doubt: silence
     expect: { verdict: refused, message: "could have UCP: node2. To back up only the swarm" }
 
   - name: if it is not known whether DTR is installed, the backup is refused
-    set: { dtr.replicas: {}, dtr.installed: { $unobserved: "MSR 3 was found. It is another product" }, dtr.doubt: product }
+    set:
+      dtr.replicas: {}
+      dtr.installed: { $unobserved: "MSR 3 was found. It is another product" }
+      dtr.doubt: product
     expect: { verdict: refused, message: "MSR 3 was found" }
 
   - name: if the swarm has no quorum, the backup is refused

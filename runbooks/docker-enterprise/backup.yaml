@@ -3,9 +3,11 @@ runbook: docker-enterprise/backup
 version: 1.0.0
 title: "Back up Docker Enterprise: Swarm, UCP and DTR"
 description: |
-  Write a backup of each layer to a folder on this machine. quorate reads each new backup completely before it replaces the older one. The swarm's backup comes
-  from one manager. You can restore it only on a machine with that manager's address. The backup of DTR does not contain the images, so back up the image
-  storage separately. The files contain keys and are not encrypted, so encrypt the files before you store them.
+  Write a backup of each layer to a folder on this machine. quorate reads each new backup completely
+  before it replaces the older one. The swarm's backup comes from one manager. You can restore it
+  only on a machine with that manager's address. The backup of DTR does not contain the images, so
+  back up the image storage separately. The files contain keys and are not encrypted, so encrypt the
+  files before you store them.
 source: { document: disaster-recovery, section: Create a backup }
 routine: true
 
@@ -13,7 +15,9 @@ inputs:
   folder:
     type: path
     required: true
-    description: The folder for swarm.tar.gz, ucp.tar and dtr.tar. An existing backup is replaced only when the new one is complete
+    description: >-
+      The folder for swarm.tar.gz, ucp.tar and dtr.tar. An existing backup is replaced only when the
+      new one is complete
   ucp_image:
     type: image
     description: UCP's bootstrap image. The default is the image of the installed version
@@ -37,41 +41,38 @@ state:
 preconditions:
   - id: swarm-quorum
     check: state.swarm.quorum.held
-    message: "The swarm has no quorum (${{ state.swarm.quorum.why }})."
+    message: The swarm has no quorum (${{ state.swarm.quorum.why }}).
     fix:
-      advice: "Recover the swarm first"
+      advice: Recover the swarm first
       runbook: docker-enterprise/recover
   - id: ucp-state-known
     check: state.ucp.doubt == nil
-    message: "quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}."
+    message: quorate cannot back up UCP, because ${{ ucp.problem_summary(state.ucp) }}.
     fix:
-      advice: "To back up only the swarm"
+      advice: To back up only the swarm
       runbook: swarm/backup
-      inputs:
-        file: FILE
+      inputs: { file: FILE }
   - id: dtr-state-known
     check: state.dtr.doubt == nil
-    message: "${{ dtr.no_replica_reason(state.dtr, site.nodes) }}"
+    message: ${{ dtr.no_replica_reason(state.dtr, site.nodes) }}
     fix:
-      - advice: "To back up only UCP"
+      - advice: To back up only UCP
         runbook: ucp/backup
-        inputs:
-          file: FILE
-      - advice: "To back up only the swarm (do this after UCP)"
+        inputs: { file: FILE }
+      - advice: To back up only the swarm (do this after UCP)
         runbook: swarm/backup
-        inputs:
-          file: FILE
+        inputs: { file: FILE }
   - id: ucp-quorum
     check: not state.ucp.installed or not ucp.has_lost_quorum(state.ucp)
-    message: "UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}."
+    message: UCP has lost its quorum, because ${{ ucp.problem_summary(state.ucp) }}.
     fix:
-      advice: "Recover UCP first"
+      advice: Recover UCP first
       runbook: docker-enterprise/recover
   - id: dtr-quorum
     check: not state.dtr.installed or state.dtr.quorum.held
-    message: "DTR has lost its quorum."
+    message: DTR has lost its quorum.
     fix:
-      advice: "Recover DTR first"
+      advice: Recover DTR first
       runbook: docker-enterprise/recover
 
 steps:
@@ -90,12 +91,16 @@ steps:
   - id: swarm
     title: Back up the swarm
     uses: runbook:swarm/backup
-    with: { file: "${{ inputs.folder }}/swarm.tar.gz", stop_engine: "${{ inputs.stop_engine }}", start_engine: "${{ inputs.start_engine }}" }
+    with:
+      file: ${{ inputs.folder }}/swarm.tar.gz
+      stop_engine: ${{ inputs.stop_engine }}
+      start_engine: ${{ inputs.start_engine }}
 
 postconditions:
   - id: result-swarm-quorum
     check: state.swarm.quorum.held
-    message: "The backups are complete, but the swarm has lost its quorum (${{ state.swarm.quorum.why }})."
+    message: >-
+      The backups are complete, but the swarm has lost its quorum (${{ state.swarm.quorum.why }}).
     fix:
-      advice: "Recover the swarm"
+      advice: Recover the swarm
       runbook: docker-enterprise/recover

@@ -9,7 +9,10 @@ cases:
     expect: { order: [backup], state: [ dtr.default_image(state.dtr) == "mirantis/dtr:2.9.29" ] }
 
   - name: the first healthy replica is backed up, and nothing else changes
-    expect: { verdict: safe, order: [backup, well], state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ] }
+    expect:
+      verdict: safe
+      order: [backup, well]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ]
 
   - name: if one replica is down, a backup is still made
     world: worlds/registry-one-down.yaml

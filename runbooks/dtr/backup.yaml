@@ -3,9 +3,11 @@ runbook: dtr/backup
 version: 1.0.0
 title: Back up DTR
 description: |
-  Write the metadata of DTR to a file on this machine. The backup is made from a healthy replica. By default, this is the first healthy replica in the order
-  of the IDs. The backup does not contain the images (back up the storage separately), the users and teams (UCP has them) or the vulnerability database.
-  The file contains keys and is not encrypted, and only its owner can read it. Encrypt the file before you store it (gpg --symmetric).
+  Write the metadata of DTR to a file on this machine. The backup is made from a healthy replica. By
+  default, this is the first healthy replica in the order of the IDs. The backup does not contain
+  the images (back up the storage separately), the users and teams (UCP has them) or the
+  vulnerability database. The file contains keys and is not encrypted, and only its owner can read
+  it. Encrypt the file before you store it (gpg --symmetric).
 source: { document: disaster-recovery, section: All replicas are unhealthy }
 routine: true
 requires: [swarm.quorum]
@@ -26,7 +28,9 @@ inputs:
   offline:
     type: boolean
     default: false
-    description: Stop the database during the backup, so that the copy is consistent. DTR is unavailable until the backup is complete
+    description: >-
+      Stop the database during the backup, so that the copy is consistent. DTR is unavailable until
+      the backup is complete
 
 state:
   swarm: { probe: swarm.cluster }
@@ -40,20 +44,23 @@ preconditions:
     fix: ${{ dtr.no_replica(state.dtr, site.nodes).fix }}
   - id: dtr-quorum
     check: state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."
+    message: >-
+      DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas
+      are healthy, but ${{ state.dtr.quorum.needed }} are needed.
     fix:
-      advice: "Repair DTR first"
+      advice: Repair DTR first
       runbook: dtr/emergency-repair
   - id: replica-healthy
-    check: not state.dtr.quorum.held or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
+    check: >-
+      not state.dtr.quorum.held
+      or any(dtr.healthy_replicas(state.dtr), function(r) return r.id == inputs.replica end)
     message: "'${{ inputs.replica }}' is not the ID of a healthy replica."
     fix:
       advice: >-
-        Choose a healthy replica (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ')
-        }})
+        Choose a healthy replica
+        (${{ table.concat(dtr.ids(dtr.healthy_replicas(state.dtr)), ', ') }})
       runbook: dtr/backup
-      inputs:
-        replica: ID
+      inputs: { replica: ID }
   - id: credentials
     check: state.dtr.credentials == "proved"
     message: ${{ dtr.credentials_problem(state.dtr) }}
@@ -62,7 +69,7 @@ preconditions:
     message: >-
       DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
-      advice: "Use the installed version"
+      advice: Use the installed version
       runbook: dtr/backup
       inputs:
         image: ${{ dtr.default_image(state.dtr) }}
@@ -89,7 +96,7 @@ steps:
 postconditions:
   - id: result-dtr-quorum
     check: state.dtr.quorum.held
-    message: "The backup is complete, but DTR has lost its quorum."
+    message: The backup is complete, but DTR has lost its quorum.
     fix:
-      advice: "Repair DTR"
+      advice: Repair DTR
       runbook: dtr/emergency-repair

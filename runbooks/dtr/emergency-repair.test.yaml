@@ -1,5 +1,6 @@
-# Three replicas on the workers of a swarm of three managers. The machine of the third replica does not answer, and the second replica is stopped,
-# so DTR has no quorum. node7 and node8 can get replicas.
+# Three replicas on the workers of a swarm of three managers. The machine of the third replica does
+# not answer, and the second replica is stopped, so DTR has no quorum. node7 and node8 can get
+# replicas.
 runbook: dtr/emergency-repair
 world: worlds/registry-lost.yaml
 attest: [node6]
@@ -7,7 +8,8 @@ attest: [node6]
 unreachable:
   "alone: if false": a precondition refuses the run in this case
   "alone.repair: list empty": a precondition refuses the run in this case
-  "join.replica: minority": the cluster starts with one replica, and all others join it, so it has no smaller side
+  "join.replica: minority": >-
+    the cluster starts with one replica, and all others join it, so it has no smaller side
 
 cases:
   - name: a new cluster is made from one replica, and new replicas join
@@ -16,7 +18,10 @@ cases:
       plan: { "alone.repair[node4].replica": run, "alone.repair[node5]": else, alone.restore: skip }
       order: ["alone.repair[node4].replica", "join[node7].replica", "join[node8].replica"]
       never: ["alone.repair[node5].replica", alone.restore]
-      state: [ state.dtr.quorum.held, count(dtr.healthy_replicas(state.dtr)) == 3, count(dtr.unhealthy_replicas(state.dtr)) == 0 ]
+      state:
+        - state.dtr.quorum.held
+        - count(dtr.healthy_replicas(state.dtr)) == 3
+        - count(dtr.unhealthy_replicas(state.dtr)) == 0
 
   - name: if an attestation is missing, nothing is changed
     attest: []
@@ -28,15 +33,23 @@ cases:
 
   - name: if the best replica cannot be repaired, the next one is tried
     fail: { "alone.repair[node4].replica": failed }
-    expect: { order: ["alone.repair[node4].replica", "alone.repair[node5].replica", "join[node7].replica"], state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ] }
+    expect:
+      order: ["alone.repair[node4].replica", "alone.repair[node5].replica", "join[node7].replica"]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ]
 
   - name: if the volumes of the best replica are corrupt, the next one is tried
     fail: { "alone.repair[node4].replica": fails_on_replica }
-    expect: { order: ["alone.repair[node4].replica", "alone.repair[node5].replica"], state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ] }
+    expect:
+      order: ["alone.repair[node4].replica", "alone.repair[node5].replica"]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ]
 
   - name: if a repair reports an error after it succeeded, no other replica is repaired
     fail: { "alone.repair[node4].replica": late_error }
-    expect: { exit: 1, order: ["alone.repair[node4].replica"], never: ["alone.repair[node5].replica", "join[node7].replica"], message: "join[node7].ready" }
+    expect:
+      exit: 1
+      order: ["alone.repair[node4].replica"]
+      never: ["alone.repair[node5].replica", "join[node7].replica"]
+      message: "join[node7].ready"
 
   - name: if every repair fails and no backup is named, nothing is restored
     fail: { "alone.repair[node4].replica": failed, "alone.repair[node5].replica": failed }
@@ -44,22 +57,41 @@ cases:
 
   - name: if every repair fails, the named backup is restored
     inputs: { backup: /backups/dtr.tar, replicas: 1 }
-    set: { backup: { file: /backups/dtr.tar, found: true, readable: true, why: "a backup of dtr 2.7.6", kind: dtr, format: tar, encrypted: false, version: 2.7.6, unlock_key: false, age: 86400, bytes: 10, entries: 4, manifest: true } }
-    fail: { "alone.repair[node4].replica": fails_on_replica, "alone.repair[node5].replica": fails_on_replica }
-    expect: { order: ["alone.repair[node4].replica", "alone.repair[node5].replica", alone.restore], state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
+    set:
+      backup: { file: /backups/dtr.tar, found: true, readable: true, why: "a backup of dtr 2.7.6",
+        kind: dtr, format: tar, encrypted: false, version: 2.7.6, unlock_key: false, age: 86400,
+        bytes: 10, entries: 4, manifest: true }
+    fail:
+      "alone.repair[node4].replica": fails_on_replica
+      "alone.repair[node5].replica": fails_on_replica
+    expect:
+      order: ["alone.repair[node4].replica", "alone.repair[node5].replica", alone.restore]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ]
 
   - name: the restore uses the named storage, so it does not need the old volumes with images
     inputs: { backup: /backups/dtr.tar, replicas: 1, storage: images }
     set:
       dtr.image_volumes: { bbb20e1c15b6: node5 }
-      backup: { file: /backups/dtr.tar, found: true, readable: true, why: "a backup of dtr 2.7.6", kind: dtr, format: tar, encrypted: false, version: 2.7.6, unlock_key: false, age: 86400, bytes: 10, entries: 4, manifest: true }
-    fail: { "alone.repair[node4].replica": fails_on_replica, "alone.repair[node5].replica": fails_on_replica }
-    expect: { exit: 0, order: [alone.restore], state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
+      backup: { file: /backups/dtr.tar, found: true, readable: true, why: "a backup of dtr 2.7.6",
+        kind: dtr, format: tar, encrypted: false, version: 2.7.6, unlock_key: false, age: 86400,
+        bytes: 10, entries: 4, manifest: true }
+    fail:
+      "alone.repair[node4].replica": fails_on_replica
+      "alone.repair[node5].replica": fails_on_replica
+    expect:
+      exit: 0
+      order: [alone.restore]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ]
 
   - name: if every repair and the restore fail, the run fails
     inputs: { backup: /backups/dtr.tar, replicas: 1 }
-    set: { backup: { file: /backups/dtr.tar, found: true, readable: false, why: "/backups/dtr.tar is damaged or cut off", kind: unknown, encrypted: false, unlock_key: false, age: 86400, manifest: false } }
-    fail: { "alone.repair[node4].replica": fails_on_replica, "alone.repair[node5].replica": fails_on_replica }
+    set:
+      backup: { file: /backups/dtr.tar, found: true, readable: false,
+        why: "/backups/dtr.tar is damaged or cut off", kind: unknown, encrypted: false,
+        unlock_key: false, age: 86400, manifest: false }
+    fail:
+      "alone.repair[node4].replica": fails_on_replica
+      "alone.repair[node5].replica": fails_on_replica
     expect: { exit: 1 }
 
   - name: if DTR has its quorum, the repair is refused
@@ -96,7 +128,10 @@ cases:
 
   - name: with replicas=1, no new replica joins
     inputs: { replicas: 1, join_on: [] }
-    expect: { verdict: safe, plan: { join: skip }, state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
+    expect:
+      verdict: safe
+      plan: { join: skip }
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ]
 
   - name: if the swarm loses its quorum before the repair, nothing is repaired
     fail: { "alone.repair[node4].replica": failed }
@@ -112,7 +147,10 @@ cases:
     expect: { exit: 1 }
 
   - name: a node that got a replica during the run gets no second one
-    happen: { "join[node7].ready": { dtr.replicas.fff80e1c15b6: { node: node8, answers: true, health: healthy, members: [aaa10e1c15b6, fff80e1c15b6], volumes: present, version: 2.7.6 } } }
+    happen:
+      "join[node7].ready":
+        dtr.replicas.fff80e1c15b6: { node: node8, answers: true, health: healthy,
+          members: [aaa10e1c15b6, fff80e1c15b6], volumes: present, version: 2.7.6 }
     expect: { exit: 0, never: ["join[node8].replica"] }
 
   - name: if a replica is not healthy after its join, the next one does not join
@@ -124,7 +162,8 @@ cases:
     expect: { exit: 11, never: ["join[node8].replica"], message: only 2 of 3 healthy replicas }
 
   - name: a replica that becomes unhealthy at the end is reported
-    happen: { "join[node8].ready": { dtr.replicas.aaa10e1c15b6.health: healthy, dtr.quorum.held: false } }
+    happen:
+      "join[node8].ready": { dtr.replicas.aaa10e1c15b6.health: healthy, dtr.quorum.held: false }
     expect: { exit: 11, message: DTR is not healthy }
 
   - name: a wrong option of a tool is refused before the first change

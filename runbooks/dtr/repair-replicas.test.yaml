@@ -1,19 +1,28 @@
-# Three replicas on the workers of a swarm of three managers. The machine of the third replica does not answer. node7 and node8 can get replicas.
+# Three replicas on the workers of a swarm of three managers. The machine of the third replica does
+# not answer. node7 and node8 can get replicas.
 runbook: dtr/repair-replicas
 world: worlds/registry-one-down.yaml
 unreachable:
-  "join.replica: minority": replicas on the other side of a cut are unhealthy, so they are removed before a new one joins
+  "join.replica: minority": >-
+    replicas on the other side of a cut are unhealthy, so they are removed before a new one joins
 
 cases:
   - name: MSR 2.9 is repaired with its own image
     world: worlds/msr-one-down.yaml
-    expect: { order: [remove], state: [ count(dtr.unhealthy_replicas(state.dtr)) == 0, dtr.default_image(state.dtr) == "mirantis/dtr:2.9.29" ] }
+    expect:
+      order: [remove]
+      state:
+        - count(dtr.unhealthy_replicas(state.dtr)) == 0
+        - dtr.default_image(state.dtr) == "mirantis/dtr:2.9.29"
 
   - name: the unhealthy replica is removed before a new one joins
     expect:
       verdict: safe
       order: [remove, "join[node7].replica", "join[node7].ready", well]
-      state: [ state.dtr.quorum.held, count(dtr.healthy_replicas(state.dtr)) == 3, count(dtr.unhealthy_replicas(state.dtr)) == 0 ]
+      state:
+        - state.dtr.quorum.held
+        - count(dtr.healthy_replicas(state.dtr)) == 3
+        - count(dtr.unhealthy_replicas(state.dtr)) == 0
 
   - name: if every replica is healthy, the repair is refused
     world: worlds/registry-well.yaml
@@ -22,7 +31,11 @@ cases:
   - name: replicas can be added to a healthy cluster
     world: worlds/registry-well.yaml
     inputs: { replicas: 5, join_on: [node7, node8] }
-    expect: { verdict: safe, plan: { remove: skip }, order: ["join[node7].replica", "join[node8].replica"], state: [ count(dtr.healthy_replicas(state.dtr)) == 5 ] }
+    expect:
+      verdict: safe
+      plan: { remove: skip }
+      order: ["join[node7].replica", "join[node8].replica"]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 5 ]
 
   - name: if DTR has no quorum, the repair is refused
     world: worlds/registry-lost.yaml
@@ -53,7 +66,8 @@ cases:
     expect: { verdict: refused, message: another version }
 
   - name: an image that is named by its digest is accepted, because its version is not known
-    inputs: { image: "docker/dtr@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef" }
+    inputs:
+      image: "docker/dtr@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
     expect: { order: [remove, "join[node7].replica"] }
 
   - name: too few nodes for the requested replicas are refused
@@ -62,15 +76,30 @@ cases:
 
   - name: the remains of a failed join are removed, and no new replica is needed
     world: worlds/registry-well.yaml
-    set: { dtr.replicas.ddd40e1c15b6: { node: node7, answers: true, health: unhealthy, members: [], volumes: absent, version: 2.7.6 } }
-    expect: { plan: { join: skip }, order: [remove], state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ] }
+    set:
+      dtr.replicas.ddd40e1c15b6: { node: node7, answers: true, health: unhealthy, members: [],
+        volumes: absent, version: 2.7.6 }
+    expect:
+      plan: { join: skip }
+      order: [remove]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 3 ]
 
   - name: if the removal fails, this is reported, and no replica joins
     fail: { remove: failed }
-    expect: { exit: 1, never: ["join[node7].replica"], state: [ count(dtr.unhealthy_replicas(state.dtr)) == 1 ] }
+    expect:
+      exit: 1
+      never: ["join[node7].replica"]
+      state: [ count(dtr.unhealthy_replicas(state.dtr)) == 1 ]
 
   - name: if only the first of two replicas is removed, the run fails
-    set: { dtr.replicas.ddd40e1c15b6: { node: node1, answers: false, health: unknown, members: [aaa10e1c15b6, bbb20e1c15b6, ccc30e1c15b6], volumes: unknown, version: 2.7.6 } }
+    set:
+      dtr.replicas.ddd40e1c15b6:
+        node: node1
+        answers: false
+        health: unknown
+        members: [aaa10e1c15b6, bbb20e1c15b6, ccc30e1c15b6]
+        volumes: unknown
+        version: 2.7.6
     fail: { remove: partial }
     expect: { exit: 1, never: ["join[node7].replica"] }
 
@@ -88,8 +117,17 @@ cases:
 
   - name: a node that got a replica during the run gets no second one
     inputs: { replicas: 5, join_on: [node7, node8, node6] }
-    happen: { "join[node7].ready": { dtr.replicas.fff80e1c15b6: { node: node8, answers: true, health: healthy, members: [aaa10e1c15b6, bbb20e1c15b6, fff80e1c15b6], volumes: present, version: 2.7.6 } } }
-    expect: { exit: 1, never: ["join[node8].replica"], order: ["join[node6].replica"] }    # the other replicas do not list the new replica as a member
+    happen:
+      "join[node7].ready":
+        dtr.replicas.fff80e1c15b6:
+          node: node8
+          answers: true
+          health: healthy
+          members: [aaa10e1c15b6, bbb20e1c15b6, fff80e1c15b6]
+          volumes: present
+          version: 2.7.6
+    # the other replicas do not list the new replica as a member
+    expect: { exit: 1, never: ["join[node8].replica"], order: ["join[node6].replica"] }
 
   - name: after the swarm has lost its quorum, no replica joins
     inputs: { replicas: 5, join_on: [node7, node8, node6] }

@@ -3,9 +3,10 @@ runbook: dtr/repair-replicas
 version: 1.0.0
 title: Repair a DTR cluster that still has its quorum
 description: |
-  Use this runbook if some replicas are unhealthy, but a majority is healthy. The runbook first removes the unhealthy replicas from the cluster. Then new
-  replicas join, one at a time. If a new replica joined before the removal, it could join the smaller side of a network cut. Both sides could then have a
-  majority.
+  Use this runbook if some replicas are unhealthy, but a majority is healthy. The runbook first
+  removes the unhealthy replicas from the cluster. Then new replicas join, one at a time. If a new
+  replica joined before the removal, it could join the smaller side of a network cut. Both sides
+  could then have a majority.
 source: { document: disaster-recovery, section: Repair a single replica }
 requires: [swarm.quorum]
 
@@ -23,17 +24,22 @@ inputs:
   join_on:
     type: list
     items: node
-    default: ${{ dtr.best_join_nodes(state.dtr, site.nodes, inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
+    default: >-
+      ${{ dtr.best_join_nodes(state.dtr, site.nodes,
+      inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
     description: The nodes that get a new replica, in this order
   local_images:
     type: string
     enum: [unknown, elsewhere, copied]
     default: unknown
-    description: "The reason why quorate may delete the volumes dtr-registry-ID of the unhealthy replicas: their images are stored elsewhere, or were copied"
+    description: >-
+      The reason why quorate may delete the volumes dtr-registry-ID of the unhealthy replicas: their
+      images are stored elsewhere, or were copied
   join_options:
     type: map
     default: {}
-    description: "Additional options for the tool that joins replicas, such as { replica-https-port: 4443 }"
+    description: >-
+      Additional options for the tool that joins replicas, such as { replica-https-port: 4443 }
 
 state:
   swarm: { probe: swarm.cluster }
@@ -47,52 +53,63 @@ preconditions:
     fix: ${{ dtr.no_replica(state.dtr, site.nodes).fix }}
   - id: dtr-quorum
     check: state.dtr.quorum.held
-    message: "DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas are healthy, but ${{ state.dtr.quorum.needed }} are needed."
+    message: >-
+      DTR has no quorum: ${{ state.dtr.quorum.healthy }} of ${{ state.dtr.quorum.voters }} replicas
+      are healthy, but ${{ state.dtr.quorum.needed }} are needed.
     fix:
-      advice: "Repair DTR from one replica"
+      advice: Repair DTR from one replica
       runbook: dtr/emergency-repair
   - id: replica-faulty-or-missing
-    check: count(dtr.unhealthy_replicas(state.dtr)) > 0 or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
-    message: "Every replica is healthy, so there is nothing to repair."
+    check: >-
+      count(dtr.unhealthy_replicas(state.dtr)) > 0
+      or count(dtr.healthy_replicas(state.dtr)) < inputs.replicas
+    message: Every replica is healthy, so there is nothing to repair.
     fix:
-      advice: "To add replicas"
+      advice: To add replicas
       runbook: dtr/repair-replicas
       inputs:
         replicas: N
         join_on: NODE,NODE
   - id: odd-replicas
     check: inputs.replicas % 2 == 1
-    message: "An even number of replicas (${{ inputs.replicas }}) tolerates no more failures than the odd number below it (${{ inputs.replicas - 1 }})."
+    message: ${{ dtr.describe_even_number(inputs.replicas) }}
     fix:
-      advice: "Choose an odd number"
+      advice: Choose an odd number
       runbook: dtr/repair-replicas
       inputs:
         replicas: ${{ inputs.replicas + 1 }}
   - id: credentials
     check: state.dtr.credentials == "proved"
-    message: "${{ dtr.credentials_problem(state.dtr) }}"
+    message: ${{ dtr.credentials_problem(state.dtr) }}
   - id: same-version
     check: dtr.same_release(inputs.image, state.dtr.version)
     message: >-
       DTR ${{ state.dtr.version }} is installed, but ${{ inputs.image }} is another version.
     fix:
-      advice: "Use the installed version"
+      advice: Use the installed version
       runbook: dtr/repair-replicas
       inputs:
         image: ${{ dtr.default_image(state.dtr) }}
   - id: enough-nodes
     check: count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) >= inputs.replicas
-    message: "DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new replicas."
+    message: >-
+      DTR would have ${{ count(dtr.healthy_replicas(state.dtr)) + count(inputs.join_on) }} of
+      ${{ inputs.replicas }} replicas, because the input 'join_on' has too few nodes for new
+      replicas.
     fix:
-      advice: "Choose fewer replicas (--input replicas=N), or name more nodes"
+      advice: Choose fewer replicas (--input replicas=N), or name more nodes
       runbook: dtr/repair-replicas
       inputs:
         join_on: NODE,NODE
   - id: options-valid
     check: products.options_problem(inputs.join_options) == ""
-    message: "An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}. Correct or remove this option."
+    message: >-
+      An input has a wrong option: ${{ products.options_problem(inputs.join_options) }}. Correct or
+      remove this option.
   - id: images-kept
-    check: inputs.local_images ~= "unknown" or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
+    check: >-
+      inputs.local_images ~= "unknown"
+      or dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) == ""
     message: >-
       The removal of the unhealthy replicas would delete these volumes, which may contain the only
       copy of some images: ${{ dtr.image_volumes(state.dtr, dtr.unhealthy_replicas(state.dtr)) }}.
@@ -101,12 +118,10 @@ preconditions:
           Copy the images first (docker volume inspect VOLUME shows their folder on the node). Then
           repeat the repair
         runbook: dtr/repair-replicas
-        inputs:
-          local_images: copied
-      - advice: "If the images are stored elsewhere"
+        inputs: { local_images: copied }
+      - advice: If the images are stored elsewhere
         runbook: dtr/repair-replicas
-        inputs:
-          local_images: elsewhere
+        inputs: { local_images: elsewhere }
 
 steps:
   - id: remove
@@ -119,54 +134,36 @@ steps:
       nodes: ${{ map(dtr.unhealthy_replicas(state.dtr), function(x) return x.node or x.id end) }}
       image: ${{ inputs.image }}
       protect_images: ${{ inputs.local_images == "unknown" }}
-    timeout: 15m
 
   - id: join
     title: Add a replica on ${{ item }}
     for_each: ${{ take(inputs.join_on, inputs.replicas - count(dtr.healthy_replicas(state.dtr))) }}
-    steps:
-      - id: replica
-        title: Join a new replica on ${{ item }}
-        if: swarm.quorum() and state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0    # the unhealthy replicas must be removed first
-        unless: dtr.has_replica(state.dtr, item)
-        uses: dtr.join
-        with:
-          node: ${{ item }}
-          existing_replica: ${{ dtr.best_healthy_replica(state.dtr).id }}
-          image: ${{ inputs.image }}
-          options: ${{ inputs.join_options }}
-        timeout: 20m
-      - id: ready
-        title: Wait until every replica reports that it is healthy
-        wait_for: count(dtr.unhealthy_replicas(state.dtr)) == 0
-        every: 3s
-        timeout: 3m
-        message: "Waiting until these replicas are healthy: ${{ table.concat(dtr.ids(dtr.unhealthy_replicas(state.dtr)), ', ') }}"
+    uses: runbook:dtr/add-replica
+    with:
+      node: ${{ item }}
+      image: ${{ inputs.image }}
+      options: ${{ inputs.join_options }}
 
-  - id: well
-    title: Wait until every replica reports that it is healthy
-    wait_for: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    every: 3s
-    timeout: 3m
-    message: "Waiting until these replicas are healthy: ${{ table.concat(dtr.ids(dtr.unhealthy_replicas(state.dtr)), ', ') }}"
-    on_failure: continue
+  - { id: well, uses: dtr.until_healthy, on_failure: continue }
 
 postconditions:
   - id: result-dtr-healthy
     check: state.dtr.quorum.held and count(dtr.unhealthy_replicas(state.dtr)) == 0
-    message: "DTR is not healthy."
+    message: DTR is not healthy.
     fix:
       - if: state.dtr.quorum.held
-        advice: "Replace the unhealthy replicas"
+        advice: Replace the unhealthy replicas
         runbook: dtr/repair-replicas
       - if: not state.dtr.quorum.held
-        advice: "Repair DTR from one replica"
+        advice: Repair DTR from one replica
         runbook: dtr/emergency-repair
   - id: result-enough-replicas
     check: count(dtr.healthy_replicas(state.dtr)) >= inputs.replicas
-    message: "DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy replicas."
+    message: >-
+      DTR has only ${{ count(dtr.healthy_replicas(state.dtr)) }} of ${{ inputs.replicas }} healthy
+      replicas.
     fix:
-      advice: "To add replicas"
+      advice: To add replicas
       runbook: dtr/repair-replicas
       inputs:
         replicas: ${{ inputs.replicas }}

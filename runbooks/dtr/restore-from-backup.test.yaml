@@ -1,25 +1,37 @@
-# A swarm of three managers. The volumes of all three replicas are lost, and there is a backup from yesterday. node7 and node8 can get replicas.
+# A swarm of three managers. The volumes of all three replicas are lost, and there is a backup from
+# yesterday. node7 and node8 can get replicas.
 runbook: dtr/restore-from-backup
 world: worlds/registry-gone.yaml
 inputs: { file: /backups/dtr.tar, join_on: [node7, node8] }
 
 unreachable:
-  "join.replica: minority": the cluster starts with one replica, and all others join it, so it has no smaller side
+  "join.replica: minority": >-
+    the cluster starts with one replica, and all others join it, so it has no smaller side
 
 cases:
-  - name: the remains of the old replicas are destroyed, the backup is restored, and new replicas join
+  - name: the remains of the old replicas are destroyed, the backup is restored, and new replicas
+      join
     expect:
       verdict: safe
-      order: ["destroy[node4].replica", "destroy[node5].replica", "destroy[node6].replica", restore, "join[node7].replica", "join[node8].replica"]
-      state: [ state.dtr.quorum.held, count(dtr.healthy_replicas(state.dtr)) == 3, count(dtr.unhealthy_replicas(state.dtr)) == 0 ]
+      order: ["destroy[node4].replica", "destroy[node5].replica", "destroy[node6].replica", restore,
+        "join[node7].replica", "join[node8].replica"]
+      state:
+        - state.dtr.quorum.held
+        - count(dtr.healthy_replicas(state.dtr)) == 3
+        - count(dtr.unhealthy_replicas(state.dtr)) == 0
 
   - name: MSR 2.9 is restored with its own image, although the backup names its version differently
     world: worlds/msr-gone.yaml
-    expect: { order: ["destroy[node4].replica", restore, "join[node7].replica"], state: [ state.dtr.version == "2.9.29", state.dtr.quorum.held ] }
+    expect:
+      order: ["destroy[node4].replica", restore, "join[node7].replica"]
+      state: [ state.dtr.version == "2.9.29", state.dtr.quorum.held ]
 
   - name: the replica that was backed up keeps its images, its ID and its node
     set: { dtr.image_volumes: { bbb20e1c15b6: node5 }, backup.replica: bbb20e1c15b6 }
-    expect: { state: [ 'dtr.has_images(state.dtr, "bbb20e1c15b6", "node5")', state.dtr.replicas.bbb20e1c15b6.node == "node5" ] }
+    expect:
+      state:
+        - 'dtr.has_images(state.dtr, "bbb20e1c15b6", "node5")'
+        - state.dtr.replicas.bbb20e1c15b6.node == "node5"
 
   - name: a restore on another node than that of the images is refused
     set: { dtr.image_volumes: { bbb20e1c15b6: node5 }, backup.replica: bbb20e1c15b6 }
@@ -28,11 +40,15 @@ cases:
 
   - name: images of a second replica must be copied first
     set: { dtr.image_volumes: { aaa10e1c15b6: node4, bbb20e1c15b6: node5 } }
-    expect: { verdict: refused, message: "images: dtr-registry-bbb20e1c15b6 on node5. Copy the images first" }
+    expect:
+      verdict: refused
+      message: "images: dtr-registry-bbb20e1c15b6 on node5. Copy the images first"
 
   - name: images that belong to no replica any more are not ignored
     set: { dtr.image_volumes: { ddd40e1c15b6: node7 } }
-    expect: { verdict: refused, message: would not use the images in the volume dtr-registry-ddd40e1c15b6 on node7 }
+    expect:
+      verdict: refused
+      message: would not use the images in the volume dtr-registry-ddd40e1c15b6 on node7
 
   - name: the volume of a replica is also protected if it is named as the storage
     set: { dtr.image_volumes: { bbb20e1c15b6: node5 } }
@@ -43,10 +59,13 @@ cases:
     set: &images { dtr.image_volumes: { bbb20e1c15b6: node5 } }
     expect: { verdict: refused, message: "dtr-registry-bbb20e1c15b6 on node5" }
 
-  - name: if the images were copied, the restore waits until they are in the volume of the replica that was backed up
+  - name: if the images were copied, the restore waits until they are in the volume of the replica
+      that was backed up
     set: *images
     inputs: { file: /backups/dtr.tar, join_on: [], local_images: copied }
-    expect: { order: ["destroy[node5].replica", images, restore], state: [ state.dtr.replicas.aaa10e1c15b6.health == "healthy" ] }
+    expect:
+      order: ["destroy[node5].replica", images, restore]
+      state: [ state.dtr.replicas.aaa10e1c15b6.health == "healthy" ]
 
   - name: if the images are not copied back, DTR is not restored
     set: *images
@@ -70,7 +89,11 @@ cases:
     expect: { order: ["destroy[node5].replica", restore] }
 
   - name: if nodes of the swarm are not in the site, they could have DTR
-    set: &outside { dtr.replicas: {}, dtr.installed: { $unobserved: "these nodes of the swarm are not in the site, and could have a replica: node9" }, dtr.doubt: outside }
+    set: &outside
+      dtr.replicas: {}
+      dtr.installed:
+        $unobserved: "these nodes of the swarm are not in the site, and could have a replica: node9"
+      dtr.doubt: outside
     inputs: { file: /backups/dtr.tar, node: node4, join_on: [] }
     expect: { verdict: refused, message: "could have a replica: node9. If you know" }
 
@@ -80,12 +103,19 @@ cases:
     expect: { order: [restore], state: [ state.dtr.installed ] }
 
   - name: DTR is never restored beside MSR 3
-    set: { dtr.replicas: {}, dtr.installed: { $unobserved: "MSR 3 was found. It is another product" }, dtr.doubt: product }
+    set:
+      dtr.replicas: {}
+      dtr.installed: { $unobserved: "MSR 3 was found. It is another product" }
+      dtr.doubt: product
     inputs: { file: /backups/dtr.tar, node: node4, join_on: [], though_repairable: true }
     expect: { verdict: refused, message: MSR 3 was found }
 
-  - name: if several machines may have a replica, the message names all of them, also after the first attestation
-    set: { dtr.replicas: {}, dtr.installed: false, dtr.nodes: { node1: {}, node2: {}, node3: {}, node4: {}, node7: {}, node8: {} } }
+  - name: if several machines may have a replica, the message names all of them, also after the
+      first attestation
+    set:
+      dtr.replicas: {}
+      dtr.installed: false
+      dtr.nodes: { node1: {}, node2: {}, node3: {}, node4: {}, node7: {}, node8: {} }
     inputs: { file: /backups/dtr.tar, node: node4, join_on: [] }
     attest: [node5]
     expect: { verdict: refused, message: "--attest node5,node6" }
@@ -93,15 +123,24 @@ cases:
   - name: if nothing remains of the old replicas, nothing is destroyed
     set: { dtr.replicas: {}, dtr.installed: false }
     inputs: { file: /backups/dtr.tar, node: node4, join_on: [] }
-    expect: { plan: { destroy: skip, join: skip }, order: [restore], state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
+    expect:
+      plan: { destroy: skip, join: skip }
+      order: [restore]
+      state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ]
 
   - name: if a machine that does not answer may have a replica, the restore needs an attestation
-    set: { dtr.replicas: {}, dtr.installed: false, dtr.nodes: { node1: {}, node2: {}, node3: {}, node4: {}, node5: {}, node7: {}, node8: {} } }
+    set:
+      dtr.replicas: {}
+      dtr.installed: false
+      dtr.nodes: { node1: {}, node2: {}, node3: {}, node4: {}, node5: {}, node7: {}, node8: {} }
     inputs: { file: /backups/dtr.tar, node: node4, join_on: [] }
     expect: { verdict: refused, message: "node6 does not answer and may have DTR's data" }
 
   - name: with the attestation, the backup is restored
-    set: { dtr.replicas: {}, dtr.installed: false, dtr.nodes: { node1: {}, node2: {}, node3: {}, node4: {}, node5: {}, node7: {}, node8: {} } }
+    set:
+      dtr.replicas: {}
+      dtr.installed: false
+      dtr.nodes: { node1: {}, node2: {}, node3: {}, node4: {}, node5: {}, node7: {}, node8: {} }
     inputs: { file: /backups/dtr.tar, node: node4, join_on: [] }
     attest: [node6]
     expect: { order: [restore], state: [ count(dtr.healthy_replicas(state.dtr)) == 1 ] }
@@ -213,11 +252,17 @@ cases:
     expect: { exit: 1 }
 
   - name: a node that got a replica during the run gets no second one
-    happen: { "join[node7].ready": { dtr.replicas.fff80e1c15b6: { node: node8, answers: true, health: healthy, members: [fff80e1c15b6], volumes: present, version: 2.7.6 } } }
+    happen:
+      "join[node7].ready":
+        dtr.replicas.fff80e1c15b6: { node: node8, answers: true, health: healthy,
+          members: [fff80e1c15b6], volumes: present, version: 2.7.6 }
     expect: { exit: 0, never: ["join[node8].replica"] }
 
   - name: if a replica is not healthy after its join, the next one does not join
-    happen: { "join[node7].ready": { dtr.replicas.fff80e1c15b6: { node: node5, answers: true, health: unhealthy, members: [], volumes: present, version: 2.7.6 } } }
+    happen:
+      "join[node7].ready":
+        dtr.replicas.fff80e1c15b6: { node: node5, answers: true, health: unhealthy, members: [],
+          volumes: present, version: 2.7.6 }
     expect: { exit: 1, never: ["join[node8].replica"] }
 
   - name: after the swarm has lost its quorum, no replica joins

@@ -1,4 +1,5 @@
-# A swarm with one manager. The workers node2 and node3 joined through node1. node4 joined through a manager that no longer exists. node5 is in no swarm.
+# A swarm with one manager. The workers node2 and node3 joined through node1. node4 joined through a
+# manager that no longer exists. node5 is in no swarm.
 runbook: swarm/add-managers
 world:
   nodes:
@@ -10,23 +11,38 @@ world:
   state:
     swarm:
       cluster: { id: w0rldw0rldw0rldw0rldw0rld, autolock: "off" }
-      quorum: { held: true, voters: 1, needed: 1, answering: 1, why: "1 of 1 managers answer, and name the same leader" }
+      quorum: { held: true, voters: 1, needed: 1, answering: 1,
+        why: "1 of 1 managers answer, and name the same leader" }
       leader: aaaa1
       leaders: { aaaa1: { name: node1, named_by: [node1] } }
       split: false
       engines:
-        node1: { answers: true, local_state: active, control: true, node_id: aaaa1, address: 10.0.0.1, host: node1, leader: aaaa1, swarm_dir: present, members: { aaaa1: "10.0.0.1:2377" } }
-        node2: { answers: true, local_state: active, control: false, node_id: bbbb2, address: 10.0.0.2, host: node2, swarm_dir: present, joined_through: "10.0.0.1:2377", members: { aaaa1: "10.0.0.1:2377" } }
-        node3: { answers: true, local_state: active, control: false, node_id: cccc3, address: 10.0.0.3, host: node3, swarm_dir: present, joined_through: "10.0.0.1:2377", members: { aaaa1: "10.0.0.1:2377" } }
-        node4: { answers: true, local_state: active, control: false, node_id: dddd4, address: 10.0.0.4, host: node4, swarm_dir: present, joined_through: "10.0.0.9:2377", members: { aaaa1: "10.0.0.1:2377" } }
-        node5: { answers: true, local_state: inactive, control: false, address: 10.0.0.5, host: node5, swarm_dir: empty, members: {} }
+        node1: { answers: true, local_state: active, control: true, node_id: aaaa1,
+          address: 10.0.0.1, host: node1, leader: aaaa1, swarm_dir: present,
+          members: { aaaa1: "10.0.0.1:2377" } }
+        node2: { answers: true, local_state: active, control: false, node_id: bbbb2,
+          address: 10.0.0.2, host: node2, swarm_dir: present, joined_through: "10.0.0.1:2377",
+          members: { aaaa1: "10.0.0.1:2377" } }
+        node3: { answers: true, local_state: active, control: false, node_id: cccc3,
+          address: 10.0.0.3, host: node3, swarm_dir: present, joined_through: "10.0.0.1:2377",
+          members: { aaaa1: "10.0.0.1:2377" } }
+        node4: { answers: true, local_state: active, control: false, node_id: dddd4,
+          address: 10.0.0.4, host: node4, swarm_dir: present, joined_through: "10.0.0.9:2377",
+          members: { aaaa1: "10.0.0.1:2377" } }
+        node5: { answers: true, local_state: inactive, control: false, address: 10.0.0.5,
+          host: node5, swarm_dir: empty, members: {} }
       managers:
-        aaaa1: { name: node1, host: node1, addr: "10.0.0.1:2377", answers: true, in_raft: true, reachability: reachable, leader: aaaa1, members: [aaaa1] }
+        aaaa1: { name: node1, host: node1, addr: "10.0.0.1:2377", answers: true, in_raft: true,
+          reachability: reachable, leader: aaaa1, members: [aaaa1] }
       nodes:
-        aaaa1: { name: node1, host: node1, role: manager, in_raft: true, state: ready, availability: active, labels: { zone: a }, addr: 10.0.0.1, ghost: false }
-        bbbb2: { name: node2, host: node2, role: worker, in_raft: false, state: ready, availability: active, labels: { zone: a }, addr: 10.0.0.2, ghost: false }
-        cccc3: { name: node3, host: node3, role: worker, in_raft: false, state: ready, availability: active, labels: { zone: b }, addr: 10.0.0.3, ghost: false }
-        dddd4: { name: node4, host: node4, role: worker, in_raft: false, state: ready, availability: pause, labels: { zone: c }, addr: 10.0.0.4, ghost: false }
+        aaaa1: { name: node1, host: node1, role: manager, in_raft: true, state: ready,
+          availability: active, labels: { zone: a }, addr: 10.0.0.1, ghost: false }
+        bbbb2: { name: node2, host: node2, role: worker, in_raft: false, state: ready,
+          availability: active, labels: { zone: a }, addr: 10.0.0.2, ghost: false }
+        cccc3: { name: node3, host: node3, role: worker, in_raft: false, state: ready,
+          availability: active, labels: { zone: b }, addr: 10.0.0.3, ghost: false }
+        dddd4: { name: node4, host: node4, role: worker, in_raft: false, state: ready,
+          availability: pause, labels: { zone: c }, addr: 10.0.0.4, ghost: false }
       services: {}
 
 unreachable:
@@ -38,7 +54,8 @@ cases:
   - name: three managers in three zones
     expect:
       verdict: safe
-      order: ["add[node3].promote", "add[node3].agreed", "add[node4].leave", "add[node4].remove", "add[node4].join", "add[node4].agreed"]
+      order: ["add[node3].promote", "add[node3].agreed", "add[node4].leave", "add[node4].remove",
+        "add[node4].join", "add[node4].agreed"]
       never: ["add[node3].leave", "add[node4].promote"]
       state:
         - state.swarm.quorum.voters == 3 and state.swarm.quorum.answering == 3
@@ -60,7 +77,8 @@ cases:
 
   - name: a worker with tasks that keep data on it is only moved if a person names it
     set: &data
-      swarm.services.db: { id: s1db, mode: replicated, desired: 1, running: 1, local_volume: true, constrained: false, force_update: 0, spread: { dddd4: 1 } }
+      swarm.services.db: { id: s1db, mode: replicated, desired: 1, running: 1, local_volume: true,
+        constrained: false, force_update: 0, spread: { dddd4: 1 } }
     expect: { never: ["add[node4].leave"], order: ["add[node3].promote", "add[node2].promote"] }
 
   - name: a machine in no swarm is preferred to a worker whose tasks would stop
@@ -115,7 +133,9 @@ cases:
   - name: without enough machines, the run is refused
     set: *data
     inputs: { managers: 5 }
-    expect: { verdict: refused, message: "For 5 managers, you need 4 more machines, but quorate found 3" }
+    expect:
+      verdict: refused
+      message: "For 5 managers, you need 4 more machines, but quorate found 3"
 
   - name: if a promotion fails, no other machine is changed
     fail: { "add[node3].promote": failed }
@@ -165,13 +185,18 @@ cases:
     happen:
       "add[node4].join":
         swarm.split: true
-        swarm.leaders: { aaaa1: { name: node1, named_by: [node1] }, cccc3: { name: node3, named_by: [node3] } }
+        swarm.leaders:
+          aaaa1: { name: node1, named_by: [node1] }
+          cccc3: { name: node3, named_by: [node3] }
     fail: { "add[node4].join": lands_apart }
     expect: { exit: 7 }
 
   - name: another manager that was demoted during the run is reported
-    happen: { "add[node4].agreed": { swarm.quorum: { held: true, voters: 2, needed: 2, answering: 2 } } }
-    expect: { exit: 11, message: This even number tolerates no more failures than the odd number below it (1) }
+    happen:
+      "add[node4].agreed": { swarm.quorum: { held: true, voters: 2, needed: 2, answering: 2 } }
+    expect:
+      exit: 11
+      message: This even number tolerates no more failures than the odd number below it (1)
 
   - name: an even number is refused
     inputs: { managers: 4 }
@@ -180,14 +205,21 @@ cases:
   - name: enough managers are refused
     world: worlds/healthy.yaml
     inputs: { managers: 3 }
-    expect: { verdict: refused, message: "The swarm has 3 managers already. To add more: quorate run swarm/add-managers --input managers=5" }
+    expect:
+      verdict: refused
+      message: >-
+        The swarm has 3 managers already. To add more: quorate run swarm/add-managers --input
+        managers=5
 
   - name: a lost manager has to be replaced first
     world: worlds/lost-one.yaml
     expect: { verdict: refused, message: "These managers are not available: node3" }
 
   - name: an engine with an error has to be repaired first
-    set: { swarm.engines.node2: { answers: true, local_state: error, control: false, error: certificate has expired, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
+    set:
+      swarm.engines.node2: { answers: true, local_state: error, control: false,
+        error: certificate has expired, address: 10.0.0.2, host: node2, swarm_dir: present,
+        members: {} }
     expect: { verdict: refused, message: node2 has an error (certificate has expired) }
 
   - name: without a quorum, the run is refused
@@ -199,7 +231,8 @@ cases:
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
   - name: a service that does not get its tasks does not stop the run
-    happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
+    happen:
+      services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }
 

@@ -4,27 +4,45 @@ world: worlds/healthy.yaml
 inputs: { file: /backups/swarm.tgz }
 
 cases:
-  - name: a manager that is not the leader is stopped, backed up and started, and is a reachable manager again
+  - name: a manager that is not the leader is stopped, backed up and started, and is a reachable
+      manager again
     expect:
       verdict: safe
       order: [room, "stop", archive, start, back, kept]
-      state: [ swarm.problem_summary(state.swarm) == "", "swarm.is_working_manager(state.swarm, 'node2')" ]
+      state:
+        - swarm.problem_summary(state.swarm) == ""
+        - "swarm.is_working_manager(state.swarm, 'node2')"
 
   - name: if the archive fails, the manager runs again, and the failure is reported
     fail: { archive: failed }
-    expect: { exit: 1, order: [archive, start, back], message: "'kept'", state: [ "swarm.is_working_manager(state.swarm, 'node2')" ] }
+    expect:
+      exit: 1
+      order: [archive, start, back]
+      message: "'kept'"
+      state: [ "swarm.is_working_manager(state.swarm, 'node2')" ]
 
   - name: if the result of the archive is unknown, no backup is reported, and the engine is started
     fail: { archive: lost }
-    expect: { exit: 1, order: [archive, start, back], message: "'kept'", state: [ "swarm.is_working_manager(state.swarm, 'node2')" ] }
+    expect:
+      exit: 1
+      order: [archive, start, back]
+      message: "'kept'"
+      state: [ "swarm.is_working_manager(state.swarm, 'node2')" ]
 
   - name: if the engine was started during the archive, the archive is not kept
     fail: { archive: started }
-    expect: { exit: 1, order: [archive, start, back], message: "'kept'", state: [ "swarm.is_working_manager(state.swarm, 'node2')" ] }
+    expect:
+      exit: 1
+      order: [archive, start, back]
+      message: "'kept'"
+      state: [ "swarm.is_working_manager(state.swarm, 'node2')" ]
 
   - name: if the disk space is not enough, the engine is not stopped
     fail: { room: failed }
-    expect: { exit: 1, never: ["stop"], state: [ "swarm.is_working_manager(state.swarm, 'node2')" ] }
+    expect:
+      exit: 1
+      never: ["stop"]
+      state: [ "swarm.is_working_manager(state.swarm, 'node2')" ]
 
   - name: an engine that cannot be stopped is not archived
     fail: { "stop": failed }
@@ -36,11 +54,17 @@ cases:
 
   - name: an engine that does not start is reported
     fail: { start: failed }
-    expect: { exit: 1, order: [start], never: [kept], state: [ not state.swarm.engines.node2.answers, state.swarm.quorum.held ] }
+    expect:
+      exit: 1
+      order: [start]
+      never: [kept]
+      state: [ not state.swarm.engines.node2.answers, state.swarm.quorum.held ]
 
   - name: the manager of an autolocked swarm is unlocked after the start
     set: { swarm.cluster.autolock: "on" }
-    expect: { order: ["stop", start, back], state: [ "swarm.is_working_manager(state.swarm, 'node2')" ] }
+    expect:
+      order: ["stop", start, back]
+      state: [ "swarm.is_working_manager(state.swarm, 'node2')" ]
 
   - name: a manager that stays locked is reported
     set: { swarm.cluster.autolock: "on" }

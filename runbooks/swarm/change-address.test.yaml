@@ -15,11 +15,14 @@ cases:
   - name: each manager joins again at its new address, and then the worker
     expect:
       verdict: safe
-      order: [old_addresses, "change[node2].leave", "change[node2].join", "change[node3].join", "change[node1].join", "workers[node4].join", agreed]
+      order: [old_addresses, "change[node2].leave", "change[node2].join", "change[node3].join",
+        "change[node1].join", "workers[node4].join", agreed]
       never: [restore]
       state:
         - state.swarm.quorum.voters == 3 and state.swarm.quorum.answering == 3
-        - all(state.swarm.managers, function(m) return swarm.same_host(m.addr, state.swarm.engines[m.name].site_address) end)
+        - >-
+          all(state.swarm.managers,
+          function(m) return swarm.same_host(m.addr, state.swarm.engines[m.name].site_address) end)
         - all(state.swarm.nodes, function(n) return n.state == "ready" end)
 
   - name: if no one adds the old addresses, nothing is changed
@@ -79,7 +82,9 @@ cases:
     happen:
       "change[node2].join":
         swarm.split: true
-        swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, cccc3node3ccccccccccccccc: { name: node3, named_by: [node3] } }
+        swarm.leaders:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+          cccc3node3ccccccccccccccc: { name: node3, named_by: [node3] }
     fail: { "change[node2].join": lands_apart }
     expect: { exit: 7 }
 
@@ -87,7 +92,9 @@ cases:
     happen:
       "workers[node4].join":
         swarm.split: true
-        swarm.leaders: { new-node2: { name: node2, named_by: [node2] }, new-node3: { name: node3, named_by: [node3] } }
+        swarm.leaders:
+          new-node2: { name: node2, named_by: [node2] }
+          new-node3: { name: node3, named_by: [node3] }
     fail: { "workers[node4].join": lands_apart }
     expect: { exit: 7 }
 
@@ -118,15 +125,20 @@ cases:
   - name: an only manager joins again while a worker is a manager for a short time
     world: worlds/one-manager.yaml
     inputs: &one { addresses: { node1: 10.0.1.1 } }
-    set: { swarm.nodes.aaaa1node1aaaaaaaaaaaaaaa.labels: { zone: b }, swarm.nodes.dddd4node4ddddddddddddddd.labels: { zone: c } }
+    set:
+      swarm.nodes.aaaa1node1aaaaaaaaaaaaaaa.labels: { zone: b }
+      swarm.nodes.dddd4node4ddddddddddddddd.labels: { zone: c }
     expect:
       verdict: safe
-      order: ["change[node4].leave", "change[node4].join", "change[node1].leave", "change[node1].join", restore]
+      order: ["change[node4].leave", "change[node4].join", "change[node1].leave",
+        "change[node1].join", restore]
       never: ["change[node4].demote", "workers[node4].leave"]
       state:
         - state.swarm.quorum.voters == 1 and swarm.leader_name(state.swarm) == "node1"
         - state.swarm.managers[state.swarm.leader].addr == "10.0.1.1:2377"
-        - state.swarm.nodes[state.swarm.leader].labels.zone == "b" and state.swarm.nodes[swarm.node_id(state.swarm, "node4")].labels.zone == "c"
+        - >-
+          state.swarm.nodes[state.swarm.leader].labels.zone == "b"
+          and state.swarm.nodes[swarm.node_id(state.swarm, "node4")].labels.zone == "c"
 
   - name: a worker that does not find the only manager gets a route to its old address
     world: worlds/one-manager.yaml
@@ -139,13 +151,18 @@ cases:
       verdict: safe
       plan: { old_addresses: wait }
       order: [old_addresses, "change[node4].join", "change[node1].join", restore]
-      state: state.swarm.quorum.voters == 1 and state.swarm.managers[state.swarm.leader].addr == "10.0.1.1:2377"
+      state: >-
+        state.swarm.quorum.voters == 1
+        and state.swarm.managers[state.swarm.leader].addr == "10.0.1.1:2377"
 
   - name: if the worker is lost before it is a manager, the only manager stays
     world: worlds/one-manager.yaml
     inputs: *one
     happen: { old_addresses: swarm.worker_lost=node4 }
-    expect: { exit: 1, never: ["change[node1].demote", "change[node1].leave"], state: state.swarm.quorum.held }
+    expect:
+      exit: 1
+      never: ["change[node1].demote", "change[node1].leave"]
+      state: state.swarm.quorum.held
 
   - name: if the second manager does not join, the only manager stays
     world: worlds/one-manager.yaml
@@ -178,11 +195,14 @@ cases:
 
   - name: without a new address, the run is refused
     world: worlds/healthy.yaml
-    expect: { verdict: refused, message: The swarm already advertises the new addresses of all managers that answer }
+    expect:
+      verdict: refused
+      message: The swarm already advertises the new addresses of all managers that answer
 
   - name: a manager that does not answer has to be started first
     set:
-      swarm.engines.node3: { answers: false, control: false, why: "connection refused", address: 10.0.1.3, site_address: 10.0.1.3, members: {} }
+      swarm.engines.node3: { answers: false, control: false, why: "connection refused",
+        address: 10.0.1.3, site_address: 10.0.1.3, members: {} }
       swarm.managers.cccc3node3ccccccccccccccc.answers: false
     expect: { verdict: refused, message: Start it first }
 
@@ -195,7 +215,8 @@ cases:
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
   - name: a service that does not get its tasks does not stop the run
-    happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
+    happen:
+      services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }
 

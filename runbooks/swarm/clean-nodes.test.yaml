@@ -1,9 +1,14 @@
-# node4 has left the swarm and joined again, so the swarm still has its old record. node5 is a worker that does not answer.
+# node4 has left the swarm and joined again, so the swarm still has its old record. node5 is a
+# worker that does not answer.
 runbook: swarm/clean-nodes
 world: worlds/healthy.yaml
 set: &records
-  swarm.nodes.eeee5node4oldeeeeeeeeeeee: { name: node4, host: node4, shared_host: true, role: worker, in_raft: false, state: down, availability: active, labels: { zone: b, ssd: "" }, last_services: [web], addr: 10.0.0.4, ghost: true, why: node4 has the node ID dddd4node4ddddddddddddddd now }
-  swarm.nodes.ffff6node5fffffffffffffff: { host: node5, role: worker, in_raft: false, state: down, availability: active, labels: {}, addr: 10.0.0.5, ghost: false }
+  swarm.nodes.eeee5node4oldeeeeeeeeeeee: { name: node4, host: node4, shared_host: true,
+    role: worker, in_raft: false, state: down, availability: active, labels: { zone: b, ssd: "" },
+    last_services: [web], addr: 10.0.0.4, ghost: true,
+    why: node4 has the node ID dddd4node4ddddddddddddddd now }
+  swarm.nodes.ffff6node5fffffffffffffff: { host: node5, role: worker, in_raft: false, state: down,
+    availability: active, labels: {}, addr: 10.0.0.5, ghost: false }
 
 unreachable:
   "remove: list empty": the preconditions need at least one record to delete
@@ -15,7 +20,9 @@ cases:
       verdict: safe
       order: ["remove[node4]"]
       state:
-        - keys(state.swarm.nodes)[5] == "ffff6node5fffffffffffffff" and count(state.swarm.nodes) == 5
+        - >-
+          keys(state.swarm.nodes)[5] == "ffff6node5fffffffffffffff"
+          and count(state.swarm.nodes) == 5
         - state.swarm.quorum.voters == 3
 
   - name: a worker that does not answer needs an attestation
@@ -40,7 +47,9 @@ cases:
 
   - name: the record of an engine with an error stays
     set:
-      swarm.engines.node4: { answers: true, control: false, local_state: error, error: certificate not valid after, address: 10.0.0.4, host: node4, swarm_dir: present, members: {} }
+      swarm.engines.node4: { answers: true, control: false, local_state: error,
+        error: certificate not valid after, address: 10.0.0.4, host: node4, swarm_dir: present,
+        members: {} }
       swarm.nodes.dddd4node4ddddddddddddddd.state: down
     expect: { verdict: refused, message: "could return: node5" }
 
@@ -55,9 +64,13 @@ cases:
 
   - name: an engine in no swarm may still have its old state if quorate cannot read its folder
     set:
-      swarm.nodes.dddd4node4ddddddddddddddd: { name: node4, host: node4, role: worker, in_raft: false, state: down, availability: active, labels: {}, addr: 10.0.0.4, ghost: true, why: node4 is in no swarm }
-      swarm.engines.node4: { answers: true, control: false, local_state: inactive, address: 10.0.0.4, host: node4, swarm_dir: unknown, members: {} }
-      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1 }
+      swarm.nodes.dddd4node4ddddddddddddddd: { name: node4, host: node4, role: worker,
+        in_raft: false, state: down, availability: active, labels: {}, addr: 10.0.0.4, ghost: true,
+        why: node4 is in no swarm }
+      swarm.engines.node4: { answers: true, control: false, local_state: inactive,
+        address: 10.0.0.4, host: node4, swarm_dir: unknown, members: {} }
+      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1,
+        cccc3node3ccccccccccccccc: 1 }
     expect: { verdict: refused, message: "could return: node4" }
 
   - name: a lost manager counts for the quorum, so even an attestation does not delete its record

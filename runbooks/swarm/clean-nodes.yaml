@@ -3,17 +3,21 @@ runbook: swarm/clean-nodes
 version: 1.0.0
 title: Delete the records of nodes that do not exist any more
 description: |
-  If a machine leaves the swarm and joins again, it gets a new node ID, and its old record stays. The runbook deletes these old records. A node that is down
-  could return. The runbook deletes its record only if you attest that the machine can never start again with its old data (--attest NODE).
-  The labels of a node are lost with its record, so the plan shows them. The runbook never deletes the record of a manager that counts for the quorum.
-  swarm/replace-manager replaces lost managers.
+  If a machine leaves the swarm and joins again, it gets a new node ID, and its old record stays.
+  The runbook deletes these old records. A node that is down could return. The runbook deletes its
+  record only if you attest that the machine can never start again with its old data (--attest
+  NODE).
+  The labels of a node are lost with its record, so the plan shows them. The runbook never deletes
+  the record of a manager that counts for the quorum. swarm/replace-manager replaces lost managers.
 
 inputs:
   nodes:
     type: list
     items: string
     default: []
-    description: Also delete the records of these nodes, which must be down. The plan asks for an attestation for each node that could return
+    description: >-
+      Also delete the records of these nodes, which must be down. The plan asks for an attestation
+      for each node that could return
 
 state:
   swarm: { probe: swarm.cluster }
@@ -29,7 +33,11 @@ preconditions:
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: not-an-old-record
     check: count(swarm.without_old_record(state.swarm, inputs.nodes)) == 0
-    message: "The swarm has no old record of ${{ table.concat(swarm.without_old_record(state.swarm, inputs.nodes), ', ') }}. Name only nodes that are down and do not count for the quorum. To list the nodes, run docker node ls on a manager."
+    message: >-
+      The swarm has no old record of
+      ${{ table.concat(swarm.without_old_record(state.swarm, inputs.nodes), ', ') }}. Name only
+      nodes that are down and do not count for the quorum. To list the nodes, run docker node ls on
+      a manager.
   - id: nothing-to-delete
     check: count(swarm.old_records(state.swarm, run.attested, inputs.nodes)) > 0
     message: ${{ swarm.kept_records(state.swarm).text }}
@@ -40,5 +48,7 @@ steps:
     title: Delete the old record ${{ item.node_id }} of ${{ item.name }}${{ item.contents }}
     for_each: ${{ swarm.old_records(state.swarm, run.attested, inputs.nodes) }}
     uses: swarm.remove_node
-    with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", may_return: "${{ not item.certain }}" }
-    timeout: 3m
+    with:
+      node_id: ${{ item.node_id }}
+      name: ${{ item.name }}
+      may_return: ${{ not item.certain }}

@@ -1,24 +1,32 @@
-# A new cluster was forced on node1. node2 and node3 still run the old swarm, which also has the worker node4. Both swarms run the service web.
+# A new cluster was forced on node1. node2 and node3 still run the old swarm, which also has the
+# worker node4. Both swarms run the service web.
 runbook: swarm/merge
 world: worlds/two-leaders.yaml
 inputs: { keep: node1 }
 
 unreachable:
-  "move.join: lands_apart": the step names the manager to join through, so the machine cannot join the other swarm
+  "move.join: lands_apart": >-
+    the step names the manager to join through, so the machine cannot join the other swarm
   "last.join: lands_apart": only one swarm is left
   "last.leave: ghost": no other member of its swarm is left that could still count it
 
 cases:
-  - name: all machines of the other swarm join the swarm to keep, workers first and the old leader last
+  - name: all machines of the other swarm join the swarm to keep, workers first and the old leader
+      last
     set:
       swarm.nodes.cccc3node3ccccccccccccccc.labels: { zone: b }
       swarm.nodes.dddd4node4ddddddddddddddd.availability: drain
     expect:
       verdict: safe
-      order: [compare, "forget[node1]", "move[node4].leave", "move[node4].join", "move[node3].leave", "move[node3].join", "last[node2].leave", "last[node2].join"]
+      order: [compare, "forget[node1]", "move[node4].leave", "move[node4].join",
+        "move[node3].leave", "move[node3].join", "last[node2].leave", "last[node2].join"]
       state:
-        - state.swarm.others == nil and not state.swarm.split and swarm.leader_name(state.swarm) == "node1"
-        - state.swarm.quorum.voters == 3 and state.swarm.quorum.answering == 3 and count(state.swarm.nodes) == 4
+        - >-
+          state.swarm.others == nil and not state.swarm.split
+          and swarm.leader_name(state.swarm) == "node1"
+        - >-
+          state.swarm.quorum.voters == 3 and state.swarm.quorum.answering == 3
+          and count(state.swarm.nodes) == 4
         - state.swarm.nodes[swarm.node_id(state.swarm, "node3")].labels.zone == "b"
         - state.swarm.nodes[swarm.node_id(state.swarm, "node4")].availability == "drain"
 
@@ -28,7 +36,9 @@ cases:
       verdict: safe
       order: ["last[node1].leave", "last[node1].remove[node1]", "last[node1].join"]
       never: ["forget[node1]"]
-      state: state.swarm.others == nil and state.swarm.quorum.voters == 3 and count(state.swarm.nodes) == 4
+      state: >-
+        state.swarm.others == nil and state.swarm.quorum.voters == 3
+        and count(state.swarm.nodes) == 4
 
   - name: if both swarms have services, a person has to choose
     inputs: {}
@@ -58,7 +68,8 @@ cases:
   - name: a task with a local volume that only the recovered swarm runs does not prevent the merge
     set:
       <<: *restarted
-      swarm.services.db: { id: db, mode: replicated, desired: 1, running: 0, local_volume: true, spread: {} }
+      swarm.services.db: { id: db, mode: replicated, desired: 1, running: 0, local_volume: true,
+        spread: {} }
       swarm.others.aaaa1node1aaaaaaaaaaaaaaa.services.db:
         id: db
         mode: replicated
@@ -71,7 +82,9 @@ cases:
   - name: if only one swarm has services, it is kept by default
     inputs: {}
     set: { swarm.others.aaaa1node1aaaaaaaaaaaaaaa.services: {} }
-    expect: { order: ["last[node1].leave", "last[node1].join"], state: swarm.leader_name(state.swarm) == "node2" }
+    expect:
+      order: ["last[node1].leave", "last[node1].join"]
+      state: swarm.leader_name(state.swarm) == "node2"
 
   - name: one swarm is refused
     world: worlds/healthy.yaml
@@ -98,13 +111,16 @@ cases:
 
   - name: a machine of the other swarm that quorate cannot reach is not left behind
     set: { swarm.engines.node3: { answers: false, control: false, why: timeout, members: {} } }
-    expect: { verdict: refused, message: "node3 is in the swarm to discard, but quorate cannot reach its engine" }
+    expect:
+      verdict: refused
+      message: "node3 is in the swarm to discard, but quorate cannot reach its engine"
 
   - name: if the swarms have changed since the plan, no machine leaves
     fail: { compare: failed }
     expect: { exit: 1, never: ["forget[node1]"] }
 
-  - name: if the record of a lost manager stays, no machine leaves, because the other swarm could lose its quorum
+  - name: if the record of a lost manager stays, no machine leaves, because the other swarm could
+      lose its quorum
     fail: { "forget[node1]": failed }
     expect: { exit: 1, never: ["move[node4].leave"] }
 
@@ -120,9 +136,15 @@ cases:
     fail: { "move[node3].leave": failed }
     expect: { exit: 1, never: ["last[node2].leave"] }
 
-  - name: if a manager leaves without being demoted, the other swarm loses its quorum, and its last machine keeps the state
+  - name: if a manager leaves without being demoted, the other swarm loses its quorum, and its last
+      machine keeps the state
     fail: { "move[node3].leave": ghost }
-    expect: { exit: 11, never: ["last[node2].leave"], message: "These machines are not in the swarm of node1: node2", fix: { runbook: swarm/reset-node, inputs: { nodes: [node2] } }, state: state.swarm.quorum.held }
+    expect:
+      exit: 11
+      never: ["last[node2].leave"]
+      message: "These machines are not in the swarm of node1: node2"
+      fix: { runbook: swarm/reset-node, inputs: { nodes: [node2] } }
+      state: state.swarm.quorum.held
 
   - name: if an old record stays in the swarm to keep, its machine does not join
     fail: { "move[node4].remove[node4]": failed }
@@ -173,8 +195,11 @@ cases:
     fail: { "last[node1].join": slow }
     expect: { exit: 7 }
 
-  - name: if the swarm to keep advertises a wrong address of its leader, the outcome of a join is unknown
-    set: { swarm.others.aaaa1node1aaaaaaaaaaaaaaa.managers.aaaa1node1aaaaaaaaaaaaaaa.addr: "10.9.9.9:2377" }
+  - name: if the swarm to keep advertises a wrong address of its leader, the outcome of a join is
+      unknown
+    set:
+      swarm.others.aaaa1node1aaaaaaaaaaaaaaa.managers.aaaa1node1aaaaaaaaaaaaaaa.addr: >-
+        10.9.9.9:2377
     accept: [swarm.held_quorum, swarm.odd_voters]
     fail: { "move[node3].join": pending }
     expect: { exit: 7, never: ["last[node2].leave"] }
@@ -192,13 +217,17 @@ cases:
     fail: { services: timeout }
     expect: { exit: 11, message: "Services with too few running tasks: web 3/4" }
 
-  - name: the lost managers of the swarm to keep are replaced one at a time, and a service that exists only in the other swarm is lost
+  - name: the lost managers of the swarm to keep are replaced one at a time, and a service that
+      exists only in the other swarm is lost
     world: &five worlds/two-leaders-five.yaml
     expect:
       verdict: safe
-      order: ["move[node5].leave", "move[node5].remove[node5]", "move[node5].join", "last[node4].leave", "last[node4].remove[node4]", "last[node4].join"]
+      order: ["move[node5].leave", "move[node5].remove[node5]", "move[node5].join",
+        "last[node4].leave", "last[node4].remove[node4]", "last[node4].join"]
       never: ["forget[node1]"]
-      state: state.swarm.quorum.voters == 5 and state.swarm.quorum.answering == 5 and count(state.swarm.services) == 1
+      state: >-
+        state.swarm.quorum.voters == 5 and state.swarm.quorum.answering == 5
+        and count(state.swarm.services) == 1
 
   - name: an old record that is only demoted is reported before its machine joins
     world: *five
@@ -213,24 +242,35 @@ cases:
       swarm.leaders.dddd4node4ddddddddddddddd.named_by: [node4]
       swarm.engines.node4.members: { dddd4node4ddddddddddddddd: "10.0.0.4:2377" }
       swarm.managers.eeee5node5eeeeeeeeeeeeeee.answers: false
-      swarm.others.dddd4node4ddddddddddddddd.quorum: { held: true, voters: 1, needed: 1, answering: 1 }
-      swarm.others.dddd4node4ddddddddddddddd.nodes: { dddd4node4ddddddddddddddd: { name: node4, host: node4, role: manager, in_raft: true, state: ready, availability: active, labels: {}, addr: 10.0.0.4, ghost: false } }
-      swarm.others.dddd4node4ddddddddddddddd.managers: { dddd4node4ddddddddddddddd: { name: node4, host: node4, addr: "10.0.0.4:2377", answers: true, in_raft: true, reachability: reachable, members: [] } }
+      swarm.others.dddd4node4ddddddddddddddd.quorum: { held: true, voters: 1, needed: 1,
+        answering: 1 }
+      swarm.others.dddd4node4ddddddddddddddd.nodes:
+        dddd4node4ddddddddddddddd: { name: node4, host: node4, role: manager, in_raft: true,
+          state: ready, availability: active, labels: {}, addr: 10.0.0.4, ghost: false }
+      swarm.others.dddd4node4ddddddddddddddd.managers:
+        dddd4node4ddddddddddddddd: { name: node4, host: node4, addr: "10.0.0.4:2377", answers: true,
+          in_raft: true, reachability: reachable, members: [] }
     expect: { exit: 5, never: ["forget[node5]", "move[node2].leave"] }
 
-  - name: with the attestation, all machines that answer are moved, and the last one joins as a worker
+  - name: with the attestation, all machines that answer are moved, and the last one joins as a
+      worker
     world: *five
     inputs: { keep: node4 }
     set: *lost
     attest: [node5]
-    expect: { order: ["forget[node5]", "move[node2].join", "move[node3].join", "last[node1].join"], state: state.swarm.quorum.voters == 3 and count(state.swarm.nodes) == 4 }
+    expect:
+      order: ["forget[node5]", "move[node2].join", "move[node3].join", "last[node1].join"]
+      state: state.swarm.quorum.voters == 3 and count(state.swarm.nodes) == 4
 
   - name: two swarms with different IDs are merged in the same way
     set:
       swarm.split: false
       swarm.engines.node1.cluster_id: an0theran0theran0theran0t
       swarm.others.aaaa1node1aaaaaaaaaaaaaaa.cluster.id: an0theran0theran0theran0t
-    expect: { order: ["move[node4].join", "move[node3].join", "last[node2].join"], state: state.swarm.quorum.voters == 3 and state.swarm.cluster.id == "an0theran0theran0theran0t" }
+    expect:
+      order: ["move[node4].join", "move[node3].join", "last[node2].join"]
+      state: >-
+        state.swarm.quorum.voters == 3 and state.swarm.cluster.id == "an0theran0theran0theran0t"
 
   - name: if the swarm to keep loses its quorum, the last machine of the other swarm stays
     happen: { "last[node2].leave": swarm.manager_lost=node3 }

@@ -2,7 +2,8 @@
 runbook: swarm/rebalance
 world: worlds/healthy.yaml
 set:
-  swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1 }
+  swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1,
+    cccc3node3ccccccccccccccc: 1 }
 
 cases:
   - name: the tasks of an unevenly spread service are restarted, and every node has a task
@@ -14,12 +15,16 @@ cases:
         - count(swarm.unbalanced_services(state.swarm)) == 0
 
   - name: a service that the input names is restarted, even if its tasks are spread evenly
-    set: { swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 } }
+    set:
+      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1,
+        cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 }
     inputs: { services: [web] }
     expect: { order: ["update[web]"] }
 
   - name: if all tasks are spread evenly, the run is refused
-    set: { swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 } }
+    set:
+      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1,
+        cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 }
     expect: { verdict: refused, message: there is nothing to rebalance }
 
   - name: a service with local volumes is left out
@@ -106,28 +111,45 @@ cases:
     expect: { exit: 5, never: ["update[web]"] }
 
   - name: another service with too few tasks is reported at the end
-    set: { swarm.services.db: { id: s2dbsvcs2dbsvcs2dbsvcs2db, mode: replicated, desired: 2, running: 1, local_volume: true, constrained: true, force_update: 0, spread: { bbbb2node2bbbbbbbbbbbbbbb: 1 } } }
+    set:
+      swarm.services.db:
+        id: s2dbsvcs2dbsvcs2dbsvcs2db
+        mode: replicated
+        desired: 2
+        running: 1
+        local_volume: true
+        constrained: true
+        force_update: 0
+        spread: { bbbb2node2bbbbbbbbbbbbbbb: 1 }
     expect: { exit: 11, order: ["update[web]"], message: db 1/2 }
 
-  - name: before Docker 1.13, a service is scaled up until the idle node has a task, and then scaled back
+  - name: before Docker 1.13, a service is scaled up until the idle node has a task, and then scaled
+      back
     set:
       swarm.engines.node1.version: 1.12.6
-      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1 }
+      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1,
+        cccc3node3ccccccccccccccc: 1 }
     expect:
       verdict: safe
       order: ["scale[web-5].set", "scale[web-back].set"]
       never: ["update[web]"]
-      state: [ state.swarm.services.web.desired == 4, count(swarm.unbalanced_services(state.swarm)) == 0 ]
+      state:
+        - state.swarm.services.web.desired == 4
+        - count(swarm.unbalanced_services(state.swarm)) == 0
 
   - name: a service with evenly spread tasks is not scaled up
     inputs: { services: [web], by: scale }
-    set: { swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 } }
+    set:
+      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1,
+        cccc3node3ccccccccccccccc: 1, dddd4node4ddddddddddddddd: 1 }
     expect: { never: ["scale[web-5].set"], state: state.swarm.services.web.desired == 4 }
 
   - name: a named service with placement constraints is scaled, too
     inputs: { services: [web], by: scale }
     set: { swarm.services.web.constrained: true }
-    expect: { order: ["scale[web-5].set", "scale[web-back].set"], state: state.swarm.services.web.desired == 4 }
+    expect:
+      order: ["scale[web-5].set", "scale[web-back].set"]
+      state: state.swarm.services.web.desired == 4
 
   - name: a service is scaled back even if scaling up failed
     inputs: { services: [web], by: scale }
@@ -136,9 +158,15 @@ cases:
 
   - name: a service that is not scaled back is reported
     inputs: { services: [web], by: scale }
-    set: { swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1, cccc3node3ccccccccccccccc: 1 } }
+    set:
+      swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 2, bbbb2node2bbbbbbbbbbbbbbb: 1,
+        cccc3node3ccccccccccccccc: 1 }
     fail: { "scale[web-back].set": failed }
-    expect: { exit: 1, order: ["scale[web-5].set", "scale[web-back].set"], message: as_it_was, state: [ state.swarm.services.web.desired == 5 ] }
+    expect:
+      exit: 1
+      order: ["scale[web-5].set", "scale[web-back].set"]
+      message: as_it_was
+      state: [ state.swarm.services.web.desired == 5 ]
 
   - name: the wait for new tasks that do not start has a time limit
     inputs: { services: [web], by: scale }

@@ -3,9 +3,11 @@ runbook: swarm/rebalance
 version: 1.0.0
 title: Distribute the tasks of services evenly over the nodes
 description: |
-  A swarm does not move running tasks to balance the load, so a node that is new or was down can stay idle (see "Force the swarm to rebalance" in Docker's
-  administration guide). With Docker 1.13 or later, this runbook restarts the tasks of one service after the other, according to the update settings of the
-  service. The swarm then starts the new tasks on the nodes with the fewest tasks. The restart may disrupt clients of the service.
+  A swarm does not move running tasks to balance the load, so a node that is new or was down can
+  stay idle (see "Force the swarm to rebalance" in Docker's administration guide). With Docker 1.13
+  or later, this runbook restarts the tasks of one service after the other, according to the update
+  settings of the service. The swarm then starts the new tasks on the nodes with the fewest tasks.
+  The restart may disrupt clients of the service.
   A task that moves leaves its local volumes behind, and a restart continues a paused update. So
   quorate restarts these services only if you name them. The plan then states what you can lose.
 source: { document: disaster-recovery, section: Force the swarm to rebalance }
@@ -16,14 +18,17 @@ inputs:
     type: list
     items: string
     default: ${{ swarm.unbalanced_services(state.swarm) }}
-    description: The services to rebalance. By default, quorate chooses a replicated service if one node has at least two more of its tasks than another node. quorate skips services with local volumes, missing tasks, an unfinished update or placement constraints
-
+    description: >-
+      The services to rebalance. By default, quorate chooses a replicated service if one node has at
+      least two more of its tasks than another node. quorate skips services with local volumes,
+      missing tasks, an unfinished update or placement constraints
   by:
     type: string
     enum: [force, scale]
     default: ${{ swarm.rebalance_method(state.swarm) }}
-    description: "'force' restarts the tasks, and needs Docker 1.13 or later. 'scale' adds replicas in at most three small steps, until the tasks are spread evenly. Then it removes the additional replicas"
-
+    description: >-
+      'force' restarts the tasks, and needs Docker 1.13 or later. 'scale' adds replicas in at most
+      three small steps, until the tasks are spread evenly. Then it removes the additional replicas
   continue_paused:
     type: list
     items: string
@@ -45,7 +50,10 @@ preconditions:
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: services-exist
     check: count(swarm.unknown_services(state.swarm, inputs.services)) == 0
-    message: "The swarm does not have these services: ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the services, run docker service ls on a manager."
+    message: >-
+      The swarm does not have these services:
+      ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the
+      services, run docker service ls on a manager.
   - id: no-second-start
     check: swarm.second_start_risk(state.swarm, inputs.services, run.attested) == ""
     message: >-
@@ -53,7 +61,9 @@ preconditions:
       node, or remove it from the swarm. For the command, run ${{ suggest('diagnose') }}
   - id: services-unbalanced
     check: not swarm.has_quorum(state.swarm) or count(inputs.services) > 0
-    message: "quorate found no unbalanced services, so there is nothing to rebalance.${{ swarm.left_unbalanced(state.swarm) }}"
+    message: >-
+      quorate found no unbalanced services, so there is nothing to
+      rebalance.${{ swarm.left_unbalanced(state.swarm) }}
     fix:
       advice: To restart the tasks of a service anyway
       runbook: swarm/rebalance
@@ -61,7 +71,8 @@ preconditions:
 
 steps:
   - id: update
-    title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service${{ swarm.restart_loss(state.swarm, item) }}
+    title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service
+    note: ${{ swarm.restart_loss(state.swarm, item) }}
     for_each: ${{ inputs.by == "force" and inputs.services or list{} }}
     unless: >-
       swarm.has_paused_update(state.swarm, item, inputs.continue_paused) or
@@ -69,20 +80,20 @@ steps:
     uses: swarm.force_update
     with: { service: "${{ item }}" }
     verify: swarm.has_all_tasks(state.swarm, item)
-    timeout: 15m
 
   - id: scale
-    title: Scale ${{ item.service }} to ${{ item.to }}${{ item.back and ' replicas again' or ' replicas, so that idle nodes get tasks' }}
-    for_each: ${{ inputs.by == "scale" and swarm.scale_steps(state.swarm, inputs.services) or list{} }}
+    title: Scale ${{ item.service }} to ${{ item.to }} replicas
+    for_each: >-
+      ${{ inputs.by == "scale" and swarm.scale_steps(state.swarm, inputs.services) or list{} }}
     steps:
       - id: set
-        title: Set ${{ item.service }} to ${{ item.to }} replicas${{ swarm.restart_loss(state.swarm, item.service) }}
+        title: Set ${{ item.service }} to ${{ item.to }} replicas
+        note: ${{ swarm.restart_loss(state.swarm, item.service) }}
         if: >-
           swarm.needs_scale_step(state.swarm, item, inputs.continue_paused) and (item.back or
           swarm.second_start_risk(state.swarm, list{item.service}, run.attested) == "")
         uses: swarm.scale
         with: { service: "${{ item.service }}", replicas: "${{ item.to }}" }
-        timeout: 2m
         on_failure: continue
       - id: settled
         title: Wait until ${{ item.service }} runs all its tasks
@@ -97,12 +108,14 @@ steps:
         wait_for: (state.swarm.services[item.service] or {}).desired == item.to
         every: 1s
         timeout: 5s
-        message: "quorate could not confirm that ${{ item.service }} has ${{ item.to }} replicas again. Run on a manager: docker service scale ${{ item.service }}=${{ item.to }}"
+        message: >-
+          quorate could not confirm that ${{ item.service }} has ${{ item.to }} replicas again. Run
+          on a manager: docker service scale ${{ item.service }}=${{ item.to }}
 
 postconditions:
   - id: result-tasks-run
     check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: |-
-      Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}.
+      ${{ swarm.describe_lacking_services(state.swarm) }}.
       ${{ swarm.missing_tasks(state.swarm) }}
     fix: ${{ swarm.restart_fix(state.swarm) }}

@@ -71,22 +71,20 @@ preconditions:
 
 steps:
   - id: copy
-    title: >-
-      Copy ${{ item.name }}'s swarm folder to
-      ${{ state.swarm.engines[item.name].root_dir }}/swarm.quorate-*
+    title: Copy ${{ swarm.describe_copy(state.swarm, item.name) }}
     for_each: ${{ swarm.other_managers(state.swarm, inputs.survivor) }}
     uses: swarm.copy_directory
     with: { node: "${{ item.name }}", root: "${{ state.swarm.engines[item.name].root_dir }}" }
 
   - id: leave
-    title: Clear the swarm state of ${{ item.name }}. This stops all tasks on the node
+    title: Clear the swarm state of ${{ item.name }}
+    note: This stops all tasks on the node
     for_each: ${{ swarm.other_managers(state.swarm, inputs.survivor) }}
     uses: swarm.leave
     with:
       node: ${{ item.name }}
       node_id: ${{ item.node_id }}
       survivor: ${{ inputs.survivor }}
-    timeout: 5m
 
   - id: recover
     title: Force a new cluster on ${{ inputs.survivor }}, and join the other managers again

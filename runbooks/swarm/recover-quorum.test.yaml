@@ -1,25 +1,36 @@
-# Two of three managers do not answer. node1 is a manager that answers, and node4 is a worker. Some cases start from another state.
+# Two of three managers do not answer. node1 is a manager that answers, and node4 is a worker. Some
+# cases start from another state.
 runbook: swarm/recover-quorum
 world: worlds/lost-quorum.yaml
 attest: [node2, node3]
 
 cases:
-  # ---- succeeds ------------------------------------------------------------------------------------------------------
+  # ---- succeeds ----------------------------------------------------------------------------------
 
   - name: two of three managers are lost, and empty machines replace them
     expect:
       verdict: safe
-      plan: { force: run, return: skip, machines: wait, "replace[node2].leave": skip, "replace[node3].join": run, "replace[node4]": absent }
-      order: [grace, copy, force, found, calm, machines, "replace[node2].remove", "replace[node2].join", "replace[node3].remove", "replace[node3].join", agreed]
+      plan:
+        force: run
+        return: skip
+        machines: wait
+        "replace[node2].leave": skip
+        "replace[node3].join": run
+        "replace[node4]": absent
+      order: [grace, copy, force, found, calm, machines, "replace[node2].remove",
+        "replace[node2].join", "replace[node3].remove", "replace[node3].join", agreed]
       state:
         - state.swarm.quorum.held
         - state.swarm.quorum.voters == 3
-        - state.swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb == nil and state.swarm.nodes.cccc3node3ccccccccccccccc == nil
+        - >-
+          state.swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb == nil
+          and state.swarm.nodes.cccc3node3ccccccccccccccc == nil
 
   - name: if the missing managers come back in time, no new cluster is forced
     happen:
       grace:
-        swarm.quorum: { held: true, voters: 3, needed: 2, answering: 3, why: "3 of 3 managers answer, and name the same leader" }
+        swarm.quorum: { held: true, voters: 3, needed: 2, answering: 3,
+          why: "3 of 3 managers answer, and name the same leader" }
         swarm.leader: aaaa1node1aaaaaaaaaaaaaaa
         swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] } }
         swarm.engines.node1.leader: aaaa1node1aaaaaaaaaaaaaaa
@@ -30,11 +41,13 @@ cases:
       order: [grace, survivor, agreed]
       never: [copy, force, machines, "replace[node2].remove"]
 
-  - name: an old manager that answers leaves and joins again before the records of lost managers are removed
+  - name: an old manager that answers leaves and joins again before the records of lost managers are
+      removed
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     expect:
-      order: [force, "return[node2].leave", "return[node2].down", "return[node2].remove", "return[node2].join", calm, "replace[node3].remove"]
+      order: [force, "return[node2].leave", "return[node2].down", "return[node2].remove",
+        "return[node2].join", calm, "replace[node3].remove"]
       state: [ state.swarm.quorum.voters == 5 ]
 
   - name: with managers=1, an old manager joins as a worker
@@ -44,7 +57,9 @@ cases:
     expect:
       order: ["return[node2].remove", "replace[node3].remove"]
       never: ["replace[node3].join"]
-      state: [ state.swarm.quorum.voters == 1, "state.swarm.nodes[state.swarm.engines.node2.node_id].role == 'worker'" ]
+      state:
+        - state.swarm.quorum.voters == 1
+        - "state.swarm.nodes[state.swarm.engines.node2.node_id].role == 'worker'"
 
   - name: an old manager that is named under join does not join as a worker first
     world: worlds/seven-lost-four.yaml
@@ -91,25 +106,35 @@ cases:
     world: worlds/seven-lost-four.yaml
     attest: [node4, node5, node6, node7]
     happen:
-      "return[node2].leave": { swarm.engines.node3: { answers: true, local_state: inactive, control: false, address: 10.0.0.3, host: node3, swarm_dir: empty, members: {} } }
+      "return[node2].leave":
+        swarm.engines.node3: { answers: true, local_state: inactive, control: false,
+          address: 10.0.0.3, host: node3, swarm_dir: empty, members: {} }
     expect:
       order: ["return[node2].leave", "return[node3].down"]
       never: ["return[node3].leave"]
 
   - name: a lost manager that comes back late with its old state leaves first
     happen:
-      machines: { swarm.engines.node2: { answers: true, local_state: active, control: true, node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
+      machines:
+        swarm.engines.node2: { answers: true, local_state: active, control: true,
+          node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present,
+          members: {} }
     expect:
-      order: ["replace[node2].leave", "replace[node2].down", "replace[node2].remove", "replace[node2].join"]
+      order: ["replace[node2].leave", "replace[node2].down", "replace[node2].remove",
+        "replace[node2].join"]
 
   - name: a manager whose engine has an error leaves and joins again
-    set: { swarm.engines.node2: { answers: true, local_state: error, error: broken log, control: false, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
+    set:
+      swarm.engines.node2: { answers: true, local_state: error, error: broken log, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: present, members: {} }
     expect: { exit: 0, order: ["replace[node2].leave", "replace[node2].join"] }
 
   - name: additional machines join, and machines that are members already are left alone
     set:
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
-      swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
+      swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node1, node2, node4] }
     expect:
@@ -119,7 +144,9 @@ cases:
       state: [ state.swarm.quorum.voters == 3 ]
 
   - name: workers are promoted, and managers are left alone
-    set: { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} } }
+    set:
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node2], promote: [node1, node4] }
     expect:
@@ -134,7 +161,9 @@ cases:
     expect: { verdict: refused, check: join-engines, message: Add the engine of node4 }
 
   - name: additional machines that make the number of managers even are refused
-    set: { swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} } }
+    set:
+      swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
     inputs: { managers: 1, join: [node4] }
     expect: { verdict: refused, rule: swarm.odd_voters, message: 2 managers, never: [grace] }
 
@@ -152,11 +181,14 @@ cases:
     inputs: { copy_aside: false }
     expect: { never: [copy], order: [force] }
 
-  # ---- continues -----------------------------------------------------------------------------------------------------
+  # ---- continues ---------------------------------------------------------------------------------
 
   - name: the run continues if the survivor or the services need longer
     fail: { found: timeout, calm: timeout, services: timeout }
-    set: { swarm.services: { web: { id: s1websvcs1websvcs1websvcs, mode: replicated, desired: 4, running: 2, local_volume: false, constrained: false, force_update: 0, spread: {} } } }
+    set:
+      swarm.services:
+        web: { id: s1websvcs1websvcs1websvcs, mode: replicated, desired: 4, running: 2,
+          local_volume: false, constrained: false, force_update: 0, spread: {} }
     expect: { exit: 11, message: web 2/4 }
 
   - name: if no machine replaces a lost manager, the missing managers are reported
@@ -176,7 +208,7 @@ cases:
     fail: { machines: timeout }
     expect: { exit: 11, check: enough-managers, fix: { runbook: swarm/add-managers } }
 
-  # ---- stops ---------------------------------------------------------------------------------------------------------
+  # ---- stops -------------------------------------------------------------------------------------
 
   - name: if the copy fails, no new cluster is forced
     fail: { copy: failed }
@@ -225,7 +257,10 @@ cases:
 
   - name: the record of a late manager that cannot leave is not removed
     happen:
-      machines: { swarm.engines.node2: { answers: true, local_state: active, control: true, node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
+      machines:
+        swarm.engines.node2: { answers: true, local_state: active, control: true,
+          node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present,
+          members: {} }
     fail: { "replace[node2].leave": failed }
     expect: { exit: 1, never: ["replace[node2].remove"] }
 
@@ -243,15 +278,19 @@ cases:
 
   - name: an additional machine that cannot join is reported
     set:
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
-      swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
+      swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node2, node4] }
     fail: { "add[node4]": failed }
     expect: { exit: 1, order: ["add[node2]"] }
 
   - name: a worker that cannot be promoted is reported
-    set: { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} } }
+    set:
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node2], promote: [node4] }
     fail: { promote: failed }
@@ -279,7 +318,8 @@ cases:
     fail: { force: inactive }
     expect: { exit: 1, never: [found, "replace[node2].remove"] }
 
-  - name: if the removal of an old manager's record reports an error after it succeeded, the manager does not join again
+  - name: if the removal of an old manager's record reports an error after it succeeded, the manager
+      does not join again
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     fail: { return.remove: late_error }
@@ -293,22 +333,28 @@ cases:
 
   - name: if the join of an additional machine continues in the background, the run stops
     set:
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
-      swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
+      swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node2, node4] }
     fail: { "add[node2]": slow }
     expect: { exit: 7, never: ["add[node4]"] }
 
   - name: a promoted worker that does not become a member of Raft is reported
-    set: { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} } }
+    set:
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node2], promote: [node4] }
     fail: { promote: half }
     expect: { exit: 7, message: promote }
 
   - name: a promotion that reports an error after it succeeded is reported
-    set: { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} } }
+    set:
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     attest: [node3]
     inputs: { managers: 1, join: [node2], promote: [node4] }
     fail: { promote: late_error }
@@ -318,7 +364,8 @@ cases:
     set: { swarm.managers.aaaa1node1aaaaaaaaaaaaaaa.addr: "10.9.9.9:2377" }
     expect: { verdict: refused, rule: swarm.held_quorum, never: [grace] }
 
-  - name: if a machine joins through the survivor's wrong address, the outcome is unknown and the run stops
+  - name: if a machine joins through the survivor's wrong address, the outcome is unknown and the
+      run stops
     set: { swarm.managers.aaaa1node1aaaaaaaaaaaaaaa.addr: "10.9.9.9:2377" }
     accept: [swarm.held_quorum]
     fail: { "replace[node2].join": pending }
@@ -332,10 +379,12 @@ cases:
     fail: { return.join: pending }
     expect: { exit: 7, never: [calm] }
 
-  - name: if an additional machine joins through the survivor's wrong address, the outcome is unknown
+  - name: if an additional machine joins through the survivor's wrong address, the outcome is
+      unknown
     set:
       swarm.managers.aaaa1node1aaaaaaaaaaaaaaa.addr: "10.9.9.9:2377"
-      swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
+      swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
     inputs: { managers: 1, join: [node4] }
     accept: [swarm.held_quorum, swarm.odd_voters]
     fail: { add: pending }
@@ -345,8 +394,19 @@ cases:
     happen:
       "replace[node2].join": &two
         swarm.split: true
-        swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, cccc3node3ccccccccccccccc: { name: node3, named_by: [node3] } }
-        swarm.engines.node3: { answers: true, local_state: active, control: true, node_id: cccc3node3ccccccccccccccc, address: 10.0.0.3, host: node3, leader: cccc3node3ccccccccccccccc, swarm_dir: present, members: { cccc3node3ccccccccccccccc: "10.0.0.3:2377" } }
+        swarm.leaders:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+          cccc3node3ccccccccccccccc: { name: node3, named_by: [node3] }
+        swarm.engines.node3:
+          answers: true
+          local_state: active
+          control: true
+          node_id: cccc3node3ccccccccccccccc
+          address: 10.0.0.3
+          host: node3
+          leader: cccc3node3ccccccccccccccc
+          swarm_dir: present
+          members: { cccc3node3ccccccccccccccc: "10.0.0.3:2377" }
     fail: { "replace[node2].join": lands_apart }
     expect: { exit: 7, never: ["replace[node3].remove"] }
 
@@ -357,8 +417,11 @@ cases:
     fail: { return.join: lands_apart }
     expect: { exit: 7, never: [calm] }
 
-  - name: an additional machine that joins the wrong side of a split brain does not count as a manager
-    set: { swarm.engines.node4: { answers: true, local_state: inactive, control: false, address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} } }
+  - name: an additional machine that joins the wrong side of a split brain does not count as a
+      manager
+    set:
+      swarm.engines.node4: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.4, host: node4, swarm_dir: empty, members: {} }
     inputs: { managers: 1, join: [node4] }
     accept: [swarm.odd_voters]
     happen: { "add[node4]": *two }
@@ -371,31 +434,52 @@ cases:
     happen:
       return.leave: &promoted
         swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb.in_raft: true
-        swarm.managers.bbbb2node2bbbbbbbbbbbbbbb: { name: node2, host: node2, addr: "10.0.0.2:2377", answers: true, in_raft: true, reachability: reachable, members: [aaaa1node1aaaaaaaaaaaaaaa, bbbb2node2bbbbbbbbbbbbbbb] }
-        swarm.quorum: { held: true, voters: 2, needed: 2, answering: 2, why: 2 of 2 managers answer }
+        swarm.managers.bbbb2node2bbbbbbbbbbbbbbb:
+          name: node2
+          host: node2
+          addr: "10.0.0.2:2377"
+          answers: true
+          in_raft: true
+          reachability: reachable
+          members: [aaaa1node1aaaaaaaaaaaaaaa, bbbb2node2bbbbbbbbbbbbbbb]
+        swarm.quorum: { held: true, voters: 2, needed: 2, answering: 2,
+          why: 2 of 2 managers answer }
     fail: { return.leave: ghost }
-    expect: { exit: 1, message: "return[node2].remove", never: ["return[node2].join"], state: state.swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb ~= nil }
+    expect:
+      exit: 1
+      message: "return[node2].remove"
+      never: ["return[node2].join"]
+      state: state.swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb ~= nil
 
   - name: if the swarm has promoted a late manager again before it left, its record is not removed
     happen:
-      machines: { swarm.engines.node2: { answers: true, local_state: active, control: true, node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present, members: {} } }
+      machines:
+        swarm.engines.node2: { answers: true, local_state: active, control: true,
+          node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present,
+          members: {} }
       "replace[node2].leave": *promoted
     fail: { "replace[node2].leave": ghost }
-    expect: { exit: 1, message: "replace[node2].remove", never: ["replace[node2].join"], state: state.swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb ~= nil }
+    expect:
+      exit: 1
+      message: "replace[node2].remove"
+      never: ["replace[node2].join"]
+      state: state.swarm.nodes.bbbb2node2bbbbbbbbbbbbbbb ~= nil
 
-  - name: if an old manager is promoted before its record is removed, it is demoted and the record stays
+  - name: if an old manager is promoted before its record is removed, it is demoted and the record
+      stays
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     happen: { return.remove: *promoted }
     fail: { return.remove: half }
     expect: { exit: 1, message: its record stays, never: ["return[node2].join"] }
 
-  - name: if a lost manager is promoted before its record is removed, it is demoted and the record stays
+  - name: if a lost manager is promoted before its record is removed, it is demoted and the record
+      stays
     happen: { "replace[node2].remove": *promoted }
     fail: { "replace[node2].remove": half }
     expect: { exit: 1, message: its record stays, never: ["replace[node2].join"] }
 
-  # ---- postconditions ------------------------------------------------------------------------------------------------
+  # ---- postconditions ----------------------------------------------------------------------------
 
   - name: an engine that stays pending is reported
     happen: { services: { swarm.engines.node4.local_state: pending } }
@@ -406,7 +490,9 @@ cases:
     expect: { exit: 11, message: Not every manager that answers names the same leader }
 
   - name: if one machine is missing, one manager remains instead of two
-    set: &one_missing { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} } }
+    set: &one_missing
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
     attest: [node3]
     fail: { machines: timeout }
     expect: { exit: 11, order: [force, odd], message: 1 of 3 managers }
@@ -429,7 +515,7 @@ cases:
     fail: { machines: timeout, odd: late_error }
     expect: { exit: 11, message: 1 of 3 managers }
 
-  # ---- refused -------------------------------------------------------------------------------------------------------
+  # ---- refused -----------------------------------------------------------------------------------
 
   - name: a missing attestation
     attest: [node2]
@@ -453,14 +539,26 @@ cases:
 
   - name: no manager answers
     set: { swarm.engines.node1.answers: false, swarm.engines.node1.control: false }
-    expect: { verdict: refused, message: A new cluster can be forced only on a manager that answers }
+    expect:
+      verdict: refused
+      message: A new cluster can be forced only on a manager that answers
 
   - name: managers that answer, but cannot reach each other
     set:
-      swarm.engines.node2: { answers: true, local_state: active, control: true, node_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, host: node2, swarm_dir: present,
-        members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377", bbbb2node2bbbbbbbbbbbbbbb: "10.0.0.2:2377", cccc3node3ccccccccccccccc: "10.0.0.3:2377" } }
+      swarm.engines.node2:
+        answers: true
+        local_state: active
+        control: true
+        node_id: bbbb2node2bbbbbbbbbbbbbbb
+        address: 10.0.0.2
+        host: node2
+        swarm_dir: present
+        members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377",
+          bbbb2node2bbbbbbbbbbbbbbb: "10.0.0.2:2377", cccc3node3ccccccccccccccc: "10.0.0.3:2377" }
       swarm.managers.bbbb2node2bbbbbbbbbbbbbbb.answers: true
-    expect: { verdict: refused, message: Repair the network between node1 (10.0.0.1:2377) and node2 (10.0.0.2:2377) }
+    expect:
+      verdict: refused
+      message: Repair the network between node1 (10.0.0.1:2377) and node2 (10.0.0.2:2377)
 
   - name: managers whose state cannot be read
     set: { swarm.quorum.held: { $unobserved: "node1: GET /nodes answered 403: forbidden" } }

@@ -3,10 +3,14 @@ runbook: swarm/recreate-objects
 version: 1.0.0
 title: Create the objects that swarm/export-objects has exported
 description: |
-  Create the networks, configs, secrets and services that are in the file, but not in the swarm. The runbook does not change existing objects, but reports those
-  that differ from the file. With --input replace=true, it updates the services that differ. The file does not have the contents of secrets. The runbook reads
-  these contents from a folder with one file for each secret. Each file has the name of its secret. You can safely run this runbook again.
-source: { document: disaster-recovery, section: Recreate objects within Orchestrators that Docker Enterprise supports }
+  Create the networks, configs, secrets and services that are in the file, but not in the swarm. The
+  runbook does not change existing objects, but reports those that differ from the file. With
+  --input replace=true, it updates the services that differ. The file does not have the contents of
+  secrets. The runbook reads these contents from a folder with one file for each secret. Each file
+  has the name of its secret. You can safely run this runbook again.
+source:
+  document: disaster-recovery
+  section: Recreate objects within Orchestrators that Docker Enterprise supports
 routine: true
 
 inputs:
@@ -18,7 +22,9 @@ inputs:
     type: list
     items: string
     default: []
-    description: Create only these services and the objects that they use. By default, the runbook creates all objects in the file
+    description: >-
+      Create only these services and the objects that they use. By default, the runbook creates all
+      objects in the file
   replace:
     type: boolean
     default: false
@@ -27,6 +33,7 @@ inputs:
     type: path
     default: secrets
     description: The folder with one file for each secret. Each file has the name of its secret
+
 state:
   swarm: { probe: swarm.cluster }
 
@@ -41,24 +48,21 @@ preconditions:
 
 steps:
   - id: recreate
-    title: Create the objects that are in ${{ inputs.file }}, but not in the swarm${{ inputs.replace and ', and update services that differ' or '' }}
+    title: Create the objects that are in ${{ inputs.file }}, but not in the swarm
+    note: ${{ inputs.replace and "This also updates services that differ" or nil }}
     uses: swarm.recreate
-    with: { file: "${{ inputs.file }}", only: "${{ inputs.only }}", replace: "${{ inputs.replace }}", secrets: "${{ inputs.secrets }}" }
-    timeout: 15m
+    with:
+      file: ${{ inputs.file }}
+      only: ${{ inputs.only }}
+      replace: ${{ inputs.replace }}
+      secrets: ${{ inputs.secrets }}
 
-  - id: services
-    title: Wait until every service runs all its tasks
-    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
-    every: 3s
-    timeout: 2m
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
-    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
-    on_failure: continue
+  - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
   - id: result-tasks-run
     check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: |-
-      Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}.
+      ${{ swarm.describe_lacking_services(state.swarm) }}.
       ${{ swarm.missing_tasks(state.swarm) }}
     fix: ${{ swarm.restart_fix(state.swarm) }}

@@ -1,4 +1,5 @@
-# A healthy swarm of three managers and a worker. In most cases, the certificate of node3 has expired while the node was off.
+# A healthy swarm of three managers and a worker. In most cases, the certificate of node3 has
+# expired while the node was off.
 runbook: swarm/renew-certificates
 world: worlds/healthy.yaml
 
@@ -12,7 +13,18 @@ cases:
 
   - name: a manager with an expired certificate leaves and joins again, with its labels
     set: &expired
-      swarm.engines.node3: { answers: true, control: false, local_state: error, error: "error while loading TLS certificate in swarm-node.crt: certificate (1 - cccc3node3ccccccccccccccc) not valid after Thu, 17 Jun 2021 06:13:00 UTC", address: 10.0.0.3, host: node3, node_id: cccc3node3ccccccccccccccc, swarm_dir: present, members: {} }
+      swarm.engines.node3:
+        answers: true
+        control: false
+        local_state: error
+        error: >-
+          error while loading TLS certificate in swarm-node.crt: certificate (1 -
+          cccc3node3ccccccccccccccc) not valid after Thu, 17 Jun 2021 06:13:00 UTC
+        address: 10.0.0.3
+        host: node3
+        node_id: cccc3node3ccccccccccccccc
+        swarm_dir: present
+        members: {}
       swarm.managers.cccc3node3ccccccccccccccc.answers: false
       swarm.managers.cccc3node3ccccccccccccccc.reachability: unreachable
       swarm.nodes.cccc3node3ccccccccccccccc.state: down
@@ -25,17 +37,33 @@ cases:
         - state.swarm.quorum.voters == 3 and state.swarm.quorum.answering == 3
         - state.swarm.nodes[swarm.node_id(state.swarm, "node3")].labels.zone == "b"
 
-  - name: a worker with an expired certificate joins again as a worker, and then all certificates are renewed
+  - name: a worker with an expired certificate joins again as a worker, and then all certificates
+      are renewed
     set:
-      swarm.engines.node4: { answers: true, control: false, local_state: error, error: "certificate (1 - dddd4node4ddddddddddddddd) not valid after Thu, 17 Jun 2021 06:13:00 UTC", address: 10.0.0.4, host: node4, swarm_dir: present, members: {} }
+      swarm.engines.node4:
+        answers: true
+        control: false
+        local_state: error
+        error: >-
+          certificate (1 - dddd4node4ddddddddddddddd) not valid after Thu, 17 Jun 2021 06:13:00 UTC
+        address: 10.0.0.4
+        host: node4
+        swarm_dir: present
+        members: {}
       swarm.nodes.dddd4node4ddddddddddddddd.state: down
     inputs: { rotate: true }
     expect: { order: ["again[node4].join", renew], state: state.swarm.quorum.voters == 3 }
 
   - name: a machine that has become another node during the run does not leave
     set: *expired
-    happen: { "again[node3].leave": { swarm.engines.node3.node_id: new3, swarm.engines.node3.local_state: active } }
-    expect: { exit: 1, never: ["again[node3].remove"], state: state.swarm.engines.node3.node_id == "new3" }
+    happen:
+      "again[node3].leave":
+        swarm.engines.node3.node_id: new3
+        swarm.engines.node3.local_state: active
+    expect:
+      exit: 1
+      never: ["again[node3].remove"]
+      state: state.swarm.engines.node3.node_id == "new3"
 
   - name: if the engine does not leave, its record stays
     set: *expired
@@ -80,7 +108,16 @@ cases:
 
   - name: if the node joins through a wrong address of the leader, the outcome is unknown
     set:
-      swarm.engines.node3: { answers: true, control: false, local_state: error, error: "certificate (1 - cccc3node3ccccccccccccccc) not valid after Thu, 17 Jun 2021 06:13:00 UTC", address: 10.0.0.3, host: node3, swarm_dir: present, members: {} }
+      swarm.engines.node3:
+        answers: true
+        control: false
+        local_state: error
+        error: >-
+          certificate (1 - cccc3node3ccccccccccccccc) not valid after Thu, 17 Jun 2021 06:13:00 UTC
+        address: 10.0.0.3
+        host: node3
+        swarm_dir: present
+        members: {}
       swarm.managers.cccc3node3ccccccccccccccc.answers: false
       swarm.managers.cccc3node3ccccccccccccccc.reachability: unreachable
       swarm.nodes.cccc3node3ccccccccccccccc.state: down
@@ -94,7 +131,9 @@ cases:
     happen:
       "again[node3].join":
         swarm.split: true
-        swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, bbbb2node2bbbbbbbbbbbbbbb: { name: node2, named_by: [node2] } }
+        swarm.leaders:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+          bbbb2node2bbbbbbbbbbbbbbb: { name: node2, named_by: [node2] }
     fail: { "again[node3].join": lands_apart }
     expect: { exit: 7 }
 
@@ -105,7 +144,9 @@ cases:
 
   - name: while a node is down, the certificates are not renewed
     world: worlds/lost-one.yaml
-    expect: { verdict: refused, message: "Start these nodes, or run quorate diagnose to remove them: node3" }
+    expect:
+      verdict: refused
+      message: "Start these nodes, or run quorate diagnose to remove them: node3"
 
   - name: a node that is connected does not have to leave
     inputs: { expired: [node2] }
@@ -117,7 +158,9 @@ cases:
 
   - name: an unknown node is refused
     inputs: { expired: [node9] }
-    expect: { verdict: refused, message: "has no record in the swarm, or has several records: node9" }
+    expect:
+      verdict: refused
+      message: "has no record in the swarm, or has several records: node9"
 
   - name: without a quorum, the run is refused
     world: worlds/lost-quorum.yaml
@@ -128,6 +171,7 @@ cases:
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
   - name: a service that does not get its tasks does not stop the run
-    happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
+    happen:
+      services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }

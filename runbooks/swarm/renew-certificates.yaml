@@ -3,10 +3,12 @@ runbook: swarm/renew-certificates
 version: 1.0.0
 title: Renew the certificates of the nodes
 description: |
-  Each node of a swarm renews its own certificate, which is valid for three months by default (see Docker's page on the swarm's PKI). If this renewal has
-  failed, the runbook rotates the swarm's CA, so that all nodes get new certificates. The services continue to run. The join tokens change, so scripts need the
-  new ones (docker swarm join-token). A node cannot renew an expired certificate. So nodes with expired certificates leave the swarm and join again, one at a
-  time. Each node gets a new node ID. Its tasks restart on the same node or on other nodes.
+  Each node of a swarm renews its own certificate, which is valid for three months by default (see
+  Docker's page on the swarm's PKI). If this renewal has failed, the runbook rotates the swarm's CA,
+  so that all nodes get new certificates. The services continue to run. The join tokens change, so
+  scripts need the new ones (docker swarm join-token). A node cannot renew an expired certificate.
+  So nodes with expired certificates leave the swarm and join again, one at a time. Each node gets a
+  new node ID. Its tasks restart on the same node or on other nodes.
 routine: true
 
 inputs:
@@ -14,16 +16,21 @@ inputs:
     type: list
     items: string
     default: ${{ swarm.expired_nodes(state.swarm) }}
-    description: The nodes that leave and join again. The default is every node whose engine reports an expired certificate
+    description: >-
+      The nodes that leave and join again. The default is every node whose engine reports an expired
+      certificate
   rotate:
     type: boolean
     default: ${{ count(inputs.expired) == 0 }}
-    description: Renew the certificates of all nodes. The default is yes if no certificate has expired
+    description: >-
+      Renew the certificates of all nodes. The default is yes if no certificate has expired
   data_path_addr:
     type: map
     keys: node
     default: {}
-    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address"
+    description: >-
+      The address or network interface that each node uses for container traffic, such as
+      {node2: eth1}. By default, each node keeps its address if quorate can read this address
 
 state:
   swarm: { probe: swarm.cluster }
@@ -39,7 +46,10 @@ preconditions:
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: one-record-each
     check: count(swarm.node_records(state.swarm, inputs.expired)) == count(inputs.expired)
-    message: "At least one of these nodes has no record in the swarm, or has several records: ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a manager."
+    message: >-
+      At least one of these nodes has no record in the swarm, or has several records:
+      ${{ table.concat(inputs.expired, ', ') }}. To list the records, run docker node ls on a
+      manager.
   - id: can-renew
     check: swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) == ""
     message: ${{ swarm.obstacle_to_renewal(state.swarm, inputs.expired, inputs.rotate) }}.
@@ -50,22 +60,17 @@ steps:
     for_each: ${{ swarm.node_records(state.swarm, inputs.expired) }}
     steps:
       - id: leave
-        title: Remove ${{ item.name }} from the swarm (it gets a new node ID). ${{ swarm.task_loss(state.swarm, item.name) }}
+        title: Remove ${{ item.name }} from the swarm (it gets a new node ID)
+        note: ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
-        timeout: 5m
       - id: down
-        title: Wait until the swarm has noticed that ${{ item.name }} has left
-        wait_for: swarm.node_state(state.swarm, item.node_id) == "down" or swarm.node_state(state.swarm, item.node_id) == "gone"
-        every: 2s
-        timeout: 90s
-        message: Waiting until the swarm reports the old node ${{ item.name }} as down.
-        effect: { swarm: "${{ swarm.after_node_down(state.swarm, item.node_id) }}" }
+        uses: swarm.until_node_down
+        with: { name: "${{ item.name }}", node_id: "${{ item.node_id }}" }
       - id: remove
         title: Delete the old record of ${{ item.name }}
         uses: swarm.remove_node
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
-        timeout: 3m
       - id: join
         title: Join ${{ item.name }} again, with the role ${{ item.role }}
         uses: swarm.join
@@ -76,36 +81,20 @@ steps:
           availability: ${{ item.availability }}
           left: true
           listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
-          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
-        timeout: 4m
+          data_path_addr: >-
+            ${{ inputs.data_path_addr[item.name]
+            or (steps.leave.outputs.addresses or {}).data_path_addr }}
 
   - id: renew
-    title: Renew the certificates of all nodes. The join tokens change
+    title: Renew the certificates of all nodes
+    note: The join tokens change
     if: inputs.rotate
     uses: swarm.renew_certificates
-    timeout: 6m
 
-  - id: services
-    title: Wait until every service runs all its tasks
-    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
-    every: 3s
-    timeout: 2m
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
-    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
-    on_failure: continue
-
-  - id: agreed
-    title: Make sure that every manager names the same leader
-    wait_for: swarm.managers_agree(state.swarm)
-    every: 2s
-    timeout: 1m
-    message: Waiting until every manager names the same leader.
-    on_failure: continue
+  - { id: services, uses: swarm.until_services_run, on_failure: continue }
+  - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
   - id: result-managers-agree
     check: swarm.managers_agree(state.swarm)
-    message: >-
-      The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not
-      reach every manager, or an engine is pending or has an error. Run ${{ suggest('diagnose') }}
-      to find the cause.
+    message: ${{ swarm.describe_disagreement() }}

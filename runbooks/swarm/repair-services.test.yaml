@@ -4,7 +4,9 @@ world: worlds/healthy.yaml
 set:
   swarm.services.web.running: 2
   swarm.services.web.spread: { aaaa1node1aaaaaaaaaaaaaaa: 1, bbbb2node2bbbbbbbbbbbbbbb: 1 }
-  swarm.services.web.problems: [ { kind: stuck, tasks: 2, what: "its tasks wait, although nothing is missing", next: "Restart them: docker service update --force web" } ]
+  swarm.services.web.problems:
+    - { kind: stuck, tasks: 2, what: "its tasks wait, although nothing is missing",
+      next: "Restart them: docker service update --force web" }
 
 unreachable:
   "restart.update: paused": the step does not wait for the update, so the next step sees the pause
@@ -26,7 +28,10 @@ cases:
 
   - name: a failed restart is reported, and the running tasks continue
     fail: { "restart[web].update": failed }
-    expect: { exit: 11, never: ["restart[web].running"], state: state.swarm.services.web.running == 2 }
+    expect:
+      exit: 11
+      never: ["restart[web].running"]
+      state: state.swarm.services.web.running == 2
 
   - name: if the answer to a restart is lost, the state shows that it has begun
     fail: { "restart[web].update": lost }
@@ -37,8 +42,16 @@ cases:
     expect: { exit: 5, never: ["restart[web].update"] }
 
   - name: for a cause that a restart does not remove, the run only names the next command
-    set: { swarm.services.web.problems: [ { kind: node, tasks: 2, what: "no node fulfils the constraint node.labels.zone==c", next: "Run docker node update --label-add zone=c NODE" } ] }
-    expect: { exit: 11, never: ["restart[web].update"], message: "web: no node fulfils the constraint node.labels.zone==c. Run docker node update --label-add zone=c NODE" }
+    set:
+      swarm.services.web.problems:
+        - { kind: node, tasks: 2, what: "no node fulfils the constraint node.labels.zone==c",
+          next: "Run docker node update --label-add zone=c NODE" }
+    expect:
+      exit: 11
+      never: ["restart[web].update"]
+      message: >-
+        web: no node fulfils the constraint node.labels.zone==c. Run docker node update --label-add
+        zone=c NODE
 
   - name: a restart does not continue a paused update
     set: { swarm.services.web.update: paused }
@@ -46,7 +59,11 @@ cases:
     expect: { exit: 11, never: ["restart[web].update"] }
 
   - name: tasks that have ended are restarted only if the input names their service
-    set: &ended { swarm.services.web.problems: [ { kind: ended, tasks: 2, what: "its tasks have ended, and its restart policy does not start them again", next: "Start them again: docker service update --force web" } ] }
+    set: &ended
+      swarm.services.web.problems:
+        - { kind: ended, tasks: 2,
+          what: "its tasks have ended, and its restart policy does not start them again",
+          next: "Start them again: docker service update --force web" }
     expect: { exit: 11, never: ["restart[web].update"] }
 
   - name: a service that the input names is restarted after its tasks have ended
@@ -68,7 +85,8 @@ cases:
   - name: a crash loop is reported although all tasks run, and is not restarted
     set:
       swarm.services.web.running: 4
-      swarm.services.web.problems: [ { kind: loop, tasks: 0, what: it crashes, next: Read its log } ]
+      swarm.services.web.problems:
+        - { kind: loop, tasks: 0, what: it crashes, next: Read its log }
     expect: { exit: 11, never: ["restart[web].update"], message: "web: it crashes. Read its log" }
 
   - name: an unknown service is refused

@@ -24,11 +24,16 @@ cases:
 
   - name: if no machine comes, the swarm keeps two managers, and the run says so
     fail: { "replace[node3].machine": timeout }
-    expect: { exit: 11, never: ["replace[node3].join"], message: This even number tolerates no more failures than the odd number below it (1) }
+    expect:
+      exit: 11
+      never: ["replace[node3].join"]
+      message: This even number tolerates no more failures than the odd number below it (1)
 
   - name: an engine that cannot take part in the swarm any more leaves and joins again
     set:
-      swarm.engines.node3: { answers: true, control: false, local_state: error, error: "manager stopped: irreparable WAL error", address: 10.0.0.3, host: node3, swarm_dir: present, members: {} }
+      swarm.engines.node3: { answers: true, control: false, local_state: error,
+        error: "manager stopped: irreparable WAL error", address: 10.0.0.3, host: node3,
+        swarm_dir: present, members: {} }
     attest: []
     expect:
       verdict: safe
@@ -62,16 +67,21 @@ cases:
 
   - name: an engine that leaves without being demoted is replaced, too
     set: &broken
-      swarm.engines.node3: { answers: true, control: false, local_state: error, error: "manager stopped: irreparable WAL error", address: 10.0.0.3, host: node3, node_id: cccc3node3ccccccccccccccc, swarm_dir: present, members: {} }
+      swarm.engines.node3: { answers: true, control: false, local_state: error,
+        error: "manager stopped: irreparable WAL error", address: 10.0.0.3, host: node3,
+        node_id: cccc3node3ccccccccccccccc, swarm_dir: present, members: {} }
     attest: []
     fail: { "replace[node3].leave": ghost }
     expect: { exit: 0, state: state.swarm.quorum.voters == 3 }
 
-  - name: if a manager has left by force and joined again, only its old record is deleted, even if it leads now
+  - name: if a manager has left by force and joined again, only its old record is deleted, even if
+      it leads now
     world: worlds/healthy.yaml
     set:
-      swarm.managers.old1: { name: node1, host: node1, addr: "10.0.0.1:2377", answers: false, in_raft: true, reachability: reachable, members: [] }
-      swarm.nodes.old1: { name: node1, host: node1, role: manager, in_raft: true, state: down, availability: active, labels: {}, addr: 10.0.0.1, ghost: true }
+      swarm.managers.old1: { name: node1, host: node1, addr: "10.0.0.1:2377", answers: false,
+        in_raft: true, reachability: reachable, members: [] }
+      swarm.nodes.old1: { name: node1, host: node1, role: manager, in_raft: true, state: down,
+        availability: active, labels: {}, addr: 10.0.0.1, ghost: true }
       swarm.quorum: { held: true, voters: 4, needed: 3, answering: 4, why: 3 of 4 managers answer }
     attest: []
     expect:
@@ -81,18 +91,27 @@ cases:
 
   - name: if the lost manager is not in the site, a worker takes its place
     set: &not_in_site
-      swarm.managers.cccc3node3ccccccccccccccc: { host: node3, addr: "10.0.0.3:2377", answers: false, in_raft: true, reachability: unreachable, members: [] }
+      swarm.managers.cccc3node3ccccccccccccccc: { host: node3, addr: "10.0.0.3:2377",
+        answers: false, in_raft: true, reachability: unreachable, members: [] }
       swarm.engines.node3: null
-    expect: { verdict: safe, order: ["replace[node3].remove", add], never: ["replace[node3].machine", demote], state: state.swarm.quorum.voters == 3 }
+    expect:
+      verdict: safe
+      order: ["replace[node3].remove", add]
+      never: ["replace[node3].machine", demote]
+      state: state.swarm.quorum.voters == 3
 
   - name: if no worker can take its place, one of the two other managers becomes a worker
     set: &no_worker { <<: *not_in_site, swarm.services.web.local_volume: true }
     expect: { verdict: safe, order: [demote], never: [add], state: state.swarm.quorum.voters == 1 }
 
-  - { name: a worker that cannot join as a manager stops the run, set: *not_in_site, fail: { join: failed }, expect: { exit: 1, never: [demote] } }
-  - { name: a failed demotion stops the run, set: *no_worker, fail: { demote: failed }, expect: { exit: 1 } }
-  - { name: an incomplete demotion has an unknown outcome, set: *no_worker, fail: { demote: half }, expect: { exit: 7 } }
-  - { name: a demotion with a late error is reported, set: *no_worker, fail: { demote: late_error }, expect: { exit: 1 } }
+  - { name: a worker that cannot join as a manager stops the run, set: *not_in_site,
+    fail: { join: failed }, expect: { exit: 1, never: [demote] } }
+  - { name: a failed demotion stops the run, set: *no_worker, fail: { demote: failed },
+    expect: { exit: 1 } }
+  - { name: an incomplete demotion has an unknown outcome, set: *no_worker, fail: { demote: half },
+    expect: { exit: 7 } }
+  - { name: a demotion with a late error is reported, set: *no_worker, fail: { demote: late_error },
+    expect: { exit: 1 } }
 
   - name: if the engine does not leave, its record stays
     set: *broken
@@ -130,7 +149,9 @@ cases:
     happen:
       "replace[node3].join":
         swarm.split: true
-        swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, bbbb2node2bbbbbbbbbbbbbbb: { name: node2, named_by: [node2] } }
+        swarm.leaders:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+          bbbb2node2bbbbbbbbbbbbbbb: { name: node2, named_by: [node2] }
     fail: { "replace[node3].join": lands_apart }
     expect: { exit: 7 }
 
@@ -145,6 +166,15 @@ cases:
     set: { swarm.services.web.running: 3 }
     fail: { services: timeout }
     expect: { exit: 0, order: [services, agreed] }
+
+  - name: a service that has lost tasks during the replacement is reported
+    happen: { services: { swarm.services.web.running: 1 } }
+    fail: { services: timeout }
+    expect:
+      exit: 11
+      check: result-tasks-back
+      fix: { runbook: swarm/repair-services }
+      order: [services, agreed]
 
   - name: a manager that does not agree at the end is reported
     happen: { agreed: swarm.manager_lost=node2 }
@@ -174,8 +204,11 @@ cases:
     attest: []
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
-  - name: a second swarm with another ID is refused, because the steps would not know which swarm to change
+  - name: a second swarm with another ID is refused, because the steps would not know which swarm to
+      change
     world: worlds/two-leaders.yaml
     set: { swarm.split: false }
     attest: []
-    expect: { verdict: refused, message: "These managers belong to different swarms: node1 and node2" }
+    expect:
+      verdict: refused
+      message: "These managers belong to different swarms: node1 and node2"

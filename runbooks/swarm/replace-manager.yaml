@@ -3,10 +3,12 @@ runbook: swarm/replace-manager
 version: 1.0.0
 title: Replace managers that are lost or broken
 description: |
-  Use this runbook if a manager is lost, or its engine cannot take part in the swarm any more. The swarm must have its quorum. The runbook removes the manager
-  from the swarm. Then its machine, or a new machine with the same name, joins as a manager with the same labels and availability. The runbook replaces one
-  manager at a time. If the machine has joined again already, the runbook only deletes its old record. A manager that does not answer needs an attestation
-  (--attest NODE). You confirm that the machine can never start again with its old state.
+  Use this runbook if a manager is lost, or its engine cannot take part in the swarm any more. The
+  swarm must have its quorum. The runbook removes the manager from the swarm. Then its machine, or a
+  new machine with the same name, joins as a manager with the same labels and availability. The
+  runbook replaces one manager at a time. If the machine has joined again already, the runbook only
+  deletes its old record. A manager that does not answer needs an attestation (--attest NODE). You
+  confirm that the machine can never start again with its old state.
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
@@ -22,12 +24,24 @@ inputs:
   make_odd:
     type: boolean
     default: ${{ swarm.lacks_replacement(state.swarm, inputs.managers) }}
-    description: If the number of managers is even at the end, add a manager. If no manager can be added, demote one. The default is yes if a manager is not in the site, or if its machine has joined again already
+    description: >-
+      If the number of managers is even at the end, add a manager. If no manager can be added,
+      demote one. The default is yes if a manager is not in the site, or if its machine has joined
+      again already
   data_path_addr:
     type: map
     keys: node
     default: {}
-    description: "The address or network interface that each node uses for container traffic, such as {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new machine does not get the address of the lost node, so name its address here"
+    description: >-
+      The address or network interface that each node uses for container traffic, such as
+      {node2: eth1}. By default, each node keeps its address if quorate can read this address. A new
+      machine does not get the address of the lost node, so name its address here
+  running_tasks:
+    type: map
+    default: ${{ swarm.running_tasks(state.swarm) }}
+    description: >-
+      How many tasks each service must run at the end, such as {web: 3}. The default is the number
+      at the start
 
 state:
   swarm: { probe: swarm.cluster }
@@ -48,11 +62,20 @@ preconditions:
       all faults of the swarm.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: not-a-manager
-    check: all(inputs.managers, function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
-    message: "Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}. To list the managers, run docker node ls on a manager."
+    check: >-
+      all(inputs.managers,
+      function(name) return count(swarm.manager_records(state.swarm, { name })) > 0 end)
+    message: >-
+      Not all of these nodes are managers of the swarm: ${{ table.concat(inputs.managers, ', ') }}.
+      To list the managers, run docker node ls on a manager.
   - id: leader
-    check: all(swarm.manager_records(state.swarm, inputs.managers), function(x) return x.node_id ~= state.swarm.leader end)
-    message: "${{ swarm.leader_name(state.swarm) }} leads the swarm, so this runbook cannot replace it. If the other managers have a majority without it, stop its engine. Wait until they have elected a new leader, and plan again."
+    check: >-
+      all(swarm.manager_records(state.swarm, inputs.managers),
+      function(x) return x.node_id ~= state.swarm.leader end)
+    message: >-
+      ${{ swarm.leader_name(state.swarm) }} leads the swarm, so this runbook cannot replace it. If
+      the other managers have a majority without it, stop its engine. Wait until they have elected a
+      new leader, and plan again.
   - id: no-refusal
     check: not any(inputs.managers, function(x) return (state.swarm.engines[x] or {}).refuses end)
     message: >-
@@ -76,35 +99,31 @@ steps:
     for_each: ${{ swarm.manager_records(state.swarm, inputs.managers) }}
     steps:
       - id: leave
+        title: Remove ${{ item.name }} from the swarm
+        note: ${{ swarm.task_loss(state.swarm, item.name) }}
         if: swarm.has_old_state(state.swarm, item.name, item.node_id)
-        title: Remove ${{ item.name }} from the swarm. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}" }
-        timeout: 5m
       - id: down
-        title: Wait until the swarm has noticed that ${{ item.name }} is gone
-        wait_for: swarm.node_state(state.swarm, item.node_id) == "down" or swarm.node_state(state.swarm, item.node_id) == "gone"
-        every: 2s
-        timeout: 90s
-        message: Waiting until the swarm reports the old node ${{ item.name }} as down.
-        effect: { swarm: "${{ swarm.after_node_down(state.swarm, item.node_id) }}" }
+        uses: swarm.until_node_down
+        with: { name: "${{ item.name }}", node_id: "${{ item.node_id }}" }
       - id: remove
-        title: Delete the old record of ${{ item.name }}${{ swarm.record_contents(state.swarm, item.node_id) }}
+        title: Delete the old record of ${{ item.name }}
+        note: ${{ swarm.describe_record(state.swarm, item.node_id) }}
         uses: swarm.remove_node
-        with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: "${{ steps.leave.ok and not steps.leave.skipped }}" }
-        timeout: 3m
+        with:
+          node_id: ${{ item.node_id }}
+          name: ${{ item.name }}
+          left: ${{ steps.leave.ok and not steps.leave.skipped }}
       - id: machine
         if: swarm.can_take_place(state.swarm, item) and not swarm.can_join(state.swarm, item.name)
-        title: Wait for an empty machine in place of ${{ item.name }}
-        wait_for: swarm.can_join(state.swarm, item.name)
-        every: 3s
+        uses: swarm.until_machine_ready
+        with: { name: "${{ item.name }}" }
         timeout: ${{ inputs.replacements }}
-        message: Start a machine that replaces ${{ item.name }}. Its Docker engine must not be in a swarm.
-        effect: { swarm: "${{ swarm.after_machine_ready(state.swarm, item.name) }}" }
         on_failure: continue
       - id: join
-        if: swarm.can_join(state.swarm, item.name)
         title: Join ${{ item.name }} with the role manager
+        if: swarm.can_join(state.swarm, item.name)
         uses: swarm.join
         with:
           node: ${{ item.name }}
@@ -113,54 +132,46 @@ steps:
           availability: ${{ item.availability }}
           left: ${{ steps.leave.ok and not steps.leave.skipped }}
           listen_addr: ${{ (steps.leave.outputs.addresses or {}).listen_addr }}
-          data_path_addr: ${{ inputs.data_path_addr[item.name] or (steps.leave.outputs.addresses or {}).data_path_addr }}
-        timeout: 4m
+          data_path_addr: >-
+            ${{ inputs.data_path_addr[item.name]
+            or (steps.leave.outputs.addresses or {}).data_path_addr }}
 
   - id: add
-    if: inputs.make_odd and swarm.managers_agree(state.swarm) and state.swarm.quorum.voters % 2 == 0 and count(swarm.new_managers(state.swarm, state.swarm.quorum.voters + 1, {}, "zone")) > 0
-    title: Add a manager, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
+    title: Add a manager, because an even number of managers adds no fault tolerance
+    if: >-
+      inputs.make_odd and swarm.managers_agree(state.swarm) and state.swarm.quorum.voters % 2 == 0
+      and count(swarm.new_managers(state.swarm, state.swarm.quorum.voters + 1, {}, "zone")) > 0
     unplanned: ${{ swarm.manager_fixes(state.swarm) }}
     uses: runbook:swarm/add-managers
     # Missing tasks must not fail this step, because the next steps would not run.
     with: { data_path_addr: "${{ inputs.data_path_addr }}", running_tasks: {} }
 
   - id: demote
-    if: inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil and (state.swarm.quorum.voters > 2 or swarm.managers_agree(state.swarm)) and count(swarm.lost_managers(state.swarm)) == 0
-    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker, because an even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
+    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker
+    note: An even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
+    if: >-
+      inputs.make_odd and swarm.spare_manager(state.swarm) ~= nil
+      and (state.swarm.quorum.voters > 2 or swarm.managers_agree(state.swarm))
+      and count(swarm.lost_managers(state.swarm)) == 0
     unplanned: ${{ swarm.manager_fixes(state.swarm) }}
     uses: swarm.demote
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
-    timeout: 2m
 
-  - id: services
-    title: Wait until every service runs all its tasks
-    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
-    every: 3s
-    timeout: 2m
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
-    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
-    on_failure: continue
-
-  - id: agreed
-    title: Make sure that every manager names the same leader
-    wait_for: swarm.managers_agree(state.swarm)
-    every: 2s
-    timeout: 1m
-    message: Waiting until every manager names the same leader.
-    on_failure: continue
+  - { id: services, uses: swarm.until_services_run, on_failure: continue }
+  - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
-    message: >-
-      The swarm is not healthy yet. The managers do not agree on a leader, or the leader does not
-      reach every manager, or an engine is pending or has an error. Run ${{ suggest('diagnose') }}
-      to find the cause.
+    message: ${{ swarm.describe_disagreement() }}
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: odd-managers
     check: state.swarm.quorum.voters % 2 == 1
-    message: >-
-      The swarm has ${{ state.swarm.quorum.voters }} managers. This even number tolerates no more
-      failures than the odd number below it
-      (${{ state.swarm.quorum.voters - 1 }}).${{ swarm.advice_for_managers(state.swarm) }}
+    message: ${{ swarm.describe_even_swarm(state.swarm) }}
     fix: ${{ swarm.manager_fixes(state.swarm) }}
+  - id: result-tasks-back
+    check: count(swarm.services_with_lost_tasks(state.swarm, inputs.running_tasks)) == 0
+    message: >-
+      These services run fewer tasks than before:
+      ${{ table.concat(swarm.services_with_lost_tasks(state.swarm, inputs.running_tasks), ", ") }}.
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

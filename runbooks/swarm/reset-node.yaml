@@ -60,14 +60,13 @@ preconditions:
   - id: can-copy
     check: not inputs.copy or count(swarm.without_copy(state.swarm, inputs.nodes)) == 0
     message: >-
-      quorate cannot copy the swarm folder of ${{ table.concat(swarm.without_copy(state.swarm,
-      inputs.nodes), ", ") }}, which may have the only copy of an old swarm. Add an ssh:// URL to
-      the site file.
+      quorate cannot copy the swarm folder of
+      ${{ table.concat(swarm.without_copy(state.swarm, inputs.nodes), ", ") }}, which may have the
+      only copy of an old swarm. Add an ssh:// URL to the site file.
     fix:
-      advice: "If you have copied the folder yourself, or do not need it"
+      advice: If you have copied the folder yourself, or do not need it
       runbook: swarm/reset-node
-      inputs:
-        copy: false
+      inputs: { copy: false }
 
 steps:
   - id: reset
@@ -75,44 +74,35 @@ steps:
     for_each: ${{ swarm.reset_items(state.swarm, inputs.nodes, inputs.join) }}
     steps:
       - id: copy
+        title: Copy ${{ swarm.describe_copy(state.swarm, item.name) }}
         if: inputs.copy and item.has_raft_state
-        title: >-
-          Copy ${{ item.name }}'s swarm folder to
-          ${{ state.swarm.engines[item.name].root_dir }}/swarm.quorate-*
         uses: swarm.copy_directory
         with: { node: "${{ item.name }}", root: "${{ state.swarm.engines[item.name].root_dir }}" }
       - id: demote
-        if: swarm.can_demote(state.swarm, item.name)
         title: Make ${{ item.name }} a worker
+        if: swarm.can_demote(state.swarm, item.name)
         uses: swarm.demote
         with: { node_id: "${{ item.node_id }}" }
-        timeout: 2m
       - id: demoted
         if: item.is_member
-        title: Make sure that ${{ item.name }} does not count for the quorum
-        wait_for: not swarm.is_member(state.swarm, item.name)
-        every: 2s
-        timeout: 10s
-        message: >-
-          The swarm needs ${{ item.name }} for its quorum. Start the other managers, and plan again.
+        uses: swarm.until_demoted
+        with: { name: "${{ item.name }}" }
       - id: leave
+        title: Clear the swarm state of ${{ item.name }}
+        note:
+          - ${{ item.has_raft_state and not inputs.copy and "quorate makes NO copy" or nil }}
+          - ${{ swarm.task_loss(state.swarm, item.name) }}
         if: state.swarm.engines[item.name].local_state ~= "inactive"
-        title: >-
-          Clear the swarm state of ${{ item.name }}${{ item.has_raft_state and not inputs.copy
-          and ", with NO copy" or "" }}. ${{ swarm.task_loss(state.swarm, item.name) }}
         uses: swarm.leave
         with: { node: "${{ item.name }}", node_id: "${{ item.node_id }}", locked: true }
-        timeout: 5m
       - id: clear
-        if: state.swarm.engines[item.name].swarm_dir == "present"
         title: Delete the old swarm state of ${{ item.name }}
+        if: state.swarm.engines[item.name].swarm_dir == "present"
         uses: swarm.clear_directory
         with: { node: "${{ item.name }}" }
-        timeout: 3m
       - id: remove
-        title: >-
-          Delete the old record of
-          ${{ item.name }}${{ swarm.record_contents(state.swarm, item.node_id) }}
+        title: Delete the old record of ${{ item.name }}
+        note: ${{ swarm.describe_record(state.swarm, item.node_id) }}
         for_each: ${{ item.records }}
         uses: swarm.remove_node
         with:
@@ -120,10 +110,9 @@ steps:
           name: ${{ item.name }}
           left: ${{ item.left }}
           may_return: ${{ not item.certain }}
-        timeout: 3m
       - id: join
-        if: inputs.join ~= "no"
         title: Join ${{ item.name }} again, with the role ${{ item.role }}
+        if: inputs.join ~= "no"
         uses: swarm.join
         with:
           node: ${{ item.name }}
@@ -135,17 +124,7 @@ steps:
           data_path_addr: >-
             ${{ inputs.data_path_addr[item.name]
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
-        timeout: 4m
-      - id: services
-        title: Wait until every service runs all its tasks
-        wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
-        every: 3s
-        timeout: 2m
-        message: >-
-          Services with too few running tasks:
-          ${{ table.concat(swarm.underreplicated_services(state.swarm), ", ") }}
-        effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
-        on_failure: continue
+      - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
   - id: result-joined

@@ -5,23 +5,31 @@ inputs: { file: /backups/swarm.tgz, managers: 1 }
 attest: [node2, node3]
 
 unreachable:
-  "precondition: run.rehearsal or site.nodes[inputs.node].shell ~= nil": the nodes of a world have no URLs
-  "start: locked": there is no leader when the restored engine starts, so the unlock key cannot be checked
+  "precondition: run.rehearsal or site.nodes[inputs.node].shell ~= nil": >-
+    the nodes of a world have no URLs
+  "start: locked": >-
+    there is no leader when the restored engine starts, so the unlock key cannot be checked
 
 cases:
   - name: if the restored manager advertises another address than the site has, the run stops
     happen: { address: { swarm.engines.node1.site_address: 10.0.0.9 } }
     expect: { exit: 1, message: address, never: [unlock] }
 
-  - name: if the machine lacks the address in the backup, the run stops before a new cluster is forced
-    happen: { address: { swarm.engines.node1.error: "listen tcp 10.0.0.9:2377: bind: cannot assign requested address" } }
+  - name: if the machine lacks the address in the backup, the run stops before a new cluster is
+      forced
+    happen:
+      address:
+        swarm.engines.node1.error: "listen tcp 10.0.0.9:2377: bind: cannot assign requested address"
     expect: { exit: 1, message: address, never: [unlock] }
 
   - name: the backup is restored, and a new cluster is forced from it
     expect:
       verdict: safe
       order: [unpack, "stop", extract, start, recover.force]
-      state: [ state.swarm.quorum.held, "swarm.is_leader(state.swarm, 'node1')", swarm.problem_summary(state.swarm) == "" ]
+      state:
+        - state.swarm.quorum.held
+        - "swarm.is_leader(state.swarm, 'node1')"
+        - swarm.problem_summary(state.swarm) == ""
 
   - name: the only manager is restored without a forced cluster
     set: &only
@@ -55,7 +63,12 @@ cases:
 
   - name: machines that replace the other managers join
     inputs: { file: /backups/swarm.tgz, managers: 3 }
-    happen: { recover.machines: { swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }, swarm.engines.node3: { answers: true, local_state: inactive, control: false, address: 10.0.0.3, host: node3, swarm_dir: empty, members: {} } } }
+    happen:
+      recover.machines:
+        swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+          address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
+        swarm.engines.node3: { answers: true, local_state: inactive, control: false,
+          address: 10.0.0.3, host: node3, swarm_dir: empty, members: {} }
     expect:
       order: [recover.force, "recover.replace[node2].join", "recover.replace[node3].join"]
       state: [ state.swarm.quorum.voters == 3, swarm.problem_summary(state.swarm) == "" ]
@@ -113,8 +126,20 @@ cases:
         swarm.quorum: { held: true, voters: 1, needed: 1, answering: 1, why: unlocked }
         swarm.leader: aaaa1node1aaaaaaaaaaaaaaa
         swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] } }
-        swarm.managers: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, addr: "10.0.0.1:2377", answers: true, in_raft: true, reachability: reachable, leader: aaaa1node1aaaaaaaaaaaaaaa, members: [aaaa1node1aaaaaaaaaaaaaaa] } }
-        swarm.engines.node1: { answers: true, local_state: active, control: true, node_id: aaaa1node1aaaaaaaaaaaaaaa, leader: aaaa1node1aaaaaaaaaaaaaaa, address: 10.0.0.1, host: node1, swarm_dir: present, members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" } }
+        swarm.managers:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, addr: "10.0.0.1:2377", answers: true,
+            in_raft: true, reachability: reachable, leader: aaaa1node1aaaaaaaaaaaaaaa,
+            members: [aaaa1node1aaaaaaaaaaaaaaa] }
+        swarm.engines.node1:
+          answers: true
+          local_state: active
+          control: true
+          node_id: aaaa1node1aaaaaaaaaaaaaaa
+          leader: aaaa1node1aaaaaaaaaaaaaaa
+          address: 10.0.0.1
+          host: node1
+          swarm_dir: present
+          members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" }
     expect: { order: [start, unlock], never: [recover.force] }
 
   - name: after the unlock, missing managers are reported
@@ -125,8 +150,20 @@ cases:
         swarm.quorum: { held: true, voters: 1, needed: 1, answering: 1, why: unlocked }
         swarm.leader: aaaa1node1aaaaaaaaaaaaaaa
         swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] } }
-        swarm.managers: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, addr: "10.0.0.1:2377", answers: true, in_raft: true, reachability: reachable, leader: aaaa1node1aaaaaaaaaaaaaaa, members: [aaaa1node1aaaaaaaaaaaaaaa] } }
-        swarm.engines.node1: { answers: true, local_state: active, control: true, node_id: aaaa1node1aaaaaaaaaaaaaaa, leader: aaaa1node1aaaaaaaaaaaaaaa, address: 10.0.0.1, host: node1, swarm_dir: present, members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" } }
+        swarm.managers:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, addr: "10.0.0.1:2377", answers: true,
+            in_raft: true, reachability: reachable, leader: aaaa1node1aaaaaaaaaaaaaaa,
+            members: [aaaa1node1aaaaaaaaaaaaaaa] }
+        swarm.engines.node1:
+          answers: true
+          local_state: active
+          control: true
+          node_id: aaaa1node1aaaaaaaaaaaaaaa
+          leader: aaaa1node1aaaaaaaaaaaaaaa
+          address: 10.0.0.1
+          host: node1
+          swarm_dir: present
+          members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" }
     expect: { exit: 11, never: [recover.force], message: 1 of 3 managers }
 
   - name: a worker that does not find the unlocked manager is reported
@@ -138,8 +175,20 @@ cases:
         swarm.engines.node4.local_state: pending
         swarm.leader: aaaa1node1aaaaaaaaaaaaaaa
         swarm.leaders: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, named_by: [node1] } }
-        swarm.managers: { aaaa1node1aaaaaaaaaaaaaaa: { name: node1, addr: "10.0.0.1:2377", answers: true, in_raft: true, reachability: reachable, leader: aaaa1node1aaaaaaaaaaaaaaa, members: [aaaa1node1aaaaaaaaaaaaaaa] } }
-        swarm.engines.node1: { answers: true, local_state: active, control: true, node_id: aaaa1node1aaaaaaaaaaaaaaa, leader: aaaa1node1aaaaaaaaaaaaaaa, address: 10.0.0.1, host: node1, swarm_dir: present, members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" } }
+        swarm.managers:
+          aaaa1node1aaaaaaaaaaaaaaa: { name: node1, addr: "10.0.0.1:2377", answers: true,
+            in_raft: true, reachability: reachable, leader: aaaa1node1aaaaaaaaaaaaaaa,
+            members: [aaaa1node1aaaaaaaaaaaaaaa] }
+        swarm.engines.node1:
+          answers: true
+          local_state: active
+          control: true
+          node_id: aaaa1node1aaaaaaaaaaaaaaa
+          leader: aaaa1node1aaaaaaaaaaaaaaa
+          address: 10.0.0.1
+          host: node1
+          swarm_dir: present
+          members: { aaaa1node1aaaaaaaaaaaaaaa: "10.0.0.1:2377" }
     expect: { exit: 11, message: node4 is pending }
 
   - name: a manager that stays locked is reported
@@ -157,17 +206,26 @@ cases:
 
   - name: a swarm that has its quorum is not restored
     world: worlds/healthy.yaml
-    set: { backup: { file: /backups/swarm.tgz, found: true, readable: true, kind: swarm, encrypted: false, engine: 20.10.24, node: node1, address: 10.0.0.1, unlock_key: false, age: 86400, manifest: true } }
+    set:
+      backup: { file: /backups/swarm.tgz, found: true, readable: true, kind: swarm,
+        encrypted: false, engine: 20.10.24, node: node1, address: 10.0.0.1, unlock_key: false,
+        age: 86400, manifest: true }
     expect: { verdict: refused, message: nothing to restore }
 
   - name: if a manager still has its state, the restore is refused
     world: worlds/lost-quorum.yaml
-    set: { backup: { file: /backups/swarm.tgz, found: true, readable: true, kind: swarm, encrypted: false, engine: 20.10.24, node: node1, address: 10.0.0.1, unlock_key: false, age: 86400, manifest: true } }
+    set:
+      backup: { file: /backups/swarm.tgz, found: true, readable: true, kind: swarm,
+        encrypted: false, engine: 20.10.24, node: node1, address: 10.0.0.1, unlock_key: false,
+        age: 86400, manifest: true }
     expect: { verdict: refused, message: Use swarm/recover-quorum }
 
   - name: a split brain is refused
     world: worlds/two-leaders.yaml
-    set: { backup: { file: /backups/swarm.tgz, found: true, readable: true, kind: swarm, encrypted: false, engine: 20.10.24, node: node1, address: 10.0.0.1, unlock_key: false, age: 86400, manifest: true } }
+    set:
+      backup: { file: /backups/swarm.tgz, found: true, readable: true, kind: swarm,
+        encrypted: false, engine: 20.10.24, node: node1, address: 10.0.0.1, unlock_key: false,
+        age: 86400, manifest: true }
     expect: { verdict: refused, message: two swarms with one ID }
 
   - name: if the engine of the machine does not answer, the restore is refused
@@ -192,8 +250,10 @@ cases:
     set:
       swarm.managers: {}
       swarm.engines.node1.address: "fd00::1"
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: "fd00::2", host: node2, swarm_dir: empty, members: {} }
-      swarm.engines.node3: { answers: true, local_state: inactive, control: false, address: "fd00::3", host: node3, swarm_dir: empty, members: {} }
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: "fd00::2", host: node2, swarm_dir: empty, members: {} }
+      swarm.engines.node3: { answers: true, local_state: inactive, control: false,
+        address: "fd00::3", host: node3, swarm_dir: empty, members: {} }
     expect: { state: [ state.swarm.quorum.voters == 3, swarm.problem_summary(state.swarm) == "" ] }
 
   - name: another address is refused

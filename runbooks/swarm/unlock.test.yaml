@@ -7,7 +7,9 @@ cases:
   - name: a majority is unlocked first, then the other manager
     expect:
       order: ["majority[node1]", "majority[node2]", quorum, "others[node3]"]
-      state: state.swarm.quorum.held and state.swarm.quorum.answering == 3 and count(swarm.locked_engines(state.swarm)) == 0
+      state: >-
+        state.swarm.quorum.held and state.swarm.quorum.answering == 3
+        and count(swarm.locked_engines(state.swarm)) == 0
 
   - name: without a key and without a quorum, the run is refused before any change
     inputs: { key_file: null }
@@ -18,11 +20,16 @@ cases:
     inputs: { key_file: null }
     set: &one_locked
       swarm.cluster.autolock: "on"
-      swarm.engines.node3: { answers: true, local_state: locked, control: false, address: 10.0.0.3, host: node3, swarm_dir: present, key_locked: true, members: {} }
+      swarm.engines.node3: { answers: true, local_state: locked, control: false, address: 10.0.0.3,
+        host: node3, swarm_dir: present, key_locked: true, members: {} }
       swarm.managers.cccc3node3ccccccccccccccc.answers: false
       swarm.managers.cccc3node3ccccccccccccccc.reachability: unreachable
       swarm.nodes.cccc3node3ccccccccccccccc.state: down
-    expect: { verdict: safe, order: ["others[node3]"], never: ["majority[node3]"], state: swarm.managers_agree(state.swarm) }
+    expect:
+      verdict: safe
+      order: ["others[node3]"]
+      never: ["majority[node3]"]
+      state: swarm.managers_agree(state.swarm)
 
   - name: if the swarm refuses the key, the engine stays locked
     world: worlds/healthy.yaml
@@ -39,21 +46,31 @@ cases:
       swarm.quorum.voters: { $unobserved: "no manager answers" }
       swarm.quorum.needed: { $unobserved: "no manager answers" }
       swarm.managers: {}
-      swarm.engines.node4: { answers: false, control: false, why: connection refused, address: 10.0.0.4, members: {} }
-    expect: { order: ["majority[node1]", "majority[node2]", "majority[node3]"], state: state.swarm.quorum.held and state.swarm.quorum.voters == 3 }
+      swarm.engines.node4: { answers: false, control: false, why: connection refused,
+        address: 10.0.0.4, members: {} }
+    expect:
+      order: ["majority[node1]", "majority[node2]", "majority[node3]"]
+      state: state.swarm.quorum.held and state.swarm.quorum.voters == 3
 
   - name: if one manager is not locked, another one is enough for the quorum
     world: worlds/lost-quorum.yaml
     set:
       swarm.cluster.autolock: "on"
-      swarm.engines.node2: { answers: true, local_state: locked, control: false, address: 10.0.0.2, host: node2, swarm_dir: present, key_locked: true, members: {} }
-      swarm.engines.node3: { answers: true, local_state: locked, control: false, address: 10.0.0.3, host: node3, swarm_dir: present, key_locked: true, members: {} }
-    expect: { verdict: safe, order: ["majority[node2]", "others[node3]"], state: state.swarm.quorum.answering == 3 }
+      swarm.engines.node2: { answers: true, local_state: locked, control: false, address: 10.0.0.2,
+        host: node2, swarm_dir: present, key_locked: true, members: {} }
+      swarm.engines.node3: { answers: true, local_state: locked, control: false, address: 10.0.0.3,
+        host: node3, swarm_dir: present, key_locked: true, members: {} }
+    expect:
+      verdict: safe
+      order: ["majority[node2]", "others[node3]"]
+      state: state.swarm.quorum.answering == 3
 
   - name: if too few managers run, the run names the machines to start
     set: &two_off
-      swarm.engines.node2: { answers: false, control: false, why: connection refused, address: 10.0.0.2, members: {} }
-      swarm.engines.node3: { answers: false, control: false, why: connection refused, address: 10.0.0.3, members: {} }
+      swarm.engines.node2: { answers: false, control: false, why: connection refused,
+        address: 10.0.0.2, members: {} }
+      swarm.engines.node3: { answers: false, control: false, why: connection refused,
+        address: 10.0.0.3, members: {} }
     expect: { verdict: refused, message: "First start node2, node3" }
 
   - name: if two managers fail after they were unlocked, the run reports the lost quorum
@@ -74,6 +91,7 @@ cases:
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
   - name: a service that does not get its tasks does not stop the run
-    happen: { services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } } }
+    happen:
+      services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }

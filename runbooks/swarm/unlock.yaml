@@ -3,14 +3,19 @@ runbook: swarm/unlock
 version: 1.0.0
 title: Unlock the engines of an autolocked swarm
 description: |
-  In an autolocked swarm, each manager is locked after a restart of its engine. The runbook first unlocks as many managers as the swarm needs for its quorum,
-  and then the others. The unlock key comes from the file `key_file`, or from a manager that is not locked. quorate never prints or stores the key.
-  A manager returns the key only while the swarm has its quorum. So store the key outside the swarm. To print the key, run docker swarm unlock-key on a manager.
+  In an autolocked swarm, each manager is locked after a restart of its engine. The runbook first
+  unlocks as many managers as the swarm needs for its quorum, and then the others. The unlock key
+  comes from the file `key_file`, or from a manager that is not locked. quorate never prints or
+  stores the key.
+  A manager returns the key only while the swarm has its quorum. So store the key outside the swarm.
+  To print the key, run docker swarm unlock-key on a manager.
 
 inputs:
   key_file:
     type: path
-    description: A file with the unlock key (SWMKEY-1-…). Only needed if the swarm has no quorum, or if the key was changed while an engine was off
+    description: >-
+      A file with the unlock key (SWMKEY-1-…). Only needed if the swarm has no quorum, or if the key
+      was changed while an engine was off
 
 state:
   swarm: { probe: swarm.cluster }
@@ -22,7 +27,7 @@ preconditions:
     fix: ${{ merge.needed_first(state.swarm).fix }}
   - id: engine-locked
     check: count(swarm.locked_engines(state.swarm)) > 0
-    message: "No engine is locked. ${{ suggest('diagnose') }} lists all faults of the swarm."
+    message: No engine is locked. ${{ suggest('diagnose') }} lists all faults of the swarm.
   - id: can-unlock
     check: swarm.obstacle_to_unlocking(state.swarm) == ""
     message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.
@@ -32,10 +37,9 @@ preconditions:
       quorate has no unlock key, and without a quorum no manager returns the key. The key begins
       with SWMKEY-1-, and Docker printed it when autolock was switched on.
     fix:
-      advice: "Write the key into a file, and name that file"
+      advice: Write the key into a file, and name that file
       runbook: swarm/unlock
-      inputs:
-        key_file: FILE
+      inputs: { key_file: FILE }
 
 steps:
   - id: majority
@@ -43,7 +47,6 @@ steps:
     for_each: ${{ swarm.engines_to_unlock(state.swarm) }}
     uses: swarm.unlock
     with: { node: "${{ item }}", key_file: "${{ inputs.key_file }}" }
-    timeout: 3m
 
   - id: quorum
     title: Wait until the swarm has its quorum
@@ -58,33 +61,10 @@ steps:
     for_each: ${{ swarm.locked_engines(state.swarm) }}
     uses: swarm.unlock
     with: { node: "${{ item }}", key_file: "${{ inputs.key_file }}" }
-    timeout: 3m
 
-  - id: agreed
-    title: Make sure that every manager names the same leader
-    wait_for: swarm.managers_agree(state.swarm)
-    every: 2s
-    timeout: 1m
-    message: Waiting until every manager names the same leader.
-    on_failure: continue
-
-  - id: nodes
-    title: Wait until the nodes are ready
-    wait_for: swarm.has_quorum(state.swarm) and swarm.workers_ready(state.swarm)
-    every: 2s
-    timeout: 1m
-    message: Waiting until every node whose engine answers has connected to the managers.
-    effect: { swarm: "${{ swarm.after_workers_ready(state.swarm) }}" }
-    on_failure: continue
-
-  - id: services
-    title: Wait until every service runs all its tasks
-    wait_for: count(swarm.underreplicated_services(state.swarm)) == 0
-    every: 3s
-    timeout: 2m
-    message: "Services with too few running tasks: ${{ table.concat(swarm.underreplicated_services(state.swarm), ', ') }}"
-    effect: { swarm: "${{ swarm.after_services_started(state.swarm) }}" }
-    on_failure: continue
+  - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
+  - { id: nodes, uses: swarm.until_workers_ready, on_failure: continue }
+  - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
   - id: result-swarm-quorum
@@ -92,4 +72,6 @@ postconditions:
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - id: result-unlocked
     check: count(swarm.locked_engines(state.swarm)) == 0
-    message: "These engines are still locked: ${{ table.concat(swarm.locked_engines(state.swarm), ', ') }}. Run docker swarm unlock on each of them."
+    message: >-
+      These engines are still locked: ${{ table.concat(swarm.locked_engines(state.swarm), ', ') }}.
+      Run docker swarm unlock on each of them.

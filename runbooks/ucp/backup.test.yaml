@@ -17,18 +17,27 @@ cases:
 
   - name: MKE 3.8 is backed up with its own image, and keeps running
     world: worlds/mke-healthy.yaml
-    expect: { plan: { again: skip }, order: [backup], state: [ ucp.default_image(state.ucp.version) == "mirantis/ucp:3.8.10" ] }
+    expect:
+      plan: { again: skip }
+      order: [backup]
+      state: [ ucp.default_image(state.ucp.version) == "mirantis/ucp:3.8.10" ]
 
   - name: with UCP 3.1, the other managers keep UCP available during the backup
     set: { ucp.version: 3.1.4 }
     expect: { order: [backup, again] }
 
   - name: with UCP 3.1, a backup on the last healthy manager is refused without allow_outage=true
-    set: { ucp.version: 3.1.4, ucp.managers.node1.ping: unhealthy, ucp.managers.node3.ping: unhealthy }
+    set:
+      ucp.version: 3.1.4
+      ucp.managers.node1.ping: unhealthy
+      ucp.managers.node3.ping: unhealthy
     expect: { verdict: refused, message: UCP would be unavailable during the backup }
 
   - name: with allow_outage=true, the backup is made
-    set: { ucp.version: 3.1.4, ucp.managers.node1.ping: unhealthy, ucp.managers.node3.ping: unhealthy }
+    set:
+      ucp.version: 3.1.4
+      ucp.managers.node1.ping: unhealthy
+      ucp.managers.node3.ping: unhealthy
     inputs: { file: /backups/ucp.tar, allow_outage: true }
     expect: { exit: 11, order: [backup], message: The backup is complete }
 
@@ -39,7 +48,10 @@ cases:
   - name: with UCP 3.1, a failed backup can leave UCP stopped on its manager
     set: { ucp.version: 3.1.4 }
     fail: { backup: fails }
-    expect: { exit: 1, never: [again], state: [ state.ucp.managers.node2.kv == "stopped", state.ucp.quorum.held ] }
+    expect:
+      exit: 1
+      never: [again]
+      state: [ state.ucp.managers.node2.kv == "stopped", state.ucp.quorum.held ]
 
   - name: if the answer to the backup is lost, its outcome is unknown
     fail: { backup: lost }
@@ -64,7 +76,10 @@ cases:
     expect: { verdict: refused, message: quorate run ucp/restore-from-backup }
 
   - name: if it is not known whether UCP is installed, the backup is refused with the reason
-    set: { ucp.doubt: parts, ucp.installed: { $unobserved: "the swarm has the service ucp-manager-agent, but no part of UCP was found" } }
+    set:
+      ucp.doubt: parts
+      ucp.installed:
+        $unobserved: "the swarm has the service ucp-manager-agent, but no part of UCP was found"
     expect: { verdict: refused, message: no part of UCP was found }
 
   - name: if the swarm has no quorum, the message names the runbooks to run

@@ -1,21 +1,27 @@
-# Of three managers, only node1 answers, so neither the swarm nor UCP has a quorum. node4 is a worker. Some cases start from another state.
+# Of three managers, only node1 answers, so neither the swarm nor UCP has a quorum. node4 is a
+# worker. Some cases start from another state.
 runbook: ucp/recover-without-backup
 world: worlds/lost-quorum.yaml
 inputs: { file: /backups/ucp.tar }
 attest: [node2, node3]
 
 unreachable:
-  "rebuild.reach: pending": only a manager can advertise a wrong address, but the machine joins as a worker
+  "rebuild.reach: pending": >-
+    only a manager can advertise a wrong address, but the machine joins as a worker
 
 cases:
-  # ---- succeeds ------------------------------------------------------------------------------------------------------
+  # ---- succeeds ----------------------------------------------------------------------------------
 
-  - name: the seven steps of Docker's instructions are done, but dead nodes are removed before UCP is uninstalled
+  - name: the seven steps of Docker's instructions are done, but dead nodes are removed before UCP
+      is uninstalled
     expect:
       verdict: safe
       plan: { heals: skip, rebuild.reach: skip, rebuild.dead: skip }
-      order: [force.grace, force.copy, force.force, "force.replace[node2].remove", "force.replace[node3].remove", rebuild.backup, rebuild.settled, rebuild.uninstall, rebuild.clean, rebuild.restore,
-              rebuild.healed, rebuild.machines, "rebuild.again[node2].join", "rebuild.again[node3].join", rebuild.all_healed, rebuild.backup_after]
+      order: [force.grace, force.copy, force.force, "force.replace[node2].remove",
+        "force.replace[node3].remove", rebuild.backup, rebuild.settled, rebuild.uninstall,
+        rebuild.clean, rebuild.restore, rebuild.healed, rebuild.machines,
+        "rebuild.again[node2].join", "rebuild.again[node3].join", rebuild.all_healed,
+        rebuild.backup_after]
       never: ["rebuild.again[node2].promote"]
       state:
         - state.swarm.quorum.voters == 3
@@ -25,71 +31,96 @@ cases:
   - name: MKE 3.8 is recovered with its own image
     world: worlds/mke-forced.yaml
     inputs: { file: /backups/ucp.tar, managers: [] }
-    expect: { order: [rebuild.backup, rebuild.uninstall, rebuild.restore], state: [ state.ucp.version == "3.8.10", not ucp.has_lost_quorum(state.ucp) ] }
+    expect:
+      order: [rebuild.backup, rebuild.uninstall, rebuild.restore]
+      state: [ state.ucp.version == "3.8.10", not ucp.has_lost_quorum(state.ucp) ]
 
   - name: if it is not known whether UCP is installed, it is not rebuilt
-    set: { ucp.doubt: parts, ucp.installed: { $unobserved: "node1 has the volume ucp-kv, but no service" } }
-    expect: { verdict: refused, message: "node1 has the volume ucp-kv, but no service. Do not change UCP until you know" }
+    set:
+      ucp.doubt: parts
+      ucp.installed: { $unobserved: "node1 has the volume ucp-kv, but no service" }
+    expect:
+      verdict: refused
+      message: "node1 has the volume ucp-kv, but no service. Do not change UCP until you know"
 
   - name: if a new cluster was forced before, forcing is not repeated
     world: worlds/forced.yaml
     inputs: { file: /backups/ucp.tar, managers: [node2, node3] }
     expect:
       plan: { force: skip, rebuild.backup: run }
-      order: [rebuild.backup, rebuild.uninstall, rebuild.restore, "rebuild.again[node2].join", "rebuild.again[node3].join", rebuild.backup_after]
+      order: [rebuild.backup, rebuild.uninstall, rebuild.restore, "rebuild.again[node2].join",
+        "rebuild.again[node3].join", rebuild.backup_after]
       state: [ state.swarm.quorum.voters == 3 ]
 
-  - name: an old manager that answers leaves, joins as a worker for the uninstall, and is promoted after the restore
+  - name: an old manager that answers leaves, joins as a worker for the uninstall, and is promoted
+      after the restore
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     expect:
-      order: ["force.return[node2].leave", "force.return[node2].remove", rebuild.backup, "rebuild.reach[node2]", rebuild.uninstall, rebuild.restore, "rebuild.again[node2].promote",
-              "rebuild.again[node3].join", rebuild.backup_after]
+      order: ["force.return[node2].leave", "force.return[node2].remove", rebuild.backup,
+        "rebuild.reach[node2]", rebuild.uninstall, rebuild.restore, "rebuild.again[node2].promote",
+        "rebuild.again[node3].join", rebuild.backup_after]
       state: [ state.swarm.quorum.voters == 5, ucp.problem_summary(state.ucp) == "" ]
 
   - name: only as many machines become managers as make an odd number
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     fail: { machines: timeout }
-    expect: { exit: 11, never: ["rebuild.again[node2].promote"], message: only 1 of 5 managers, state: [ ucp.problem_summary(state.ucp) == "" ] }
+    expect:
+      exit: 11
+      never: ["rebuild.again[node2].promote"]
+      message: only 1 of 5 managers
+      state: [ ucp.problem_summary(state.ucp) == "" ]
 
   - name: if the missing managers come back in time, nothing is forced or uninstalled
     happen:
       force.grace:
-        swarm.quorum: { held: true, voters: 3, needed: 2, answering: 3, why: "3 of 3 managers answer, and name the same leader" }
+        swarm.quorum: { held: true, voters: 3, needed: 2, answering: 3,
+          why: "3 of 3 managers answer, and name the same leader" }
         swarm.leader: aaaanode1aaaaaaaaaaaaaaaa
         swarm.leaders: { aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] } }
         swarm.engines.node1.leader: aaaanode1aaaaaaaaaaaaaaaa
         swarm.managers.aaaanode1aaaaaaaaaaaaaaaa.reachability: reachable
         swarm.managers.bbbbnode2bbbbbbbbbbbbbbbb.reachability: reachable
         swarm.managers.ccccnode3cccccccccccccccc.reachability: reachable
-        ucp.quorum: { held: true, voters: 3, needed: 2, answering: 3, why: "3 of 3 managers run it" }
+        ucp.quorum: { held: true, voters: 3, needed: 2, answering: 3,
+          why: "3 of 3 managers run it" }
         ucp.auth: { held: true, voters: 3, needed: 2, answering: 3, why: "3 of 3 managers run it" }
         ucp.managers.node1.ping: healthy
-        ucp.managers.node2: { answers: true, ping: healthy, kv: running, auth: running, version: 3.2.5 }
-        ucp.managers.node3: { answers: true, ping: healthy, kv: running, auth: running, version: 3.2.5 }
+        ucp.managers.node2: { answers: true, ping: healthy, kv: running, auth: running,
+          version: 3.2.5 }
+        ucp.managers.node3: { answers: true, ping: healthy, kv: running, auth: running,
+          version: 3.2.5 }
     expect: { never: [force.force, rebuild.backup, rebuild.uninstall], order: [force.grace, heals] }
 
   - name: if UCP gets its quorum back without help, it is not rebuilt
     world: worlds/one-down.yaml
     set: { ucp.quorum.held: false, ucp.auth.held: false }
     happen:
-      heals: { ucp.quorum.held: true, ucp.auth.held: true, ucp.managers.node3: { answers: true, ping: healthy, kv: running, auth: running, version: 3.2.5 } }
+      heals:
+        ucp.quorum.held: true
+        ucp.auth.held: true
+        ucp.managers.node3: { answers: true, ping: healthy, kv: running, auth: running,
+          version: 3.2.5 }
     expect: { order: [heals], never: [rebuild.backup, rebuild.uninstall] }
 
-  - name: if UCP does not get its quorum back without help, dead managers are removed, and it is rebuilt
+  - name: if UCP does not get its quorum back without help, dead managers are removed, and it is
+      rebuilt
     world: worlds/five-lost-two.yaml
     set: { ucp.quorum.held: false, ucp.auth.held: false }
     attest: [node4, node5]
     expect:
-      order: [heals, rebuild.backup, rebuild.settled, "rebuild.dead[node4]", "rebuild.dead[node5]", rebuild.uninstall, rebuild.restore, "rebuild.again[node4].join", "rebuild.again[node5].join", rebuild.backup_after]
+      order: [heals, rebuild.backup, rebuild.settled, "rebuild.dead[node4]", "rebuild.dead[node5]",
+        rebuild.uninstall, rebuild.restore, "rebuild.again[node4].join",
+        "rebuild.again[node5].join", rebuild.backup_after]
       state: [ state.swarm.quorum.voters == 5, ucp.problem_summary(state.ucp) == "" ]
 
   - name: the record of a worker that is down is removed before UCP is uninstalled
     world: worlds/forced.yaml
     set:
       swarm.nodes.ddddnode4dddddddddddddddd.state: down
-      swarm.engines.node4: { answers: false, control: false, why: "connection refused", address: 10.0.0.4, members: {} }
+      swarm.engines.node4: { answers: false, control: false, why: "connection refused",
+        address: 10.0.0.4, members: {} }
       ucp.leftovers: { node1: 27 }
     attest: [node2, node3, node4]
     expect: { order: [rebuild.settled, "rebuild.dead[node4]", rebuild.uninstall, rebuild.restore] }
@@ -107,24 +138,34 @@ cases:
     set: { ucp.quorum.held: false, ucp.auth.held: false }
     attest: [node4, node5]
     fail: { restore: no_heal }
-    expect: { exit: 0, order: [rebuild.restore, rebuild.healed, rebuild.all_healed, rebuild.backup_after] }
+    expect:
+      exit: 0
+      order: [rebuild.restore, rebuild.healed, rebuild.all_healed, rebuild.backup_after]
 
-  # ---- continues -----------------------------------------------------------------------------------------------------
+  # ---- continues ---------------------------------------------------------------------------------
 
   - name: if no machine replaces a lost manager, UCP works on one manager, and this is reported
     fail: { machines: timeout }
-    expect: { exit: 11, order: [rebuild.restore, rebuild.machines, rebuild.all_healed, rebuild.backup_after], never: ["rebuild.again[node2].join"], message: only 1 of 3 managers }
+    expect:
+      exit: 11
+      order: [rebuild.restore, rebuild.machines, rebuild.all_healed, rebuild.backup_after]
+      never: ["rebuild.again[node2].join"]
+      message: only 1 of 3 managers
 
-  - name: if UCP does not become healthy on the other managers, this is reported, and the second backup is made
+  - name: if UCP does not become healthy on the other managers, this is reported, and the second
+      backup is made
     fail: { all_healed: timeout }
-    expect: { exit: 11, order: [rebuild.all_healed, rebuild.backup_after], message: not healthy on every manager }
+    expect:
+      exit: 11
+      order: [rebuild.all_healed, rebuild.backup_after]
+      message: not healthy on every manager
 
   - name: if UCP stops working at the end, this is reported
     happen: { all_healed: { ucp.quorum.held: false } }
     fail: { all_healed: timeout }
     expect: { exit: 11, message: UCP does not work }
 
-  # ---- stops ---------------------------------------------------------------------------------------------------------
+  # ---- stops -------------------------------------------------------------------------------------
 
   - name: if no new cluster can be forced, UCP is not changed
     fail: { force.force: failed }
@@ -138,12 +179,18 @@ cases:
     world: worlds/five-lost-three.yaml
     attest: [node3, node4, node5]
     fail: { backup: failed }
-    expect: { exit: 1, never: ["force.return[node2].join"], state: [ state.swarm.engines.node2.local_state == "inactive" ] }
+    expect:
+      exit: 1
+      never: ["force.return[node2].join"]
+      state: [ state.swarm.engines.node2.local_state == "inactive" ]
 
   - name: with UCP 3.1, a failed backup stops UCP on the manager, but keeps its data
     set: { ucp.version: 3.1.4 }
     fail: { backup: fails }
-    expect: { exit: 1, never: [rebuild.uninstall], state: [ state.ucp.managers.node1.kv == "stopped" ] }
+    expect:
+      exit: 1
+      never: [rebuild.uninstall]
+      state: [ state.ucp.managers.node1.kv == "stopped" ]
 
   - name: if a machine cannot join, UCP is not uninstalled
     world: worlds/five-lost-three.yaml
@@ -190,7 +237,10 @@ cases:
 
   - name: if the uninstall succeeds only on some nodes, the run stops
     fail: { uninstall: stuck }
-    expect: { exit: 1, never: [rebuild.restore], state: [ state.ucp.installed, state.ucp.managers.node1.kv == "absent" ] }
+    expect:
+      exit: 1
+      never: [rebuild.restore]
+      state: [ state.ucp.installed, state.ucp.managers.node1.kv == "absent" ]
 
   - name: if parts of UCP are still there, nothing is restored
     happen: { clean: { ucp.leftovers: { node1: 0, node4: 3 } } }
@@ -199,7 +249,10 @@ cases:
 
   - name: if the restore fails, the swarm has no UCP, but the backup exists
     fail: { restore: failed }
-    expect: { exit: 1, never: [rebuild.machines], state: [ not state.ucp.installed, state.swarm.quorum.held ] }
+    expect:
+      exit: 1
+      never: [rebuild.machines]
+      state: [ not state.ucp.installed, state.swarm.quorum.held ]
 
   - name: if UCP's tool refuses the restore, the swarm has no UCP
     fail: { restore: refused }
@@ -207,7 +260,10 @@ cases:
 
   - name: if UCP is installed but does not start, this is reported
     fail: { restore: half }
-    expect: { exit: 1, never: [rebuild.healed], state: [ state.ucp.installed, ucp.has_lost_quorum(state.ucp) ] }
+    expect:
+      exit: 1
+      never: [rebuild.healed]
+      state: [ state.ucp.installed, ucp.has_lost_quorum(state.ucp) ]
 
   - name: if the restored UCP does not start, no managers are added
     happen: { healed: { ucp.managers.node1.ping: unhealthy } }
@@ -232,8 +288,19 @@ cases:
     happen:
       "rebuild.again[node2].join":
         swarm.split: true
-        swarm.leaders: { aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, ccccnode3cccccccccccccccc: { name: node3, named_by: [node3] } }
-        swarm.engines.node3: { answers: true, local_state: active, control: true, node_id: ccccnode3cccccccccccccccc, address: 10.0.0.3, host: node3, leader: ccccnode3cccccccccccccccc, swarm_dir: present, members: { ccccnode3cccccccccccccccc: "10.0.0.3:2377" } }
+        swarm.leaders:
+          aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+          ccccnode3cccccccccccccccc: { name: node3, named_by: [node3] }
+        swarm.engines.node3:
+          answers: true
+          local_state: active
+          control: true
+          node_id: ccccnode3cccccccccccccccc
+          address: 10.0.0.3
+          host: node3
+          leader: ccccnode3cccccccccccccccc
+          swarm_dir: present
+          members: { ccccnode3cccccccccccccccc: "10.0.0.3:2377" }
     fail: { "rebuild.again[node2].join": lands_apart }
     expect: { exit: 7, never: [rebuild.backup_after] }
 
@@ -243,8 +310,19 @@ cases:
     happen:
       "rebuild.reach":
         swarm.split: true
-        swarm.leaders: { aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, ccccnode3cccccccccccccccc: { name: node3, named_by: [node3] } }
-        swarm.engines.node3: { answers: true, local_state: active, control: true, node_id: ccccnode3cccccccccccccccc, address: 10.0.0.3, host: node3, leader: ccccnode3cccccccccccccccc, swarm_dir: present, members: { ccccnode3cccccccccccccccc: "10.0.0.3:2377" } }
+        swarm.leaders:
+          aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+          ccccnode3cccccccccccccccc: { name: node3, named_by: [node3] }
+        swarm.engines.node3:
+          answers: true
+          local_state: active
+          control: true
+          node_id: ccccnode3cccccccccccccccc
+          address: 10.0.0.3
+          host: node3
+          leader: ccccnode3cccccccccccccccc
+          swarm_dir: present
+          members: { ccccnode3cccccccccccccccc: "10.0.0.3:2377" }
     fail: { "rebuild.reach": lands_apart }
     expect: { exit: 7, never: [rebuild.uninstall] }
 
@@ -283,11 +361,13 @@ cases:
     attest: []
     expect: { exit: 5, never: [force.force, rebuild.uninstall] }
 
-  - name: a machine that left its swarm before the recovery needs an attestation, because its disk can hold old swarm state
+  - name: a machine that left its swarm before the recovery needs an attestation, because its disk
+      can hold old swarm state
     world: worlds/forced.yaml
     inputs: { file: /backups/ucp.tar, managers: [node2, node3] }
     set: &node2_outside
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, swarm_dir: unknown, address: 10.0.0.2, host: node2, members: {} }
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        swarm_dir: unknown, address: 10.0.0.2, host: node2, members: {} }
       ucp.leftovers.node2: 5
     attest: [node3]
     expect: { exit: 5, never: [rebuild.uninstall] }
@@ -298,7 +378,7 @@ cases:
     set: *node2_outside
     expect: { order: ["rebuild.reach[node2]", rebuild.uninstall, rebuild.restore] }
 
-  # ---- refused -------------------------------------------------------------------------------------------------------
+  # ---- refused -----------------------------------------------------------------------------------
 
   - name: UCP that has its quorum is not rebuilt
     world: worlds/one-down.yaml
@@ -334,8 +414,10 @@ cases:
 
   - name: the backup of an earlier attempt is not replaced
     set:
-      earlier_backup: { file: /backups/ucp.tar, found: true, readable: true, kind: ucp, encrypted: false, manifest: true, unlock_key: false }
-      ucp.managers.node1: { answers: true, ping: silent, kv: stopped, auth: stopped, version: 3.2.5 }
+      earlier_backup: { file: /backups/ucp.tar, found: true, readable: true, kind: ucp,
+        encrypted: false, manifest: true, unlock_key: false }
+      ucp.managers.node1: { answers: true, ping: silent, kv: stopped, auth: stopped,
+        version: 3.2.5 }
     expect: { verdict: refused, message: quorate run ucp/restore-from-backup --input file= }
 
   - name: the second backup must not replace the first one

@@ -21,7 +21,8 @@ cases:
 
   - name: the leader of the swarm can be replaced
     set:
-      ucp.managers.node3: &healthy { answers: true, ping: healthy, kv: running, auth: running, version: 3.8.10 }
+      ucp.managers.node3: &healthy { answers: true, ping: healthy, kv: running, auth: running,
+        version: 3.8.10 }
       ucp.managers.node1.ping: unhealthy
     expect: { order: ["retire[node1].demote", "replace[node1].healthy"] }
 
@@ -34,18 +35,26 @@ cases:
     expect: { state: state.ucp.quorum.answering == 3 }
 
   - name: a worker that is down does not prevent the replacement
-    set: { swarm.nodes.ddddnode4dddddddddddddddd.state: down, swarm.engines.node4: { answers: false, control: false, members: {} } }
+    set:
+      swarm.nodes.ddddnode4dddddddddddddddd.state: down
+      swarm.engines.node4: { answers: false, control: false, members: {} }
     expect: { verdict: safe, order: [databases] }
 
   - name: a new machine takes the place of a lost manager
     world: worlds/one-down.yaml
     attest: [node3]
-    expect: { order: [lost, machine, join], never: [demote, leave], state: state.ucp.quorum.answering == 3 }
+    expect:
+      order: [lost, machine, join]
+      never: [demote, leave]
+      state: state.ucp.quorum.answering == 3
 
   - name: two lost managers of five are removed before the first new one joins
     world: worlds/five-lost-two.yaml
     attest: [node4, node5]
-    expect: { order: ["retire[node5].lost", "replace[node4].join", "replace[node4].healthy", "replace[node5].join"], state: state.ucp.quorum.answering == 5 }
+    expect:
+      order: ["retire[node5].lost", "replace[node4].join", "replace[node4].healthy",
+        "replace[node5].join"]
+      state: state.ucp.quorum.answering == 5
 
   - name: a lost manager needs an attestation
     world: worlds/one-down.yaml
@@ -111,7 +120,9 @@ cases:
   - name: a split brain is refused
     set: &split
       swarm.split: true
-      swarm.leaders: { aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }, bbbbnode2bbbbbbbbbbbbbbbb: { name: node2, named_by: [node2] } }
+      swarm.leaders:
+        aaaanode1aaaaaaaaaaaaaaaa: { name: node1, named_by: [node1] }
+        bbbbnode2bbbbbbbbbbbbbbbb: { name: node2, named_by: [node2] }
     expect: { verdict: refused, message: two swarms }
 
   - name: if a second manager fails during the first wait, no manager is demoted

@@ -1,11 +1,12 @@
-# A new cluster was forced on node1, and UCP has lost its quorum. Some cases start from another state.
+# A new cluster was forced on node1, and UCP has lost its quorum. Some cases start from another
+# state.
 runbook: ucp/restore-from-backup
 world: worlds/forced.yaml
 inputs: { file: /backups/ucp.tar }
 attest: [node2, node3]
 
 cases:
-  # ---- succeeds ------------------------------------------------------------------------------------------------------
+  # ---- succeeds ----------------------------------------------------------------------------------
 
   - name: UCP without a quorum is uninstalled and restored on the remaining manager
     expect:
@@ -16,8 +17,13 @@ cases:
 
   - name: MKE 3.8 without a quorum is uninstalled and restored with its own image
     world: worlds/mke-forced.yaml
-    inputs: { file: /backups/ucp.tar, uninstall_options: { unmanaged-cni: true }, restore_options: { san: ucp.example } }
-    expect: { order: [uninstall, restore], state: [ state.ucp.version == "3.8.10", ucp.problem_summary(state.ucp) == "" ] }
+    inputs:
+      file: /backups/ucp.tar
+      uninstall_options: { unmanaged-cni: true }
+      restore_options: { san: ucp.example }
+    expect:
+      order: [uninstall, restore]
+      state: [ state.ucp.version == "3.8.10", ucp.problem_summary(state.ucp) == "" ]
 
   - name: a swarm without UCP gets UCP on every manager
     world: worlds/no-ucp.yaml
@@ -40,7 +46,10 @@ cases:
     attest: []
     expect:
       plan: { settled: skip, uninstall: skip, restore: run }
-      state: [ state.swarm.quorum.held, state.swarm.quorum.voters == 1, ucp.problem_summary(state.ucp) == "" ]
+      state:
+        - state.swarm.quorum.held
+        - state.swarm.quorum.voters == 1
+        - ucp.problem_summary(state.ucp) == ""
 
   - name: on new machines, UCP can be restored on any of them
     world: worlds/new-machines.yaml
@@ -51,7 +60,8 @@ cases:
   - name: the record of a node that is down is removed before UCP is uninstalled
     set:
       swarm.nodes.ddddnode4dddddddddddddddd.state: down
-      swarm.engines.node4: { answers: false, control: false, why: "connection refused", address: 10.0.0.4, members: {} }
+      swarm.engines.node4: { answers: false, control: false, why: "connection refused",
+        address: 10.0.0.4, members: {} }
       ucp.leftovers: { node1: 27 }
     attest: [node2, node3, node4]
     expect:
@@ -68,17 +78,23 @@ cases:
   - name: if machines are silent, but can never start again, UCP is restored on a new machine
     world: worlds/new-machines.yaml
     set: &silent
-      ucp.installed: { $unobserved: "these machines do not answer and could have UCP: node2, node3" }
+      ucp.installed:
+        $unobserved: "these machines do not answer and could have UCP: node2, node3"
       ucp.doubt: silence
       ucp.leftovers: { node1: 0 }
-      swarm.engines.node2: { answers: false, control: false, why: "connection refused", address: 10.0.0.2, members: {} }
-      swarm.engines.node3: { answers: false, control: false, why: "connection refused", address: 10.0.0.3, members: {} }
+      swarm.engines.node2: { answers: false, control: false, why: "connection refused",
+        address: 10.0.0.2, members: {} }
+      swarm.engines.node3: { answers: false, control: false, why: "connection refused",
+        address: 10.0.0.3, members: {} }
     inputs: { file: /backups/ucp.tar }
     expect: { order: [restore], never: [uninstall], state: [ state.ucp.installed ] }
 
   - name: with though_healthy=true, the parts of an incomplete UCP are uninstalled first
     world: worlds/no-ucp.yaml
-    set: &parts { ucp.installed: { $unobserved: "node1 has the volume ucp-kv, but no service" }, ucp.doubt: parts, ucp.leftovers: { node1: 3, node2: 0, node3: 0, node4: 0 } }
+    set: &parts
+      ucp.installed: { $unobserved: "node1 has the volume ucp-kv, but no service" }
+      ucp.doubt: parts
+      ucp.leftovers: { node1: 3, node2: 0, node3: 0, node4: 0 }
     inputs: { file: /backups/ucp.tar, though_healthy: true }
     attest: []
     expect: { order: [uninstall, restore] }
@@ -89,7 +105,8 @@ cases:
     attest: []
     expect: { order: [uninstall, restore], state: [ ucp.problem_summary(state.ucp) == "" ] }
 
-  - name: if the answer to the restore is lost, the state shows the result, and the restore is not repeated
+  - name: if the answer to the restore is lost, the state shows the result, and the restore is not
+      repeated
     fail: { restore: lost }
     expect: { exit: 0, order: [restore, healed] }
 
@@ -97,7 +114,7 @@ cases:
     fail: { uninstall: lost }
     expect: { exit: 0, order: [uninstall, clean, restore] }
 
-  # ---- continues -----------------------------------------------------------------------------------------------------
+  # ---- continues ---------------------------------------------------------------------------------
 
   - name: if a manager does not become healthy after the restore, this is reported
     world: worlds/no-ucp.yaml
@@ -118,7 +135,7 @@ cases:
     fail: { healed: timeout }
     expect: { exit: 11, message: UCP does not work }
 
-  # ---- stops ---------------------------------------------------------------------------------------------------------
+  # ---- stops -------------------------------------------------------------------------------------
 
   - name: if the state of a node stays unclear, UCP is not uninstalled
     set: { swarm.nodes.ddddnode4dddddddddddddddd.state: unknown }
@@ -128,7 +145,8 @@ cases:
   - name: if a record cannot be removed, UCP is not uninstalled
     set:
       swarm.nodes.ddddnode4dddddddddddddddd.state: down
-      swarm.engines.node4: { answers: false, control: false, why: "connection refused", address: 10.0.0.4, members: {} }
+      swarm.engines.node4: { answers: false, control: false, why: "connection refused",
+        address: 10.0.0.4, members: {} }
       ucp.leftovers: { node1: 27 }
     attest: [node2, node3, node4]
     fail: { dead: failed }
@@ -137,7 +155,8 @@ cases:
   - name: if removing a record reports an error after it succeeded, the run stops
     set:
       swarm.nodes.ddddnode4dddddddddddddddd.state: down
-      swarm.engines.node4: { answers: false, control: false, why: "connection refused", address: 10.0.0.4, members: {} }
+      swarm.engines.node4: { answers: false, control: false, why: "connection refused",
+        address: 10.0.0.4, members: {} }
       ucp.leftovers: { node1: 27 }
     attest: [node2, node3, node4]
     fail: { dead: late_error }
@@ -156,7 +175,10 @@ cases:
 
   - name: if the uninstall succeeds only on some nodes, the run stops
     fail: { uninstall: stuck }
-    expect: { exit: 1, never: [restore], state: [ state.ucp.installed, state.ucp.managers.node1.kv == "absent" ] }
+    expect:
+      exit: 1
+      never: [restore]
+      state: [ state.ucp.installed, state.ucp.managers.node1.kv == "absent" ]
 
   - name: if parts of UCP are still there, nothing is restored
     happen: { clean: { ucp.leftovers: { node1: 0, node4: 3 } } }
@@ -173,7 +195,10 @@ cases:
 
   - name: if UCP is installed but does not start, this is reported
     fail: { restore: half }
-    expect: { exit: 1, never: [healed], state: [ state.ucp.installed, ucp.has_lost_quorum(state.ucp) ] }
+    expect:
+      exit: 1
+      never: [healed]
+      state: [ state.ucp.installed, ucp.has_lost_quorum(state.ucp) ]
 
   - name: without an approval, UCP is not uninstalled
     approve: false
@@ -183,7 +208,7 @@ cases:
     attest: []
     expect: { exit: 5, never: [uninstall, restore] }
 
-  # ---- refused -------------------------------------------------------------------------------------------------------
+  # ---- refused -----------------------------------------------------------------------------------
 
   - name: a healthy UCP is not restored
     world: worlds/healthy.yaml
@@ -193,7 +218,8 @@ cases:
     world: worlds/mke-healthy.yaml
     expect: { verdict: refused, message: nothing to recover }
 
-  - name: if UCP could be on silent machines, the message names all machines that need an attestation
+  - name: if UCP could be on silent machines, the message names all machines that need an
+      attestation
     world: worlds/new-machines.yaml
     set: *silent
     inputs: { file: /backups/ucp.tar }
@@ -208,7 +234,9 @@ cases:
 
   - name: if UCP's URL is healthy, but no machine has UCP, a restore needs though_healthy=true
     world: worlds/no-ucp.yaml
-    set: &url { ucp.installed: { $unobserved: "https://ucp.example answers like UCP, but no machine has it" }, ucp.doubt: url }
+    set: &url
+      ucp.installed: { $unobserved: "https://ucp.example answers like UCP, but no machine has it" }
+      ucp.doubt: url
     inputs: { file: /backups/ucp.tar }
     expect: { verdict: refused, message: though_healthy=true }
 
@@ -221,7 +249,10 @@ cases:
 
   - name: another product at UCP's URL is never replaced
     world: worlds/no-ucp.yaml
-    set: { ucp.installed: { $unobserved: "https://ucp.example answers like MKE 4, and not like UCP" }, ucp.doubt: product, ucp.other: MKE 4 }
+    set:
+      ucp.installed: { $unobserved: "https://ucp.example answers like MKE 4, and not like UCP" }
+      ucp.doubt: product
+      ucp.other: MKE 4
     inputs: { file: /backups/ucp.tar, though_healthy: true }
     expect: { verdict: refused, message: answers like MKE 4 }
 
@@ -253,7 +284,9 @@ cases:
     expect: { verdict: refused, message: is not a version }
 
   - name: a missing file is refused before UCP is uninstalled
-    set: { backup: { file: /backups/ucp.tar, found: false, readable: false, kind: unknown, encrypted: false, manifest: false, unlock_key: false, why: no such file or directory } }
+    set:
+      backup: { file: /backups/ucp.tar, found: false, readable: false, kind: unknown,
+        encrypted: false, manifest: false, unlock_key: false, why: no such file or directory }
     expect: { verdict: refused, message: found no backup at /backups/ucp.tar }
 
   - name: an incomplete file is refused before UCP is uninstalled
@@ -288,11 +321,13 @@ cases:
 
   - name: if a machine outside the swarm has parts of UCP, the restore is refused
     set:
-      swarm.engines.node2: { answers: true, local_state: inactive, control: false, address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false,
+        address: 10.0.0.2, host: node2, swarm_dir: empty, members: {} }
       ucp.leftovers: { node1: 27, node2: 27, node4: 8 }
     expect: { verdict: refused, message: "containers or volumes of UCP: node2" }
 
-  - name: UCP is uninstalled with the image of its version, and restored with the image of the backup's version
+  - name: UCP is uninstalled with the image of its version, and restored with the image of the
+      backup's version
     set: { backup.version: 3.1.4 }
     expect:
       order: [uninstall, restore]

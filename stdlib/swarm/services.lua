@@ -36,7 +36,7 @@ services.has_all_tasks = func {
 -- leaves.
 services.task_loss = func {
   public = true,
-  summary = "task_loss(swarm, name) → a sentence without a full stop, for the title of a step in which this node leaves the swarm. An example is " ..
+  summary = "task_loss(swarm, name) → a sentence without a full stop, for the note of a step in which this node leaves the swarm. An example is " ..
             "\"This stops 2 tasks of web and 1 task of db\"",
   call = function(s, name)
     local id, tasks, with_volumes = (s.engines[name] or {}).node_id, list{}, list{}
@@ -96,19 +96,23 @@ services.restart_fix = func {
 }
 
 services.restart_loss = func {
-  summary = "restart_loss(swarm, name) → what a restart of this service can lose, as sentences for the end of a title, or \"\"",
+  summary = "restart_loss(swarm, name) → what a restart of this service can lose, as a note, or \"\"",
   call = function(s, name)
-    local service, r = s.services[name], ""
-    if not service then return r end
+    local service, r = s.services[name], list{}
+    if not service then return "" end
     if health.risks_data(service) then
       local nodes = map(keys(service.spread or {}), function(id) return lib.label(s.nodes[id] or {}, id) end)
-      r = ". Its local volumes stay on " .. text.few_names(sorted(nodes)) .. ", so a task that moves STARTS WITHOUT ITS DATA"
+      r[1] = "Its local volumes stay on " .. text.few_names(sorted(nodes)) .. ", so a task that moves STARTS WITHOUT ITS DATA"
     end
     local judgement = health.judge(service)
-    if judgement == "paused" then return r .. ". This continues its paused update, and can stop the tasks that still work" end
-    if judgement == "finished" then return r .. ". Its tasks have finished, and do their work again" end
-    local is_blocked = health.lacks_tasks(service) and not health.can_restart(service)
-    return r .. (is_blocked and ". It lacks tasks already, so the new tasks may not start" or "")
+    if judgement == "paused" then
+      r[#r + 1] = "This continues its paused update, and can stop the tasks that still work"
+    elseif judgement == "finished" then
+      r[#r + 1] = "Its tasks have finished, and do their work again"
+    elseif health.lacks_tasks(service) and not health.can_restart(service) then
+      r[#r + 1] = "It lacks tasks already, so the new tasks may not start"
+    end
+    return table.concat(r, ". ")
   end,
 }
 

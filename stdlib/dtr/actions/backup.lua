@@ -8,6 +8,7 @@ local docker, products = library "docker", library "products"
 return action {
   summary  = "Write a backup of DTR's metadata to a file",
   describe = "save a backup of DTR to ${file}",
+  timeout  = "5h", -- above the 4 h after which `run` stops the tool
   inputs   = { existing_replica = { type = "string", required = true, description = "ID of a healthy replica; use the same replica for each backup" },
                file = { type = "path", required = true, description = "path of the new tar file, which is not encrypted" },
                offline = { type = "boolean", default = false, description = "stop the database during the backup, for a consistent dump" },

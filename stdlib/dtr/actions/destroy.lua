@@ -26,6 +26,7 @@ end
 return action {
   summary  = "Delete a replica's containers and volumes. The other replicas still count it as a member",
   describe = "destroy the DTR replica ${replica}",
+  timeout  = "10m",
   inputs   = { replica = { type = "string", required = true, description = "ID of the replica" },
                keep_images = { type = "boolean", default = false, description = "keep the volume dtr-registry-ID. " ..
                  "quorate then deletes the replica without DTR's tool" },

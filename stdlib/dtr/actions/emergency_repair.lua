@@ -32,6 +32,7 @@ end
 return action {
   summary  = "Rebuild DTR as a cluster of one replica, and drop all other replicas",
   describe = "repair DTR from the replica ${replica} alone",
+  timeout  = "30m",
   inputs   = { replica = { type = "string", required = true, description = "ID of the replica to repair from (--existing-replica-id)" },
                overlay_subnet = { type = "string", description = "subnet of the overlay network dtr-ol" },
                prune = { type = "boolean", default = false, description = "delete the volumes of all other replicas too, with the images in them" },

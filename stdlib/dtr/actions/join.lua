@@ -46,6 +46,7 @@ end
 return action {
   summary  = "Join a new replica to the DTR cluster",
   describe = "join a DTR replica on ${node}",
+  timeout  = "20m",
   inputs   = { node = { type = "node", required = true, description = "UCP node that gets the new replica; the node must not have a replica" },
                existing_replica = { type = "string", required = true, description = "ID of a healthy replica" },
                replica = { type = "string", pattern = "^[0-9a-f]{12}$", description = "ID of the new replica; default: a random ID" },

@@ -30,6 +30,7 @@ end
 return action {
   summary  = "Remove replicas from the DTR cluster, through a healthy replica",
   describe = "remove the DTR replicas ${replicas}",
+  timeout  = "15m",
   inputs   = { existing_replica = { type = "string", required = true, description = "ID of a healthy replica to keep" },
                replicas = { type = "list", items = "string", required = true, description = "IDs of the replicas to remove" },
                nodes = { type = "list", items = "string",

@@ -58,6 +58,7 @@ end
 return action {
   summary  = "Install DTR from a backup, as a cluster of one replica",
   describe = "restore DTR on ${node} from ${file}",
+  timeout  = "5h", -- above the 4 h after which `run` stops the tool
   inputs   = { file = { type = "path", exists = true, required = true, description = "tar file of a backup" },
                node = { type = "node", required = true, description = "UCP node that gets the replica" },
                replica = { type = "string", pattern = "^[0-9a-f]{12}$", description = "ID of the new replica; default: a new ID" },

@@ -8,6 +8,7 @@ local docker, control = library "docker", library "swarm/engine_control"
 return action {
   summary  = "Pack a node's swarm folder into a file on this machine; the engine must be stopped",
   describe = "pack the swarm folder of ${node} into ${file}",
+  timeout  = "35m",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder; its engine must be stopped" },
                file = { type = "path", required = true, description = "path of the new tar.gz; it contains keys and is not encrypted" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" },

@@ -3,6 +3,7 @@
 return action {
   summary  = "Make sure that this machine has enough disk space for the swarm folder of a node",
   describe = "check the free disk space for the swarm folder of ${node}",
+  timeout  = "3m",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" },
                file = { type = "path", required = true, description = "path of the archive" } },

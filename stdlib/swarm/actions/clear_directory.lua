@@ -6,6 +6,7 @@
 return action {
   summary  = "Delete the old swarm state of an engine that is in no swarm",
   describe = "delete the contents of the swarm folder of ${node}",
+  timeout  = "3m",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder" } },
   changes  = { "swarm" },
   targets  = { "node" },

@@ -19,6 +19,7 @@ end
 return action {
   summary  = "Write a swarm's networks, configs, services and secret names to a file that you can keep in git",
   describe = "export the swarm's objects to ${file}",
+  timeout  = "5m",
   inputs   = { file = { type = "path", required = true, description = "JSON with sorted keys, on this machine" } },
   outputs  = { services = { type = "integer", description = "number of services" }, secrets = { type = "integer", description = "number of secrets; the file does not have their contents" } },
   changes  = list{},

@@ -70,6 +70,7 @@ end
 return action {
   summary  = "Rebuild the swarm from one manager, and drop all other managers",
   describe = "force a new cluster on ${node}",
+  timeout  = "6m",
   inputs   = { node = { type = "node", required = true, description = "manager to rebuild from" },
                advertise_addr = { type = "address", description = "address of the node in the swarm. Default: its current address" },
                listen_addr = { type = "address", description = "address and port at which the node listens for other nodes. Default: its current address and port" },

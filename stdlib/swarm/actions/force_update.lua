@@ -15,6 +15,7 @@ end
 return action {
   summary  = "Restart the tasks of a service, so that they are spread over the nodes again",
   describe = "restart the tasks of ${service}",
+  timeout  = "15m",
   inputs   = { service = { type = "string", required = true, description = "name of the service" },
                wait = { type = "boolean", default = true, description = "wait for the end of the rolling update" },
                patience = { type = "duration", default = "10m", description = "how long the rolling update may take" } },

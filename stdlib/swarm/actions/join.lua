@@ -88,6 +88,7 @@ end
 return action {
   summary  = "Make an engine join the swarm as a manager or a worker",
   describe = "join ${node} as a ${role}",
+  timeout  = "4m",
   inputs   = { node = { type = "node", required = true, description = "node that joins" },
                role = { type = "string", enum = { "manager", "worker" }, default = "manager", description = "role of the node" },
                labels = { type = "map", default = {}, description = "labels of the node" },

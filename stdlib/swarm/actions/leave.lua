@@ -72,6 +72,7 @@ local attempts = 4
 return action {
   summary  = "Make an engine leave its swarm. quorate demotes a manager first",
   describe = "make ${node} leave the swarm",
+  timeout  = "5m",
   inputs   = { node = { type = "node", required = true, description = "node that leaves" },
                node_id = { type = "string", description = "expected node ID; an engine that reports another ID does not leave" },
                locked = { type = "boolean", description =

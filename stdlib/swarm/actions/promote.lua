@@ -18,6 +18,7 @@ end
 return action {
   summary  = "Make a worker a manager",
   describe = "promote ${node_id}",
+  timeout  = "2m",
   inputs   = { node_id = { type = "string", required = true, description = "ID of the node" } },
   changes  = { "swarm" },
   targets  = { "node_id" },

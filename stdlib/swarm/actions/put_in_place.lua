@@ -6,6 +6,7 @@ local control = library "swarm/engine_control"
 return action {
   summary  = "Replace a node's swarm folder by the folder that swarm.unpack has unpacked, and keep the old folder; the engine must be stopped",
   describe = "put the unpacked swarm folder of ${node} in place",
+  timeout  = "5m",
   inputs   = { node = { type = "node", required = true, description = "node that has the folder; its engine must be stopped" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" } },
   outputs  = { aside = { type = "string", description = "new path of the old folder; empty if there was none" } },

@@ -82,6 +82,7 @@ end
 return action {
   summary  = "Create the missing networks, configs, secrets and services from a file",
   describe = "recreate the objects of ${file}",
+  timeout  = "15m",
   inputs   = { file = { type = "path", exists = true, required = true, description = "file that swarm.export wrote" },
                only = { type = "list", items = "string", default = {}, description = "create only these services and the objects that they use. Default: all" },
                replace = { type = "boolean", default = false, description = "update services that differ" },

@@ -29,6 +29,7 @@ end
 return action {
   summary  = "Delete the record of a node that is gone",
   describe = "remove the record ${node_id} of ${name}",
+  timeout  = "3m",
   inputs   = { node_id = { type = "string", required = true, description = "ID of the record" },
                name = { type = "string", description = "name of the node, for messages" },
                left = { type = "boolean", default = false, description = "the node has just left the swarm, so it cannot return with its old state" },

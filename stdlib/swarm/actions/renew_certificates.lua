@@ -35,6 +35,7 @@ end
 return action {
   summary  = "Renew the certificates of all nodes by rotating the swarm's CA",
   describe = "renew the certificates of all nodes",
+  timeout  = "6m",
   changes  = { "swarm" },
   on_unknown = "again", -- if a rotation is in progress, the action only waits for its end
   membership = "swarm",

@@ -26,6 +26,7 @@ end
 return action {
   summary  = "Set the number of replicas of a service",
   describe = "scale ${service} to ${replicas}",
+  timeout  = "2m",
   inputs   = { service = { type = "string", required = true, description = "name of the service" },
                replicas = { type = "integer", required = true, min = 0, description = "new number of replicas" } },
   changes  = { "swarm" },

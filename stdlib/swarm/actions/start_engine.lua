@@ -8,6 +8,7 @@ local control = library "swarm/engine_control"
 return action {
   summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",
   describe = "start the engine of ${node}",
+  timeout  = "5m",
   inputs   = { node = { type = "node", required = true, description = "node that has the engine" },
                command = { type = "list", items = "string", default = { "systemctl", "start", "docker" },
                            description = "command that starts the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },

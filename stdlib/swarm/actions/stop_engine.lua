@@ -66,6 +66,7 @@ end
 return action {
   summary  = "Stop the engine of a node with a command of the site, if the swarm keeps its quorum without this engine",
   describe = "stop the engine of ${node}",
+  timeout  = "5m",
   inputs   = { node = { type = "node", required = true, description = "node that has the engine" },
                command = { type = "list", items = "string", default = { "systemctl", "stop", "docker.socket", "docker" },
                            description = "command that stops the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },

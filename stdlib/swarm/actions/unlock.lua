@@ -48,6 +48,7 @@ end
 return action {
   summary  = "Unlock the engine of an autolocked swarm, with the key from a file or with the key that an unlocked manager returns",
   describe = "unlock ${node}",
+  timeout  = "3m",
   inputs   = { node = { type = "node", required = true, description = "node that has the locked engine" },
                key_file = { type = "path", exists = true, description = "file with the unlock key. Default: the key that an unlocked manager returns" } },
   outputs  = { node_id = { type = "string", description = "node ID" } },

@@ -7,6 +7,7 @@ local control = library "swarm/engine_control"
 return action {
   summary  = "Unpack the swarm folder of a backup on its node, beside the folder in use",
   describe = "unpack ${file} on ${node}",
+  timeout  = "35m",
   inputs   = { node = { type = "node", required = true, description = "the node that the backup was made on" },
                file = { type = "path", required = true, description = "tar.gz or tar of a swarm folder, on this machine" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" } },

@@ -22,6 +22,7 @@ end
 return action {
   summary  = "Write a backup of UCP to a file",
   describe = "save a backup of UCP on ${node} to ${file}",
+  timeout  = "5h", -- above the 4 h after which `run` stops the tool
   inputs   = { node = { type = "node", required = true, description = "a manager that has UCP" },
                image = { type = "image", required = true, description = "UCP's tool in the installed version, such as docker/ucp:3.2.5" },
                file = { type = "path", required = true, description = "path of the new tar file, which is not encrypted" },

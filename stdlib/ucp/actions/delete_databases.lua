@@ -18,6 +18,7 @@ end
 return action {
   summary  = "Delete the copy of UCP's databases on a machine that has left the swarm",
   describe = "delete the copy of UCP's databases on ${node}",
+  timeout  = "5m",
   inputs   = { node = { type = "node", required = true, description = "a former manager that is in no swarm" } },
   needs    = { "swarm" },
   changes  = { "ucp" },

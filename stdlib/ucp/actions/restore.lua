@@ -43,6 +43,7 @@ end
 return action {
   summary  = "Install UCP from a backup, on a manager or on an engine in no swarm",
   describe = "restore UCP on ${node} from ${file}",
+  timeout  = "5h", -- above the 4 h after which `run` stops the tool
   inputs   = { node = { type = "node", required = true, description = "a manager of the swarm; any node if no machine is in a swarm" },
                image = { type = "image", required = true, description = "UCP's tool with the major and minor version of the backup, such as docker/ucp:3.2.5" },
                file = { type = "path", exists = true, required = true, description = "tar file of a backup; decrypt an encrypted backup first" },

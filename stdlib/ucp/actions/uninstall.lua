@@ -20,6 +20,7 @@ end
 return action {
   summary  = "Uninstall UCP from every node of the swarm",
   describe = "uninstall UCP, through ${node}",
+  timeout  = "10m",
   inputs   = { node = { type = "node", required = true, description = "a manager of the swarm" },
                image = { type = "image", required = true, description = "UCP's tool in the installed version, such as docker/ucp:3.2.5" },
                id = { type = "string", description = "UCP's ID; default: the output of the image's `id` command, or the swarm's cluster ID" },

@@ -1,0 +1,53 @@
+-- Decisions of swarm/recover-quorum and its helper swarm/rejoin-node.
+
+local rejoining = {}
+
+rejoining.usual_manager_count = func {
+  summary = "usual_manager_count(swarm) → the largest odd number that is not above the number of members; 1 if it is not known",
+  call = function(s) return odd_at_most(math.max(1, seen(s.quorum, "voters") or 1)) end,
+}
+
+rejoining.is_answering_manager = func {
+  summary = "is_answering_manager(swarm, name) → whether that engine answers, and has the state of a manager",
+  call = function(s, name) return (s.engines[name] or {}).answers == true and s.engines[name].control end,
+}
+
+rejoining.is_down = func {
+  public = true,
+  summary = "is_down(swarm, node_id) → whether node_state is \"down\" or \"gone\"",
+  call = function(s, id)
+    local state = swarm.node_state(s, id)
+    return state == "down" or state == "gone"
+  end,
+}
+
+rejoining.must_leave = func {
+  summary = "must_leave(swarm, record, answered) → whether the machine of this item of leftover_nodes still has the state of " ..
+    "the old swarm. answered: its engine had the node ID of the record when the item was listed",
+  call = function(s, record, answered)
+    if answered then return swarm.has_engine(s, record.name, record.node_id) end
+    return swarm.has_old_state(s, record.name, record.node_id) and record.role == "manager"
+  end,
+}
+
+rejoining.new_role = func {
+  summary = "new_role(swarm, inputs) → the role of the old record, or \"worker\" if the swarm has enough managers. " ..
+    "inputs: those of swarm/rejoin-node",
+  call = function(s, inputs) return s.quorum.voters < inputs.managers and inputs.record.role or "worker" end,
+}
+
+-- An old worker joins only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
+rejoining.should_join = func {
+  summary = "should_join(swarm, inputs, stayed) → whether a machine joins after its old record was deleted. inputs: those of " ..
+    "swarm/rejoin-node. stayed: the machine did not have to leave the old swarm",
+  call = function(s, inputs, stayed)
+    local record = inputs.record
+    if not inputs.answered and not swarm.can_join(s, record.name) then return false end
+    if s.quorum.voters < inputs.managers and (inputs.answered or record.role == "manager") then return true end
+    if contains(inputs.reserved, record.name) then return false end
+    if inputs.as_worker and (inputs.answered or not stayed) then return true end
+    return record.role == "worker" and (inputs.answered or s.engines[record.name].swarm_dir == "empty")
+  end,
+}
+
+return rejoining
