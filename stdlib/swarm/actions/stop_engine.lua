@@ -85,7 +85,7 @@ return action {
 
   before = function(state, with) return known_of(state.swarm, with.node) end,
 
-  effect = function(state, with, before)
+  effect = function(state, with)
     local s = state.swarm
     local known = known_of(s, with.node)
     local e = s.engines[with.node]
