@@ -4,6 +4,7 @@
 #include "plan/fixes.h"
 #include "base/redact.h"
 #include "plan/predict.h"
+#include "steps/change.h"
 
 #include <string.h>
 
@@ -123,9 +124,8 @@ static const char *script_line(struct arena *a, const char *script) {
     return line;
 }
 
-const char *step_title(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope, const struct val *with) {
-    if (st->title)
-        return text_of(a, ld, st->title, scope);
+static const char *describe_work(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope,
+                                 const struct val *with) {
     if (st->manual)
         return text_of(a, ld, st->manual, scope);
     if (st->def) {
@@ -158,6 +158,17 @@ const char *step_title(struct arena *a, struct loader *ld, const struct step *st
     if (st->kind == STEP_WAIT && st->wait)
         return arena_printf(a, "wait for %s", st->wait->text);
     return st->id;
+}
+
+const char *step_title(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope, const struct val *with) {
+    struct call_signal sig = {0};
+    const struct val *change = NULL;
+    if (st->title)
+        return text_of(a, ld, st->title, scope);
+    if (!st->change || tmpl_eval(ld->sandbox, st->change->with, scope, true, a, &change, &sig, err_new(a)) != CALL_OK)
+        return describe_work(a, ld, st, scope, with);
+    return st->nchildren ? change_text(a, change)
+                         : arena_printf(a, "%s: %s", change_text(a, change), describe_work(a, ld, st, scope, with));
 }
 
 /* ---- attestations ---- */

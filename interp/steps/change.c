@@ -80,10 +80,14 @@ const char *change_missing(struct arena *a, const struct model *state, const str
 }
 
 const char *change_text(struct arena *a, const struct val *change) {
-    const char *text = NULL;
-    for (const char *const *key = member_change_keys; *key; key++)
-        if (val_get(change, *key))
-            text = arena_printf(a, "%s%s%s %s", text ? text : "", text ? " and " : "", *key,
-                                val_get_str(change, *key, "a member that only the run can name"));
+    const struct val *stops = val_get(change, "stops"), *joins = val_get(change, "joins");
+    const bool is_restart = stops && joins && val_equal(stops, joins);
+    const char *text = "";
+    for (const char *const *key = member_change_keys; *key; key++) {
+        const char *verb = is_restart && !strcmp(*key, "stops") ? "restarts" : *key;
+        if (val_get(change, *key) && !(is_restart && !strcmp(*key, "joins")))
+            text = arena_printf(a, "%s%s%.*s %s", text, *text ? " and " : "", (int)strlen(verb) - 1, verb,
+                                val_get_str(change, *key, "a member"));
+    }
     return text;
 }

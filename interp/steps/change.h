@@ -30,7 +30,7 @@ size_t change_objections(struct arena *a, struct library *lib, const struct mode
                          const struct val *change, struct change_objection **ret);
 /* Returns NULL if the state shows the result of the change. Otherwise returns what is missing. */
 const char *change_missing(struct arena *a, const struct model *state, const struct step *st, const struct val *change);
-/* Returns a text such as "stops db1 and joins db1". */
+/* Returns a text such as "demote db1 and promote db2". */
 const char *change_text(struct arena *a, const struct val *change);
 
 #endif

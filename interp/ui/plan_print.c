@@ -133,7 +133,7 @@ static void print_line(const struct plan *p, const struct plan_line *l, struct s
         below(out, s, l->depth, LOOK_WARN, "note: ", wording_note(a, l->wording));
         arena_free(a);
     }
-    if (l->change) {
+    if (l->change && l->step->title) {
         struct arena *a = arena_new();
         below(out, s, l->depth, LOOK_PLAIN, "", change_text(a, l->change));
         arena_free(a);

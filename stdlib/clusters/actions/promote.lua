@@ -3,7 +3,7 @@ local members = library "clusters/members"
 
 return action((library "clusters/change").action(name, {
   summary = "The model of a step with `promotes`",
-  destroys = "the writes that the new leader has not received",
+  destroys = "any writes that the new leader has not received",
   no_return = true,
   attests = function(state, with)
     local c, r = state[name], {}
