@@ -166,7 +166,8 @@ static void the_newest_common_api_version_is_used(void **state) {
     forget(&c);
 }
 
-/* From API 1.42 on, a manager also asks the swarm for volumes. That request takes up to 20 s if the swarm has no leader (see docker/engine_lock_ask.c). */
+/* From API 1.42 on, a manager also asks the swarm for volumes.
+ * That request takes up to 20 s if the swarm has no leader (see docker/volume_wire.c). */
 static void volumes_are_requested_with_an_api_version_before_1_42_if_the_engine_supports_one(void **state) {
     static const char *const cases[][3] = {{"1.24", "1.51", "/v1.41/volumes/x"}, {"1.44", "1.51", "/v1.51/volumes/x"}, {"1.12", "1.39", "/v1.39/volumes/x"}};
     struct bench *b = *state;
