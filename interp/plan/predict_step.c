@@ -315,12 +315,12 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
         /* the run refuses a destructive step whose values differ from a reliable line */
         if (st->kind == STEP_COMMAND && !st->destroys)
             l->known = KNOWN_ASSUMED;
-        if (st->kind == STEP_COMMAND && !st->neffects && !l->is_in_change)
+        if (st->kind == STEP_COMMAND && !st->has_effect && !l->is_in_change)
             l->why = "assumed to change nothing in the state, because it has no 'effect'";
     }
     it->outputs = needs_outputs(st) ? outputs_predicted(w->arena, it, outputs) : NULL;
     predict_effects(w, l, effects);
-    if (!st->neffects && st->kind != STEP_PROBE && !st->prompt)
+    if (!st->has_effect && st->kind != STEP_PROBE && !st->prompt)
         assume_readings(w, it);
     return predict_success(w, f, it, at, known);
 }

@@ -152,7 +152,7 @@ const struct field step_fields[] = {
     {"rescue", F_LIST | F_LATER, false, "steps that run if this step fails", step_fields, NULL},
     {"undo", F_LIST | F_LATER, false, "steps that undo this step, for quorate undo", step_fields, NULL},
     {"verify", F_EXPR, false, "a condition that must be true after the step", NULL, NULL},
-    {"effect", F_MAP, false, "the changes that the plan predicts: {path in the state: new value}", NULL, NULL},
+    {"effect", F_MAP, false, "the changes that the plan predicts: {path in the state: new value}. {} means no change", NULL, NULL},
     {"outputs", F_MAP, false, "values for later steps", NULL, NULL},
     {0},
 };

@@ -89,6 +89,7 @@ struct step {
     size_t nrescue, nundo;
     struct step_effect *effects;
     size_t neffects;
+    bool has_effect; /* also true for an empty `effect`, which promises that the state stays as it is */
     struct step_output *outputs;
     size_t noutputs;
 

@@ -229,6 +229,7 @@ static const char *id_of(struct loading *ld, const struct val *v, const struct s
 
 static void read_effects(struct loading *ld, const struct val *v, struct step *st) {
     const struct val *e = val_get(v, "effect");
+    st->has_effect = e != NULL;
     st->effects = arena_array(ld->arena, struct step_effect, val_len(e) + 1);
     for (size_t i = 0; i < val_len(e); i++)
         st->effects[st->neffects++] = (struct step_effect){.path = e->map.pairs[i].key, .mark = e->map.pairs[i].mark,

@@ -57,9 +57,9 @@ static bool list_is_modelled(struct step *const *steps, size_t n) {
 bool step_is_modelled(const struct step *st) {
     switch (st->kind) {
     case STEP_COMMAND:
-        return st->neffects;
+        return st->has_effect;
     case STEP_ASK:
-        return st->neffects || st->prompt;
+        return st->has_effect || st->prompt;
     case STEP_ACTION:
         return st->neffects || st->def->fn[FN_EFFECT];
     case STEP_GROUP:
