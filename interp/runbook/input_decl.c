@@ -112,6 +112,8 @@ static void check_enum(struct loading *ld, const struct input *in) {
 
 static void read_default(struct loading *ld, struct input *in, const struct val *decl, size_t errors) {
     const struct val *def = val_get(decl, "default");
+    if (!def && input_is_secret(in) && !val_get_bool(decl, "required", true)) /* only this makes a secret optional */
+        (void)tmpl_parse(ld->ld->sandbox, ld->arena, val_null(), &in->def, ld->err);
     if (!def)
         return;
     if (input_is_secret(in))

@@ -125,7 +125,7 @@ static bool take_from(struct app *c, const struct input *in, const struct found 
         val_map_set(c->arena, f->where, in->name, val_str(c->arena, from));
         return true;
     }
-    if (!input_is_secret(in))
+    if (!input_is_secret(in) || in->def)
         return true; /* runbook/bind.c reports the missing input if the runbook needs a value */
     struct diag *d = err_add(c->err, in->mark, "missing-input", "the input '%s' is missing", in->name);
     diag_hint(c->err, d, "give it with --input %s=@FILE", in->name);
