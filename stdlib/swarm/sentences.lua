@@ -73,7 +73,8 @@ sentences.forcing_warnings = func {
 sentences.instead_of_survivor = func {
   summary = "instead_of_survivor(swarm, name) → { text, fix } for a survivor that is not a manager that answers",
   call = function(s, name)
-    local fix = { advice = "If no old manager can start, restore a backup", runbook = "swarm/restore", inputs = { file = "FILE" } }
+    local fix = { advice = "If no old manager can start, restore a backup", runbook = "swarm/restore",
+                  inputs = { file = "FILE" } }
     if #swarm.survivors(s) > 0 then
       fix = { advice = "Choose a manager that answers", runbook = "swarm/recover-quorum",
               inputs = { survivor = swarm.best_survivor(s) } }
@@ -157,7 +158,8 @@ sentences.describe_unreadable = func {
 }
 
 sentences.describe_site_address = func {
-  summary = "describe_site_address(node) → \"the address 10.0.0.1\" or \"no address in the site file\". node: a value of site.nodes",
+  summary = "describe_site_address(node) → \"the address 10.0.0.1\" or \"no address in the site file\". " ..
+    "node: a value of site.nodes",
   call = function(node) return node.address and "the address " .. node.address or "no address in the site file" end,
 }
 

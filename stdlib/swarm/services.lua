@@ -36,8 +36,8 @@ services.has_all_tasks = func {
 -- leaves.
 services.task_loss = func {
   public = true,
-  summary = "task_loss(swarm, name) → a sentence without a full stop, for the note of a step in which this node leaves the swarm. An example is " ..
-            "\"This stops 2 tasks of web and 1 task of db\"",
+  summary = "task_loss(swarm, name) → a sentence without a full stop, for the note of a step in which this node leaves the " ..
+            "swarm. An example is \"This stops 2 tasks of web and 1 task of db\"",
   call = function(s, name)
     local id, tasks, with_volumes = (s.engines[name] or {}).node_id, list{}, list{}
     for service, x in pairs(id and seen(s, "services") or {}) do

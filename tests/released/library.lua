@@ -1,7 +1,7 @@
 -- library.lua ROOT: prints the public names of the library below ROOT, with one fact on each line. An old name has the same facts as its new name.
 local root = arg[1] or "."
 local env = setmetatable({}, { __index = function(_, name) return _G[name] or {} end })
-for _, kind in ipairs{ "action", "probe", "func", "capability", "finding", "rule", "event", "family" } do
+for _, kind in ipairs{ "action", "probe", "wait", "func", "capability", "finding", "rule", "event", "family" } do
   env[kind] = function(decl) return { kind = kind, decl = type(decl) == "table" and decl or {} } end
 end
 function env.list(t) return t or {} end

@@ -106,7 +106,7 @@ E.base64 = { decode = function(s)
   return table.concat(out)
 end }
 
-for _, kind in ipairs{ "action", "probe", "func", "capability", "finding", "rule", "event", "family" } do
+for _, kind in ipairs{ "action", "probe", "wait", "func", "capability", "finding", "rule", "event", "family" } do
   E[kind] = function(decl) decl.kind = kind return decl end
 end
 
