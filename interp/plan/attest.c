@@ -1,7 +1,6 @@
 #include "plan/attest.h"
 
 #include <arpa/inet.h>
-#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -34,36 +33,25 @@ const char *attest_second_question(struct arena *a, const struct site *s, const 
                         attest_untried_text(a, s, member), attest_untried_remedy(s), member);
 }
 
-static bool in_word(char c) {
-    return isalnum((unsigned char)c) || c == '-' || c == '_';
+static const struct val *text_of(const struct val *reason) {
+    return val_get(reason, "why") ? val_get(reason, "why") : reason;
 }
 
-/* Whether the text contains the address outside of URLs. */
-static bool names_address(const char *text, const char *address) {
-    const size_t n = strlen(address);
-    for (const char *at = text; n && (at = strstr(at, address)); at++) {
-        const char before = at == text ? ' ' : at[-1], after = at[n], next = after ? at[n + 1] : 0;
-        const bool begins = !in_word(before) && !strchr(".:/@", before) && !(before == '[' && at > text + 1 && strchr("/@", at[-2]));
-        if (begins && !in_word(after) && !((after == '.' || after == ':') && in_word(next) && strchr(address, after)))
-            return true;
-    }
-    return false;
-}
-
-static bool names_engine(const char *text, const struct site_node *n) {
-    for (const char *const *url = (const char *const *)n->engines; *url; url++)
-        if (strstr(text, *url))
-            return true;
-    return false;
+const struct val *attest_reasons(struct arena *a, const struct val *members) {
+    struct val *texts = val_map_new(a);
+    for (size_t i = 0; i < val_len(members); i++)
+        val_map_set(a, texts, members->map.pairs[i].key, text_of(members->map.pairs[i].val));
+    return texts;
 }
 
 const char *attest_text(struct arena *a, const struct site *s, const char *member, const struct val *why) {
     const struct site_node *n = s ? site_node(s, member) : NULL;
     struct buf text = BUF_INIT, all = BUF_INIT;
-    val_show(why ? why : val_null(), &text, 0);
-    const bool address = n && n->address && strcmp(n->address, member) != 0 && !names_address(text.data, n->address);
+    val_show(why ? text_of(why) : val_null(), &text, 0);
+    const bool address =
+        n && n->address && strcmp(n->address, member) != 0 && !attest_same_name(val_get_str(why, "address", ""), n->address);
     buf_printf(&all, "%s%s%s%s: %s", member, address ? " (" : "", address ? n->address : "", address ? ")" : "", text.data);
-    if (n && n->unreached && !names_engine(text.data, n))
+    if (n && n->unreached && !val_get_bool(why, "has_error", false))
         buf_printf(&all, "%s quorate tried %s", all.data[all.len - 1] == '.' ? "" : ".", n->unreached);
     const char *ret = arena_strdup(a, all.data);
     buf_done(&text);
@@ -86,7 +74,7 @@ const struct val *attest_val(struct arena *a, const struct site *s, const struct
         const struct site_node *n = s ? site_node(s, p->key) : NULL;
         struct val *m = val_map_new(a), *engines = val_list_new(a);
         val_map_set(a, m, "member", val_str(a, p->key));
-        val_map_set(a, m, "why", p->val);
+        val_map_set(a, m, "why", text_of(p->val));
         if (n && n->address)
             val_map_set(a, m, "address", val_str(a, n->address));
         for (const char *const *url = n ? (const char *const *)n->engines : NULL; url && *url; url++)

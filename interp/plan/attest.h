@@ -16,9 +16,12 @@ const char *attest_untried_text(struct arena *a, const struct site *s, const cha
 const char *attest_untried_remedy(const struct site *s);
 /* Returns the question that follows the attestation of a machine that quorate never tried to reach. NULL for other machines. */
 const char *attest_second_question(struct arena *a, const struct site *s, const char *member);
-/* Returns "MEMBER (ADDRESS): WHY. quorate tried URL: REASON". why: the reason in the action's `attests`. Omits the address if it is unknown, equals the
- * member's name, or occurs in `why`. Omits the second sentence if no URL has failed, or if `why` contains a URL of the member's engine. */
+/* Returns "MEMBER (ADDRESS): WHY. quorate tried URL: REASON". why: the reason in the action's `attests`, as a text or as
+ * {why, address, has_error}. Omits the address if it is unknown, or equals the member's name or `address`. Omits the second
+ * sentence if no URL has failed, or with `has_error`. */
 const char *attest_text(struct arena *a, const struct site *s, const char *member, const struct val *why);
+/* Returns {member: why} with each reason as a text. */
+const struct val *attest_reasons(struct arena *a, const struct val *members);
 /* Replaces each `why` in {member: why} by the result of attest_text. */
 const struct val *attest_texts(struct arena *a, const struct site *s, const struct val *members);
 /* Returns the facts about these members in machine-readable form: a list of {member, why, address, engines, tried, untried}. */

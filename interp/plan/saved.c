@@ -1,5 +1,6 @@
 #include "plan/saved.h"
 
+#include "plan/attest.h"
 #include "plan/pinned.h"
 #include "base/map.h"
 #include "runbook/probe_schema.h"
@@ -47,7 +48,7 @@ static const struct field line_in[] = {{"path", F_STRING, true, "the step instan
                                        {"why", F_STRING, false, "an explanation", NULL, NULL},
                                        {"with", F_ANY, false, "the inputs of the step", NULL, NULL},
                                        {"digest", F_STRING, false, "the SHA-256 of the file that the step reads", NULL, NULL},
-                                       {"spare", F_MAP, false, "path → inputs, for steps that run only after a failure or in a rollback",
+                                       {"spare", F_MAP, false, "path → inputs, for alternatives, rescue steps and undo steps",
                                         NULL, NULL},
                                        {"approve", F_STRING, false, "the question that the run asks before the step", NULL, NULL},
                                        {"destroys", F_STRING, false, "the data that the step destroys", NULL, NULL},
@@ -200,7 +201,7 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         put(a, m, "destroys", l->destroys);
         put(a, m, "digest", l->digest);
         if (val_len(l->attests))
-            val_map_set(a, m, "attests", l->attests);
+            val_map_set(a, m, "attests", attest_reasons(a, l->attests));
         val_list_add(a, list, m);
     }
     return list;

@@ -45,7 +45,7 @@ static const struct val *line_val(struct arena *a, const struct plan_line *l) {
     if (l->change)
         val_map_set(a, m, "change", l->change);
     if (val_len(l->attests))
-        val_map_set(a, m, "attests", l->attests);
+        val_map_set(a, m, "attests", attest_reasons(a, l->attests));
     if (line_has_unknown_effect(l))
         val_map_set(a, m, "unknown_effect", val_bool(a, true));
     if (l->no_return)
@@ -88,7 +88,7 @@ const struct val *plan_val(struct arena *a, const struct plan *p, const struct s
         val_map_set(a, m, "lines", lines);
         val_map_set(a, m, "images", images_val(a, p));
         val_map_set(a, m, "postconditions", checks_val(a, p->post, p->npost));
-        val_map_set(a, m, "attests", p->attests ? p->attests : val_map_new(a));
+        val_map_set(a, m, "attests", attest_reasons(a, p->attests));
         val_map_set(a, m, "members", attest_val(a, site, p->attests));
         val_map_set(a, m, "attested", attest_val(a, site, p->attested));
         val_map_set(a, m, "changes", val_int(a, (int64_t)p->changes));

@@ -97,7 +97,21 @@ static bool add_place(struct arena *a, struct phrase *p, const struct wording *w
     return p->n > before;
 }
 
-static void say_command(struct arena *a, struct instance *in) {
+/* The short form shows a known text with several lines as a block, like a script. */
+static void say_stdin(struct tree_builder *b, struct instance *in) {
+    struct arena *a = b->arena;
+    const struct val *known = val_get(in->line->with, "stdin");
+    const char *line_end = val_cstr(known) && !known->secret ? strchr(val_cstr(known), '\n') : NULL;
+    if (b->form == TREE_SHORT && line_end && line_end[1]) {
+        say(a, in, TEXT_DETAIL, "stdin:");
+        phrase_add_value(a, say(a, in, TEXT_VERBATIM, NULL), "stdin", known);
+    } else {
+        phrase_append(a, say(a, in, TEXT_DETAIL, "stdin: "), wording_input(in->line->wording, "stdin"), true);
+    }
+}
+
+static void say_command(struct tree_builder *b, struct instance *in) {
+    struct arena *a = b->arena;
     const struct wording *w = in->line->wording;
     const char *script = in->line->step->script;
     struct phrase place = {0};
@@ -114,7 +128,7 @@ static void say_command(struct arena *a, struct instance *in) {
     if (wording_input(w, "env"))
         phrase_append(a, say(a, in, TEXT_DETAIL, "env: "), wording_input(w, "env"), false);
     if (wording_input(w, "stdin"))
-        phrase_append(a, say(a, in, TEXT_DETAIL, "stdin: "), wording_input(w, "stdin"), true);
+        say_stdin(b, in);
 }
 
 /* An action with `details` is as general as a command. So a title cannot replace its description. */
@@ -258,7 +272,7 @@ void say_line(struct tree_builder *b, struct instance *in) {
     const struct step *st = in->line->step;
     say_sentence(b->arena, in);
     if (st->kind == STEP_COMMAND)
-        say_command(b->arena, in);
+        say_command(b, in);
     if (st->kind == STEP_ACTION)
         say_action(b, in);
     say_remarks(b, in);

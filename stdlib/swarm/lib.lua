@@ -173,11 +173,19 @@ function lib.last_seen(s, record)
   return where .. ". Its engine answers (" .. tostring(e.error or e.local_state) .. "), and its old state may be on its disk"
 end
 
+-- The reason for an attestation (see `attests` in quorate doc action): `words`, and then the text of lib.last_seen.
+function lib.attest_reason(s, record, words)
+  local e = record.name and s.engines[record.name]
+  return { why = words .. " " .. lib.last_seen(s, record), address = lib.host(record.addr), has_error = e and not e.answers }
+end
+
 -- The members that may return with their old state: { [label] = reason }, without the member `keep` (an ID).
 function lib.absent(s, keep)
   local r = {}
   for id, m in pairs(s.managers) do
-    if id ~= keep and not m.answers and not lib.is_replaced(s, id, m) then r[lib.label(m, id)] = "a manager " .. lib.last_seen(s, m) end
+    if id ~= keep and not m.answers and not lib.is_replaced(s, id, m) then
+      r[lib.label(m, id)] = lib.attest_reason(s, m, "a manager")
+    end
   end
   return r
 end

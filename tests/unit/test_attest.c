@@ -21,16 +21,18 @@ static void the_text_adds_the_address_and_the_engine_unless_the_reason_has_them(
     static const struct {
         const char *member, *why, *text;
     } cases[] = {
-        {"node2", "its record is removed", "node2 (10.0.0.2): its record is removed. quorate tried tcp://10.0.0.2:2376: connection refused"},
-        {"node2", "a manager at 10.0.0.2:2377, does not answer (tcp://10.0.0.2:2376: refused)", "node2: a manager at 10.0.0.2:2377, does not answer (tcp://10.0.0.2:2376: refused)"},
-        {"node2", "does not answer (tcp://10.0.0.2:2376: refused)", "node2 (10.0.0.2): does not answer (tcp://10.0.0.2:2376: refused)"},
-        {"node2", "not 110.0.0.2 nor 10.0.0.20; tcp://10.0.0.2:2376", "node2 (10.0.0.2): not 110.0.0.2 nor 10.0.0.20; tcp://10.0.0.2:2376"},
-        {"node6", "a manager at [fd00::6]:2377", "node6: a manager at [fd00::6]:2377"},
-        {"node6", "tcp://[fd00::6]:2376: refused", "node6 (fd00::6): tcp://[fd00::6]:2376: refused"},
-        {"other", "it may come back", "other: it may come back"},
+        {"node2", "\"lost\"", "node2 (10.0.0.2): lost. quorate tried tcp://10.0.0.2:2376: connection refused"},
+        {"node2", "{\"why\":\"lost\",\"address\":\"10.0.0.2\",\"has_error\":true}", "node2: lost"},
+        {"node2", "{\"why\":\"lost\",\"has_error\":true}", "node2 (10.0.0.2): lost"},
+        {"node2", "{\"why\":\"lost\",\"address\":\"10.0.0.20\",\"has_error\":true}", "node2 (10.0.0.2): lost"},
+        {"node6", "{\"why\":\"lost\",\"address\":\"fd00:0::6\"}", "node6: lost"},
+        {"node6", "\"a manager at [fd00::6]:2377\"", "node6 (fd00::6): a manager at [fd00::6]:2377"},
+        {"other", "\"it may come back\"", "other: it may come back"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
-        assert_string_equal(attest_text(k->a, s, cases[i].member, val_str(k->a, cases[i].why)), cases[i].text);
+        assert_string_equal(attest_text(k->a, s, cases[i].member, kit_json(k, cases[i].why)), cases[i].text);
+    const struct val *members = kit_json(k, "{\"a\":\"lost\",\"b\":{\"why\":\"gone\"}}");
+    assert_true(val_equal(attest_reasons(k->a, members), kit_json(k, "{\"a\":\"lost\",\"b\":\"gone\"}")));
 }
 
 static void the_name_of_a_machine_that_was_never_tried_is_needed_twice(void **state) {
