@@ -94,7 +94,22 @@ static void read_members(struct loading *ld, struct site_cluster *c, const struc
             val_list_add(ld->arena, names, val_str(ld->arena, name));
         val_map_set(ld->arena, seen, name ? name : "", val_null());
     }
-    c->members = val_marked(ld->arena, names, written->mark);
+    c->members = c->own_members = val_marked(ld->arena, names, written->mark);
+    c->members_tmpl = t;
+}
+
+void clusters_use_nodes(const struct site *site, const struct val *site_val, struct arena *a) {
+    for (size_t i = 0; site && i < site->nclusters; i++) {
+        struct site_cluster *c = &site->clusters[i];
+        const struct scope scope = {.lib = c->ld->lib, .site = site_val};
+        struct call_signal sig = {0};
+        const struct val *list = NULL;
+        bool ok = site_val && tmpl_eval(c->ld->sandbox, c->members_tmpl, &scope, false, a, &list, &sig, err_new(a)) == CALL_OK &&
+                  val_is(list, VAL_LIST) && val_len(list);
+        for (size_t k = 0; ok && k < val_len(list); k++)
+            ok = val_cstr(val_at(list, k)) != NULL;
+        c->members = ok ? list : c->own_members;
+    }
 }
 
 static void add_fact(struct loading *ld, struct site_cluster *c, const char *name, const struct val *written) {

@@ -18,6 +18,8 @@ struct site_cluster {
     const struct runbook *asking; /* has the cluster's inputs, and the reading as its only part */
     const struct def *probe;      /* turns the answers into the state */
     const struct val *members;    /* the names of the nodes, in the order of the site */
+    const struct val *own_members; /* the same. `members` differs only during a test with its own nodes */
+    struct tmpl *members_tmpl;
     const struct val *description; /* the inputs of the probe, without the answers */
     struct cluster_fact *facts;
     size_t nfacts;
@@ -40,6 +42,9 @@ extern const char *const member_change_keys[]; /* in the order in which they tak
 void clusters_declare(struct library *lib, const struct site *site, struct err *err);
 /* Reads and checks the clusters, and stores them in the site. site_val: the value of `site` in expressions. */
 bool clusters_load(struct loader *ld, struct site *site, const struct val *site_val, struct err *err);
+/* For tests: computes the members of each cluster from another value of `site`. A cluster keeps its own members if this gives
+ * no list of names, or if site_val is NULL. Call it with NULL before the arena is freed. */
+void clusters_use_nodes(const struct site *site, const struct val *site_val, struct arena *a);
 /* Returns NULL if the site has no cluster with this name. site can be NULL. */
 struct site_cluster *site_cluster(const struct site *site, const char *name);
 /* Calls a function of the cluster's family. Returns NULL if the result is nil, or with an error in err. b can be NULL. */

@@ -131,6 +131,7 @@ static bool set_up(struct trial *x) {
     x->ld = c->loader;
     x->ld.site = site;
     x->site = site_seen(a, site, site_nodes_val(site, a));
+    clusters_use_nodes(c->site, written ? x->site : NULL, a);
     x->run = run_seen(a, attest ? attest : val_list_new(a), true);
     clock_virtual_init(&x->clock, 1767225600000 /* 2026-01-01 */, 1);
     x->loop = loop_new(&x->clock.base);
@@ -357,5 +358,6 @@ void test_run(struct tester *t, const struct test_file *f, const struct val *kas
     }
     ret->faults = x.faults;
     ret->nfaults = x.nfaults;
+    clusters_use_nodes(t->c->site, NULL, x.arena);
     tear_down(&x);
 }
