@@ -66,7 +66,10 @@ static void add_step(struct coverage *c, const char *owner, const struct step *s
     if (st->unless)
         add(c, path, "unless true");
     if (can_fail(st)) {
-        add(c, path, "ok");
+        if (st->kind == STEP_ACTION && !strcmp(st->def->name, "host.fail"))
+            map_put(c->omitted, arena_printf(c->arena, "%s: ok", path), c);
+        else
+            add(c, path, "ok");
         add(c, path, "failed");
         for (size_t i = 0; st->kind == STEP_ACTION && i < st->def->noutcomes; i++)
             add(c, path, st->def->outcomes[i].name);
