@@ -105,7 +105,7 @@ struct result predict_item(struct prediction *w, const struct frame *f, struct i
         return predict_maybe(w, *f, *it, arena_printf(w->arena, "its 'unless' depends on a fact that is not known yet: %s", needed.detail));
     if (needed.status == CALL_OK && !needed.ok) {
         struct plan_line *l = line_add(w, f, WILL_ALREADY, known_worst(f->known, known_expr(w, f, st->unless)), NULL);
-        l->why = arena_printf(w->arena, "its 'unless' is true: %s", st->unless->text);
+        l->why = needed.why;
         return (struct result){OUT_SKIPPED, l->known};
     }
     const size_t at = w->nlines;

@@ -70,7 +70,8 @@ static struct result predict_wait(struct prediction *w, const struct frame *f, s
     struct plan_line *l = line_add(w, f, WILL_WAIT, known, NULL);
     if (r.status == CALL_ERROR)
         return result_open;
-    if (r.ok) {
+    /* after a step without an effect, the readings from before the run say nothing about the condition */
+    if (r.ok && (st->neffects || !w->ev.readings_assumed || !reading_in_expr(st->in, st->wait))) {
         l->why = "the condition is already true at this point";
         l->holds = true;
         return predict_success(w, f, it, at, known);

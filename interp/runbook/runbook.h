@@ -70,7 +70,7 @@ struct step {
 
     struct tmpl *title;      /* or NULL */
     struct tmpl *note;       /* a list of sentences, or of expressions that return sentences; or NULL */
-    struct tmpl *message;    /* only for wait_for: advice for the operator while the step waits; or NULL */
+    struct tmpl *message;    /* for wait_for: advice while the step waits. Otherwise: why `unless` skips the step. Can be NULL */
     struct tmpl *approve;    /* or NULL */
     struct tmpl *destroys;   /* or NULL. An action can also declare what it destroys */
     bool repeatable;
@@ -115,6 +115,11 @@ struct input {
     const struct val *from;  /* a list of sources such as "env:NAME" (input_sources), or NULL */
     struct mark type_mark;
 };
+
+/* Whether `message` is the reason for a skip by `unless`. */
+static inline bool step_explains_skip(const struct step *st) {
+    return st->unless && st->message && st->kind != STEP_WAIT;
+}
 
 struct part {                /* a part of the state, and its probe */
     const char *name;

@@ -168,7 +168,7 @@ static const struct rule {
     {"stdin", COMMANDS, false, "'command' or 'shell'"},
     {"until", COMMANDS "http ", false, "'command', 'shell' or 'http'. To wait for the state, use 'wait_for'"},
     {"every", " wait_for until ", false, "'wait_for' or 'until'"},
-    {"message", " wait_for ", false, "'wait_for'"},
+    {"message", " wait_for unless ", false, "'wait_for' or 'unless'"},
     {"retry", COMMANDS ACTIONS, true, "an action, a probe or a command"},
     {"timeout", COMMANDS ACTIONS "wait_for ", true, "an action, a probe, a command or a wait"},
     {"approve", COMMANDS ACTIONS, true, "an action or a command"},

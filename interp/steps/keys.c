@@ -146,7 +146,13 @@ struct evaluated eval_if_again(const struct evaluator *ev, struct origin o) {
 }
 
 struct evaluated eval_unless(const struct evaluator *ev, struct origin o) {
-    return require(ev, o, "unless", o.fan->step->unless, false, "its 'unless' is true");
+    const struct step *st = o.fan->step;
+    struct evaluated r = require(ev, o, "unless", st->unless, false, "its 'unless' is true");
+    if (r.status == CALL_OK && !r.ok && step_explains_skip(st)) {
+        const struct scope sc = eval_scope(ev, o);
+        r.why = tmpl_text(ev->ld->sandbox, st->message, &sc, ev->arena);
+    }
+    return r;
 }
 
 struct evaluated eval_wait(const struct evaluator *ev, struct origin o) {

@@ -177,7 +177,8 @@ static void add_line(struct arena *a, enum look look, const char *word, const ch
 static void add_ended(struct arena *a, const struct live_screen *v, const struct event *e, const struct item *it, struct event_words w, struct buf *out) {
     const enum outcome o = outcome_of(val_get_str(e->data, "outcome", NULL));
     const bool wait = is_wait(it), was_so = wait && o == OUT_OK && !map_get(v->messages, e->path);
-    if (!w.word || o == OUT_SKIPPED || was_so || (it && it->nfans && o == OUT_OK))
+    const bool is_explained = it && it->fan && step_explains_skip(it->fan->step) && !val_get(e->data, "cause");
+    if (!w.word || (o == OUT_SKIPPED && !is_explained) || was_so || (it && it->nfans && o == OUT_OK))
         return;
     if (val_get_bool(e->data, "timed_out", false) && strcmp(w.word, "waited") != 0)
         w.text = "timed out";

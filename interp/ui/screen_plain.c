@@ -79,6 +79,9 @@ static struct event_words line_ended(struct arena *a, const struct event *e, con
                                   : arena_printf(a, "%s. Next attempt in %s", l.text, b.data);
         l.look = LOOK_WARN;
         buf_done(&b);
+    } else if (o == OUT_SKIPPED && !verbose && !val_get(e->data, "cause") && it && it->fan && it->fan->step->unless &&
+               !step_explains_skip(it->fan->step)) {
+        l.text = "not needed";
     } else if (goes_on && !verbose && val_get_bool(e->data, "timed_out", false)) {
         l.word = "waited";
         l.text = "timed out. The run continues";

@@ -74,9 +74,9 @@ steps:
     title: Restart the tasks of ${{ item }}, which may disrupt the clients of this service
     note: ${{ swarm.restart_loss(state.swarm, item) }}
     for_each: ${{ inputs.by == "force" and inputs.services or list{} }}
-    unless: >-
-      swarm.has_paused_update(state.swarm, item, inputs.continue_paused) or
-      swarm.second_start_risk(state.swarm, list{item}, run.attested) ~= ""
+    unless: swarm.obstacle_to_restart(state.swarm, item, inputs.continue_paused, run.attested) ~= ""
+    message: >-
+      ${{ swarm.obstacle_to_restart(state.swarm, item, inputs.continue_paused, run.attested) }}
     uses: swarm.force_update
     with: { service: "${{ item }}" }
     verify: swarm.has_all_tasks(state.swarm, item)

@@ -82,6 +82,15 @@ balance.has_paused_update = func {
   end,
 }
 
+balance.obstacle_to_restart = func {
+  summary = "obstacle_to_restart(swarm, name, accepted, attested) → why quorate must not restart this service now, or \"\". " ..
+            "`accepted`: see has_paused_update",
+  call = function(s, name, accepted, attested)
+    if not swarm.has_paused_update(s, name, accepted) then return swarm.second_start_risk(s, list{ name }, attested) end
+    return "the update of " .. name .. " is paused, and a restart would continue it"
+  end,
+}
+
 -- Each change of a service continues its paused update. But additional replicas must never stay.
 balance.needs_scale_step = func {
   summary = "needs_scale_step(swarm, step, accepted) → whether this item of scale_steps must run. `accepted`: see " ..
