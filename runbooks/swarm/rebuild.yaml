@@ -71,7 +71,7 @@ preconditions:
 
 steps:
   - id: copy
-    title: Copy ${{ swarm.describe_copy(state.swarm, item.name) }}
+    title: Copy ${{ item.name }}'s swarm folder to ${{ swarm.copy_of(state.swarm, item.name) }}
     for_each: ${{ swarm.other_managers(state.swarm, inputs.survivor) }}
     uses: swarm.copy_directory
     with: { node: "${{ item.name }}", root: "${{ state.swarm.engines[item.name].root_dir }}" }

@@ -74,7 +74,7 @@ steps:
     for_each: ${{ swarm.reset_items(state.swarm, inputs.nodes, inputs.join) }}
     steps:
       - id: copy
-        title: Copy ${{ swarm.describe_copy(state.swarm, item.name) }}
+        title: Copy ${{ item.name }}'s swarm folder to ${{ swarm.copy_of(state.swarm, item.name) }}
         if: inputs.copy and item.has_raft_state
         uses: swarm.copy_directory
         with: { node: "${{ item.name }}", root: "${{ state.swarm.engines[item.name].root_dir }}" }

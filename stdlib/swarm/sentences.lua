@@ -124,10 +124,14 @@ sentences.rejoin_loss = func {
   end,
 }
 
+sentences.copy_of = func {
+  summary = "copy_of(swarm, name) → the default path of swarm.copy_directory, such as \"/var/lib/docker/swarm.quorate-*\"",
+  call = function(s, name) return s.engines[name].root_dir .. "/swarm.quorate-*" end,
+}
+
 sentences.describe_copy = func {
-  summary = "describe_copy(swarm, name) → what swarm.copy_directory copies by default, such as \"node1's swarm folder to " ..
-    "/var/lib/docker/swarm.quorate-*\"",
-  call = function(s, name) return name .. "'s swarm folder to " .. s.engines[name].root_dir .. "/swarm.quorate-*" end,
+  summary = "describe_copy(swarm, name) → \"node1's swarm folder to \" and copy_of",
+  call = function(s, name) return name .. "'s swarm folder to " .. swarm.copy_of(s, name) end,
 }
 
 -- ---- backups ----
