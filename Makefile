@@ -294,6 +294,11 @@ test-browser: $(BIN) build/browser/installed
 	@command -v "$${CHROMIUM:-chromium}" >/dev/null || .ci/install --no-services 'For the HTML pages' chromium
 	@tests/run browser browser $(BIN)
 
+.PHONY: picture
+picture: $(BIN)
+	@command -v "$${CHROMIUM:-chromium}" >/dev/null || .ci/install --no-services 'For the HTML pages' chromium
+	@tests/browser/picture $(BIN) interp/ui/html/report.png
+
 TORTURE := $(OUT)/tests/torture
 test-torture: $(BIN) $(TORTURE)/torture $(TORTURE)/fault.so
 	@tests/run torture torture$(SUITE) $^
@@ -427,6 +432,7 @@ define HELP
   make test-lab        real engines in namespaces, as root; T="recover ucp" selects files, T=recover@28 an engine
   make lint            layers, warnings, clang-tidy, shellcheck, luac, luacheck, sizes
   make bench           what planning costs, and commands over ssh beside ansible-playbook (alone: make bench-ssh)
+  make picture         renew the picture of a report in README.md
   make objs            compile all sources without linking; DIRS="base value" limits the folders
   make install         the program, manual pages, completions and schemas; PREFIX=/usr/local DESTDIR=; also: make uninstall
   make deb             build/quorate.deb, a Debian package with the same files
