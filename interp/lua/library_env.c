@@ -291,10 +291,20 @@ static int unknown_name(lua_State *L, const char *name) {
     return near ? luaL_error(L, "unknown name '%s'; did you mean '%s'?", name, near) : luaL_error(L, "unknown name '%s'", name);
 }
 
+bool library_hides_global(const struct library *lib, const char *name) {
+    static const char *const newer[] = {"concat", "csv", "lines", "split", "suggest", "sum", "to_map", "trim", "unique"};
+    for (size_t i = 0; lib && i < sizeof newer / sizeof *newer; i++)
+        if (!strcmp(newer[i], name))
+            return library_family(lib, name) != NULL;
+    return false;
+}
+
 /* Pushes a global, a constructor, `library` or `lib`. Returns false for other names. `name` is the stack index of the name. */
 static bool push_lasting_name(lua_State *L, const char *family, bool library, enum reader reader, int name) {
     struct sandbox *b = sandbox_of(L);
     const char *text = lua_tostring(L, name);
+    if (reader == READER_SITE && library_hides_global(b->lib, text))
+        return false;
     lua_rawgeti(L, LUA_REGISTRYINDEX, b->globals);
     lua_pushvalue(L, name);
     if (lua_rawget(L, -2) != LUA_TNIL)

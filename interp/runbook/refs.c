@@ -181,7 +181,8 @@ static void check_other(const struct place *p, const struct expr_ref *r) {
     for (const struct step *s = p->st; s && !strcmp(r->names[0], "outcome"); s = s->parent)
         if (s->role == ROLE_ALWAYS)
             return;
-    if (is_one(r->names[0], globals, nglobals))
+    if (is_one(r->names[0], globals, nglobals) &&
+        (!library_hides_global(ld->ld->lib, r->names[0]) || files_has_embedded(ld->ld->files, ld->rb->src)))
         return;
     if (library_is_family(ld->ld->lib, r->names[0])) {
         check_family(p, r);

@@ -112,7 +112,7 @@ function lib.availability(c, with)
   if c.kind == "majority" then return majority_objection(c, name) end
   local role = c.members[name].role
   if with.demotes == name or #members.with_role(c, "leading", name) > 0 then return nil end
-  if role == "leading" then return name .. " is the leader, so the cluster would have no leader. Demote it first" end
+  if role == "leading" then return name .. " is the leader, so the cluster would have no leader. A switchover must come first" end
   return role == "unknown" and members.describe(c, name) .. ". It may be the leader" or nil
 end
 
