@@ -3,11 +3,13 @@
 -- `s` is state.swarm. Only the functions for effects change this state. Functions with `ctx` are for probes and runs. Durations are in seconds, and points in
 -- time in milliseconds.
 
-local with_engine = library "docker/nodes".with_engine
+local with_engine, specs = library "docker/nodes".with_engine, library "swarm/specs"
 
 local lib = {}
 
-lib.host = library "common/address".host -- for hooks that use this older name
+-- for hooks that use these older names
+lib.host = library "common/address".host
+lib.meaningful, lib.is_blank, lib.settings, lib.lost = specs.meaningful, specs.is_blank, specs.settings, specs.lost
 
 -- ---- texts ----------------------------------------------------------------------------------------------------------
 
@@ -426,33 +428,6 @@ function lib.spokesman(ctx, besides, soft, since)
   return best, ctx.docker(best), views[best].nodes, leader, views[best].id
 end
 
--- Keys for which an empty map is a setting. Global and GlobalJob select the mode of a service. Runtime marks a config that is a credential specification
--- (https://docs.docker.com/reference/api/engine/).
-lib.meaningful = { Global = true, GlobalJob = true, Runtime = true }
-
--- Whether this value means the same as a missing setting.
-function lib.is_blank(v) return v == nil or v == false or v == 0 or v == "" end
-
-local function add_settings(r, v, path, key)
-  if type(v) ~= "table" then
-    r[path] = v
-  elseif next(v) == nil then
-    r[path] = lib.meaningful[key]
-  else
-    for k, x in pairs(v) do add_settings(r, x, type(k) == "number" and path .. "[" .. k .. "]" or path == "" and k or path .. "." .. k, k) end
-  end
-  return r
-end
-
--- Each value of a Spec by its path: { ["Labels.rack"] = "r1", ["Ports[1].TargetPort"] = 80 }.
-function lib.settings(spec) return add_settings({}, spec, "") end
-
--- The paths of the settings in `sent` that are missing or different in `kept`.
-function lib.lost(sent, kept)
-  local now = lib.settings(kept)
-  return keys(filter(lib.settings(sent), function(v, path) return v ~= now[path] and not (lib.is_blank(v) and lib.is_blank(now[path])) end))
-end
-
 -- Changes the Spec of a node. `change(spec, node)` changes the Spec, or returns false if no change is needed. The function retries if another client has
 -- changed the node in the meantime ("update out of sequence"), or if the swarm has no leader at the moment. The task fails after 8 attempts. → the record of
 -- the node before the change
@@ -467,7 +442,7 @@ function lib.update_node(ctx, via, engine, id, change)
       local put = engine:post(path .. "/update?version=" .. tostring(got.body.Version.Index), spec, { timeout = 25, newest_api = true })
       if put.ok then
         local now = lib.record(engine, id)
-        local lost = now and lib.lost(spec, now.Spec) or list{}
+        local lost = now and specs.lost(spec, now.Spec) or list{}
         if #lost > 0 then return ctx.fail(via .. ": node " .. id .. " was updated, but the swarm did not keep these settings: " .. table.concat(lost, ", ")) end
         return got.body
       end

@@ -1,5 +1,6 @@
 -- Functions that export the networks, configs, secrets and services of a swarm, and plan their recreation.
 
+local specs = library "swarm/specs"
 local objects = library "swarm/objects"
 local portable = {}
 
@@ -72,11 +73,11 @@ portable.plan_recreation = func {
   end,
 }
 
--- Removes empty maps, so that they do not count as differences. Empty maps that are settings (lib.meaningful) stay.
+-- Removes empty maps, so that they do not count as differences. Empty maps that are settings (specs.meaningful) stay.
 local function plain(v)
   if type(v) ~= "table" then return v end
   local r = map(v, plain)
-  return filter(r, function(x, k) return type(x) ~= "table" or next(x) ~= nil or lib.meaningful[k] or type(k) == "number" end)
+  return filter(r, function(x, k) return type(x) ~= "table" or next(x) ~= nil or specs.meaningful[k] or type(k) == "number" end)
 end
 
 local function network(n)

@@ -38,7 +38,8 @@ return action {
   changes  = { "swarm" },
   targets  = { "name", "node_id" },
   destroys = "the node's record with its labels",
-  losses   = { { text = "the record of ${name|node_id}" }, { text = "its labels", id = "swarm.labels ${name}", from = "labels" } },
+  losses   = { { text = "the record of ${name|node_id}" },
+               { text = "its labels", id = "swarm.labels ${name}", from = "labels" } },
   on_unknown = "check",
   membership = "swarm",
 
@@ -53,7 +54,8 @@ return action {
     local e = n and n.name and s.engines[n.name]
     if with.left or not n or lib.engine_of(s, with.node_id) then return {} end
     if not with.may_return and (n.ghost or e and e.answers and e.local_state == "inactive") then return {} end
-    return { [lib.label(n, with.node_id)] = lib.attest_reason(s, n, "quorate will delete its record. It is a " .. tostring(n.role)) }
+    local reason = lib.attest_reason(s, n, "quorate will delete its record. It is a " .. tostring(n.role))
+    return { [lib.label(n, with.node_id)] = reason }
   end,
 
   effect = merge.effect_in_one(function(state, with)

@@ -1,5 +1,6 @@
 -- Reads the services, networks, configs and secrets of a swarm, and updates its services.
 
+local specs = library "swarm/specs"
 local swarm = library "swarm"
 local objects = {}
 
@@ -66,11 +67,11 @@ local since = {
 -- finds the lost settings after the change.
 function objects.unsupported(spec, release)
   local newer, found = filter(since, function(brought) return is_older(release, brought) == true end), {}
-  for path, v in pairs(swarm.settings(spec)) do
+  for path, v in pairs(specs.settings(spec)) do
     local plain = string.gsub(path, "%[%d+%]", "[]")
     for name, brought in pairs(newer) do
       local within = string.sub(plain, 1, #name) == name and not string.find(plain, "^%w", #name + 1)
-      if within and not swarm.is_blank(v) then found[name .. " (Docker Engine " .. brought .. ")"] = true end
+      if within and not specs.is_blank(v) then found[name .. " (Docker Engine " .. brought .. ")"] = true end
     end
   end
   return keys(found)
@@ -86,7 +87,7 @@ function objects.read_lost(ctx, engine, id, sent)
     return got.ok
   end)
   if not got.ok then return nil, swarm.answer_text(got) end
-  return swarm.lost(sent, got.body.Spec)
+  return specs.lost(sent, got.body.Spec)
 end
 
 -- Reads a service's Spec, changes it, and writes it back with the same version number. The function retries if another client has changed the service in the
