@@ -175,3 +175,11 @@ void time_print(struct buf *b, int64_t wall_ms) {
         snprintf(s, sizeof s, "%lldms", (long long)wall_ms);
     buf_adds(b, s);
 }
+
+const char *time_text(struct arena *a, int64_t wall_ms) {
+    struct buf b = BUF_INIT;
+    time_print(&b, wall_ms);
+    const char *text = arena_strdup(a, b.data);
+    buf_done(&b);
+    return text;
+}

@@ -2,6 +2,7 @@
 #ifndef BASE_CLOCK_H
 #define BASE_CLOCK_H
 
+#include "base/arena.h"
 #include "base/buf.h"
 
 #include <stdbool.h>
@@ -30,5 +31,6 @@ bool duration_parse_typed(const char *s, int64_t *ret_ms);
 int64_t duration_or(const char *s, int64_t otherwise); /* returns `otherwise` if s is NULL or not a duration */
 void duration_print(struct buf *b, int64_t ms); /* "1.5s" "2m" "1h5m" */
 void time_print(struct buf *b, int64_t wall_ms); /* "2026-03-01T12:00:00Z" */
+const char *time_text(struct arena *a, int64_t wall_ms); /* the same as a text */
 
 #endif

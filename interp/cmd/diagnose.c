@@ -178,7 +178,8 @@ static void print_screen(struct app *c, const struct diagnosis *d, struct buf *b
                               (val_get(s->val, "quorum") || picture_line_of(c, d->seen.state, s->part.name).text);
         if (s->how == SEEN_UNOBSERVED || has_line)
             layers[w.nlayers++] = (struct layer_line){.title = layer_name(c->lib, s->part.name), .why = s->why,
-                                                      .picture = s->val ? picture_of(c, d->seen.state, s) : (struct picture_line){0},
+                                                      .picture = s->val ? picture_of(c, d->seen.state, s)
+                                                                        : (struct picture_line){0},
                                                       .healthy = is_healthy(d, s->part.name)};
     }
     if (d->run.id) {

@@ -56,15 +56,6 @@ static void add_value(struct buf *b, const char *what, const struct val *v) {
     buf_done(&text);
 }
 
-/* Returns a text such as "2026-12-17T06:01:27Z". */
-static const char *time_of(struct arena *a, int64_t at) {
-    struct buf b = BUF_INIT;
-    time_print(&b, at);
-    const char *s = arena_strdup(a, b.data);
-    buf_done(&b);
-    return s;
-}
-
 static void add_duration(struct buf *b, const char *before, int64_t ms, const char *after) {
     buf_adds(b, before);
     duration_print(b, ms > 0 ? ms : 0);
@@ -92,7 +83,7 @@ static void add_head(struct app *c, struct event *const *events, size_t n, struc
         buf_adds(b, "- outcome: **none recorded**. The run is still in progress, or its process died\n");
     }
     add_entry(b, "run", val_get_str(d, "run", NULL));
-    buf_printf(b, "- began: %s\n- %s: %s", time_of(c->arena, events[0]->at), ended ? "ended" : "last record", time_of(c->arena, last->at));
+    buf_printf(b, "- began: %s\n- %s: %s", time_text(c->arena, events[0]->at), ended ? "ended" : "last record", time_text(c->arena, last->at));
     add_duration(b, ", ", last->at - events[0]->at, " later\n");
     if (resumed)
         buf_printf(b, "- continued or rolled back: %zu time%s\n", resumed, resumed == 1 ? "" : "s");
@@ -129,7 +120,7 @@ static void add_events(struct app *c, struct event *const *events, size_t n, str
         const struct event_words w = event_words(c->arena, e, NULL, c->opt.verbose);
         if (!w.word || (e->type == EV_LOG && !c->opt.verbose))
             continue;
-        const char *at = time_of(c->arena, e->at);
+        const char *at = time_text(c->arena, e->at);
         if (strncmp(at, day, 10) != 0)
             buf_printf(b, "\n### %.10s\n\n", at);
         day = at;

@@ -9,14 +9,6 @@
 
 #include <string.h>
 
-static const char *when(struct arena *a, int64_t at) {
-    struct buf b = BUF_INIT;
-    time_print(&b, at);
-    const char *s = arena_strdup(a, b.data);
-    buf_done(&b);
-    return s;
-}
-
 /* Whether this record could name the wrong step as the cause of the failure. Only versions up to 0.1.0 wrote records with this mistake. These records
  * have no `step`. */
 static bool may_blame_another(const struct event *e) {
@@ -77,7 +69,7 @@ static void print_run(struct app *c, struct store *s, const struct store_run *r,
         last = last_corrected(c, s, r->id, last);
     struct buf b = BUF_INIT;
     style_add(&b, c->style, LOOK_BOLD, r->id, 22);
-    style_add(&b, c->style, LOOK_PLAIN, ok ? when(c->arena, first->at) : "", 22);
+    style_add(&b, c->style, LOOK_PLAIN, ok ? time_text(c->arena, first->at) : "", 22);
     style_add(&b, c->style, ended && !val_get_int(last->data, "exit", EXIT_JOURNAL) ? LOOK_GOOD : LOOK_BAD, outcome, 11);
     style_add(&b, c->style, LOOK_PLAIN, ok ? val_get_str(first->data, "runbook", "?") : "", 28);
     style_add(&b, c->style, LOOK_DIM, ended ? val_get_str(last->data, "message", "") : "", 0);

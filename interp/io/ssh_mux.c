@@ -4,6 +4,7 @@
 
 #include "base/arena.h"
 #include "base/buf.h"
+#include "io/unix_socket.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -11,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #define MSG_HELLO 0x00000001U
@@ -123,16 +123,14 @@ static bool send_fd(int socket_fd, int fd) {
 /* Sends everything at once. This cannot block, because the buffer of a new socket is larger than the longest command. Frees
  * `request`. */
 static struct mux *send_request(struct loop *l, const char *control, struct buf *request, const int *fds, mux_fn *fn, void *ud) {
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
     struct buf b = BUF_INIT;
-    snprintf(address.sun_path, sizeof address.sun_path, "%s", control);
     add_number(&b, 8);
     add_number(&b, MSG_HELLO);
     add_number(&b, version);
     add_number(&b, (uint32_t)request->len);
     buf_add(&b, request->data, request->len);
-    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    bool ok = fd >= 0 && !connect(fd, (const struct sockaddr *)&address, sizeof address);
+    const int fd = unix_socket_connect(control);
+    bool ok = fd >= 0;
     if (ok) {
         errno = EMSGSIZE; /* a partial send does not set errno */
         ok = send(fd, b.data, b.len, MSG_NOSIGNAL) == (ssize_t)b.len;

@@ -2,12 +2,11 @@
 
 #include "io/ssh_relay.h"
 
-#include <errno.h>
+#include "io/unix_socket.h"
+
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 struct link {
@@ -69,17 +68,9 @@ static void on_connection(void *ud, unsigned events) {
 }
 
 struct ssh_relay *ssh_relay_new(struct loop *l, struct ssh_host *h, const char *socket_path, const char *command) {
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    snprintf(address.sun_path, sizeof address.sun_path, "%s", socket_path);
-    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    const int fd = unix_socket_listen(socket_path);
     if (fd < 0)
         return NULL;
-    if (bind(fd, (const struct sockaddr *)&address, sizeof address) || listen(fd, SOMAXCONN)) {
-        const int error = errno;
-        close(fd);
-        errno = error;
-        return NULL;
-    }
     struct ssh_relay *r = mem_alloc(sizeof *r);
     *r = (struct ssh_relay){.host = h, .command = command, .fd = fd};
     r->watch = loop_fd_watch(l, fd, LOOP_READ, on_connection, r);

@@ -120,8 +120,8 @@ static const struct field action_fields[] = {
     {"done", F_ANY, false, "function(state, with, before): checks whether the action took effect. quorate needs this, for example, after an answer was lost. "
      "Returns the outputs (a table), false, or \"pending\"", NULL, NULL},
     {"attests", F_ANY, false, "function(state, with): returns the members that must be attested before the action, as "
-     "{ MEMBER = REASON }. quorate adds the member's address, and the error of its engine. If REASON has these facts already, use "
-     "{ why = REASON, address = HOST, has_error = true } instead", NULL, NULL},
+     "{ MEMBER = REASON }. quorate adds the member's address, and the error of its engine. If REASON has these facts, "
+     "use { why = REASON, address = HOST, has_error = true } instead", NULL, NULL},
     {"follow", F_ANY, false, "function(ctx, with): waits for the work that the action started, or completes this work. It must not start the action again. "
      "If quorate stopped during the action, `quorate resume` calls `follow` before `done`", NULL, NULL},
     {"put_back", F_ANY, false, "function(ctx, with): ends a temporary change of the action, such as a stopped service. "

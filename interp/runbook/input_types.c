@@ -28,7 +28,8 @@ static bool as_integer(const struct conversion *c, const struct val *v, const st
         *ret = v->written ? val_int(c->a, v->integer) : v;
         return true;
     }
-    if (v->kind == VAL_DOUBLE && fabs(v->number) < 9e15 && v->number == trunc(v->number)) { /* Lua computes 6 / 2 as 3.0 (Lua 5.4 manual, 3.4.1) */
+    /* Lua computes 6 / 2 as 3.0 (Lua 5.4 manual, 3.4.1) */
+    if (v->kind == VAL_DOUBLE && fabs(v->number) < 9e15 && v->number == trunc(v->number)) {
         *ret = val_int(c->a, (int64_t)v->number);
         return true;
     }
@@ -102,7 +103,8 @@ bool input_bytes(const char *s, int64_t *ret) {
     static const struct {
         const char *unit;
         double factor;
-    } units[] = {{"", 1}, {"B", 1}, {"kB", 1e3}, {"KB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}, {"KiB", 1024.0}, {"MiB", 1048576.0},
+    } units[] = {{"", 1}, {"B", 1}, {"kB", 1e3}, {"KB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12},
+                 {"KiB", 1024.0}, {"MiB", 1048576.0},
                  {"GiB", 1073741824.0}, {"TiB", 1099511627776.0}, {"k", 1024.0}, {"m", 1048576.0}, {"g", 1073741824.0}};
     char *end;
     if (!isdigit((unsigned char)*s))
@@ -139,7 +141,8 @@ static bool as_node(const struct conversion *c, const struct val *v, const struc
     struct buf b = BUF_INIT;
     val_show(v, &b, 60);
     struct diag *d =
-        err_add(c->err, c->at, "unknown-node", "the input '%s' names the node '%s', which is not in the site", c->in->name, b.data);
+        err_add(c->err, c->at, "unknown-node", "the input '%s' names the node '%s', which is not in the site", c->in->name,
+                b.data);
     diag_accepted(c->err, d, b.data, names, c->site->nnodes);
     if (!c->site->src && !c->site->is_world)
         diag_note(c->err, d, "quorate found no site file. Name one with --site FILE");
@@ -217,8 +220,8 @@ static const struct type {
     const char *name;
     bool (*convert)(const struct conversion *c, const struct val *v, const struct val **ret);
 } types[] = {{"string", as_string}, {"integer", as_integer},   {"number", as_number}, {"boolean", as_boolean}, {"list", as_list},
-             {"map", as_map},       {"duration", as_duration}, {"bytes", as_bytes},   {"node", as_node},       {"address", as_address},
-             {"path", as_path},     {"image", as_image},       {"url", as_url},       {"secret", as_string},   {"any", as_any}};
+             {"map", as_map},       {"duration", as_duration}, {"bytes", as_bytes},   {"node", as_node},       {"url", as_url},
+             {"path", as_path},     {"address", as_address},   {"image", as_image},   {"secret", as_string},   {"any", as_any}};
 
 static const struct type *type_named(const char *name) {
     for (size_t i = 0; name && i < sizeof types / sizeof *types; i++)
@@ -239,23 +242,24 @@ static bool check_keys(const struct conversion *c, const struct val *map) {
     return ok;
 }
 
-/* Rejects text with NUL bytes, because C strings end at the first NUL byte. Returns true if it has rejected the text. Inputs of the type `any` can have
- * NUL bytes. */
+/* Rejects text with NUL bytes, because C strings end at the first NUL byte. Returns true if it has rejected the text.
+ * Inputs of the type `any` can have NUL bytes. */
 static bool has_nul(const struct conversion *c, const struct val *v) {
     if (v->kind != VAL_STRING || strlen(v->string.s) == v->string.len || !strcmp(c->in->type, "any"))
         return false;
     return !wrong(c, v, "text without NUL bytes");
 }
 
-/* Splits "a, b" or "[a, b]" from the command line. Secrets can contain spaces and brackets, so a list of secrets is split only at commas, and its items are not
- * trimmed. */
+/* Splits "a, b" or "[a, b]" from the command line. Secrets can contain spaces and brackets, so a list of secrets
+ * is split only at commas, and its items are not trimmed. */
 static const struct val *split(const struct conversion *c, const struct val *v) {
     static const char spaces[] = " \t\n";
     const bool secret = input_is_secret(c->in);
     const char *s = v->string.s;
     const struct val *parsed;
     if (!secret && s[strspn(s, spaces)] == '[' &&
-        yaml_parse(c->a, source_new(c->a, c->in->name, s, v->string.len), NULL, &parsed, err_new(c->a)) && val_is(parsed, VAL_LIST)) {
+        yaml_parse(c->a, source_new(c->a, c->in->name, s, v->string.len), NULL, &parsed, err_new(c->a)) &&
+        val_is(parsed, VAL_LIST)) {
         struct val *list = val_list_new(c->a);
         for (size_t i = 0; i < val_len(parsed); i++)
             val_list_add(c->a, list, val_marked(c->a, val_at(parsed, i), v->mark)); /* messages quote the command line */

@@ -11,7 +11,8 @@ struct conversion {
     struct mark at;
     struct err *err;
     bool as_is; /* do not convert text to other types, so the value must have the right type already (input_fits) */
-    /* the value is for an action or a probe. quorate then converts a number to a string if necessary, because authors cannot quote the result of ${{ … }} */
+    /* the value is for an action or a probe. quorate then converts a number to a string if necessary, because
+     * authors cannot quote the result of ${{ … }} */
     bool computed;
 };
 

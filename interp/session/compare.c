@@ -39,10 +39,7 @@ static const struct val *inputs_then(struct app *c, struct app *then, const stru
 }
 
 static bool plan_then(struct app *c, struct app *then, const char *name, const struct prepared *now, struct prepared *ret) {
-    struct buf time = BUF_INIT;
-    time_print(&time, clock_system()->wall_ms(clock_system()));
-    sandbox_now(then->sandbox, val_get_str(c->world, "at", time.data));
-    buf_done(&time);
+    sandbox_now(then->sandbox, val_get_str(c->world, "at", time_text(c->arena, clock_system()->wall_ms(clock_system()))));
     clock_virtual_init(&then->virtual_clock, 0, 1);
     then->loop = loop_new(&then->virtual_clock.base);
     then->runner = runner_world(c->arena, then->loop, then->sandbox, c->world ? val_get(c->world, "state") : now->plan->before);

@@ -308,14 +308,6 @@ static const struct val *library_doc(struct app *c) {
     return m;
 }
 
-static const char *time_text(struct arena *a, int64_t ms) {
-    struct buf b = BUF_INIT;
-    time_print(&b, ms);
-    const char *s = arena_strdup(a, b.data);
-    buf_done(&b);
-    return s;
-}
-
 static const struct val *plan_doc(struct app *c, const struct prepared *p, const char *id) {
     struct val *m = val_map_new(c->arena);
     const struct val *git = git_of(c, p->rb);

@@ -21,20 +21,17 @@ struct reader {
     struct val *approved;    /* keys: paths of the steps that were approved by --yes but have not begun yet */
 };
 
-static const char *time_text(struct arena *a, int64_t at, size_t from, size_t len) {
-    struct buf b = BUF_INIT;
-    time_print(&b, at);
-    const char *text = b.len >= from + len ? arena_strndup(a, b.data + from, len) : "?";
-    buf_done(&b);
-    return text;
+static const char *part_of_time(struct arena *a, int64_t at, size_t from, size_t len) {
+    const char *text = time_text(a, at);
+    return strlen(text) >= from + len ? arena_strndup(a, text + from, len) : "?";
 }
 
 const char *history_clock(struct arena *a, int64_t at) {
-    return time_text(a, at, 11, 8);
+    return part_of_time(a, at, 11, 8);
 }
 
 const char *history_day(struct arena *a, int64_t at) {
-    return time_text(a, at, 0, 10);
+    return part_of_time(a, at, 0, 10);
 }
 
 int64_t history_elapsed(const struct event *from, const struct event *to) {

@@ -89,7 +89,8 @@ static void print_after(
         }
     }
     if (later.len)
-        print_picture(label, w->npictures > 1 ? later.data : NULL, (struct picture_line){.text = "decided during the run"}, s, out);
+        print_picture(label, w->npictures > 1 ? later.data : NULL, (struct picture_line){.text = "decided during the run"}, s,
+                      out);
     buf_done(&later);
 }
 
