@@ -83,7 +83,8 @@ static void add_head(struct app *c, struct event *const *events, size_t n, struc
         buf_adds(b, "- outcome: **none recorded**. The run is still in progress, or its process died\n");
     }
     add_entry(b, "run", val_get_str(d, "run", NULL));
-    buf_printf(b, "- began: %s\n- %s: %s", time_text(c->arena, events[0]->at), ended ? "ended" : "last record", time_text(c->arena, last->at));
+    buf_printf(b, "- began: %s\n- %s: %s", time_text(c->arena, events[0]->at), ended ? "ended" : "last record",
+               time_text(c->arena, last->at));
     add_duration(b, ", ", last->at - events[0]->at, " later\n");
     if (resumed)
         buf_printf(b, "- continued or rolled back: %zu time%s\n", resumed, resumed == 1 ? "" : "s");
