@@ -345,7 +345,7 @@ bool plan_make(struct arena *a, const struct plan_spec *spec, const struct plan 
     for (size_t i = 0; ok && i < p->npre; i++)
         p->refused |= !p->pre[i].held;
     if (ok && !p->refused) {
-        ok = predict_runbook(&ev, &root, p) && state_val(a, ev.state, rb, &p->after, err);
+        ok = predict_runbook(&ev, &root, spec->accepted, p) && state_val(a, ev.state, rb, &p->after, err);
         plan_images(a, spec->state, p);
         plan_means(a, spec->ld->here, spec->site, p);
         count_acts(p);

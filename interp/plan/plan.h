@@ -130,6 +130,7 @@ struct plan_spec {
     const struct runbook *rb;
     const struct model *state;   /* the observed state, which is not changed */
     const struct val *site, *run; /* the values of `site` and `run` in expressions. run.attested: a list of names */
+    const char *const *accepted; /* see rule_is_accepted */
     const char *path;            /* the path of the step that uses this runbook. NULL: no step uses it */
 };
 

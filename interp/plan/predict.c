@@ -349,11 +349,12 @@ enum outcome predict_inside(struct prediction *w, struct frame f, struct item *i
     return predict_has_errors(w) ? OUT_NONE : inside_outcome(it);
 }
 
-bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p) {
+bool predict_runbook(struct evaluator *ev, struct item *root, const char *const *accepted, struct plan *p) {
     struct arena *a = ev->arena;
     struct prediction w = {.arena = a, .ev = *ev, .errors = ev->err->nerrors, .agenda.arena = a, .parts = map_new(a), .results = map_new(a)};
     const struct frame f = {.at = origin_of_runbook(root), .bind = p->bind};
     w.ev.invalid = ev->err;
+    w.accepted = accepted;
     p->attests = w.attests = val_map_new(a);
     p->attested = w.attested = val_map_new(a);
     p->attests_later = w.attests_later = val_map_new(a);

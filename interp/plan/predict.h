@@ -10,7 +10,7 @@
 
 /* Adds the lines, the attestations and the postconditions to the plan. Replaces ev->state by the predicted state. Returns false after an error, for
  * example in an expression, in an effect or in the inputs of a step. */
-bool predict_runbook(struct evaluator *ev, struct item *root, struct plan *p);
+bool predict_runbook(struct evaluator *ev, struct item *root, const char *const *accepted, struct plan *p);
 
 struct prediction {
     struct arena *arena;
@@ -19,6 +19,7 @@ struct prediction {
     struct agenda agenda; /* not read, because the prediction follows the order of the lines */
     struct map *parts;    /* part name → enum known *, the mark of the part. Parts that are not in this map are KNOWN_PROBED */
     struct map *results;  /* path of a step or an item → enum known *, the mark of its result */
+    const char *const *accepted; /* see rule_is_accepted */
     struct plan_line *lines;
     size_t nlines, cap;
     struct val *attests, *attested, *attests_later, *disks; /* see struct plan */

@@ -355,7 +355,16 @@ static struct result predict_work(struct prediction *w, const struct frame *f, s
     return step_is_act(st) ? predict_act(w, f, it) : predict_group(w, f, it, f->bind, NULL);
 }
 
-/* Only the exploration checks the rules, because their result depends on the steps that run at the same time. */
+static const char *find_objection(struct prediction *w, const struct step *st, const struct val *change) {
+    struct change_objection *all;
+    for (size_t i = 0, n = change_objections(w->arena, w->ev.ld->lib, w->ev.state, st, change, &all); i < n; i++)
+        if (!rule_is_accepted(w->accepted, all[i].rule))
+            return all[i].message;
+    return NULL;
+}
+
+/* The exploration refuses the plan after an objection. The prediction stops there, because the expressions of later steps can
+ * fail in a state that no run reaches. */
 static struct result predict_change(struct prediction *w, struct frame f, struct item *it) {
     const struct step *st = it->fan->step;
     struct evaluator ev = w->ev;
@@ -366,6 +375,11 @@ static struct result predict_change(struct prediction *w, struct frame f, struct
     struct plan_line head = {.step = st, .with = change.value, .late = f.late};
     if (change.status == CALL_UNOBSERVED)
         err_add(ev.err, st->mark, "unobserved", "the step '%s' needs a fact that could not be observed: %s", it->path, change.detail);
+    const char *objection = is_known && !f.maybe ? find_objection(w, st, change.value) : NULL;
+    if (objection) {
+        line_add(w, &f, WILL_NOT, KNOWN_PREDICTED, NULL)->why = arena_printf(w->arena, "a rule refuses it: %s", objection);
+        return (struct result){OUT_REFUSED, KNOWN_PREDICTED};
+    }
     if (predict_has_errors(w) || (is_known && !line_attests(w, st->change->model, &head)))
         return result_open;
     const bool has_begun = is_known && !change_apply(w->arena, w->ev.state, st, change.value, CHANGE_BEGIN);

@@ -38,6 +38,7 @@ bool plan_late(struct live *l) {
     const struct exec_spec *s = x->spec;
     struct err *errs = err_new(x->scratch);
     const struct plan_spec spec = {.ld = s->ld, .bind = l->bound, .rb = rb, .state = s->state, .site = s->site, .run = x->ev.run,
+                                   .accepted = s->accepted,
                                    .path = l->item->path};
     struct explore_spec ways = {.ld = s->ld, .rb = rb, .bind = l->bound, .state = s->state, .site = s->site, .run = x->ev.run,
                                 .limits = s->limits, .accepted = s->accepted};

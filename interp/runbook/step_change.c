@@ -75,6 +75,8 @@ void step_change_load(struct loading *ld, const struct val *v, struct step *st) 
         }
     if (val_get(v, "on"))
         val_map_set(ld->arena, with, "on", val_get(v, "on"));
+    if (val_get(v, "fences") && st->for_each && st->continue_on_failure && !val_get(v, "max_failures"))
+        st->max_failures = (int)val_len(c->members); /* each member that is not even tried would need an attestation */
     struct member_change *change = arena_new_of(ld->arena, struct member_change);
     const char *model = arena_printf(ld->arena, "%s.%s", c->name, val_get(v, "promotes") ? "promote" : "change");
     *change = (struct member_change){.cluster = c, .model = library_get(ld->ld->lib, model, DEF_ACTION, first->mark, ld->err)};

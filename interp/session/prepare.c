@@ -63,7 +63,8 @@ bool prepare_bind(struct arena *a, const struct prepare_spec *spec, struct prepa
 
 /* Makes the plan for the observed state. On failure, frees p->state and returns false with an error in err. */
 static bool plan_observed(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
-    const struct plan_spec plan = {.ld = spec->ld, .bind = p->bind, .rb = p->rb, .state = p->state, .site = spec->site, .run = spec->run};
+    const struct plan_spec plan = {.ld = spec->ld, .bind = p->bind, .rb = p->rb, .state = p->state, .site = spec->site,
+                                   .run = spec->run, .accepted = spec->accepted};
     if (!plan_make(a, &plan, &p->plan, err)) {
         model_free(p->state);
         return false;

@@ -138,8 +138,7 @@ static void print_notes(struct arena *a, const struct plan *p, const struct plan
     if (val_len(attested.disks))
         note(out, s, LOOK_PLAIN, arena_printf(a, "You attested that nothing needs the old data of %s.", names_text(a, attested.disks)));
     for (size_t i = 0; p->explored && i < p->explored->nbreaches; i++)
-        if (&p->explored->breaches[i] != explored_objection(p->explored)) /* the first line of the screen has this one */
-            print_breach(a, &p->explored->breaches[i], s, out);
+        print_breach(a, &p->explored->breaches[i], s, out);
     const struct plan_note assurance = plan_assurance(a, p, tree, w->harms);
     if (w->refusal && !assurance.text)
         return;
@@ -347,10 +346,12 @@ void plan_screen(const struct plan *p, const struct site *site, const struct pla
     print_verdict(a, p, site, w, s, out);
     print_readings(a, p, s, out);
     print_before(w, s, out);
-    if (!p->refused) {
+    for (size_t i = 0; is_objected && i < p->explored->nbreaches; i++)
+        if (&p->explored->breaches[i] != explored_objection(p->explored)) /* the first line of the screen has this one */
+            print_breach(a, &p->explored->breaches[i], s, out);
+    if (!p->refused && !is_objected) {
         const struct plan_tree *tree = plan_tree_make(a, p, TREE_SHORT);
-        if (!is_objected)
-            print_after(a, w, tree, s, out);
+        print_after(a, w, tree, s, out);
         buf_addc(out, '\n');
         plan_rows_print(a, tree, s, out);
         buf_addc(out, '\n');

@@ -39,7 +39,7 @@ local all = {}
 for path in io.popen("cd '" .. root .. "' && find stdlib -mindepth 2 -name '*.lua'"):lines() do
   local family, name = path:match("^stdlib/([^/]+)/.-([^/]+)%.lua$")
   if name ~= "lib" and not path:find("/lib/") then
-    local result = assert(loadfile(root .. "/" .. path, "t", env))()
+    local result = assert(loadfile(root .. "/" .. path, "t", env))(family)
     for member, def in pairs(result.kind and { [name] = result } or result) do all[family .. "." .. member] = def end
   end
 end

@@ -1,3 +1,13 @@
-return action((library "clusters/change").action(..., {
+local name = ...
+local change = library "clusters/change"
+
+return action {
   summary = "The model of a step with `demotes`, `joins`, `stops` or `fences`",
-}))
+  inputs = change.inputs(),
+  changes = { name },
+  effect = function(state, with) return change.effect(state[name], with) end,
+  done = function(state, with) return change.done(state[name], with) end,
+  run = function(ctx, with)
+    change.refuse(ctx, with)
+  end,
+}

@@ -1,7 +1,7 @@
 local name = ...
-local members = library "clusters/members"
+local members, change = library "clusters/members", library "clusters/change"
 
-return action((library "clusters/change").action(name, {
+return action {
   summary = "The model of a step with `promotes`",
   destroys = "any writes that the new leader has not received",
   no_return = true,
@@ -9,8 +9,15 @@ return action((library "clusters/change").action(name, {
     local c, r = state[name], {}
     for _, other in ipairs(members.with_role(c, "down", with.promotes)) do
       local m = c.members[other]
-      if not m.fenced then r[other] = "it is down" .. (m.why and " (" .. m.why .. ")" or "") .. ", and could return as a leader" end
+      r[other] = not m.fenced and "it is down" .. (m.why and " (" .. m.why .. ")" or "") .. ", and could return as a leader" or nil
     end
     return r
   end,
-}))
+  inputs = change.inputs(),
+  changes = { name },
+  effect = function(state, with) return change.effect(state[name], with) end,
+  done = function(state, with) return change.done(state[name], with) end,
+  run = function(ctx, with)
+    change.refuse(ctx, with)
+  end,
+}

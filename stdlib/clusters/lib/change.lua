@@ -130,10 +130,8 @@ end
 
 local function member_input(description) return { type = "node", description = description } end
 
--- Adds the keys that the actions `promote` and `change` share to `definition`.
-function lib.action(name, definition)
-  definition.changes = { name }
-  definition.inputs = {
+function lib.inputs()
+  return {
     promotes = member_input "the member that becomes the leader",
     demotes = member_input "the leader that steps down",
     joins = member_input "the member that begins to follow",
@@ -142,18 +140,20 @@ function lib.action(name, definition)
     on = { type = "string", description = "the node on which the step runs" },
     stage = { type = "string", enum = { "begin", "work", "ok", "failed" }, description = "the part of the effect to apply" },
   }
-  definition.effect = function(state, with)
-    local refusal = stages[with.stage or "work"](state[name], with)
-    if refusal then return false, refusal end
-    members.summarize(state[name])
-    return nil
-  end
-  definition.done = function(state, with)
-    local missing = find_missing(state[name], with)
-    return not missing, missing
-  end
-  definition.run = function(ctx) ctx.fail("this action only models a step. Give your own step a key such as 'promotes'") end
-  return definition
 end
+
+function lib.effect(c, with)
+  local refusal = stages[with.stage or "work"](c, with)
+  if refusal then return false, refusal end
+  members.summarize(c)
+  return nil
+end
+
+function lib.done(c, with)
+  local missing = find_missing(c, with)
+  return not missing, missing
+end
+
+function lib.refuse(ctx, _) ctx.fail("this action only models a step. Give your own step a key such as 'promotes'") end
 
 return lib
