@@ -110,7 +110,8 @@ static bool gate_holds(struct live *l, const struct item *owner, const struct va
         l->gate = arena_new_of(x->arena, struct gate);
         *l->gate = (struct gate){.owner = owner, .change = val_copy(x->arena, change), .look_ms = now_ms(x), .passing_ms = -1,
                                  .objecting_ms = -1};
-        l->gate->has_looked = x->spec->runner->real && !parts_are_stale(x, home_of(owner), parts_of_change(l, owner));
+        l->gate->has_looked = x->spec->runner->real && !val_get(change, "promotes") &&
+                              !parts_are_stale(x, home_of(owner), parts_of_change(l, owner));
     }
     l->gate->again = again;
     if (!l->gate->has_looked) {
@@ -154,8 +155,13 @@ bool change_holds_back_inside(struct live *l, live_fn *again) {
         if (gate_holds(l, group, group->change, NULL, again))
             return true;
         outer->change = group->change;
+        l->gate = NULL;
     }
     return false;
+}
+
+const struct val *change_in_progress(const struct live *l) {
+    return l->gate ? l->gate->change : l->opening ? NULL : l->item->change;
 }
 
 /* ---- the stages ---- */

@@ -11,6 +11,8 @@ bool change_holds_back(struct live *l, const struct val *with, live_fn *again);
 /* Whether a group around the item began its change before the run was resumed, and must be checked again. Like
  * change_holds_back. */
 bool change_holds_back_inside(struct live *l, live_fn *again);
+/* The members for which the item is making the checks, or which its attempt changes; or NULL. */
+const struct val *change_in_progress(const struct live *l);
 /* Adds the members to the data of EV_STARTED, and records in the state that the change has begun. */
 void change_record_start(struct live *l, struct val *data);
 /* Call this after the steps inside a group have succeeded. A rehearsal then changes its simulated cluster. */

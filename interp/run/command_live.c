@@ -110,6 +110,8 @@ static const struct val *outputs_of(const struct act_call *call, struct arena *a
         val_map_set(a, out, "value", value);
     if (result->stage)
         val_map_set(a, out, "failure", val_str(a, shell_stage_name(result->stage)));
+    if (result->stage && r->error)
+        val_map_set(a, out, "error", val_str(a, r->error));
     if (result->cause)
         val_map_set(a, out, "cause", val_str(a, ssh_cause_name(result->cause)));
     return out;

@@ -1,4 +1,4 @@
-#include "run/engine_internal.h"
+#include "run/change.h"
 
 #include "runbook/reading.h"
 
@@ -97,7 +97,8 @@ static void ask_go(struct live *l, void *arg) {
     q->order = ++l->x->order;
     q->at = now_ms(l->x);
     struct probe_call call = {.def = q->part->probe, .part = q->part->name, .hooks = q->part->hooks, .with = q->with, .done = answered,
-                              .reading = q->part->reading, .cluster = q->part->cluster, .ud = q};
+                              .reading = q->part->reading, .cluster = q->part->cluster, .change = change_in_progress(l),
+                              .ud = q};
     r->ops->probe(r, &call);
 }
 

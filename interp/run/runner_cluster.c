@@ -3,13 +3,25 @@
 #include "runbook/clusters.h"
 #include "runbook/reading.h"
 
+#include <string.h>
+
 /* Observes a cluster of the site: asks each member, evaluates the site's expressions for each answer, and lets the cluster's
  * probe compute the state. */
+
+/* A machine that does not react delays each look by seconds, while the cluster has no leader. So its last answer stays valid for
+ * this time, except for a promotion and for a step that names this member. */
+static const int64_t unreached_ms = 30 * 1000;
+
+struct unreached {
+    const struct val *answer; /* NULL: the machine has reacted since */
+    int64_t at;               /* monotonic ms */
+};
 
 struct asking {
     struct arena *arena;
     struct runner *runner;
     struct probe_call call;
+    struct val *answers, *calls; /* calls: those that are sent now */
 };
 
 static const struct val *evaluate(const struct asking *q, const struct expr *e, const struct scope *scope) {
@@ -49,6 +61,26 @@ static const struct val *answer_of(const struct asking *q, const struct val *cal
     return answer;
 }
 
+static void remember(const struct asking *q, const char *member, const struct val *answer) {
+    const struct site_cluster *c = q->call.cluster;
+    const bool is_unreached = val_get_bool(answer, "unreachable", false) || !strcmp(val_get_str(answer, "cause", ""), "unreachable");
+    struct unreached *u = map_get(c->unreached, member);
+    if (!u)
+        map_put(c->unreached, member, u = arena_new_of(c->ld->arena, struct unreached));
+    *u = (struct unreached){is_unreached ? val_copy(c->ld->arena, answer) : NULL, loop_now(q->runner->loop)};
+}
+
+static const struct val *recall(const struct asking *q, const char *member) {
+    const struct val *change = q->call.change;
+    const struct unreached *u = map_get(q->call.cluster->unreached, member);
+    if (!u || val_get(change, "promotes") || loop_now(q->runner->loop) - u->at > unreached_ms)
+        return NULL;
+    for (const char *const *key = member_change_keys; *key; key++)
+        if (!strcmp(val_get_str(change, *key, ""), member))
+            return NULL;
+    return u->answer;
+}
+
 static void pass_on(void *ud, bool ok, const struct val *value, const char *message) {
     struct asking *q = ud;
     q->call.done(q->call.ud, ok, value, message);
@@ -59,14 +91,14 @@ static void answered(void *ud, bool ok, const struct val *results, const char *m
     (void)ok, (void)message; /* a reading with items reports its failures in the items */
     struct asking *q = ud;
     const struct site_cluster *c = q->call.cluster;
-    const struct val *calls = val_get(c->calls, "calls");
-    struct val *answers = val_map_new(q->arena);
-    for (size_t i = 0; i < val_len(calls); i++) {
-        const char *member = val_get_str(val_at(calls, i), "key", "");
-        val_map_set(q->arena, answers, member, answer_of(q, val_at(calls, i), val_copy(q->arena, val_get(results, member))));
+    for (size_t i = 0; i < val_len(q->calls); i++) {
+        const char *member = val_get_str(val_at(q->calls, i), "key", "");
+        const struct val *answer = answer_of(q, val_at(q->calls, i), val_copy(q->arena, val_get(results, member)));
+        val_map_set(q->arena, q->answers, member, answer);
+        remember(q, member, answer);
     }
     const struct probe_call call = {.def = c->probe, .part = c->name, .done = pass_on, .ud = q,
-                                    .with = val_map_with(q->arena, c->description, "answers", answers)};
+                                    .with = val_map_with(q->arena, c->description, "answers", q->answers)};
     q->runner->ops->probe(q->runner, &call);
 }
 
@@ -79,13 +111,23 @@ void runner_ask_members(struct runner *r, const struct probe_call *call) {
     const struct site_cluster *c = call->cluster;
     struct arena *a = arena_new();
     struct asking *q = arena_new_of(a, struct asking);
-    *q = (struct asking){.arena = a, .runner = r, .call = *call};
+    *q = (struct asking){.arena = a, .runner = r, .call = *call, .answers = val_map_new(a), .calls = val_list_new(a)};
     q->call.reading = c->asking->parts[0].reading;
     if (!c->calls) {
         loop_timer(r->loop, 0, refuse, q);
         return;
     }
+    const struct val *all = val_get(c->calls, "calls");
+    for (size_t i = 0; i < val_len(all); i++) {
+        const char *member = val_get_str(val_at(all, i), "key", "");
+        const struct val *known = recall(q, member);
+        if (known)
+            val_map_set(a, q->answers, member, known);
+        else
+            val_list_add(a, q->calls, val_at(all, i));
+    }
     const struct probe_call read = {.def = c->asking->parts[0].probe, .part = c->name, .reading = q->call.reading,
-                                    .with = c->calls, .keeps_failures = true, .done = answered, .ud = q};
+                                    .with = val_map_with(a, c->calls, "calls", q->calls), .keeps_failures = true,
+                                    .done = answered, .ud = q};
     runner_read(r, c->ld->sandbox, &read);
 }

@@ -165,7 +165,7 @@ static void read_cluster(struct loader *l, const struct val_pair *p, const struc
     struct loading ld = {.ld = l, .arena = a, .rb = rb, .err = err, .name = p->key, .ids = map_new(a), .advised = map_new(a)};
     const size_t errors = err->nerrors;
     *rb = (struct runbook){.name = arena_printf(a, "the cluster %s", p->key), .src = l->site->src, .doc = p->val};
-    *c = (struct site_cluster){.name = p->key, .ld = l, .asking = rb, .site_val = site_val};
+    *c = (struct site_cluster){.name = p->key, .ld = l, .asking = rb, .site_val = site_val, .unreached = map_new(a)};
     name_check(&ld, p->mark, p->key, "the name of a cluster");
     if (!schema_check(p->val, cluster_fields, NULL, rb->name, err))
         return;

@@ -26,6 +26,7 @@ struct site_cluster {
     int64_t confirm_ms;
     const struct val *site_val;   /* the value of `site` in expressions */
     const struct val *calls;      /* the result of reading_calls. NULL until the inputs are known */
+    struct map *unreached;        /* member → its last answer, if its machine did not react (run/runner_cluster.c) */
     const char *why_not_asked;    /* why `calls` could not be computed, or NULL */
 };
 

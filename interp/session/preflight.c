@@ -89,8 +89,8 @@ static void apply_sudo(struct arena *a, struct plan *p, size_t i, const struct r
     if (!strcmp(val_get_str(q->outputs, "failure", ""), "become")) {
         plan_lacks(a, p, i, arena_printf(a, "quorate cannot become %s on %s: %s", user, node ? node : "this machine", q->failure),
             !is_first);
-    } else {
-        l->why = arena_printf(a, "the step will fail unless this changes first: %s", q->failure);
+    } else if (!l->fails) {
+        l->why = arena_printf(a, "the step will fail unless this changes first: %s", val_get_str(q->outputs, "error", q->failure));
         l->fails = true;
     }
 }

@@ -6,6 +6,7 @@
 #include "ui/para.h"
 #include "ui/plan_screen.h"
 #include "value/redacted.h"
+#include "value/suggest.h"
 
 #include <string.h>
 
@@ -142,6 +143,13 @@ static const char *attested_text(struct arena *a, const struct summary *v, const
     return val_len(names) ? names_text(a, names) : NULL;
 }
 
+static bool has_cluster(const struct runbook *rb) {
+    for (size_t i = 0; i < rb->nparts; i++)
+        if (rb->parts[i].cluster)
+            return true;
+    return false;
+}
+
 bool summary_print(const struct summary *v, const struct run *r, struct style s, struct buf *out) {
     struct arena *a = arena_new();
     bool final, all_failed;
@@ -159,6 +167,11 @@ bool summary_print(const struct summary *v, const struct run *r, struct style s,
     buf_addc(out, '\n');
     if (lost && all_failed)
         para_line(out, s, 0, 6, LOOK_WARN, arena_printf(a, "Do not start %s with the old data. The run may have changed the members already.", lost));
+    else if (lost && has_cluster(r->rb))
+        para_line(out, s, 0, 6, LOOK_WARN,
+                  arena_printf(a, "NEVER start %s where clients can reach the old data, because this would give a second leader. "
+                                  "To use a machine again, keep the clients away, start it, and run: %s",
+                               lost, suggest(a, "diagnose", NULL, NULL)));
     else if (lost)
         para_line(out, s, 0, 6, LOOK_WARN, arena_printf(a, "NEVER start the old disks of %s again. They would continue the old cluster.", lost));
     arena_free(a);

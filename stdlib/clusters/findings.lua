@@ -37,12 +37,13 @@ findings.two_leaders = finding {
   when = function(state)
     local c = state[name]
     if #c.leading < 2 then return nil end
+    local facts, fix = evidence(c, sorted(keys(c.members))), fixes(runbooks(c).resolve)
+    facts[#facts + 1] = "Each leader can have writes that the others lack."
     return list{ {
       what = name .. " has " .. (#c.leading == 2 and "two" or #c.leading) .. " leaders: " .. text.few_names(c.leading),
-      evidence = evidence(c, sorted(keys(c.members))),
-      advice = "Each leader can have writes that the others lack. Choose the leader that stays. Stop the other leaders, and " ..
-        "keep a copy of their data. Then run " .. suggest "diagnose" .. " again.",
-      fix = fixes(runbooks(c).resolve),
+      evidence = facts, fix = fix,
+      advice = not fix and "Choose the leader that stays. Stop the other leaders, and keep a copy of their data. Then run " ..
+        suggest "diagnose" .. " again." or nil,
     } }
   end,
 }

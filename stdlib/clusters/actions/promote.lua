@@ -9,7 +9,8 @@ return action {
     local c, r = state[name], {}
     for _, other in ipairs(members.with_role(c, "down", with.promotes)) do
       local m = c.members[other]
-      r[other] = not m.fenced and "it is down" .. (m.why and " (" .. m.why .. ")" or "") .. ", and could return as a leader" or nil
+      local why = m.unreachable and "it cannot be reached" or "it is down" .. (m.why and " (" .. m.why .. ")" or "")
+      r[other] = not m.fenced and why .. ", and could return as a leader" or nil
     end
     return r
   end,
