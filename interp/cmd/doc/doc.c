@@ -1,5 +1,6 @@
 #include "cmd/doc/doc.h"
 
+#include "runbook/clusters.h"
 #include "runbook/site_settings.h"
 #include "session/embedded.h"
 #include "ui/out.h"
@@ -326,9 +327,10 @@ static int print_site_schema(struct app *c) {
     struct field *fields = arena_array(c->arena, struct field, n + 1);
     for (size_t i = 0; i < n; i++) {
         fields[i] = declared[i];
-        if (!strcmp(fields[i].key, "nodes")) {
+        const bool is_nodes = !strcmp(fields[i].key, "nodes");
+        if (is_nodes || !strcmp(fields[i].key, "clusters")) {
             fields[i].kind |= F_NAMED;
-            fields[i].of = node_fields;
+            fields[i].of = is_nodes ? node_fields : cluster_fields;
         }
     }
     out_json(stdout, schema_json(c->arena, fields), JSON_INDENT);
