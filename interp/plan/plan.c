@@ -277,7 +277,8 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
                 continue;
             }
             o->text = c->expr->text;
-            o->message = c->message ? text_of(a, ld, c->message, scope) : check_describe(a, ld, c->expr, scope, o->held);
+            o->message = c->message && !o->held ? text_of(a, ld, c->message, scope)
+                                                : check_describe(a, ld, c->expr, scope, o->held);
             if (r != CALL_OK) {
                 o->held = false;
                 o->untold = sig.text ? sig.text : "?";

@@ -72,7 +72,7 @@ struct plan_line {
 struct plan_check { /* the result of a precondition, a postcondition or a capability in `requires` */
     const char *id;             /* the `id`, or the name of the capability; or NULL */
     const struct val *fixes;    /* if the check is false: a list of fixes (value/suggest.h). Otherwise NULL */
-    const char *message, *text; /* text: the expression, or the name of the capability */
+    const char *message, *text; /* message: only for a check that does not hold. text: the expression, or the capability */
     struct mark mark;
     bool held;
     const char *untold; /* the missing fact that the check needs. `held` is then false. NULL: no fact is missing */
