@@ -1,0 +1,121 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The example site for etcd replaces and restarts members, and frees space, in real clusters that have a leader.
+
+bats_require_minimum_version 1.5.0
+load scenario
+load hosts
+load journey
+load crash
+load etcd
+
+setup_file() {
+	crash_seed
+	etcd_prepare
+}
+teardown_file() { lab_close; }
+teardown() { hosts_evidence; }
+
+@test "a member without data is replaced, despite three kills" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	lose_data node1
+	until_ 20 ctl node2 endpoint health
+	repair_killed etcd/replace
+	survives_reboots "$keys" node1 node2 node3
+}
+
+@test "two of five members are replaced" {
+	etcd_up 5
+	local keys
+	keys=$(contents node1)
+	lose_data node2
+	on node4 "systemctl stop etcd; truncate -s 100 $data/member/snap/db"
+	until_ 20 ctl node1 endpoint health
+	follow_to_the_end
+	repaired "$keys" node1 node2 node3 node4 node5
+	kept_old_data node4
+}
+
+@test "the leader is replaced" {
+	etcd_up 3
+	local keys node
+	keys=$(contents node1) node=$(leader node1 node2 node3)
+	type_in "quorate plan etcd/replace --input node=$node"
+	follow
+	repaired "$keys" node1 node2 node3
+	kept_old_data "$node"
+}
+
+@test "a member with other data is found and replaced" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	on node3 "systemctl stop etcd; sed -i s/value/VALUE/g $data/member/snap/db; systemctl start etcd"
+	[[ $(contents node3) != "$keys" ]]
+	diagnose 0
+	type_in 'quorate run etcd/compare'
+	exits "$screen" 1
+	says "$screen" 'The members differ'
+	type_in 'quorate run etcd/replace --input node=node3'
+	exits "$screen" 0
+	repaired "$keys" node1 node2 node3
+}
+
+@test "a rolling restart survives three kills" {
+	etcd_up 3
+	local keys node
+	local -A before
+	keys=$(contents node1)
+	for node in $(hosts); do before[$node]=$(on "$node" systemctl show -p InvocationID etcd); done
+	diagnose 0
+	run_killed etcd/restart
+	exits killed 0
+	for node in $(hosts); do [[ $(on "$node" systemctl show -p InvocationID etcd) != "${before[$node]}" ]]; done
+	repaired "$keys" node1 node2 node3
+}
+
+@test "a rolling restart is refused while a member is down, or has the force flag" {
+	etcd_up 3
+	stop node3
+	until_ 20 ctl node1 endpoint health
+	refused 'must lead or follow' 'quorate run etcd/restart'
+	refused 'majority' 'quorate run etcd/replace --input node=node1'
+	on node3 systemctl start etcd
+	on node2 'echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd'
+	diagnose 1
+	says "$screen" ETCD_FORCE_NEW_CLUSTER
+	refused 'must lead or follow' 'quorate run etcd/restart'
+}
+
+@test "diagnose finds the differences between the site file and the cluster" {
+	etcd_up 3
+	local change
+	cp "$QUORATE_SITE" "$QUORATE_SITE.right"
+	for change in '/^  node3: /d|more members' 's/2380$/2390/|ADVERTISE_PEER_URLS' 's/  node3: /  third: /|ETCD_NAME' \
+		's,etcd/default ,etcd/other ,|/var/lib/etcd/other'; do
+		sed "${change%|*}" "$QUORATE_SITE.right" >"$QUORATE_SITE"
+		diagnose 1
+		said "$screen" | xargs -d '\n' | tr -s ' ' | grep -F "${change#*|}"
+	done
+}
+
+@test "a rolling restart stops at a member that does not start" {
+	etcd_up 3
+	each 'echo ETCD_HEARTBEAT_INTERVAL=wrong >>/etc/default/etcd'
+	type_in 'quorate run etcd/restart'
+	exits "$screen" 1
+	same 2 eval 'each "systemctl is-active etcd || true" | grep -ow active | wc -l'
+}
+
+@test "space is freed after NOSPACE, despite three kills" {
+	etcd_up 3 ETCD_QUOTA_BACKEND_BYTES=8000000
+	local keys
+	keys=$(contents node1)
+	fill node1
+	repair_killed etcd/free-space
+	repaired "$keys" node1 node2 node3
+	same '' ctl node1 alarm list
+	(($(status_field node2 DBSize) < 1000000))
+}
