@@ -201,6 +201,8 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
     const struct step *st = l->step;
     if (st->kind == STEP_WAIT && l->timeout_ms)
         say_timeout(b, in);
+    else if (l->holds && b->form == TREE_SHORT) /* the wait has a row only because of its note */
+        say(a, in, TEXT_REMARK, "(no delay expected)");
     if (st->until) {
         const char *limit = !st->timeout                 ? duration_text(a, step_default_timeout(st))
                             : tmpl_is_const(st->timeout) ? val_cstr(tmpl_source(st->timeout))

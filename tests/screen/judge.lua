@@ -136,7 +136,8 @@ local function expand_step(row, turn)
   step.is_optional = find_remark(row, "decided during the run") or find_remark(row, "not expected to run")
   local command, sentence = row.text:match("^run      (.*)"), row.text
   for _, line in ipairs(row.more) do command = line:match("^%$ (.*)") or line:match("^on .*") or command end
-  if not command and find_remark(row, "up to %d+ [smh][^)]*") then return {} end -- a wait
+  local is_wait = find_remark(row, "up to %d+ [smh][^)]*") or find_remark(row, "no delay expected")
+  if not command and is_wait then return {} end
   local values = values_for(row, turn, function(name) return command and command:find("<" .. name .. ">", 1, true) end)
   if command then
     local node, rest = command:match("^on (%S+): (.*)")
