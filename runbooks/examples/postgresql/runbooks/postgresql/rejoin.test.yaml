@@ -31,6 +31,10 @@ cases:
     set: { postgresql.members.db1.role: leading }
     expect: { state: state.postgresql.leader == "db3" }
 
+  - name: of two equal primaries, the operator chooses
+    set: { postgresql.members.db1: { role: leading, position: [2, 900] } }
+    expect: { verdict: refused, check: choice, fix: { inputs: { node: db1 } } }
+
   - name: the only primary is not stopped
     inputs: { node: db3 }
     expect: { verdict: refused, check: primary }

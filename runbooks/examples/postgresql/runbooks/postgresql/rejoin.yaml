@@ -20,13 +20,24 @@ inputs:
       end)(state.postgresql) }}
   discard_newer: { type: boolean, default: false, description: Accept a member that is ahead }
 preconditions:
+  - id: choice
+    check: inputs.node ~= nil
+    message: quorate cannot tell which member must become a replica.
+    fix: >-
+      ${{ map(state.postgresql.leading[2] and state.postgresql.leading or {}, function(n)
+        return { runbook = "postgresql/rejoin", inputs = { node = n },
+                 advice = "To give up the writes of " .. n }
+      end) }}
   - id: primary
-    check: count(state.postgresql.leading, function(n) return n ~= inputs.node end) == 1
+    check: >-
+      not inputs.node or
+      count(state.postgresql.leading, function(n) return n ~= inputs.node end) == 1
     message: Exactly one member other than ${{ inputs.node }} must be a primary.
   # A position is { timeline, WAL position }. A follower can be read a moment after the primary.
   - id: older
     check: >-
-      inputs.discard_newer or all(state.postgresql.leading, function(n)
+      not inputs.node or inputs.discard_newer or
+      all(state.postgresql.leading, function(n)
         local members = state.postgresql.members
         local p, own = members[n].position, members[inputs.node].position
         if members[inputs.node].role == "following" then return true end
@@ -203,7 +214,7 @@ steps:
                 mv -T "$PGDATA" "$old"
               fi
               [ ! -e "$new" ] || mv -T "$new" "$PGDATA"
-              rm -rf "$saved"; sync -f "$PGDATA"
+              rm -rf "$saved" "$PGDATA.quorate-log"; sync -f "$PGDATA"
               echo "The old data is in $old. Delete this folder when you no longer need it."
             repeatable: true
             timeout: 24h

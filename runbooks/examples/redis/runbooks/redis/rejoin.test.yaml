@@ -15,6 +15,12 @@ cases:
       redis.members.cache3: { role: leading, position: 1, value: { replicas: 1 } }
     expect: { state: state.redis.leader == "cache3" }
 
+  - name: of two equal primaries, the operator chooses
+    set:
+      redis.members.cache1.value: { replicas: 0 }
+      redis.members.cache3: { role: leading, position: 1, value: { replicas: 0 } }
+    expect: { verdict: refused, check: choice, fix: { inputs: { node: cache1 } } }
+
   - name: the only primary is not stopped
     inputs: { node: cache1 }
     expect: { verdict: refused, check: primary }

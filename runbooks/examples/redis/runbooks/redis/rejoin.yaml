@@ -19,12 +19,23 @@ inputs:
       end)(state.redis) }}
   discard_newer: { type: boolean, default: false, description: Accept a replica that is ahead }
 preconditions:
+  - id: choice
+    check: inputs.node ~= nil
+    message: quorate cannot tell which member must become a replica.
+    fix: >-
+      ${{ map(state.redis.leading[2] and state.redis.leading or {}, function(n)
+        return { runbook = "redis/rejoin", inputs = { node = n },
+                 advice = "To give up the writes of " .. n }
+      end) }}
   - id: primary
-    check: count(state.redis.leading, function(n) return n ~= inputs.node end) == 1
+    check: >-
+      not inputs.node or
+      count(state.redis.leading, function(n) return n ~= inputs.node end) == 1
     message: Exactly one member other than ${{ inputs.node }} must be a primary.
   - id: older
     check: >-
-      inputs.discard_newer or not contains(state.redis.alone, inputs.node) or
+      not inputs.node or inputs.discard_newer or
+      not contains(state.redis.alone, inputs.node) or
       all(state.redis.leading, function(n)
         return (state.redis.members[inputs.node].position or 0) <= state.redis.members[n].position
       end)
