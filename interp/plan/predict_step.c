@@ -397,8 +397,12 @@ static struct result predict_change(struct prediction *w, struct frame f, struct
     const char *refusal = has_begun && !outcome_is_bad(r.end) ? change_apply(w->arena, w->ev.state, st, change.value, CHANGE_WORK) : NULL;
     if (refusal)
         r = predict_failure(w, at, refusal, r.known);
-    if (has_begun)
-        (void)change_apply(w->arena, w->ev.state, st, change.value, outcome_is_bad(r.end) ? CHANGE_FAILED : CHANGE_OK);
+    if (!has_begun)
+        return r;
+    const char *doubt = outcome_is_bad(r.end) ? NULL : change_fence_doubt(w->arena, it, change.value);
+    l->why = doubt ? doubt : l->why;
+    (void)change_apply(w->arena, w->ev.state, st, change.value,
+                       outcome_is_bad(r.end) ? CHANGE_FAILED : doubt ? CHANGE_UNFENCED : CHANGE_OK);
     return r;
 }
 

@@ -203,8 +203,12 @@ void change_rehearse(struct live *l) {
 
 void change_record_end(struct live *l, enum outcome outcome) {
     const struct item *it = l->item;
-    if (it->change && !it->rescuing && !it->undoing && outcome != OUT_UNKNOWN)
-        record_stage(l, it->change, outcome == OUT_OK ? CHANGE_OK : CHANGE_FAILED);
+    if (!it->change || it->rescuing || it->undoing || outcome == OUT_UNKNOWN)
+        return;
+    const char *doubt = outcome == OUT_OK ? change_fence_doubt(l->x->scratch, it, it->change) : NULL;
+    if (doubt)
+        live_note(l, doubt);
+    record_stage(l, it->change, outcome != OUT_OK ? CHANGE_FAILED : doubt ? CHANGE_UNFENCED : CHANGE_OK);
 }
 
 /* A fence and a restart leave no trace in the roles. A script can have ended after its first command. */

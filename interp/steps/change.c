@@ -38,7 +38,7 @@ struct evaluated eval_change(const struct evaluator *ev, struct origin o) {
 
 const char *change_apply(struct arena *a, struct model *state, const struct step *st, const struct val *change,
                          enum change_stage stage) {
-    static const char *const names[] = {"begin", "work", "ok", "failed"};
+    static const char *const names[] = {"begin", "work", "ok", "unfenced", "failed"};
     struct err *errors = err_new(a);
     const char *refusal = NULL;
     if (!model_effect(state, st->change->model, val_map_with(a, change, "stage", val_str(a, names[stage])), a, NULL, &refusal, errors))
@@ -77,6 +77,40 @@ const char *change_missing(struct arena *a, const struct model *state, const str
     if (model_call(state, st->change->model, FN_DONE, &change, 1, a, &done, &why, &sig, errors) != CALL_OK)
         return unknown_fact(a, &sig, errors);
     return val_is(done, VAL_BOOL) && done->boolean ? NULL : val_cstr(why) ? val_cstr(why) : "the result is not visible";
+}
+
+/* Returns the path of a step inside `owner` whose work is missing, or NULL. */
+static const char *find_omission(const struct item *owner, bool *has_worked) {
+    const struct fan *chosen = item_has_alternatives(owner) ? item_chosen_alternative(owner) : NULL;
+    for (const struct fan *f = owner->fans; f < owner->fans + owner->nfans; f++) {
+        if (chosen && chosen != f)
+            continue;
+        if (outcome_is_bad(f->outcome) || f->claimed)
+            return f->path;
+        *has_worked |= f->outcome == OUT_OK && !f->nitems; /* a plan does not know its items yet */
+        for (const struct item *it = f->items; it < f->items + f->nitems; it++) {
+            if (f->winner && f->winner != it)
+                continue;
+            if (outcome_is_bad(it->outcome) || (it->outcome == OUT_SKIPPED && it->cause && !strcmp(it->cause, "skip")))
+                return it->path;
+            const char *below = find_omission(it, has_worked);
+            if (below)
+                return below;
+            *has_worked |= !it->nfans && (it->outcome == OUT_OK || !it->cause); /* without a cause, its `unless` was true */
+        }
+    }
+    return NULL;
+}
+
+const char *change_fence_doubt(struct arena *a, const struct item *it, const struct val *change) {
+    const char *member = val_get_str(change, "fences", NULL);
+    if (!member || !it->nfans)
+        return NULL;
+    bool has_worked = false;
+    const char *omitted = find_omission(it, &has_worked);
+    return omitted      ? arena_printf(a, "%s does not count as fenced, because '%s' did not succeed", member, omitted)
+           : has_worked ? NULL
+                        : arena_printf(a, "%s does not count as fenced, because all steps of the fence are skipped", member);
 }
 
 const char *change_text(struct arena *a, const struct val *change) {

@@ -8,9 +8,10 @@
 #include "steps/keys.h"
 
 enum change_stage {
-    CHANGE_BEGIN, /* the step has begun */
-    CHANGE_WORK,  /* the members have their new roles. A run observes the roles instead */
-    CHANGE_OK,    /* the step has succeeded */
+    CHANGE_BEGIN,    /* the step has begun */
+    CHANGE_WORK,     /* the members have their new roles. A run observes the roles instead */
+    CHANGE_OK,       /* the step has succeeded */
+    CHANGE_UNFENCED, /* like CHANGE_OK, but its fence does not count (change_fence_doubt) */
     CHANGE_FAILED,
 };
 
@@ -30,6 +31,9 @@ size_t change_objections(struct arena *a, struct library *lib, const struct mode
                          const struct val *change, struct change_objection **ret);
 /* Returns NULL if the state shows the result of the change. Otherwise returns what is missing. */
 const char *change_missing(struct arena *a, const struct model *state, const struct step *st, const struct val *change);
+/* Call this for an item that has succeeded. A group also succeeds if its steps are skipped, or fail with `on_failure: continue`.
+ * The member is down in any case, so no observation shows the missing fence. Returns why the fence does not count, or NULL. */
+const char *change_fence_doubt(struct arena *a, const struct item *it, const struct val *change);
 /* Returns a text such as "demote db1 and promote db2". */
 const char *change_text(struct arena *a, const struct val *change);
 

@@ -21,8 +21,8 @@ static const char *const steps[][2] = {
     {"joins", "Before: one other member leads, and no other member is joining. After: the member follows"},
     {"stops", "Before: the cluster keeps its leader, or with kind majority its majority. After: the member is down. With `joins` "
               "for the same member, the step is a restart, and the member leads or follows afterwards"},
-    {"fences", "After: the member is down, and its followers are alone. You promise that it cannot return. If the step fails, the "
-               "member needs an attestation instead"},
+    {"fences", "After: the member is down, and its followers are alone. You promise that it cannot return. If the step or a step "
+               "inside it fails, the member needs an attestation instead. For several methods, use `first_of`"},
 };
 
 void doc_cluster_keys(void) {

@@ -91,9 +91,8 @@ function stages.work(c, with)
   return nil
 end
 
-function stages.ok(c, with)
+function stages.unfenced(c, with)
   if with.demotes then c.demoted = with.demotes end
-  if with.fences then c.members[with.fences].fenced = true end
   if with.stops then c.members[with.stops].keeps_leader = nil end
   if with.promotes then
     for name, m in pairs(c.kind == "majority" and not c.demoted and c.members or {}) do
@@ -103,6 +102,11 @@ function stages.ok(c, with)
   end
   if with.joins then c.members[with.joins].voter, c.members[with.joins].may_lead = nil, nil end
   set_pending(c, with, nil)
+end
+
+function stages.ok(c, with)
+  if with.fences then c.members[with.fences].fenced = true end
+  stages.unfenced(c, with)
 end
 
 function stages.failed(c, with) set_pending(c, with, "failed") end
@@ -138,7 +142,7 @@ function lib.inputs()
     stops = member_input "the member that stops",
     fences = member_input "the member that cannot return afterwards",
     on = { type = "string", description = "the node on which the step runs" },
-    stage = { type = "string", enum = { "begin", "work", "ok", "failed" }, description = "the part of the effect to apply" },
+    stage = { type = "string", enum = sorted(keys(stages)), description = "the part of the effect to apply" },
   }
 end
 
