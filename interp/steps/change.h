@@ -13,6 +13,7 @@ enum change_stage {
     CHANGE_OK,       /* the step has succeeded */
     CHANGE_UNFENCED, /* like CHANGE_OK, but its fence does not count (change_fence_doubt) */
     CHANGE_FAILED,
+    CHANGE_UNSEEN,   /* the step has failed only because its result is not visible. The result can still appear */
 };
 
 struct change_objection {

@@ -2,7 +2,7 @@ local name = ...
 local members, checks, text = library "clusters/members", library "clusters/checks", library "common/text"
 local functions = {}
 
-local remembered = { "fenced", "voter", "pending", "promoted_at", "may_lead", "keeps_leader" }
+local remembered = { "fenced", "voter", "pending", "promoted_at", "may_take_over", "may_lead", "keeps_leader" }
 
 functions.refresh = func {
   summary = "refresh(cluster, earlier) → the cluster with all its lists, and with the facts that only the run knows",

@@ -101,6 +101,9 @@ function stages.unfenced(c, with)
     c.members[with.promotes].promoted_at, c.promoted, c.demoted = nil, with.promotes, nil
   end
   if with.joins then c.members[with.joins].voter, c.members[with.joins].may_lead = nil, nil end
+  for _, key in ipairs(step_keys) do
+    if with[key] then c.members[with[key]].may_take_over = nil end
+  end
   set_pending(c, with, nil)
 end
 
@@ -110,6 +113,11 @@ function stages.ok(c, with)
 end
 
 function stages.failed(c, with) set_pending(c, with, "failed") end
+
+function stages.unseen(c, with)
+  if with.promotes then c.members[with.promotes].may_take_over = true end
+  stages.failed(c, with)
+end
 
 local function find_missing(c, with)
   local function unless(holds, name, goal) return not holds and goal .. ", but " .. members.describe(c, name) or nil end

@@ -22,6 +22,8 @@ function lib.old_leader(c, with)
   end
   local rival = members.names(c, function(m, name) return name ~= new and members.is_running(m, "promotes") end)[1]
   if rival then return "the promotion of " .. rival .. " has not ended, so " .. new .. " could become a second leader" end
+  local late = members.names(c, function(m, name) return name ~= new and m.may_take_over and m.role ~= "down" end)[1]
+  if late then return "the promotion of " .. late .. " can still take effect. Stop " .. late .. " before you promote " .. new end
   if lib.is_switchover(c, with) or is_promoted(c, with) then return nil end
   local followers = members.with_role(c, "following")
   if #followers == 0 then return nil end

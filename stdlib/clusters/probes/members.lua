@@ -79,6 +79,7 @@ local member = { type = "map", keys = {
   voter = { type = "boolean", description = "false: this run has promoted another member, and this one has not joined" },
   pending = { type = "map", description = "the steps for this member that have not succeeded yet: KEY → running or failed" },
   promoted_at = { description = "the position at the beginning of a promotion that has not succeeded yet" },
+  may_take_over = { type = "boolean", description = "true: the member has accepted a promotion, but did not lead in time" },
   may_lead = { type = "boolean", description = "false: the member did not lead when this run stopped it" },
   keeps_leader = { type = "boolean", description = "true: the other members must have a leader after this one has stopped" },
 } }
