@@ -33,7 +33,8 @@ function lib.elect(c)
   local voters = members.voters(c, members.answers)
   if #voters < members.needed(c) then return end
   for _, name in ipairs(voters) do set_role(c.members[name], "following") end
-  set_role(c.members[members.best(c, voters) or voters[1]], "leading")
+  local candidates = #voters > 1 and filter(voters, function(name) return name ~= c.demoted end) or voters
+  set_role(c.members[members.best(c, candidates) or candidates[1]], "leading")
 end
 
 local function go_down(c, name, is_fence)
@@ -43,7 +44,7 @@ local function go_down(c, name, is_fence)
   if c.kind == "majority" and worked and #members.voters(c, members.works) < members.needed(c) then
     replace_role(c, "leading", "alone")
     replace_role(c, "following", "alone")
-  elseif c.kind == "majority" and led then
+  elseif c.kind == "majority" and (led or c.demoted) then
     lib.elect(c)
   elseif (led or is_fence or c.demoted == name) and #members.with_role(c, "leading") == 0 then
     replace_role(c, "following", "alone")
@@ -60,7 +61,7 @@ end
 
 local function join(c, name)
   local m, leader = c.members[name], members.with_role(c, "leading")[1]
-  if leader == name then return end
+  if leader == name or not leader and m.role == "following" and c.kind == "primary" then return end
   set_role(m, leader and "following" or c.kind == "majority" and "alone" or "leading")
   m.position = copy(leader and c.members[leader].position or m.position)
   lib.elect(c)
@@ -72,7 +73,7 @@ function stages.begin(c, with)
   local stopped, promoted = with.stops and c.members[with.stops], with.promotes and c.members[with.promotes]
   if stopped and not members.was_tried(stopped, "stops") then
     stopped.may_lead = stopped.role == "leading" or stopped.role == "unknown" or stopped.role == "down"
-    stopped.keeps_leader = c.kind == "majority" and #members.with_role(c, "leading") > 0 and
+    stopped.keeps_leader = c.kind == "majority" and (c.demoted or #members.with_role(c, "leading") > 0) and
       #checks.remaining(c, with.stops) >= members.needed(c) or nil
   end
   if promoted and not promoted.promoted_at then promoted.promoted_at = copy(promoted.position) end

@@ -80,7 +80,7 @@ function lib.join(c, with)
   local new = with.joins
   if not new or with.stops == new or with.promotes then return nil end
   local leaders = members.with_role(c, "leading")
-  if #leaders == 0 then return new .. " cannot join, because no member leads" end
+  if #leaders == 0 then return new .. " cannot join, because no member leads", c.demoted ~= nil end
   if #leaders > 1 then return new .. " cannot join, because " .. subject(leaders, "leads", "lead") end
   if leaders[1] == new then return new .. " cannot join, because it is the only leader" end
   local other = members.names(c, function(m, name) return name ~= new and is_joining(m) end)[1]

@@ -79,6 +79,10 @@ function lib.summarize(c)
     if m.fenced and lib.answers(m) then m.fenced = nil end
   end
   for _, role in ipairs(lib.roles) do c[role] = lib.with_role(c, role) end
+  -- A switchover has ended if the cluster has chosen a leader itself. A later promotion then needs all checks.
+  if c.demoted and c.leading[1] and not any(c.members, function(m) return lib.was_tried(m, "promotes") end) then
+    c.demoted = nil
+  end
   c.faulty = lib.names(c, function(m) return m.faults ~= nil and #m.faults > 0 end)
   c.fenced = lib.names(c, function(m) return m.fenced end)
   c.leader = #c.leading == 1 and c.leading[1] or nil

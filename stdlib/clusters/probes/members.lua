@@ -104,7 +104,7 @@ return probe {
     unknown = names "the members whose role quorate could not find out",
     fenced = names "the members that this run has fenced",
     faulty = names "the members for which an entry of the site's `faults` holds",
-    demoted = { type = "string", description = "the member that this run has demoted, until the next promotion" },
+    demoted = { type = "string", description = "the member that this run has demoted, until a member leads" },
     promoted = { type = "string", description = "the member that this run has promoted" },
     runbooks = { type = "map", evidence = true, description = "the site's `repair`, `rejoin` and `resolve`" },
   } },
