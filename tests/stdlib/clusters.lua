@@ -62,6 +62,17 @@ test("a run forgets the fence of a member that answers again", function()
   same(nil, observe("down", observe("alone", fenced)).members.a.fenced)
 end)
 
+test("a run accepts the predicted result of a step that names one member twice", function()
+  for _, pair in ipairs { { "stops", "promotes" }, { "fences", "promotes" }, { "demotes", "promotes" }, { "promotes", "joins" },
+                          { "fences", "joins" } } do
+    local with = { [pair[1]] = "a", [pair[2]] = "a" }
+    local state = { db = { kind = "primary", members = { a = { role = "alone" },
+                                                         b = { role = with.promotes and "alone" or "leading" } } } }
+    change.effect(state, with)
+    same(nil, select(2, change.done(state, with)), pair[1] .. " and " .. pair[2])
+  end
+end)
+
 -- ---- random runs ----
 
 local names, roles = { "a", "b", "c", "d", "e" }, { "following", "alone", "alone", "down", "down", "unknown" }

@@ -120,21 +120,23 @@ function stages.unseen(c, with)
   stages.failed(c, with)
 end
 
+-- If several keys name one member, it must have the role of the last key in `step_keys`. A promoted member cannot follow.
 local function find_missing(c, with)
   local function unless(holds, name, goal) return not holds and goal .. ", but " .. members.describe(c, name) or nil end
   local function role(key) return c.members[with[key]].role end
+  local function stays_down(key) return with[key] and with[key] ~= with.promotes and with[key] ~= with.joins end
   local leaders, followers = members.with_role(c, "leading"), members.with_role(c, "following")
-  local why = with.demotes and unless(role "demotes" ~= "leading" and role "demotes" ~= "unknown", with.demotes,
-                                      "the leader must step down")
-    or with.fences and unless(role "fences" == "down", with.fences, "a fenced member must be down")
+  local why = with.demotes and with.demotes ~= with.promotes and
+      unless(role "demotes" ~= "leading" and role "demotes" ~= "unknown", with.demotes, "the leader must step down")
+    or stays_down "fences" and unless(role "fences" == "down", with.fences, "a fenced member must be down")
     or with.fences and #leaders == 0 and followers[1] and unless(false, followers[1], "the followers must lose their leader")
     or with.promotes and unless(role "promotes" == "leading", with.promotes, "the promoted member must lead")
+    or stays_down "stops" and unless(role "stops" == "down", with.stops, "the stopped member must be down")
   if why then return why end
   if is_restart(with) then
     why = unless(members.works(c.members[with.joins]), with.joins, "the restarted member must lead or follow")
-  else
-    why = with.stops and unless(role "stops" == "down", with.stops, "the stopped member must be down")
-      or with.joins and unless(role "joins" == "following", with.joins, "the new member must follow")
+  elseif with.joins and with.joins ~= with.promotes then
+    why = unless(role "joins" == "following", with.joins, "the new member must follow")
   end
   if why then return why end
   if #leaders > 1 and (with.promotes or with.joins) then return members.subject(leaders, "leads", "lead") end
