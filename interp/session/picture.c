@@ -57,11 +57,13 @@ static const char *harms_text(struct app *c, const struct plan *p) {
     const struct def *const *rules;
     size_t n = 0;
     const char *text = NULL, *last = NULL;
+    struct map *named = map_new(c->arena);
     (void)library_of_kind(c->lib, DEF_RULE, &rules, &n, err_new(c->arena)); /* the exploration has already reported rules with errors */
     for (size_t i = 0; i < n; i++) {
         const char *harm = is_checked(p, rules[i]) ? val_get_str(rules[i]->decl, "harm", NULL) : NULL;
-        if (!harm)
+        if (!harm || map_get(named, harm)) /* each cluster of a site has its own copy of a rule */
             continue;
+        map_put(named, harm, named);
         text = text && last ? arena_printf(c->arena, "%s, %s", text, last) : last;
         last = harm;
     }
