@@ -55,10 +55,15 @@ local function advise(c)
   elseif c.following[1] then
     return "A leader still runs, because " .. members.subject(c.following, "follows", "follow") .. " it. If this lasts, " ..
       "repair the network between this machine and the leader."
-  elseif not c.best then
-    return "Start the members. quorate knows no position, so it cannot choose a member to promote.", #c.down == count(c.members)
-  elseif checks.majority_answers(c, { promotes = c.best }) then
+  elseif not c.best and not c.alone[1] then
+    return "Start the members. quorate knows no position, so it cannot choose a member to promote.", true
+  elseif checks.majority_answers(c, { promotes = c.best or c.alone[1] }) then
     return "A majority of the members answers, but elects no leader. Repair the network between them, and read their logs."
+  end
+  local unread = members.without_position(c)[1]
+  if unread then
+    return "Find out which member has the newest data. quorate cannot choose one, because " ..
+      members.describe_no_position(c, unread) .. ".", c.best ~= nil
   end
   local start = c.down[1] and "Start " .. text.few_names(c.down) .. " again, if you can. A promotion can lose the newest writes."
   if runbooks(c).repair then return start or nil, true end

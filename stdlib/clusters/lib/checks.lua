@@ -55,15 +55,15 @@ function lib.behind(c, with)
   -- A restore from a snapshot can lower the position, so a repeated promotion counts with the position at its first try.
   local position = own.position
   if own.promoted_at and (not position or members.compare(own.promoted_at, position) > 0) then position = own.promoted_at end
-  if not position then return "the position of " .. new .. " is not known, so it can lack writes of the other members" end
+  if not position then return members.describe_no_position(c, new) .. ", so it can lack writes of the other members" end
   local others = members.names(c, function(_, name) return name ~= new end)
   local best = members.best(c, others)
   if best and members.compare(c.members[best].position, position) > 0 then
     return new .. " is behind " .. best .. " (position " .. members.position_text(position) .. " against " ..
       members.position_text(c.members[best].position) .. "), so its promotion would lose writes", c.demoted ~= nil
   end
-  local unread = filter(others, function(name) return members.answers(c.members[name]) and not c.members[name].position end)
-  return unread[1] and "the position of " .. unread[1] .. " is not known, so " .. new .. " can be behind it" or nil
+  local unread = filter(members.without_position(c), function(name) return name ~= new end)
+  return unread[1] and members.describe_no_position(c, unread[1]) .. ", so " .. new .. " can be behind it" or nil
 end
 
 function lib.switchover(c, with)

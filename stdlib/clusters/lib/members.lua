@@ -67,6 +67,14 @@ function lib.describe(c, name)
   return name .. " " .. role_texts[m.role] .. (m.why and " (" .. m.why .. ")" or "")
 end
 
+-- The members that answer without a position. Each of them can have the newest data.
+function lib.without_position(c) return lib.names(c, function(m) return lib.answers(m) and not m.position end) end
+
+function lib.describe_no_position(c, name)
+  local why = c.members[name].why_no_position
+  return "the position of " .. name .. " is not known" .. (why and " (" .. why .. ")" or "")
+end
+
 -- Returns a text such as "db1 leads" or "db1 and db2 lead".
 function lib.subject(names, one, many) return text.few_names(names) .. " " .. text.plural(#names, one, many) end
 

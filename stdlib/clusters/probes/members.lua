@@ -45,11 +45,20 @@ local function position_of(value)
   return numbers[1] and numbers
 end
 
+local function explain_position(fact)
+  if not fact then return "the site has no 'position'" end
+  if fact.error then return "'position' failed: " .. fact.error end
+  if fact.value == nil then return "'position' gives no value" end
+  local is_short = type(fact.value) == "string" and #fact.value <= 40
+  return "'position' must give a number or a list of numbers" .. (is_short and ", not '" .. fact.value .. "'" or "")
+end
+
 local function member_of(name, answer, faults)
   local m = { unreachable = is_unreachable(name, answer) or nil }
   m.role, m.why = role_of(name, answer)
   if m.role == "unknown" or not answer.facts then return m end
   m.position = answer.facts.position and position_of(answer.facts.position.value)
+  m.why_no_position = not m.position and members.answers(m) and explain_position(answer.facts.position) or nil
   m.value = answer.facts.parse and answer.facts.parse.value
   for i, fault in ipairs(faults) do
     local fact = answer.facts["fault " .. i]
@@ -72,6 +81,7 @@ local member = { type = "map", keys = {
   position = { moves = true, description = "how much data the member has: a number, or a list of numbers. nil: not known" },
   value = { moves = true, description = "the result of the site's `parse`, or nil" },
   why = { type = "string", evidence = true, description = "why the member is down or unknown" },
+  why_no_position = { type = "string", evidence = true, description = "why a member that answers has no position" },
   unreachable = { type = "boolean", description = "true: quorate cannot reach the member's machine" },
   faults = { type = "list", description = "the entries of the site's `faults` that hold, as { message, repair }" },
   unchecked = { type = "string", evidence = true, description = "an entry of `faults` that could not be evaluated" },
