@@ -42,6 +42,8 @@ clusters:
         'timeline', (select ('x' || max(left(name, 8)))::bit(32)::int
           from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'),
         'slot', current_setting('primary_slot_name'),
+        'idle_slots', (select count(*) from pg_replication_slots where slot_type = 'physical'
+          and not active and current_setting('max_slot_wal_keep_size') = '-1'),
         'source', (select sender_host from pg_stat_wal_receiver),
         'replicas', (select count(*) from pg_stat_replication
           where application_name not in ('pg_basebackup', 'pg_receivewal')
@@ -66,3 +68,7 @@ clusters:
       - if: value.streaming and value.replicas > 0
         message: a replica has replicas of its own, which would prevent a failover
         repair: postgresql/rejoin
+      - if: value.idle_slots and value.idle_slots > 0
+        message: >-
+          an inactive replication slot keeps WAL until the disk is full. If its replica does not
+          return soon, remove it with pg_drop_replication_slot

@@ -51,3 +51,8 @@ cases:
   - name: a failure stops the run
     fail_each: [promote, "follow[db2].write"]
     expect: { exit: 1, state: "#state.postgresql.following == 0" }
+
+  - name: without a position, no member is chosen
+    set:
+      postgresql.members: { db1: { role: down }, db2: { role: down }, db3: { role: down } }
+    expect: { verdict: refused, check: known }

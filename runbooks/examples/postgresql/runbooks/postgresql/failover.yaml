@@ -5,8 +5,11 @@ description: |
 inputs:
   new: { type: node, default: "${{ state.postgresql.best }}", description: The new primary }
 preconditions:
+  - id: known
+    check: inputs.new ~= nil
+    message: No member has a known position. Start a replica, or wait until it has replayed its WAL.
   - id: runs
-    check: not contains(state.postgresql.down, inputs.new)
+    check: not inputs.new or not contains(state.postgresql.down, inputs.new)
     message: >-
       PostgreSQL is down on ${{ inputs.new }}. If it has the newest data, start it there.
       Otherwise, choose a running replica with --input new=NODE.

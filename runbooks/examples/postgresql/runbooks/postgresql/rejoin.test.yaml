@@ -27,12 +27,12 @@ cases:
     fail: { rewind: failed, copy: failed }
     expect: { exit: 1, never: [start], state: state.postgresql.members.db1.fenced }
 
-  - name: of two primaries, the one with the older timeline becomes a replica
-    set: { postgresql.members.db1.role: leading }
+  - name: of two primaries, the one with the older timeline and less WAL becomes a replica
+    set: { postgresql.members.db1: { role: leading, position: [1, 750] } }
     expect: { state: state.postgresql.leader == "db3" }
 
-  - name: of two equal primaries, the operator chooses
-    set: { postgresql.members.db1: { role: leading, position: [2, 900] } }
+  - name: if the old primary has more WAL than the new one, the operator chooses
+    set: { postgresql.members.db1.role: leading }
     expect: { verdict: refused, check: choice, fix: { inputs: { node: db1 } } }
 
   - name: the only primary is not stopped

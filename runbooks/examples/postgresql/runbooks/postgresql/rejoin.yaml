@@ -6,23 +6,24 @@ description: |
 inputs:
   node:
     type: node
-    description: "The member (default: of two primaries, the one with the older timeline)"
+    description: "The member. Of two primaries, the default has an older timeline and less WAL"
     default: >-
       ${{ (function(db)
         local a, b = db.leading[1], db.leading[2]
         if b then
-          local newer = db.members[a].position[1] - db.members[b].position[1]
-          return newer < 0 and a or newer > 0 and b or nil
+          local p, q = db.members[a].position, db.members[b].position
+          return p[1] < q[1] and p[2] < q[2] and a or p[1] > q[1] and p[2] > q[2] and b or nil
         end
         return db.alone[1] or db.down[1] or find(db.following, function(n)
           return db.members[n].value.source ~= site.nodes[a].address
         end)
       end)(state.postgresql) }}
   discard_newer: { type: boolean, default: false, description: Accept a member that is ahead }
+  copy: { type: boolean, default: false, description: Copy the primary instead of a rewind }
 preconditions:
   - id: choice
     check: inputs.node ~= nil
-    message: quorate cannot tell which member must become a replica.
+    message: quorate cannot tell which member must become a replica. Keep the one that clients use.
     fix: >-
       ${{ map(state.postgresql.leading[2] and state.postgresql.leading or {}, function(n)
         return { runbook = "postgresql/rejoin", inputs = { node = n },
@@ -76,6 +77,7 @@ steps:
         shell: |
           PGDATA=$(realpath -m "$PGDATA")
           exec 9<"${PGDATA%/*}"; flock 9
+          mkdir -p -m 700 "$PGDATA"
           [ ! -d "$PGDATA.quorate-rewind" ] || cp -a "$PGDATA.quorate-rewind"/* "$PGDATA"
           slot=$("$BIN/postgres" -D "$CONFIG" -C primary_slot_name)
           timeline=$(ls "$PGDATA/pg_wal" | grep -xE '[0-9A-F]{24}' | tail -n 1 | cut -c 1-8)
@@ -132,6 +134,7 @@ steps:
             destroys: the transactions on ${{ inputs.node }} that the primary does not have
             env:
               TIMELINE: ${{ steps.member.outputs.value.timeline }}
+              COPY: ${{ inputs.copy }}
               SYSTEM: ${{ steps.primary.outputs.value.system }}
               CURRENT: ${{ steps.primary.outputs.value.timeline }}
               SHARED: ${{ steps.primary.outputs.value.shared }}
@@ -144,6 +147,7 @@ steps:
               saved=$PGDATA.quorate-rewind log=$PGDATA.quorate-log
               exec 9<"${PGDATA%/*}"; flock 9
               stop
+              [ "$COPY" = false ] || refuse "You have asked for a copy."
               [ ! -d "$saved" ] || refuse "An earlier pg_rewind did not finish."
               cd "$PGDATA"
               if [ -e backup_label ] && [ -e standby.signal ]; then exit 0; fi
@@ -206,7 +210,6 @@ steps:
                   refuse "The copy needs $KILOBYTES kB of free space in ${PGDATA%/*}."
                 "$BIN/pg_basebackup" -w -D "$new" -d "$SOURCE" --checkpoint=fast
                 sed -i '/^primary_\(conninfo\|slot_name\)[ =]/d' "$new/postgresql.auto.conf"
-                mkdir -p "$PGDATA"
                 find "$PGDATA" -maxdepth 1 \( -name '*.conf' -o -name 'server.*' \) \
                   -exec cp -a -t "$new" {} +
                 [ ! -d "$saved" ] || cp -a "$saved"/* "$new"

@@ -51,3 +51,7 @@ cases:
   - name: the new primary stays if a replica cannot follow
     fail: { "follow[cache2].replicaof": failed }
     expect: { exit: 1, state: state.redis.leader == "cache3" }
+
+  - name: without an offset, no member is chosen
+    set: { redis.members.cache2: { role: alone }, redis.members.cache3: { role: alone } }
+    expect: { verdict: refused, message: --input new=NODE }

@@ -9,16 +9,16 @@ cases:
     set: { redis.members.cache2: { role: down } }
     expect: { order: [stop, keep, start], state: "#state.redis.following == 2" }
 
-  - name: of two primaries, the one with fewer replicas becomes a replica
+  - name: of two primaries, the one with fewer replicas and writes becomes a replica
     set:
       redis.members.cache1.value: { replicas: 0 }
-      redis.members.cache3: { role: leading, position: 1, value: { replicas: 1 } }
+      redis.members.cache3: { role: leading, position: 900, value: { replicas: 1 } }
     expect: { state: state.redis.leader == "cache3" }
 
-  - name: of two equal primaries, the operator chooses
+  - name: if the old primary has returned with its replica, the operator chooses
     set:
-      redis.members.cache1.value: { replicas: 0 }
-      redis.members.cache3: { role: leading, position: 1, value: { replicas: 0 } }
+      redis.members.cache1.value: { replicas: 1 }
+      redis.members.cache3: { role: leading, position: 900, value: { replicas: 0 } }
     expect: { verdict: refused, check: choice, fix: { inputs: { node: cache1 } } }
 
   - name: the only primary is not stopped

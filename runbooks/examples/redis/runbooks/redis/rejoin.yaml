@@ -5,13 +5,14 @@ description: |
 inputs:
   node:
     type: node
-    description: "The member (default: of two primaries, the one with fewer replicas)"
+    description: "The member. Of two primaries, the default has fewer replicas and a lower offset"
     default: >-
       ${{ (function(c)
         local a, b = c.leading[1], c.leading[2]
         if b then
           local more = c.members[a].value.replicas - c.members[b].value.replicas
-          return more < 0 and a or more > 0 and b or nil
+          local ahead = c.members[a].position - c.members[b].position
+          return more < 0 and ahead < 0 and a or more > 0 and ahead > 0 and b or nil
         end
         return c.alone[1] or c.down[1] or find(c.following, function(n)
           return c.members[n].value.source ~= site.nodes[a].address
@@ -21,7 +22,7 @@ inputs:
 preconditions:
   - id: choice
     check: inputs.node ~= nil
-    message: quorate cannot tell which member must become a replica.
+    message: quorate cannot tell which member must become a replica. Keep the one that clients use.
     fix: >-
       ${{ map(state.redis.leading[2] and state.redis.leading or {}, function(n)
         return { runbook = "redis/rejoin", inputs = { node = n },

@@ -31,5 +31,5 @@ cases:
     expect: { verdict: refused, check: pair }
 
   - name: after a later failure, the new primary stays
-    fail_each: [keep.replicaof, "follow[cache3].replicaof"]
+    fail_each: [keep, "follow[cache3].replicaof"]
     expect: { exit: 1, state: state.redis.leader == "cache2" }

@@ -48,8 +48,13 @@ steps:
 
   - id: keep
     title: Keep the new role after a restart
-    uses: runbook:redis/set-primary
-    with: { node: "${{ inputs.new }}", password: "${{ inputs.password }}" }
+    on: ${{ inputs.new }}
+    env: { PORT: "${{ site.settings.port }}", REDISCLI_AUTH: "${{ inputs.password or '' }}" }
+    shell: |
+      [ "$REDISCLI_AUTH" ] || unset REDISCLI_AUTH
+      redis-cli -e -p "$PORT" config rewrite
+    repeatable: true
+    effect: {}
 
   - id: follow
     for_each: ${{ sorted(concat(state.redis.following, state.redis.alone)) }}
