@@ -330,7 +330,7 @@ int cmd_diagnose(struct app *c) {
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, d.seen.skipped));
     else if (!d.anything)
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "no family of the library applies here, and -v shows why. "
-                                                                    "To describe your own system, see: quorate doc family"));
+                                                                    "To describe your own cluster, see: quorate doc cluster"));
     else if (c->site->src && !c->site->backups && !val_len(d.wrong) && !family_absence(c, "docker"))
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, "to check the backups, add 'backups: { folder: DIR }' to the site"));
     if (!c->opt.ignore_run)

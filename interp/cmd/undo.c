@@ -40,6 +40,7 @@ static void undo_steps(const struct item *it, struct buf *out) {
     for (size_t i = 0; i < it->fan->step->nundo; i++) {
         const struct step *st = it->fan->step->undo[i];
         const struct val *what = val_get(st->doc, "title"); /* the title in the runbook. quorate evaluates its expressions only when the step runs */
+        what = what || !st->is_declared_undo || !st->def ? what : val_get(st->def->decl, "summary");
         what = what ? what : val_get(st->doc, "uses");
         what = what ? what : val_get(st->doc, "command");
         what = what ? what : val_get(st->doc, "shell");
@@ -48,6 +49,10 @@ static void undo_steps(const struct item *it, struct buf *out) {
             val_show(what, out, 100);
         buf_addc(out, '\n');
     }
+    const struct step *undone = it->fan->step;
+    const char *declared = undone->kind == STEP_ACTION && undone->def ? val_get_str(undone->def->decl, "undo", NULL) : NULL;
+    if (declared && undone->nundo && !undone->undo[0]->is_declared_undo)
+        buf_printf(out, "      %s does not run by itself, because the step has its own 'undo'\n", declared);
 }
 
 static bool is_unknown(const struct item *it) {

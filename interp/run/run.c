@@ -2,6 +2,7 @@
 
 #include "base/exits.h"
 #include "run/contract.h"
+#include "run/exec.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -127,6 +128,8 @@ static bool on_answered(struct run *r, const struct event *e, struct err *err) {
     EXPECT(it && it->status == ITEM_ASKED, "no question was asked");
     it->status = it->asked_after ? ITEM_ACTED : ITEM_NEW;
     const char *attest = val_get_str(e->data, "attest", NULL);
+    const bool is_approval = !it->asked_after && !attest && it->fan->step->kind != STEP_ASK;
+    r->unasked = is_approval && !strcmp(val_get_str(e->data, "how", ""), ANSWER_NOBODY) ? it : NULL;
     if (it->asked_after) {
         it->outcome = val_get_bool(e->data, "yes", false) ? OUT_OK : OUT_UNKNOWN;
         it->denied = val_get_bool(e->data, "no", false);

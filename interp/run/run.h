@@ -54,6 +54,7 @@ struct run {
     const char *cause;        /* why the run stops: "prediction" or "lock". NULL for all other reasons */
     const struct val *attested; /* members attested so far: a list of names */
     struct val *named;        /* the names in the plan, as keys (contract.h). NULL for runs of release 0.2.0 or earlier */
+    struct item *unasked;     /* the item of the last answer, if its approval was refused for lack of a terminal; or NULL */
     size_t events;
     bool undoing;             /* a rollback has begun, so only undo steps begin */
     struct item *undo_now;    /* the item whose undo steps are running, or NULL */

@@ -35,6 +35,13 @@ static const char *cleanup_text(struct arena *a, const struct run *r, bool has_e
     return text;
 }
 
+static const char *approve_command(struct arena *a, const struct run *r) {
+    struct val *more = val_list_new(a);
+    val_list_add(a, more, val_str(a, "--approve"));
+    val_list_add(a, more, val_str(a, r->unasked->path));
+    return suggestion_text(a, (struct suggestion){.verb = "resume", .argument = r->id, .more = more});
+}
+
 struct val *next_commands(struct arena *a, const struct run *r) {
     const bool real = val_get_bool(r->started, "real", true);
     const char *id = real ? r->id : "last", *only = real ? "" : "in a real run, ";
@@ -64,6 +71,8 @@ struct val *next_commands(struct arena *a, const struct run *r) {
             arena_printf(a, "%sto repeat the %s step%s, after you have removed the cause:", where,
                 r->outcome == OUT_REFUSED ? "refused" : "failed", run_rescue_failed(r) ? " of the rescue" : ""),
             suggest(a, "resume", id, "--retry"));
+    if (real && r->exit_status == EXIT_APPROVAL && r->unasked && r->unasked->outcome == OUT_REFUSED)
+        next_add(a, all, "to approve the step and continue without a terminal:", approve_command(a, r));
     if (!r->undoing && run_undo_next(r))
         next_add(a, all, arena_printf(a, "%sto roll back the run:", only), suggest(a, "undo", id, NULL));
     return all;

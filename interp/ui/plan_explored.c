@@ -73,7 +73,8 @@ static void print_hows(const struct explored *e, size_t at, struct style s, stru
 }
 
 /* Prints the possible failures, grouped by the resulting state of the cluster. For each state, also prints the runbooks that apply. */
-static void print_fails(struct arena *a, const struct explored *e, struct style s, struct buf *out) {
+static void print_fails(struct arena *a, const struct explored *e, bool has_unknown_effects, struct style s, struct buf *out) {
+    const char *unchanged = has_unknown_effects ? "as before, except for the effects that quorate does not know" : "as before";
     struct buf t = BUF_INIT;
     if (e->nfails) {
         line(out, s, 2, LOOK_PLAIN,
@@ -85,7 +86,7 @@ static void print_fails(struct arena *a, const struct explored *e, struct style 
         const struct explore_fail *f = &e->fails[at];
         if (!is_first(e, at, same_place))
             continue;
-        line(out, s, 4, LOOK_BOLD, *f->picture ? f->picture : "as before");
+        line(out, s, 4, LOOK_BOLD, *f->picture ? f->picture : unchanged);
         for (size_t i = at; i < e->nfails; i++)
             if (same_place(f, &e->fails[i]) && is_first(e, i, same_end))
                 print_hows(e, i, s, out);
@@ -161,7 +162,7 @@ void plan_explored_print(const struct plan *p, struct style s, struct buf *out) 
         print_breach(&e->breaches[i], s, out);
     if (!e->safe) /* separate the broken rules from the failures */
         buf_addc(out, '\n');
-    print_fails(a, e, s, out);
+    print_fails(a, e, name_unknown_effects(a, p) != NULL, s, out);
     arena_free(a);
 }
 
