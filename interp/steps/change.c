@@ -67,6 +67,12 @@ size_t change_objections(struct arena *a, struct library *lib, const struct mode
         else if (val_cstr(message))
             (*ret)[n++] = (struct change_objection){rules[i], val_cstr(message), val_is(may_pass, VAL_BOOL) && may_pass->boolean};
     }
+    for (size_t i = 0, first = 0; i < n; i++)
+        if (!val_get((*ret)[i].rule->decl, "acceptable")) {
+            const struct change_objection final = (*ret)[i];
+            memmove(*ret + first + 1, *ret + first, (i - first) * sizeof final);
+            (*ret)[first++] = final;
+        }
     return n;
 }
 

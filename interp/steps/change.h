@@ -27,7 +27,8 @@ eval_fn eval_change;
 /* Applies a stage to the state. Returns NULL, or the reason why the stage cannot be applied. The state is then unchanged. */
 const char *change_apply(struct arena *a, struct model *state, const struct step *st, const struct val *change,
                          enum change_stage stage);
-/* Stores the objections of all rules in *ret, and returns their number. A rule that cannot be evaluated objects, too. */
+/* Stores the objections of all rules in *ret, and returns their number. A rule that cannot be evaluated objects, too. Rules
+ * without `acceptable` come first, because they name the graver reason. */
 size_t change_objections(struct arena *a, struct library *lib, const struct model *state, const struct step *st,
                          const struct val *change, struct change_objection **ret);
 /* Returns NULL if the state shows the result of the change. Otherwise returns what is missing. */
