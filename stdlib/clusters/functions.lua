@@ -12,6 +12,7 @@ functions.refresh = func {
       local m = c.members[member]
       if m then
         for _, key in ipairs(remembered) do m[key] = copy(was[key]) end
+        m.was_unreachable = not members.answers(m) and (was.unreachable or was.was_unreachable) or nil
         if m.position == nil then m.position = copy(was.position) end
       end
     end

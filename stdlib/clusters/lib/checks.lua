@@ -13,6 +13,9 @@ local function is_promoted(c, with)
   return m.role == "leading" and members.was_tried(m, "promotes")
 end
 
+-- This disproves an attestation that the machine stays off.
+local function is_booting(m) return m.role == "down" and m.was_unreachable and not m.unreachable and not m.fenced end
+
 function lib.old_leader(c, with)
   local new = with.promotes
   if not new then return nil end
@@ -24,7 +27,13 @@ function lib.old_leader(c, with)
   if rival then return "the promotion of " .. rival .. " has not ended, so " .. new .. " could become a second leader" end
   local late = members.names(c, function(m, name) return name ~= new and m.may_take_over and m.role ~= "down" end)[1]
   if late then return "the promotion of " .. late .. " can still take effect. Stop " .. late .. " before you promote " .. new end
-  if lib.is_switchover(c, with) or is_promoted(c, with) then return nil end
+  if is_promoted(c, with) then return nil end
+  local booting = members.names(c, function(m, name) return name ~= new and is_booting(m) end)[1]
+  if booting then
+    return "the machine of " .. booting .. " answers again, so " .. booting .. " can start as a leader. Switch it off, or fence " ..
+      "it in a new run"
+  end
+  if lib.is_switchover(c, with) then return nil end
   local followers = members.with_role(c, "following")
   if #followers == 0 then return nil end
   if c.members[new].role == "leading" then return new .. " leads already" end

@@ -83,6 +83,7 @@ local member = { type = "map", keys = {
   why = { type = "string", evidence = true, description = "why the member is down or unknown" },
   why_no_position = { type = "string", evidence = true, description = "why a member that answers has no position" },
   unreachable = { type = "boolean", description = "true: quorate cannot reach the member's machine" },
+  was_unreachable = { type = "boolean", description = "true: this run could not reach the machine, and saw no role since" },
   faults = { type = "list", description = "the entries of the site's `faults` that hold, as { message, repair }" },
   unchecked = { type = "string", evidence = true, description = "an entry of `faults` that could not be evaluated" },
   fenced = { type = "boolean", description = "true: this run has fenced the member" },
