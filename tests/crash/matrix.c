@@ -136,6 +136,8 @@ static void act_over(void *ud, enum outcome outcome, const struct val *outputs, 
     const struct watched *k = ud;
     if (outcome == OUT_OK && k->counts)
         ++*count_of(k->w, k->call.path);
+    if (outcome == OUT_OK)
+        runner_world_succeeded(k->w->inner, k->call.path);
     k->call.done(k->call.ud, outcome, outputs, message);
 }
 
@@ -169,8 +171,30 @@ static void witness_cancel(struct runner *r, const char *path) {
     w->inner->ops->cancel(w->inner, path);
 }
 
+static bool witness_knows_outputs(struct runner *r, const char *path) {
+    struct witness *w = (struct witness *)r;
+    return w->inner->ops->knows_outputs(w->inner, path);
+}
+
+static bool witness_knows_reading(struct runner *r, const char *name) {
+    struct witness *w = (struct witness *)r;
+    return w->inner->ops->knows_reading(w->inner, name);
+}
+
+static bool witness_wait_continues(struct runner *r, const char *path, const struct expr *condition) {
+    struct witness *w = (struct witness *)r;
+    return w->inner->ops->wait_continues(w->inner, path, condition);
+}
+
+static const char *witness_change(struct runner *r, const struct step *st, const struct val *change, enum change_stage stage) {
+    struct witness *w = (struct witness *)r;
+    return w->inner->ops->change(w->inner, st, change, stage);
+}
+
 static const struct runner_ops witness_ops = {
-    .probe = witness_probe, .act = witness_act, .begun = witness_begun, .waited = witness_waited, .cancel = witness_cancel};
+    .probe = witness_probe, .act = witness_act, .begun = witness_begun, .waited = witness_waited, .cancel = witness_cancel,
+    .knows_outputs = witness_knows_outputs, .knows_reading = witness_knows_reading, .wait_continues = witness_wait_continues,
+    .change = witness_change};
 
 /* Answers whether an interrupted action has happened. An operator would inspect the cluster, but this code reads the count of successful actions. */
 struct knower {
