@@ -21,6 +21,17 @@ static void add(struct coverage *c, const char *where, const char *what) {
     c->branches[c->n++] = (struct branch){.name = name};
 }
 
+static void add_unless(struct coverage *c, const char *path, const char *what, bool is_impossible) {
+    if (is_impossible)
+        map_put(c->omitted, arena_printf(c->arena, "%s: %s", path, what), c);
+    else
+        add(c, path, what);
+}
+
+static bool is_action(const struct step *st, const char *name) {
+    return st->kind == STEP_ACTION && !strcmp(st->def->name, name);
+}
+
 static bool uses_helper(const struct step *st) {
     return st->sub && st->sub->helper;
 }
@@ -55,10 +66,7 @@ static void add_step(struct coverage *c, const char *owner, const struct step *s
         add(c, path, "if false");
     }
     if (st->for_each) {
-        if (is_never_empty(st))
-            map_put(c->omitted, arena_printf(c->arena, "%s: list empty", path), c);
-        else
-            add(c, path, "list empty");
+        add_unless(c, path, "list empty", is_never_empty(st));
         add(c, path, "list not empty");
     }
     if (st->for_each && st->try_each)
@@ -66,11 +74,8 @@ static void add_step(struct coverage *c, const char *owner, const struct step *s
     if (st->unless)
         add(c, path, "unless true");
     if (can_fail(st)) {
-        if (st->kind == STEP_ACTION && !strcmp(st->def->name, "host.fail"))
-            map_put(c->omitted, arena_printf(c->arena, "%s: ok", path), c);
-        else
-            add(c, path, "ok");
-        add(c, path, "failed");
+        add_unless(c, path, "ok", is_action(st, "host.fail"));
+        add_unless(c, path, "failed", is_action(st, "host.sleep"));
         for (size_t i = 0; st->kind == STEP_ACTION && i < st->def->noutcomes; i++)
             add(c, path, st->def->outcomes[i].name);
     } else if (st->kind == STEP_WAIT) {

@@ -32,6 +32,7 @@ setup_file() {
 	export SITE=$shop/site.yaml WEBHOOK=http://10.99.$QUORATE_LAB_NET.1:8080/cgi-bin/hook-k3y
 	"$QUORATE" new site "$shop" --example rolling-restart
 	echo 'port 2' >"$shop/runbooks/files/app.conf"
+	sed -i 's/drain: 10s/drain: 1s/' "$SITE"
 	for n in 1 2 3; do
 		prepare_host "node$n"
 		sed -i "s|^  app$n: .*|  node$n: { $(site_node "node$n"), groups: [app] }|" "$SITE"
@@ -40,7 +41,7 @@ setup_file() {
 teardown_file() { lab_close; }
 setup() {
 	lab_need
-	each 'rm -f /srv/app/* /srv/message; : >/srv/app/restarts; echo port 1 >/etc/app.conf'
+	each 'rm -f /srv/app/* /srv/message; : >/srv/app/restarts; echo port 1 | tee /etc/app.conf >/srv/www/health'
 }
 teardown() { hosts_evidence; }
 

@@ -4,6 +4,7 @@ settings:
   config: /etc/app.conf            # gets the content of runbooks/files/app.conf
   folder: /srv/app                 # has the file `maintenance` during the restart of a host
   port: 8080                       # answers GET /health with 200 when the application is ready
+  drain: 10s                       # the load balancer needs this time to notice `maintenance`
 
 # `ssh` is what you would type after ssh. The health check goes to `address`.
 nodes:

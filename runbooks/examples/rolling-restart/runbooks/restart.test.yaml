@@ -5,6 +5,8 @@ world:
     app2: { address: 192.0.2.2, groups: [app] }
   state:
     disk: { app1: { ok: true, value: 40 }, app2: { ok: true, value: 50 } }
+    flagged: { app1: { ok: false }, app2: { ok: false } }
+    healthy: { app1: { ok: true }, app2: { ok: true } }
 inputs: { webhook: "https://chat.example.org/hook" }
 
 cases:
@@ -15,6 +17,18 @@ cases:
   - name: a full disk refuses the plan
     set: { disk.app2.value: 95 }
     expect: { verdict: refused, message: 90 % full }
+
+  - name: a host that somebody else has taken out refuses the plan
+    set: { flagged.app2.ok: true }
+    expect: { verdict: refused, message: has the file }
+
+  - name: a host that is sick already comes first
+    set: { healthy.app2.ok: false }
+    expect: { order: ["roll[app2].unflag", "roll[app1].flag"] }
+
+  - name: without hosts, only the notification is sent
+    set: { healthy: {} }
+    expect: { order: [notify], never: [flag] }
 
   - name: a sick host loses its flag, and the next host is left alone
     mock: { health: { status: 503 } }

@@ -8,14 +8,25 @@ state:
     on: ${{ item }}
     command: [df, --output=pcent, "${{ site.settings.folder }}"]
     parse: tonumber(stdout:match("%d+"))
+  flagged:
+    for_each: ${{ site.groups.app }}
+    on: ${{ item }}
+    command: [test, -e, "${{ site.settings.folder }}/maintenance"]
+  healthy:
+    for_each: ${{ site.groups.app }}
+    http: &health { url: "http://${{ site.nodes[item].address }}:${{ site.settings.port }}/health" }
 preconditions:
   - check: all(state.disk, function(d) return d.value < 90 end)
     message: A disk is more than 90 % full.
+  - check: not any(state.flagged, function(f) return f.ok end)
+    message: A host has the file `maintenance`, which the run would delete. Find out who made it.
 steps:
   - id: confirm
     manual: Ask the database team to confirm the change in the ticket
-  - id: roll
-    for_each: ${{ site.groups.app }}
+  - id: roll                               # sick hosts first, so that the last healthy one stays
+    for_each: ${{ concat(
+      filter(keys(state.healthy), function(n) return not state.healthy[n].ok end),
+      filter(keys(state.healthy), function(n) return state.healthy[n].ok end)) }}
     on: ${{ item }}
     become: true
     setup:
@@ -23,13 +34,15 @@ steps:
         command: [touch, "${{ site.settings.folder }}/maintenance"]
         repeatable: true                   # after a crash, `resume` may run the step again
     steps:
+      - id: drain
+        sleep: ${{ site.settings.drain }}
       - id: configure
-        copy: { src: files/app.conf, dest: "${{ site.settings.config }}", mode: "0644" }
+        copy: { src: files/app.conf, dest: "${{ site.settings.config }}" }
       - id: restart
         command: [systemctl, restart, "${{ site.settings.unit }}"]
         repeatable: true
       - id: health
-        http: { url: "http://${{ site.nodes[item].address }}:${{ site.settings.port }}/health" }
+        http: *health
         until: outputs.status == 200
         timeout: ${{ inputs.patience }}
     always:
