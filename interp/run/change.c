@@ -69,6 +69,16 @@ static bool is_objected(struct live *l) {
     return true;
 }
 
+bool change_begins_switchover(const struct live *l) {
+    return val_get(l->change, "demotes") && !val_get(l->change, "promotes");
+}
+
+bool change_ends_switchover(const struct live *l) {
+    const struct step *st = l->item->fan->step;
+    return val_get(l->change, "promotes") && !(st->def && val_get(st->def->decl, "destroys")) &&
+           val_get_str(map_get(l->x->run->state, st->change->cluster->name), "demoted", NULL);
+}
+
 /* Returns true if the operator must answer first. A step that has begun before can only be refused. */
 static bool needs_answer(struct live *l, const struct val *with) {
     struct exec *x = l->x;

@@ -19,6 +19,9 @@ void change_record_start(struct live *l, struct val *data);
 void change_rehearse(struct live *l);
 /* Call this before EV_ENDED, unless the same item makes another attempt. */
 void change_record_end(struct live *l, enum outcome outcome);
+/* No member leads between a demotion and the next promotion. So the operator approves a switchover before its demotion. */
+bool change_begins_switchover(const struct live *l);
+bool change_ends_switchover(const struct live *l);
 /* Whether the state proves that an act with an unknown outcome has happened. */
 bool change_is_proven(struct live *l);
 

@@ -2,6 +2,7 @@
 
 #include "plan/attest.h"
 #include "plan/losses.h"
+#include "run/change.h"
 
 #include <string.h>
 
@@ -132,15 +133,15 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     const struct step *st = l->item->fan->step;
     if (st->kind == STEP_ACTION && request_attestation(l, st->def, with, title))
         return true;
-    const char *destroys = eval_destroys(&x->ev, origin_of_item(l->item));
-    if ((!st->approve && !destroys) || is_approved(l, with))
+    const char *destroys = change_ends_switchover(l) && !st->destroys ? NULL : eval_destroys(&x->ev, origin_of_item(l->item));
+    if ((!st->approve && !destroys && !change_begins_switchover(l)) || is_approved(l, with))
         return false;
     const struct evaluated question = eval_text(&x->ev, origin_of_item(l->item), "approve", st->approve);
     if (!live_require(l, question))
         return true;
     const char *text = with_caution(l, st->approve ? val_cstr(question.value) : title);
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
-    const bool no_return = step_no_return(st) != NULL;
+    const bool no_return = destroys && step_no_return(st);
     struct val *d = event_data(x);
     field_str(x, d, "subject", text);
     field_str(x, d, "destroys", destroys);

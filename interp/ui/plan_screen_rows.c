@@ -196,7 +196,7 @@ static void print_rows(struct printer *p, const struct plan_row *first, size_t i
         if (row->no_return)
             print_no_return(p, marks > 1 ? row->no_return : "", *is_safe);
         print_row(p, row, end);
-        *is_safe &= !row->destroys && !row->unpredicted;
+        *is_safe &= !row->destroys && !row->unpredicted && !(row->line && val_get(row->line->change, "demotes"));
         if (row->inside)
             print_rows(p, row->inside, indent == 2 ? end + 3 : indent + 2, marks, is_safe);
     }
