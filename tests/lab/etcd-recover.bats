@@ -96,6 +96,24 @@ teardown() { hosts_evidence; }
 	survives_reboots "$keys" node1 node2 node3
 }
 
+@test "a new installation with an empty database does not start beside the survivor" {
+	etcd_up 3
+	local keys
+	keys=$(contents node2)
+	lose_data node1 node3
+	on node1 'mv /etc/default/etcd /etc/default/kept; systemctl start etcd; systemctl stop etcd'
+	on node1 mv /etc/default/kept /etc/default/etcd
+	until_ 10 has_no_leader node2
+	diagnose 1
+	says "$screen" etcd/recover
+
+	on node1 systemctl start etcd
+	refused 'higher revision' 'quorate run etcd/replace --input node=node2'
+	stop node1
+	repair etcd/recover
+	repaired "$keys" node1 node2 node3
+}
+
 @test "the recovery works with TLS and client certificates, and clears an inherited alarm" {
 	use_tls
 	etcd_up 3 ETCD_QUOTA_BACKEND_BYTES=8000000
@@ -120,6 +138,27 @@ teardown() { hosts_evidence; }
 	kept_old_data node3
 	same 1 on node3 "ls -d $data/member.before-* | wc -l"
 	survives_reboots "$keys" node1 node2 node3
+}
+
+# A slow chown keeps the script of the killed run alive, while the resumed run starts the same script.
+@test "the recovery survives kills in the middle of the restore" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	lose_data node2 node3
+	printf '#!/bin/sh\nsleep 20; exec /bin/chown "$@"\n' | on node1 install /dev/stdin /usr/local/bin/chown
+	until_ 10 has_no_leader node1
+	quorate_start first run etcd/recover --yes
+	once first 120 on node1 test -e "$data/restored/member/wal"
+	slay first alone
+	quorate_start second resume last --yes
+	once second 120 on node1 "ls -d $data/member.before-*"
+	slay second all
+	exits second 137
+	quorate_as third resume last --yes
+	exits third 0
+	repaired "$keys" node1 node2 node3
+	same 2 on node1 "ls $data | wc -l"
 }
 
 @test "a majority runs, and only the peer ports are cut" {

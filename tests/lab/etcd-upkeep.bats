@@ -38,6 +38,17 @@ teardown() { hosts_evidence; }
 	kept_old_data node4
 }
 
+@test "a member that only the operator cannot reach stays in the cluster" {
+	etcd_up 3
+	local keys node
+	keys=$(contents node1) node=$(hosts | grep -vx "$(leader node1 node2 node3)" | xargs)
+	lose_data "${node% *}"
+	on "${node#* }" iptables -A INPUT -p tcp --dport 22 -j DROP
+	type_in "quorate run etcd/replace --input node=${node% *}"
+	exits "$screen" 0
+	repaired "$keys" node1 node2 node3
+}
+
 @test "the leader is replaced" {
 	etcd_up 3
 	local keys node
@@ -61,6 +72,21 @@ teardown() { hosts_evidence; }
 	type_in 'quorate run etcd/replace --input node=node3'
 	exits "$screen" 0
 	repaired "$keys" node1 node2 node3
+}
+
+@test "the alarm CORRUPT leads to the replacement, and then to the command that clears it" {
+	etcd_up 3 ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME=2s
+	local keys node
+	keys=$(contents node1) node=$(hosts | grep -vx "$(leader node1 node2 node3)" | head -n 1)
+	on "$node" "systemctl stop etcd; sed -i s/value/VALUE/g $data/member/snap/db; systemctl start etcd"
+	until_ 20 eval 'ctl node1 alarm list | grep CORRUPT'
+	diagnose 1
+	says "$screen" etcd/compare
+	type_in "quorate run etcd/replace --input node=$node"
+	says "$screen" 'run: etcdctl alarm disarm'
+	ctl node1 alarm disarm
+	repaired "$keys" node1 node2 node3
+	diagnose 0
 }
 
 @test "a rolling restart survives three kills" {

@@ -13,3 +13,6 @@ cases:
   - name: a difference that stays is a failure
     mock: { hash: { status: 1, stderr: The members differ } }
     expect: { exit: 1, message: The members differ }
+  - name: without a leader, there is no revision to compare
+    set: { etcd.members.etcd1.role: alone }
+    expect: { verdict: refused, message: exactly one leader }

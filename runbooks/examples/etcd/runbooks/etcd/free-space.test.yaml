@@ -15,7 +15,7 @@ cases:
     set: { etcd.members.etcd3.role: down }
     expect: { verdict: refused, message: must lead or follow }
   - name: the history stays if there is no snapshot
-    fail: { save: failed }
+    fail_each: [room, save]
     expect: { exit: 1, never: [compact] }
   - name: the present values fill the quota
     fail: { write: failed }

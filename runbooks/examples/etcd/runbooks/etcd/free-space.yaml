@@ -10,6 +10,14 @@ steps:
     on: ${{ state.etcd.leader }}
     env: ${{ site.settings }}
     steps:
+      - id: room
+        title: Check that ${{ item }} has room for two more copies of its database
+        for_each: ${{ site.groups.etcd }}
+        on: ${{ item }}
+        shell: |
+          free=$(df -B1 --output=avail "$DATA" | tail -n 1) db=$(stat -c %s "$DATA/member/snap/db")
+          [ "$free" -gt $((2 * db)) ] || { echo "$DATA needs $((2 * db)) free bytes" >&2; exit 1; }
+        repeatable: true
       - id: save
         title: Save a snapshot in the data folder of the leader
         command: [etcdctl, snapshot, save, "${{ site.settings.DATA }}/before-${{ run.id }}.db"]

@@ -56,3 +56,9 @@ cases:
     set: { etcd.members: { etcd2: { role: down, position: 7 } } }
     inputs: { started: true }
     expect: { order: [restore, hash], never: [add] }
+  - name: a new installation is not a member with data
+    set: { etcd.members.etcd1.position: 0 }
+    expect: { order: [restore, "join[etcd1]"] }
+  - name: no member has data
+    set: { etcd.members.etcd2: { role: down } }
+    expect: { verdict: refused, message: restore a backup }

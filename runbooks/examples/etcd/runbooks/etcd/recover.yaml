@@ -7,9 +7,11 @@ preconditions:
   - check: count(state.etcd.leading) + count(state.etcd.following) == 0
     message: The cluster has a leader. A recovery would create a second cluster.
   - check: count(state.etcd.alone) < quorum(state.etcd.members)
-    message: A majority of the members runs. Repair the network between their peer ports.
+    message: A majority of the members runs. Repair the network. If one is a learner, stop it.
+  - check: inputs.survivor ~= nil
+    message: quorate finds no member with data. Run diagnose, or restore a backup.
   - check: inputs.started or not any(state.etcd.members, function(m)
-      return m.role == "down" and m.position end)
+      return m.role == "down" and (m.position or 0) > 1 end)
     message: A stopped member still has its data. If a majority starts, no write is lost.
     fix: { runbook: etcd/start }
 steps:

@@ -41,3 +41,9 @@ cases:
   - name: no member is removed without a leader
     happen: { leader: { etcd.members.etcd1.role: alone, etcd.members.etcd2.role: alone } }
     expect: { exit: 1, never: [remove] }
+  - name: the only survivor does not join an empty cluster
+    set: { etcd.members.etcd3: { role: alone, position: 5000 } }
+    expect: { verdict: refused, message: higher revision }
+  - name: the operator can give up the newer data
+    set: { etcd.members.etcd3: { role: alone, position: 5000 } }
+    inputs: { node: etcd3, discard_newer: true }

@@ -4,6 +4,10 @@ description: |
   a leader. If the member is only stopped, `systemctl start` is enough.
 inputs:
   node: { type: node, required: true, description: The member to replace }
+  discard_newer:
+    type: boolean
+    default: false
+    description: Also replace a member whose revision is higher than the leader's
 state:
   peers:                                   # can the member reach the peer ports of the others?
     for_each: ${{ site.groups.etcd }}
@@ -18,6 +22,12 @@ preconditions:
     message: quorate cannot read ${{ table.concat(state.etcd.unknown, ", ") }}. Run diagnose.
   - check: state.peers[state.etcd.leader].ok
     message: ${{ inputs.node }} cannot reach the peer port of the leader. Repair the network.
+  - check: inputs.discard_newer or all(concat(state.etcd.down, state.etcd.alone), function(n)
+      return (state.etcd.members[n].position or 0) <= state.etcd.members[state.etcd.leader].position
+      end)
+    message: >-
+      A missing member has a higher revision than the leader, so the leader may have the wrong data.
+      If so, stop the leader and run diagnose. If not, add --input discard_newer=true.
 steps:
   - id: stop
     title: Stop etcd on ${{ inputs.node }}
@@ -29,7 +39,7 @@ steps:
   - { id: leader, wait_for: state.etcd.leader ~= nil, every: 1s, timeout: 1m }
   # etcd adds no member while another one is missing. So all missing members leave the list.
   - id: remove
-    title: Remove ${{ item }} from the member list
+    title: Remove ${{ item }} from the member list, unless it still works
     for_each: ${{ concat(state.etcd.down, state.etcd.alone) }}
     on: ${{ state.etcd.leader }}
     env: ${{ site.settings }}
@@ -37,6 +47,11 @@ steps:
     destroys: the membership of ${{ item }}. It can return only through etcd/replace
     shell: |
       read -r name address
+      # A member can work although quorate cannot reach its machine.
+      url=${ETCDCTL_ENDPOINTS%%:*}://$address:${ETCDCTL_ENDPOINTS##*:}
+      status=$(ETCDCTL_ENDPOINTS=$url etcdctl endpoint status -w json --command-timeout 2s \
+        2>/dev/null) || true
+      case $status in *'"isLearner":true'*) ;; *'"leader":'*) echo "$name works"; exit; esac
       members=$(etcdctl member list)
       echo "$members" | grep -F -e ", $name, " -e "://$address:$PEER_PORT, " | cut -d, -f1 |
         xargs -r -n 1 etcdctl member remove

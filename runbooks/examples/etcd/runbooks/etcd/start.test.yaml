@@ -8,7 +8,7 @@ set:
   etcd.members:
     etcd1: { role: down, position: 7 }
     etcd2: { role: down, position: 7 }
-    etcd3: { role: down }
+    etcd3: { role: down, position: 0 }     # a new installation
 cases:
   - name: the members with data start, and elect a leader
     happen: { leader: { etcd.members.etcd1.role: leading, etcd.members.etcd2.role: following } }

@@ -8,7 +8,9 @@ preconditions:
 steps:
   - id: start
     title: Start etcd on ${{ item }}
-    for_each: ${{ filter(state.etcd.down, function(n) return state.etcd.members[n].position end) }}
+    # A new installation has a database without keys. It would lead a cluster of its own.
+    for_each: ${{ filter(state.etcd.down,
+      function(n) return (state.etcd.members[n].position or 0) > 1 end) }}
     on: ${{ item }}
     # Without a quorum, the unit never becomes ready.
     command: [systemctl, start, --no-block, "${{ site.settings.UNIT }}"]
