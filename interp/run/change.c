@@ -13,6 +13,7 @@ struct gate {
     const struct val *change;
     live_fn *again;
     bool has_looked;           /* the state was observed in this turn */
+    bool asks_all;             /* a rule has objected, so no earlier answer of a member is good enough */
     int64_t look_ms;           /* when the last look began; monotonic ms, like the next two */
     int64_t passing_ms;        /* since when no rule objects. -1: a rule has objected, or quorate has asked a question */
     int64_t objecting_ms;      /* since when a rule objects, or -1 */
@@ -58,6 +59,11 @@ static bool is_objected(struct live *l) {
             found = &all[i];
     if (!found)
         return false;
+    if (!g->asks_all && !val_get(g->change, "promotes")) { /* a machine that could not be reached may be back */
+        g->asks_all = true;
+        look(l);
+        return true;
+    }
     if (!found->may_pass || (g->objecting_ms >= 0 && g->look_ms - g->objecting_ms >= patience_ms))
         return refuse(l, arena_printf(x->scratch, "%s (rule %s)", found->message, found->rule->name));
     if (g->objecting_ms < 0) {
@@ -172,6 +178,19 @@ bool change_holds_back_inside(struct live *l, live_fn *again) {
 
 const struct val *change_in_progress(const struct live *l) {
     return l->gate ? l->gate->change : l->opening ? NULL : l->item->change;
+}
+
+bool change_asks_all(const struct live *l, const struct part *cluster) {
+    if (l->gate)
+        return l->gate->asks_all;
+    const struct item *it = l->item;
+    if (l->opening)
+        return false;
+    if (!it->fan || it->fan->step->wait) /* the root item checks the postconditions */
+        return true;
+    struct map *read = map_new(l->x->scratch);
+    parts_of_expr(l->x->spec->ld, it->fan->step->in, it->status == ITEM_NEW ? NULL : it->fan->step->verify, read);
+    return map_get(read, cluster->name) != NULL;
 }
 
 /* ---- the stages ---- */

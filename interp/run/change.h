@@ -13,6 +13,8 @@ bool change_holds_back(struct live *l, const struct val *with, live_fn *again);
 bool change_holds_back_inside(struct live *l, live_fn *again);
 /* The members for which the item is making the checks, or which its attempt changes; or NULL. */
 const struct val *change_in_progress(const struct live *l);
+/* Whether the item needs a new answer from each member of this cluster, even if a lost machine delays the look. */
+bool change_asks_all(const struct live *l, const struct part *cluster);
 /* Adds the members to the data of EV_STARTED, and records in the state that the change has begun. */
 void change_record_start(struct live *l, struct val *data);
 /* Call this after the steps inside a group have succeeded. A rehearsal then changes its simulated cluster. */

@@ -18,6 +18,7 @@ struct probe_call {
     const struct reading *reading; /* if the part is a reading. `with` is then the result of reading_calls */
     const struct site_cluster *cluster; /* if the part is a cluster of the site */
     const struct val *change; /* for a cluster: the members that the step changes (steps/change.h), or NULL */
+    bool asks_all;           /* for a cluster: also ask the members that could not be reached a moment ago */
     bool keeps_failures;     /* for a reading: the value of each item is {is_observation, outputs, message} */
     const struct val *hooks; /* the hook permissions that the runbook requests, or NULL */
     const struct val *with;

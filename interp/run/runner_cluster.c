@@ -9,7 +9,7 @@
  * probe compute the state. */
 
 /* A machine that does not react delays each look by seconds, while the cluster has no leader. So its last answer stays valid for
- * this time, except for a promotion and for a step that names this member. */
+ * this time, except for a promotion, for a step that names this member, and with probe_call.asks_all. */
 static const int64_t unreached_ms = 30 * 1000;
 
 struct unreached {
@@ -73,7 +73,7 @@ static void remember(const struct asking *q, const char *member, const struct va
 static const struct val *recall(const struct asking *q, const char *member) {
     const struct val *change = q->call.change;
     const struct unreached *u = map_get(q->call.cluster->unreached, member);
-    if (!u || val_get(change, "promotes") || loop_now(q->runner->loop) - u->at > unreached_ms)
+    if (!u || q->call.asks_all || val_get(change, "promotes") || loop_now(q->runner->loop) - u->at > unreached_ms)
         return NULL;
     for (const char *const *key = member_change_keys; *key; key++)
         if (!strcmp(val_get_str(change, *key, ""), member))

@@ -30,8 +30,8 @@ function lib.old_leader(c, with)
   if is_promoted(c, with) then return nil end
   local booting = members.names(c, function(m, name) return name ~= new and is_booting(m) end)[1]
   if booting then
-    return "the machine of " .. booting .. " answers again, so " .. booting .. " can start as a leader. Switch it off, or fence " ..
-      "it in a new run"
+    return "the machine of " .. booting .. " answers again, so " .. booting .. " can start as a leader. " ..
+      "Switch it off, or fence it in a new run"
   end
   if lib.is_switchover(c, with) then return nil end
   local followers = members.with_role(c, "following")
