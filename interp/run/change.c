@@ -237,10 +237,12 @@ void change_record_end(struct live *l, enum outcome outcome) {
     const char *doubt = outcome == OUT_OK ? change_fence_doubt(l->x->scratch, it, it->change) : NULL;
     if (doubt)
         live_note(l, doubt);
+    const bool may_appear = it->nfans ? !it->inside_failed
+                                      : it->outcome == OUT_OK || (outcome == OUT_SKIPPED && it->outcome != OUT_FAILED);
     if (outcome == OUT_OK)
         record_stage(l, it->change, doubt ? CHANGE_UNFENCED : CHANGE_OK);
     else
-        record_stage(l, it->change, (it->nfans ? !it->inside_failed : it->outcome == OUT_OK) ? CHANGE_UNSEEN : CHANGE_FAILED);
+        record_stage(l, it->change, may_appear ? CHANGE_UNSEEN : CHANGE_FAILED);
 }
 
 /* A fence and a restart leave no trace in the roles. A script can have ended after its first command. */
