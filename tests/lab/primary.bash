@@ -1,0 +1,250 @@
+# shellcheck shell=bash disable=SC2154,SC2016
+# primary.bash: faults and journeys for the example sites with one primary. Load it after scenario, hosts, journey and crash.
+#
+# A test file sets `example` and `unit`, and defines these functions. They use the system's own client, never quorate.
+#   install_server NODE    starts the primary on node1, or one of its replicas
+#   role NODE              prints primary, replica (connected to a primary) or alone. Prints nothing if the server does not answer
+#   source_of NODE         prints the address that a replica copies from
+#   put NODE PREFIX        writes 100 entries
+#   contents NODE          prints a digest of all entries
+#   refuse_client NODE     lets the server refuse the login of quorate's reading
+
+# cluster_up PROGRAM: starts a new lab with three members, and gives the operator the example site.
+cluster_up() {
+	local node
+	lab_need
+	hosts_up 3 "$1"
+	lab_need
+	for node in $(hosts); do install_server "$node"; done
+	copy_example
+	until_ 30 led_by node1
+	put node1 first
+	until_ 10 all_have "$(contents node1)"
+}
+
+# The operator changes only the nodes. The journal is where crash.bash expects it.
+copy_example() {
+	local node
+	export QUORATE_SITE=$QUORATE_LAB/site.yaml
+	cp -r "$root/runbooks/examples/$example/runbooks" "$QUORATE_LAB"
+	for node in $(hosts); do echo "  $node: { $(site_node "$node"), groups: [$example] }"; done |
+		sed -e '/^nodes:/r /dev/stdin' -e '/example\.org/d' -e '$a store: "sqlite:journal.db"' \
+			"$root/runbooks/examples/$example/site.yaml" >"$QUORATE_SITE"
+	new_desk
+}
+
+# ---- the state of the cluster
+
+roles() { for node in $(hosts); do role "$node" 2>/dev/null | grep . || echo down; done | xargs; }
+
+# led_by PRIMARY [REPLICA...]: by default, all other hosts must be its replicas.
+led_by() {
+	local node
+	same primary role "$1" || return
+	for node in $(if (($# > 1)); then echo "${@:2}"; else hosts | grep -vx "$1"; fi); do
+		same replica role "$node" && same "$(address_of "$1")" source_of "$node" || return
+	done
+}
+
+# all_have CONTENTS [NODE...]
+all_have() {
+	local node
+	[[ $1 ]] || return
+	for node in $(if (($# > 1)); then echo "${@:2}"; else hosts; fi); do same "$1" contents "$node" || return; done
+}
+
+# works PRIMARY [REPLICA...]: the members have the entries in `kept`, and a new write reaches all of them. Updates `kept`.
+works() {
+	local members=("$@") before=$kept
+	(($# > 1)) || members=()
+	led_by "$@"
+	until_ 10 all_have "$kept" "${members[@]}"
+	put "$1" "after-$((++writes))"
+	kept=$(contents "$1")
+	[[ $kept != "$before" ]]
+	until_ 10 all_have "$kept" "${members[@]}"
+}
+
+# survives_reboots PRIMARY: the roles and the data are the same after a restart of all hosts.
+survives_reboots() {
+	each "systemctl stop $unit"
+	"$lab" kill node1 node2 node3
+	"$lab" start node1 node2 node3
+	until_ 30 led_by "$1"
+	works "$1"
+}
+
+# ---- faults
+
+# Without the first command, systemd would start Redis again.
+crash() { on "$1" "systemctl kill -s STOP $unit; systemctl stop --no-block $unit; systemctl kill -s KILL $unit" || true; }
+
+# The lab's kernel refuses connections to a host without power, but a real host is silent.
+power_off() { "$lab" kill "$@" && "$lab" cut "$@"; }
+power_on() { "$lab" start "$@" && "$lab" heal "$@"; }
+
+# lose_primary process|host: node2 misses some writes, and the last writes reach no replica. Sets `kept` to the entries of node3.
+lose_primary() {
+	"$lab" sever node1 node2
+	put node1 second
+	kept=$(contents node1)
+	until_ 10 all_have "$kept" node3
+	"$lab" sever node1 node3
+	put node1 lost
+	until_ 20 same 'primary alone alone' roles
+	if [[ $1 = host ]]; then "$lab" kill node1; else crash node1; fi
+	"$lab" heal node1 node2 node3
+	[[ $1 != host ]] || "$lab" cut node1
+	until_ 10 same 'down alone alone' roles
+	[[ $(contents node2) != "$kept" ]]
+}
+
+# lose_primary_now: all replicas have all writes.
+lose_primary_now() {
+	kept=$(contents node1)
+	crash node1
+	until_ 10 same 'down alone alone' roles
+}
+
+# ---- the operator
+
+# Types `quorate diagnose` and the plan that it suggests. Sets `proposed` to the arguments of the run that the plan suggests.
+propose() {
+	type_in 'quorate diagnose'
+	exits "$screen" 1
+	type_in "$(suggested | grep -m 1 "^quorate plan")"
+	# Of two primaries, the operator keeps the new one.
+	if says "$screen" 'cannot tell which' >/dev/null; then type_in "$(suggested | grep node=node1)"; fi
+	exits "$screen" 0
+	read -ra proposed < <(suggested | sed -n 's/^quorate run //p')
+	((${#proposed[@]}))
+}
+
+# repair RUNBOOK: diagnose must suggest this runbook first, and its run must succeed.
+repair() {
+	propose
+	same "$example/$1" echo "${proposed[0]}"
+	type_in "quorate run ${proposed[*]}"
+	exits "$screen" 0
+}
+
+# repair_killed RUNBOOK: the same, with kill -9 at three moments.
+repair_killed() {
+	propose
+	same "$example/$1" echo "${proposed[0]}"
+	run_killed "${proposed[@]}"
+	exits killed 0
+}
+
+is_healthy() { type_in 'quorate diagnose' && exits "$screen" 0; }
+
+# refused RULE-TEXT ROLES OPTION...: a failover must end with status 4, and must leave these roles.
+refused() {
+	type_in "quorate run $example/failover ${*:3}"
+	exits "$screen" 4
+	says "$screen" "$1"
+	same "$2" roles
+}
+
+# ---- journeys that are the same for all systems. REPAIR is `repair` or `repair_killed`.
+
+# process_dies REPAIR
+process_dies() {
+	is_healthy
+	lose_primary process
+	refused 'node2 is behind node3' 'down alone alone' --input new=node2
+	$1 failover
+	[[ ${proposed[*]} != *--attest* ]]
+	works node3 node2
+	"$lab" kill node1
+	"$lab" start node1
+	on node1 systemctl is-system-running --wait || true
+	same 'down replica primary' roles
+	$1 rejoin
+	works node3
+	is_healthy
+	survives_reboots node3
+}
+
+# host_dies REPAIR: the host returns later as a second primary, although the operator has attested it.
+host_dies() {
+	lose_primary host
+	type_in "quorate run $example/failover"
+	exits "$screen" 5
+	same 'down alone alone' roles
+	$1 failover
+	[[ ${proposed[*]} = *'--attest node1'* ]]
+	works node3 node2
+	power_on node1
+	until_ 30 same 'primary replica primary' roles
+	$1 rejoin
+	works node3
+	is_healthy
+}
+
+# A replica follows the old primary again, because both hosts were off during the failover.
+two_hosts_return() {
+	kept=$(contents node1)
+	power_off node1 node2
+	until_ 20 same alone role node3
+	repair failover
+	put node3 later
+	kept=$(contents node3)
+	power_on node1 node2
+	until_ 30 same 'primary replica primary' roles
+}
+
+primary_refuses_login() {
+	"$lab" sever node1 node2
+	"$lab" sever node1 node3
+	until_ 20 same 'primary alone alone' roles
+	sed -i 's/deploy@node1/nobody@node1/' "$QUORATE_SITE"
+	refused 'node1 has an unknown role' 'primary alone alone' --attest node1
+	sed -i 's/nobody@node1/deploy@node1/' "$QUORATE_SITE"
+	refuse_client node1
+	type_in 'quorate diagnose'
+	exits "$screen" 1
+	says_not "$screen" "$example/failover"
+	refused 'node1 has an unknown role' 'down alone alone' --attest node1
+	same active on node1 systemctl is-active "$unit"
+}
+
+# Only the operator's machine has lost its way to the primary.
+primary_is_hidden() {
+	on node1 "iptables -A INPUT -s 10.99.$QUORATE_LAB_NET.254 -j DROP"
+	refused 'old leader still runs' 'primary replica replica' --attest node1
+}
+
+# The second operator has another journal, and wants to promote another replica.
+two_operators() {
+	lose_primary_now
+	sed 's/journal\.db/second.db/' "$QUORATE_SITE" >"$QUORATE_LAB/second.yaml"
+	quorate_start first run "$example/failover" --input new=node2 --yes
+	once first 60 says first '^[0-9:]{8} .*fence'
+	local pid
+	pid=$(pgrep -P "$(<"$BATS_FILE_TMPDIR/first.pid")")
+	kill -STOP "$pid"
+	SITE=$QUORATE_LAB/second.yaml quorate_as second run "$example/failover" --input new=node3 --yes
+	kill -CONT "$pid"
+	exits second 8
+	quorate_end first
+	exits first 0
+	works node2 node3
+}
+
+# The operator has attested the host, but it boots while quorate confirms the loss.
+primary_returns_early() {
+	sed -i 's/^    kind: primary/&\n    confirm: 60s/' "$QUORATE_SITE"
+	kept=$(contents node1)
+	on node1 "systemctl stop $unit"
+	power_off node1
+	until_ 20 same 'down alone alone' roles
+	quorate_start early run "$example/failover" --attest node1 --yes
+	once early 90 says early '^[0-9:]{8} .*has no leader'
+	power_on node1
+	quorate_end early
+	exits early 4
+	says early 'refused.*node1'
+	until_ 30 led_by node1
+	works node1
+}

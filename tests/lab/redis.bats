@@ -1,0 +1,142 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The example site runbooks/examples/redis on real servers with a password.
+
+bats_require_minimum_version 1.5.0
+load scenario
+load hosts
+load journey
+load crash
+load primary
+
+example=redis unit=redis-server
+export REDISCLI_AUTH="it's a s3cret"
+
+setup_file() { lab_claim "$QUORATE"; crash_seed; }
+teardown_file() { lab_close; }
+setup() { cluster_up redis-server; }
+teardown() { hosts_evidence; }
+
+# The append-only file keeps the writes that no replica has received, so the old primary returns with other data.
+install_server() {
+	{
+		printf '%s\n' 'bind * -::*' "requirepass \"$REDISCLI_AUTH\"" "masterauth \"$REDISCLI_AUTH\"" 'repl-timeout 6' \
+			'repl-ping-replica-period 1' 'repl-diskless-sync-delay 0'
+		if [[ $1 = node1 ]]; then echo 'appendonly yes'; else echo "replicaof $(address_of node1) 6379"; fi
+	} | on "$1" "cat >>/etc/redis/redis.conf; systemctl enable --quiet --now $unit"
+}
+cli() { on "$1" "REDISCLI_AUTH=\"$REDISCLI_AUTH\" redis-cli -e ${*:2}"; }
+role() { cli "$1" role | xargs | sed -E 's/^master.*/primary/; s/^slave .* connected .*/replica/; s/^slave.*/alone/'; }
+source_of() { cli "$1" role | sed -n 2p; }
+put() { cli "$1" mset "$(seq -f "$2/%g value" 100 | xargs)" >/dev/null; }
+contents() { local keys; keys=$(cli "$1" --scan) && sort <<<"$keys" | md5sum; }
+refuse_client() { cli "$1" config set requirepass other; }
+
+@test "a dead primary: failover, return as a replica, and reboots" {
+	process_dies repair
+	on node1 'grep -rq lost/100 /var/lib/redis/before-*'
+	run ! grep -ra s3cret "$BATS_FILE_TMPDIR"/*.out "$QUORATE_LAB"/journal.db*
+}
+@test "a dead primary, with kill -9" { process_dies repair_killed; }
+@test "a dead host that returns as a second primary" { host_dies repair; }
+@test "a dead host, with kill -9" { host_dies repair_killed; }
+@test "a primary that refuses the login is not replaced" { primary_refuses_login; }
+@test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
+@test "the second of two operators is refused" { two_operators; }
+@test "a primary that returns during the confirmation stays the primary" { primary_returns_early; }
+
+@test "the old primary returns with its replica, and the operator must choose" {
+	two_hosts_return
+	type_in 'quorate diagnose'
+	type_in "$(suggested | grep -m 1 '^quorate plan')"
+	exits "$screen" 4
+	follow node=node1
+	until_ 20 same 'replica replica primary' roles
+	repair rejoin
+	works node3
+	is_healthy
+}
+
+@test "a replica that has restarted without data is not promoted" {
+	lose_primary_now
+	on node2 "systemctl stop $unit; rm /var/lib/redis/*; systemctl start $unit"
+	refused 'has no data' 'down alone alone' --input new=node2
+	repair failover
+	works node3 node2
+}
+
+@test "a replica that has restarted from an append-only file may have the newest data" {
+	cli node2 config set appendonly yes
+	cli node2 config rewrite
+	until_ 20 eval 'cli node2 info persistence | grep aof_rewrite_in_progress:0'
+	lose_primary_now
+	on node2 "systemctl restart $unit"
+	refused 'position of node2 is not known' 'down alone alone'
+	type_in 'quorate run redis/failover --accept-risk redis.behind'
+	exits "$screen" 0
+	works node3 node2
+}
+
+@test "a replica that loads its data delays the failover" {
+	lose_primary_now
+	on node2 "printf '%s\n' 'key-load-delay 20000' 'loading-process-events-interval-bytes 1024' >>/etc/redis/redis.conf"
+	cli node2 "config set replica-read-only no"
+	for i in {1..10}; do put node2 "more-$i"; done
+	on node2 "systemctl stop $unit; systemctl start --no-block $unit"
+	until_ 60 eval "cli node2 ping 2>&1 | grep LOADING"
+	type_in 'quorate run redis/failover'
+	exits "$screen" 4
+	says "$screen" 'node2 has an unknown role.*loading'
+}
+
+# Counts on the present primary, and prints each number that a server has confirmed.
+count_writes() {
+	local node
+	until [[ -e $BATS_FILE_TMPDIR/enough ]]; do
+		for node in node1 node3; do cli "$node" '-r 200 -i 0.002 incr counter' 2>/dev/null || true; done
+	done
+}
+
+# switches COMMAND...: no confirmed write may be lost, and no number may be confirmed twice.
+switches() {
+	rm -f "$BATS_FILE_TMPDIR/enough"
+	meanwhile count_writes
+	until_ 10 says meanwhile '^200$'
+	"$@"
+	touch "$BATS_FILE_TMPDIR/enough"
+	until_ 10 test ! -e "$BATS_FILE_TMPDIR/meanwhile.pid"
+	same "$(seq "$(cli node3 get counter)")" grep -xE '[0-9]+' "$BATS_FILE_TMPDIR/meanwhile.out"
+	kept=$(contents node3)
+	works node3
+	is_healthy
+	survives_reboots node3
+}
+
+@test "a switchover loses no write" {
+	switches quorate_as switch run redis/switchover --input new=node3 --yes
+	exits switch 0
+}
+
+@test "a switchover loses no write, with kill -9" {
+	switches run_killed redis/switchover --input new=node3
+	exits killed 0
+}
+
+@test "a switchover is refused if the old primary could not follow" {
+	cli node1 "config set masterauth ''"
+	type_in 'quorate run redis/switchover'
+	exits "$screen" 4
+	says "$screen" masterauth
+	led_by node1
+}
+
+@test "servers without a password need no secret" {
+	local node
+	for node in $(hosts); do cli "$node" "config set protected-mode no masterauth '' requirepass ''"; done
+	unset REDISCLI_AUTH
+	type_in 'quorate run redis/switchover --input new=node2'
+	exits "$screen" 0
+	says_not "$screen" 'AUTH failed'
+	is_healthy
+	same master on node2 'redis-cli role | head -n 1'
+}
