@@ -37,7 +37,10 @@ steps:
 
   - id: join
     title: Join ${{ inputs.record.name }} with the role ${{ swarm.new_role(state.swarm, inputs) }}
-    if: swarm.should_join(state.swarm, inputs, steps.leave.skipped)
+    if: >-
+      swarm.should_join(state.swarm, inputs.record,
+      { answered = inputs.answered, stayed = steps.leave.skipped },
+      { managers = inputs.managers, reserved = inputs.reserved, as_worker = inputs.as_worker })
     uses: swarm.join
     with:
       node: ${{ inputs.record.name }}

@@ -14,8 +14,8 @@ inputs:
   key_file:
     type: path
     description: >-
-      A file with the unlock key (SWMKEY-1-…). Only needed if the swarm has no quorum, or if the key
-      was changed while an engine was off
+      A file with the unlock key (SWMKEY-1-…). Only needed if the swarm has no quorum, or if the
+      key was changed while an engine was off
 
 state:
   swarm: { probe: swarm.cluster }

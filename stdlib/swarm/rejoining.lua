@@ -38,15 +38,15 @@ rejoining.new_role = func {
 
 -- An old worker joins only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
 rejoining.should_join = func {
-  summary = "should_join(swarm, inputs, stayed) → whether a machine joins after its old record was deleted. inputs: those of " ..
-    "swarm/rejoin-node. stayed: the machine did not have to leave the old swarm",
-  call = function(s, inputs, stayed)
-    local record = inputs.record
-    if not inputs.answered and not swarm.can_join(s, record.name) then return false end
-    if s.quorum.voters < inputs.managers and (inputs.answered or record.role == "manager") then return true end
-    if contains(inputs.reserved, record.name) then return false end
-    if inputs.as_worker and (inputs.answered or not stayed) then return true end
-    return record.role == "worker" and (inputs.answered or s.engines[record.name].swarm_dir == "empty")
+  summary = "should_join(swarm, record, machine, wanted) → whether a machine joins after its old record was deleted. " ..
+    "machine: { answered, stayed }. stayed: it did not have to leave the old swarm. wanted: { managers, reserved, as_worker }. " ..
+    "swarm/rejoin-node describes the other keys",
+  call = function(s, record, machine, wanted)
+    if not machine.answered and not swarm.can_join(s, record.name) then return false end
+    if s.quorum.voters < wanted.managers and (machine.answered or record.role == "manager") then return true end
+    if contains(wanted.reserved, record.name) then return false end
+    if wanted.as_worker and (machine.answered or not machine.stayed) then return true end
+    return record.role == "worker" and (machine.answered or s.engines[record.name].swarm_dir == "empty")
   end,
 }
 
