@@ -39,8 +39,8 @@ rejoining.new_role = func {
 -- An old worker joins only if its swarm folder is certainly empty. Otherwise, the run would stop for an attestation.
 rejoining.should_join = func {
   summary = "should_join(swarm, record, machine, wanted) → whether a machine joins after its old record was deleted. " ..
-    "machine: { answered, stayed }. stayed: it did not have to leave the old swarm. wanted: { managers, reserved, as_worker }. " ..
-    "swarm/rejoin-node describes the other keys",
+    "machine: { answered, stayed }. stayed: it did not have to leave the old swarm. " ..
+    "wanted: { managers, reserved, as_worker }. swarm/rejoin-node describes the other keys",
   call = function(s, record, machine, wanted)
     if not machine.answered and not swarm.can_join(s, record.name) then return false end
     if s.quorum.voters < wanted.managers and (machine.answered or record.role == "manager") then return true end
