@@ -8,7 +8,8 @@ setup_file() { lab_claim "$QUORATE"; crash_seed; }
 teardown_file() { lab_close; }
 setup() { cluster_up /usr/lib/postgresql/15/bin/postgres; }
 teardown() {
-	[[ ${BATS_TEST_COMPLETED-}${BATS_TEST_SKIPPED-} ]] || for node in $(hosts); do on "$node" 'tail /var/log/postgresql/*' || true; done
+	[[ ${BATS_TEST_COMPLETED-}${BATS_TEST_SKIPPED-} ]] ||
+		for node in $(hosts); do on "$node" 'tail /var/log/postgresql/*' || true; done
 	hosts_evidence
 }
 

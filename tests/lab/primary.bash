@@ -112,9 +112,11 @@ lose_primary_now() {
 propose() {
 	type_in 'quorate diagnose'
 	exits "$screen" 1
-	type_in "$(suggested | grep -m 1 "^quorate plan")"
-	# Of two primaries, the operator keeps the new one.
-	if says "$screen" 'cannot tell which' >/dev/null; then type_in "$(suggested | grep node=node1)"; fi
+	if said "$screen" | xargs -d '\n' | tr -s ' ' | grep -q 'with --input node=NODE'; then
+		type_in "quorate plan $example/rejoin --input node=node1" # of two primaries, the operator keeps the new one
+	else
+		type_in "$(suggested | grep -m 1 '^quorate plan')"
+	fi
 	exits "$screen" 0
 	read -ra proposed < <(suggested | sed -n 's/^quorate run //p')
 	((${#proposed[@]}))

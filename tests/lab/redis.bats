@@ -48,9 +48,10 @@ refuse_client() { cli "$1" config set requirepass other; }
 @test "the old primary returns with its replica, and the operator must choose" {
 	two_hosts_return
 	type_in 'quorate diagnose'
-	type_in "$(suggested | grep -m 1 '^quorate plan')"
+	says "$screen" 'cannot tell'
+	type_in 'quorate run redis/rejoin'
 	exits "$screen" 4
-	follow node=node1
+	repair rejoin
 	until_ 20 same 'replica replica primary' roles
 	repair rejoin
 	works node3

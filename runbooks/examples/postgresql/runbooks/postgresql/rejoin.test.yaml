@@ -33,7 +33,7 @@ cases:
 
   - name: if the old primary has more WAL than the new one, the operator chooses
     set: { postgresql.members.db1.role: leading }
-    expect: { verdict: refused, check: choice, fix: { inputs: { node: db1 } } }
+    expect: { verdict: refused, check: choice }
 
   - name: the only primary is not stopped
     inputs: { node: db3 }

@@ -23,12 +23,9 @@ inputs:
 preconditions:
   - id: choice
     check: inputs.node ~= nil
-    message: quorate cannot tell which member must become a replica. Keep the one that clients use.
-    fix: >-
-      ${{ map(state.postgresql.leading[2] and state.postgresql.leading or {}, function(n)
-        return { runbook = "postgresql/rejoin", inputs = { node = n },
-                 advice = "To give up the writes of " .. n }
-      end) }}
+    message: >-
+      quorate cannot tell which member must become a replica. Of two primaries, keep the one that
+      your clients use. Plan postgresql/rejoin for the other one, with --input node=NODE.
   - id: primary
     check: >-
       not inputs.node or

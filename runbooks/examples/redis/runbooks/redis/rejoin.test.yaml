@@ -19,7 +19,7 @@ cases:
     set:
       redis.members.cache1.value: { replicas: 1 }
       redis.members.cache3: { role: leading, position: 900, value: { replicas: 0 } }
-    expect: { verdict: refused, check: choice, fix: { inputs: { node: cache1 } } }
+    expect: { verdict: refused, check: choice }
 
   - name: the only primary is not stopped
     inputs: { node: cache1 }
