@@ -26,6 +26,7 @@ struct advice {
     const char *layer;        /* such as "db". NULL: the runbook reads no state, or has errors */
     enum advice_kind kind;
     const char *message;      /* NULL for ADVICE_APPLIES and ADVICE_ANYTIME */
+    const char *command;      /* the command at the end of `message`, or NULL */
     const struct runbook *rb; /* NULL for ADVICE_BROKEN */
 };
 

@@ -21,6 +21,18 @@ static void entry(struct buf *out, struct style s, enum look look, const char *l
     para_end(&p);
 }
 
+/* command: the end of the text, or NULL. It gets its own line, because nobody can copy a wrapped command. */
+static void advise(struct buf *out, struct style s, const char *label, const char *text, const char *command) {
+    const size_t n = strlen(text), tail = command ? strlen(command) : 0;
+    const bool is_apart = tail && tail < n && !strcmp(text + n - tail, command);
+    struct buf head = BUF_INIT;
+    buf_printf(&head, "%.*s", (int)(is_apart ? n - tail : n), text);
+    entry(out, s, LOOK_BOLD, label, head.data, false);
+    if (is_apart)
+        entry(out, s, LOOK_PLAIN, "", command, true);
+    buf_done(&head);
+}
+
 static void count(struct buf *b, size_t n, const char *word) {
     if (n)
         buf_printf(b, "%s%zu %s%s", b->len ? ", " : "", n, word, n == 1 ? "" : "s");
@@ -69,7 +81,7 @@ static void print_finding(const struct finding *f, const struct findings_words *
             arena_free(a);
         }
     } else if (f->advice && f != w->first) {
-        entry(out, s, LOOK_PLAIN, "", f->advice, false);
+        advise(out, s, "", f->advice, f->advice_command);
     }
 }
 
@@ -91,9 +103,9 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
     buf_addc(out, '\n');
     const char *refusal = advice && w->first->refused && w->first->refused->message != advice ? w->first->refused->message : NULL;
     if (advice)
-        entry(out, s, LOOK_BOLD, w->command || refusal ? "FIRST" : "NEXT", advice, false);
+        advise(out, s, w->command || refusal ? "FIRST" : "NEXT", advice, w->first->advice_command);
     if (refusal)
-        entry(out, s, LOOK_BOLD, "ELSE", refusal, false);
+        advise(out, s, "ELSE", refusal, w->first->refused->command);
     if (w->command)
         entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
 }

@@ -226,8 +226,9 @@ functions.suggestion = func {
     local keep, other = chosen_by(s, home), chosen_by(s, opposite(s, home))
     if merge.obstacle(s, keep) ~= "" then return merge.obstacle(s, keep) end
     -- diagnose prints the advice after "FIRST", and the command of the fix after "ELSE".
-    return "Choose the swarm to keep. If this is the " .. (lib.stale(s) and "OLD " or "") .. "swarm of " .. other .. ": " .. suggest(keeping(s, other)),
-      keeping(s, keep)
+    local command = suggest(keeping(s, other))
+    return "Choose the swarm to keep. If this is the " .. (lib.stale(s) and "OLD " or "") .. "swarm of " .. other .. ": " ..
+      command, keeping(s, keep), command
   end,
 }
 
