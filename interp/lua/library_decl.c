@@ -200,8 +200,8 @@ static const struct field finding_fields[] = {
     {"severity", F_STRING, true, "fault: something does not work. warning: something works, but can soon fail", NULL, words_severity},
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},
     {"when", F_ANY, true, "function(state, now): returns a list with an entry for each cause that it finds, or nothing. `now` is a time such as "
-     "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do), "
-     "`advice_command` (the command at the end of the advice, which then gets its own line), "
+     "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do: "
+     "a text, or { text, fix } with a list of fixes between which the person chooses), "
      "`fix` = { runbook = NAME, inputs = { … } } and `severity` (default: the severity of the finding). "
      "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "
      "texts about facts that the finding could not check", NULL, NULL},

@@ -3,7 +3,6 @@
 
 #include "plan/fixes.h"
 #include "runbook/reading.h"
-#include "value/suggest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -182,9 +181,8 @@ static void judge(struct arena *a, const struct advisor *ad, const struct runboo
     for (size_t i = 0; i < n; i++) {
         if (!checks[i].held && !checks[i].untold) { /* one false check excludes the runbook, even if other checks lack a fact */
             ret->kind = ADVICE_NOT;
-            const struct val *fixes = keep_inputs(a, rb, checks[i].fixes, inputs);
-            ret->message = message_with_fixes(a, checks[i].message, fixes);
-            ret->command = val_len(fixes) ? fix_command(a, val_at(fixes, val_len(fixes) - 1)) : NULL;
+            ret->remedy = (struct remedy){checks[i].message, keep_inputs(a, rb, checks[i].fixes, inputs)};
+            ret->message = message_with_fixes(a, ret->remedy.text, ret->remedy.fixes);
             return;
         }
         if (checks[i].untold && ret->kind == ADVICE_APPLIES) {
@@ -205,7 +203,8 @@ static struct advice advise_entry(struct arena *a, struct arena *scratch, const 
         if (e->rb->routine && out.kind == ADVICE_APPLIES)
             out.kind = ADVICE_ANYTIME;
         out.message = out.message ? arena_strdup(a, out.message) : NULL;
-        out.command = out.command ? arena_strdup(a, out.command) : NULL;
+        if (out.remedy.text)
+            out.remedy = (struct remedy){arena_strdup(a, out.remedy.text), out.remedy.fixes ? val_copy(a, out.remedy.fixes) : NULL};
     }
     return out;
 }

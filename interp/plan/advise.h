@@ -21,12 +21,18 @@ enum advice_kind {
 };
 const char *advice_kind_name(enum advice_kind k);
 
+/* What an operator can do. `fixes` is a list or NULL. */
+struct remedy {
+    const char *text;
+    const struct val *fixes;
+};
+
 struct advice {
     const char *name, *title; /* title can be NULL */
     const char *layer;        /* such as "db". NULL: the runbook reads no state, or has errors */
     enum advice_kind kind;
     const char *message;      /* NULL for ADVICE_APPLIES and ADVICE_ANYTIME */
-    const char *command;      /* the command at the end of `message`, or NULL */
+    struct remedy remedy;     /* ADVICE_NOT: the parts of `message` */
     const struct runbook *rb; /* NULL for ADVICE_BROKEN */
 };
 

@@ -1,7 +1,9 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/findings.h"
 
+#include "plan/fixes.h"
 #include "runbook/reading.h"
+#include "value/suggest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -128,7 +130,7 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
             err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist", f->code, runbook);
     }
     if (f->repair && f->repair->kind == ADVICE_NOT) { /* the runbook does not apply, so the message of its failed check becomes the advice */
-        f->advice_command = f->advice ? f->advice_command : f->repair->command;
+        f->remedy = f->advice ? f->remedy : f->repair->remedy;
         f->advice = f->advice ? f->advice : f->repair->message;
         f->refused = f->repair;
         f->repair = NULL;
@@ -142,8 +144,15 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
 static bool add_entry(struct look *k, const struct def *d, const char *layer, const struct val *v) {
     const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault"));
     struct finding f = {.code = d->name, .layer = layer, .fault = strcmp(severity, "warning") != 0, .what = val_get_str(v, "what", NULL),
-                        .evidence = val_get(v, "evidence"), .advice = val_get_str(v, "advice", NULL),
-                        .advice_command = val_get_str(v, "advice_command", NULL)};
+                        .evidence = val_get(v, "evidence"), .advice = val_get_str(v, "advice", NULL)};
+    const struct val *advice = val_get(v, "advice");
+    if (val_is(advice, VAL_MAP)) {
+        f.remedy = (struct remedy){val_get_str(advice, "text", ""), val_get(advice, "fix")};
+        for (size_t i = 0; i < val_len(f.remedy.fixes); i++)
+            if (!val_is(f.remedy.fixes, VAL_LIST) || !fix_is_valid(val_at(f.remedy.fixes, i)))
+                return false;
+        f.advice = message_with_fixes(k->arena, f.remedy.text, f.remedy.fixes);
+    }
     if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !choose_repair(k, val_get(v, "fix"), &f))
         return false;
     add(k, d, f);

@@ -21,7 +21,7 @@ struct finding {
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */
     const char *advice;       /* advice for the operator, or NULL */
-    const char *advice_command; /* the command at the end of `advice`, or NULL */
+    struct remedy remedy;     /* the parts of `advice`, if it has commands */
     const struct advice *repair; /* the runbook that repairs the fault, and whether this runbook applies now; or NULL */
     const struct advice *refused; /* the runbook for this fault, if one of its preconditions does not hold. `repair` is then NULL */
     const struct val *inputs; /* the inputs for the runbook in `repair` or `refused`, or NULL */

@@ -88,11 +88,13 @@ const struct val *fixes_with_commands(struct arena *a, const struct val *fixes) 
 const char *message_with_fixes(struct arena *a, const char *message, const struct val *fixes) {
     for (size_t i = 0; i < val_len(fixes); i++) {
         const char *advice = fix_advice(a, val_at(fixes, i)), *command = fix_command(a, val_at(fixes, i));
-        const char *stop = *message && strchr(".!?", message[strlen(message) - 1]) ? "" : ".";
+        const char *stop = !*message || strchr(".!?", message[strlen(message) - 1]) ? "" : ".";
+        const char *gap = *message ? " " : "";
         advice = advice ? advice : i ? "Or:" : "Next:";
         message = i + 1 == val_len(fixes)
-                      ? arena_printf(a, "%s%s %s %s", message, stop, advice, command)
-                      : arena_printf(a, "%s%s %.*s (%s)", message, stop, (int)strlen(advice) - 1, advice, command);
+                      ? arena_printf(a, "%s%s%s%s %s", message, stop, gap, advice, command)
+                      : arena_printf(a, "%s%s%s%.*s (%s)", message, stop, gap,
+                                     (int)strlen(advice) - 1, advice, command);
     }
     return message;
 }

@@ -21,16 +21,20 @@ static void entry(struct buf *out, struct style s, enum look look, const char *l
     para_end(&p);
 }
 
-/* command: the end of the text, or NULL. It gets its own line, because nobody can copy a wrapped command. */
-static void advise(struct buf *out, struct style s, const char *label, const char *text, const char *command) {
-    const size_t n = strlen(text), tail = command ? strlen(command) : 0;
-    const bool is_apart = tail && tail < n && !strcmp(text + n - tail, command);
-    struct buf head = BUF_INIT;
-    buf_printf(&head, "%.*s", (int)(is_apart ? n - tail : n), text);
-    entry(out, s, LOOK_BOLD, label, head.data, false);
-    if (is_apart)
-        entry(out, s, LOOK_PLAIN, "", command, true);
-    buf_done(&head);
+/* Each command gets its own line, because nobody can copy a wrapped command. */
+static void advise(struct buf *out, struct style s, const char *label, const char *text, struct remedy r) {
+    if (!val_len(r.fixes)) {
+        entry(out, s, LOOK_BOLD, label, text, false);
+        return;
+    }
+    struct arena *a = arena_new();
+    for (size_t i = 0; i < val_len(r.fixes); i++) {
+        const char *advice = fix_advice(a, val_at(r.fixes, i)), *before = i ? "" : r.text;
+        const char *gap = !*before ? "" : strchr(".!?", before[strlen(before) - 1]) ? " " : ". ";
+        entry(out, s, LOOK_BOLD, i ? "" : label, arena_printf(a, "%s%s%s", before, gap, advice ? advice : i ? "Or:" : "Next:"), false);
+        entry(out, s, LOOK_PLAIN, "", fix_command(a, val_at(r.fixes, i)), true);
+    }
+    arena_free(a);
 }
 
 static void count(struct buf *b, size_t n, const char *word) {
@@ -81,7 +85,7 @@ static void print_finding(const struct finding *f, const struct findings_words *
             arena_free(a);
         }
     } else if (f->advice && f != w->first) {
-        advise(out, s, "", f->advice, f->advice_command);
+        advise(out, s, "", f->advice, f->remedy);
     }
 }
 
@@ -103,9 +107,9 @@ static void print_next(const struct findings_words *w, struct style s, struct bu
     buf_addc(out, '\n');
     const char *refusal = advice && w->first->refused && w->first->refused->message != advice ? w->first->refused->message : NULL;
     if (advice)
-        advise(out, s, w->command || refusal ? "FIRST" : "NEXT", advice, w->first->advice_command);
+        advise(out, s, w->command || refusal ? "FIRST" : "NEXT", advice, w->first->remedy);
     if (refusal)
-        advise(out, s, "ELSE", refusal, w->first->refused->command);
+        advise(out, s, "ELSE", refusal, w->first->refused->remedy);
     if (w->command)
         entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
 }

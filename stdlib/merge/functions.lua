@@ -226,9 +226,10 @@ functions.suggestion = func {
     local keep, other = chosen_by(s, home), chosen_by(s, opposite(s, home))
     if merge.obstacle(s, keep) ~= "" then return merge.obstacle(s, keep) end
     -- diagnose prints the advice after "FIRST", and the command of the fix after "ELSE".
-    local command = suggest(keeping(s, other))
-    return "Choose the swarm to keep. If this is the " .. (lib.stale(s) and "OLD " or "") .. "swarm of " .. other .. ": " ..
-      command, keeping(s, keep), command
+    local choice = keeping(s, other)
+    choice.advice = "If this is the " .. (lib.stale(s) and "OLD " or "") .. "swarm of " .. other
+    local remedy = { text = "Choose the swarm to keep.", fix = list{ choice } }
+    return library "common/text".with_commands(remedy), keeping(s, keep), remedy
   end,
 }
 

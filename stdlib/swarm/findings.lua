@@ -36,9 +36,8 @@ findings.two_swarms = finding {
     sides[#sides + 1] = recovered and
       "The swarm of " .. recovered .. " was recovered. The managers of the other swarm have started again with their old state"
     sides[#sides + 1] = merge.self_merge_warning()
-    local advice, fix, command = merge.suggestion(s)
-    return list{ { what = "There are two swarms with the same ID", evidence = sides, advice = advice, fix = fix,
-                   advice_command = command } }
+    local advice, fix, remedy = merge.suggestion(s)
+    return list{ { what = "There are two swarms with the same ID", evidence = sides, advice = remedy or advice, fix = fix } }
   end,
 }
 

@@ -59,8 +59,8 @@ local function errors_of(s, names)
 end
 
 local function describe_led(s, name)
-  local advice, fix, command = merge.suggestion(s)
-  return { what = name .. " is in another swarm", advice = advice, advice_command = command, fix = fix,
+  local advice, fix, remedy = merge.suggestion(s)
+  return { what = name .. " is in another swarm", advice = remedy or advice, fix = fix,
            evidence = list{ "Its swarm has the ID " .. s.engines[name].cluster_id .. ", and this swarm has the ID " ..
                             s.cluster.id } }
 end

@@ -14,7 +14,7 @@ findings.missing = finding {
     local installed, why = seen(u, "installed")
     if installed then return nil end
     return list{ { what = installed == false and "UCP is not installed" or "It is not known whether UCP is installed", evidence = list{ why or u.why },
-                   advice = lib.advice(u) } }
+                   advice = lib.remedy(u) } }
   end,
 }
 
@@ -26,7 +26,8 @@ findings.no_quorum = finding {
     local u = state.ucp
     if not lib.installed(u) or has_quorum(u) then return nil end
     local lost = filter(list{ u.quorum, u.auth }, function(q) return not q.held end)
-    return list{ { what = "UCP has no quorum", evidence = map(lost, function(q) return tostring(q.why) end), advice = lib.advice(u) } }
+    return list{ { what = "UCP has no quorum", evidence = map(lost, function(q) return tostring(q.why) end),
+                   advice = lib.remedy(u) } }
   end,
 }
 

@@ -28,13 +28,25 @@ local exceptions = {
   { "stdlib/swarm/lib/engine_control.lua", "rm -rf" },
 }
 
+-- A script is no advice, because a step runs it, and the plan shows this step.
+local function without_scripts(yaml)
+  local kept, key_indent = {}, nil
+  for line in yaml:gmatch("[^\n]+") do
+    if not key_indent or #line:match("^ *") <= key_indent then
+      local before = line:match("^([%- ]*)shell: |")
+      key_indent, kept[#kept + 1] = before and #before, line
+    end
+  end
+  return table.concat(kept, "\n")
+end
+
 -- The lines of a file without comments. A text that `..` or a folded scalar continues counts as one line.
 local function texts_of(file, source)
   if file:find("%.lua$") then
     source = ("\n" .. source):gsub("\n%s*%-%-[^\n]*", ""):gsub(" %-%- [^\n\"']*\n", "\n"):gsub("%.%.%s*\n%s*",
       ".. "):gsub('" %.%. "', "")
   else
-    source = ("\n" .. source):gsub("\n%s*#[^\n]*", ""):gsub("\n +([^\n]*)",
+    source = ("\n" .. without_scripts(source)):gsub("\n%s*#[^\n]*", ""):gsub("\n +([^\n]*)",
       function(line) return (line:find("^[%- ]*[%w_]+:") and "\n" or " ") .. line end)
   end
   return source:gmatch("[^\n]+")
@@ -54,6 +66,7 @@ end
 test("the check finds advice that is spread over two lines, and ignores comments", function()
   same(1, #check("a.lua", 'advice = "Run docker swarm " ..\n  "leave there"\n'))
   same(1, #check("a.yaml", "  message: >-\n    Run docker node\n    rm there\n"))
+  same(1, #check("a.yaml", "- shell: |\n    x: rm -r a\n  message: Run rm -r b\n"))
   same(0, #check("a.lua", "-- docker swarm leave\nlocal x = 1 -- docker node rm\n"))
 end)
 

@@ -134,10 +134,9 @@ function lib.restore_advice(state, now)
     first[#first + 1] = "Add the managers to the site file, if they still exist"
   end
   if not backup then
-    first[#first + 1] = "If no manager can start and you have no backup, you need a new swarm (docker swarm init). If you " ..
-                        "have a backup: " ..
-      suggest{ runbook = "swarm/restore", inputs = { file = "FILE" } }
-    return table.concat(first, ". ")
+    first[#first + 1] = "If no manager can start and you have no backup, you need a new swarm (docker swarm init)."
+    return { text = table.concat(first, ". "),
+             fix = list{ { advice = "If you have a backup", runbook = "swarm/restore", inputs = { file = "FILE" } } } }
   end
   if #off > 0 then
     first[#first + 1] = "If no manager can start, set up an empty machine at the address of the backup. Then run quorate " ..
