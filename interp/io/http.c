@@ -101,8 +101,9 @@ static void finish_as(struct http_request *r, enum http_failure failure, const c
     struct http_result result = {.failure = failure, .message = message, .status = status, .elapsed_ms = loop_now(h->loop) - r->started, .sent = r->sent};
     result.refused = refused;
     result.is_port_closed = failure == HTTP_CONNECT && (os == ECONNREFUSED || os == ENOENT);
-    result.is_unreachable = failure == HTTP_CONNECT ? os == EHOSTUNREACH || os == ENETUNREACH || os == EHOSTDOWN || os == ETIMEDOUT
-                                                    : failure == HTTP_TIMEOUT && resolved > 0 && !(connected > 0) && !r->sent;
+    result.is_unreachable = failure == HTTP_CONNECT
+        ? os == EHOSTUNREACH || os == ENETUNREACH || os == EHOSTDOWN || os == ETIMEDOUT
+        : failure == HTTP_TIMEOUT && resolved > 0 && !(connected > 0) && !r->sent;
     result.certificate = server_certificate(r);
     http_answer_tell(&r->answer, &result);
     unlink_request(r);

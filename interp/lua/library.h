@@ -100,7 +100,8 @@ const char *library_helpers_file(const struct library *lib, const char *name);
 /* Stores the sorted names FAMILY/NAME of a family's helper modules in *ret, and returns their number. */
 size_t library_helpers_names(const struct library *lib, const char *family, const char *const **ret);
 bool library_is_family(const struct library *lib, const char *name);
-/* Whether a family of the site has the name of a global function that release 0.2.0 lacked. The site's files then get the family. */
+/* Whether a family of the site has the name of a global function that release 0.2.0 lacked. The site's files then get the
+ * family. */
 bool library_hides_global(const struct library *lib, const char *name);
 /* Stores a digest of the names and contents of all files that were loaded so far. The digest has 64 hex digits and ends with a NUL. */
 void library_digest(const struct library *lib, char ret[65]);

@@ -163,7 +163,8 @@ static const struct field rule_fields[] = {
     {"needs", F_LIST, false, "the parts of the state that the rule reads. quorate checks the rule only if the runbook probes all these parts", NULL, NULL},
     {"never", F_ANY, false, "function(state, before, by): returns the problem with the change from `before` to `state`, or nothing. "
      "`by` is \"step\" or \"event\"", NULL, NULL},
-    {"refuses", F_ANY, false, "function(state, change): returns why a step must not begin now, or nothing. `change` has the step's "
+    {"refuses", F_ANY, false,
+     "function(state, change): returns why a step must not begin now, or nothing. `change` has the step's "
      "keys promotes, demotes, joins, stops and fences. With the second result true, a run waits for up to 60s", NULL, NULL},
     {"acceptable", F_STRING, false, "when the operator may accept the risk, such as \"you accept the loss\". A refused plan then "
      "shows the command for this", NULL, NULL},
@@ -200,7 +201,8 @@ static const struct field finding_fields[] = {
     {"severity", F_STRING, true, "fault: something does not work. warning: something works, but can soon fail", NULL, words_severity},
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},
     {"when", F_ANY, true, "function(state, now): returns a list with an entry for each cause that it finds, or nothing. `now` is a time such as "
-     "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), `advice` (what a person can do: "
+     "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), "
+     "`advice` (what a person can do: "
      "a text, or { text, fix } with a list of fixes between which the person chooses), "
      "`fix` = { runbook = NAME, inputs = { … } } and `severity` (default: the severity of the finding). "
      "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "

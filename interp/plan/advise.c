@@ -204,7 +204,8 @@ static struct advice advise_entry(struct arena *a, struct arena *scratch, const 
             out.kind = ADVICE_ANYTIME;
         out.message = out.message ? arena_strdup(a, out.message) : NULL;
         if (out.remedy.text)
-            out.remedy = (struct remedy){arena_strdup(a, out.remedy.text), out.remedy.fixes ? val_copy(a, out.remedy.fixes) : NULL};
+            out.remedy = (struct remedy){arena_strdup(a, out.remedy.text),
+                                         out.remedy.fixes ? val_copy(a, out.remedy.fixes) : NULL};
     }
     return out;
 }

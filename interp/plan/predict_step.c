@@ -394,7 +394,8 @@ static struct result predict_change(struct prediction *w, struct frame f, struct
     l->no_return = step_no_return(st) != NULL;
     l->unpredicted |= !has_begun;
     part_taint(w, st->change->cluster->name, has_begun ? KNOWN_ASSUMED : KNOWN_UNKNOWN);
-    const char *refusal = has_begun && !outcome_is_bad(r.end) ? change_apply(w->arena, w->ev.state, st, change.value, CHANGE_WORK) : NULL;
+    const char *refusal = has_begun && !outcome_is_bad(r.end) ? change_apply(w->arena, w->ev.state, st, change.value, CHANGE_WORK)
+        : NULL;
     if (refusal)
         r = predict_failure(w, at, refusal, r.known);
     if (!has_begun)

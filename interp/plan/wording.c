@@ -348,7 +348,8 @@ static struct phrase split_change(const struct writer *w, const struct tmpl *wit
             continue;
         const struct phrase member = split(w, t, NULL, "member");
         const char *verb = is_restart && t == stops ? "restarts" : *key;
-        phrase_add_text(w->arena, &p, arena_printf(w->arena, "%s%.*s ", p.n ? " and " : "", (int)strlen(verb) - !is_remark, verb));
+        phrase_add_text(w->arena, &p,
+                        arena_printf(w->arena, "%s%.*s ", p.n ? " and " : "", (int)strlen(verb) - !is_remark, verb));
         phrase_append(w->arena, &p, &member, false);
     }
     return p;

@@ -6,7 +6,8 @@
 #include <string.h>
 
 static const int64_t look_every_ms = 1000;
-static const int64_t patience_ms = 60 * 1000; /* the longest wait for the end of an objection, such as a replica that catches up */
+/* the longest wait for the end of an objection, such as a replica that catches up */
+static const int64_t patience_ms = 60 * 1000;
 
 struct gate {
     const struct item *owner;  /* the item with the change: the gate's own item, or a group around it */
@@ -94,7 +95,8 @@ static bool needs_answer(struct live *l, const struct val *with) {
                (g->owner == l->item && request_approval(l, with, live_title(l, with)));
     const struct val *missing = NULL;
     struct err *errors = err_new(x->scratch);
-    if (!plan_attests(x->scratch, g->owner->fan->step->change->model, x->spec->state, g->change, x->run->attested, &missing, errors))
+    if (!plan_attests(x->scratch, g->owner->fan->step->change->model, x->spec->state, g->change, x->run->attested, &missing,
+                      errors))
         return refuse(l, eval_error_text(x->scratch, errors));
     return missing && refuse(l, arena_printf(x->scratch, "%s is down now, and needs an attestation", missing->map.pairs[0].key));
 }
@@ -120,7 +122,8 @@ static bool is_unconfirmed(struct live *l) {
     return true;
 }
 
-static bool gate_holds(struct live *l, const struct item *owner, const struct val *change, const struct val *with, live_fn *again) {
+static bool gate_holds(struct live *l, const struct item *owner, const struct val *change, const struct val *with,
+                       live_fn *again) {
     struct exec *x = l->x;
     if (!l->gate || l->gate->owner != owner || !val_equal(l->gate->change, change)) {
         l->gate = arena_new_of(x->arena, struct gate);
@@ -150,9 +153,11 @@ bool change_holds_back(struct live *l, const struct val *with, live_fn *again) {
     if (!live_require(l, change))
         return true;
     const struct plan_line *line = map_get(l->x->lines, l->item->path);
-    const char *planned = line ? val_get_str(line->change, "promotes", NULL) : NULL, *now = val_get_str(change.value, "promotes", "");
+    const char *planned = line ? val_get_str(line->change, "promotes", NULL) : NULL;
+    const char *now = val_get_str(change.value, "promotes", "");
     if (planned && strcmp(planned, now) != 0) {
-        end_item(l, OUT_REFUSED, NULL, arena_printf(l->x->scratch, "the plan promotes %s, but the step would now promote %s", planned, now),
+        end_item(l, OUT_REFUSED, NULL,
+                 arena_printf(l->x->scratch, "the plan promotes %s, but the step would now promote %s", planned, now),
                  "moved");
         return true;
     }
@@ -249,6 +254,7 @@ void change_record_end(struct live *l, enum outcome outcome) {
 bool change_is_proven(struct live *l) {
     const struct item *it = l->item;
     const struct step *st = it->fan->step;
-    const bool has_trace = it->change && !val_get(it->change, "fences") && !(val_get(it->change, "stops") && val_get(it->change, "joins"));
+    const bool has_trace = it->change && !val_get(it->change, "fences") &&
+        !(val_get(it->change, "stops") && val_get(it->change, "joins"));
     return has_trace && !st->script && !change_missing(l->x->scratch, l->x->spec->state, st, it->change);
 }

@@ -63,7 +63,8 @@ static const struct val *answer_of(const struct asking *q, const struct val *cal
 
 static void remember(const struct asking *q, const char *member, const struct val *answer) {
     const struct site_cluster *c = q->call.cluster;
-    const bool is_unreached = val_get_bool(answer, "unreachable", false) || !strcmp(val_get_str(answer, "cause", ""), "unreachable");
+    const bool is_unreached = val_get_bool(answer, "unreachable", false) ||
+        !strcmp(val_get_str(answer, "cause", ""), "unreachable");
     struct unreached *u = map_get(c->unreached, member);
     if (!u)
         map_put(c->unreached, member, u = arena_new_of(c->ld->arena, struct unreached));

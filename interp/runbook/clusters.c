@@ -7,7 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const int64_t default_timeout_ms = 15 * 1000; /* longer than the time after which ssh gives up on a machine (io/ssh_login.c) */
+/* longer than the time after which ssh gives up on a machine (io/ssh_login.c) */
+static const int64_t default_timeout_ms = 15 * 1000;
 static const int64_t default_confirm_ms = 10 * 1000;
 
 static const char *const kinds[] = {"primary", "majority", NULL};
@@ -33,7 +34,8 @@ const struct field cluster_fields[] = {
     {"inputs", F_MAP, false, "inputs with `from` or `default`, as in a runbook, for example a password", NULL, NULL},
     {"timeout", F_DURATION, false, "the time limit for one member (default 15s)", NULL, NULL},
     {"parallel", F_INT, false, "how many members are asked at the same time (default 16)", NULL, NULL},
-    {"leads", F_EXPR, true, "whether the member leads. Reads stdout, stderr, body, status or value. A match is enough", NULL, NULL},
+    {"leads", F_EXPR, true, "whether the member leads. Reads stdout, stderr, body, status or value. A match is enough", NULL,
+     NULL},
     {"follows", F_EXPR, true, "whether the member follows a leader, and is connected to it now", NULL, NULL},
     {"down", F_EXPR, false, "whether the answer proves that the member does not run", NULL, NULL},
     {"position", F_EXPR, false, "how much data the member has: a number, or a list such as {term, index}", NULL, NULL},
@@ -55,7 +57,8 @@ void clusters_declare(struct library *lib, const struct site *site, struct err *
     for (size_t i = 0; val_is(all, VAL_MAP) && i < val_len(all); i++) {
         const struct val_pair *p = &all->map.pairs[i];
         if (!strcmp(p->key, "attested") || !library_add_cluster(lib, p->key))
-            diag_hint(err, err_add(err, p->mark, "bad-name", "quorate uses the name '%s' itself, so a cluster cannot have it", p->key),
+            diag_hint(err, err_add(err, p->mark, "bad-name", "quorate uses the name '%s' itself, so a cluster cannot have it",
+                                   p->key),
                       "choose another name, such as my_%s", p->key);
     }
 }
@@ -131,11 +134,14 @@ static void read_facts(struct loading *ld, struct site_cluster *c, const struct 
 }
 
 static bool read_asking(struct loading *ld, const struct site_cluster *c, const struct val_pair *p) {
-    static const char *const keys[] = {"command", "shell", "http", "on", "become", "env", "cwd", "stdin", "timeout", "parallel", NULL};
+    static const char *const keys[] =
+        {"command", "shell", "http", "on", "become", "env", "cwd", "stdin", "timeout", "parallel", NULL};
     struct arena *a = ld->arena;
-    const struct val *inputs = val_get(p->val, "inputs"), *v = val_map_with(a, only_keys(a, p->val, keys), "for_each", c->members);
+    const struct val *inputs = val_get(p->val, "inputs");
+    const struct val *v = val_map_with(a, only_keys(a, p->val, keys), "for_each", c->members);
     if (!reading_is_meant(v)) {
-        err_add(ld->err, p->mark, "no-form", "the cluster %s needs 'command', 'shell' or 'http' to ask a member for its role", c->name);
+        err_add(ld->err, p->mark, "no-form", "the cluster %s needs 'command', 'shell' or 'http' to ask a member for its role",
+                c->name);
         return false;
     }
     const struct val *http = val_get(v, "http");
@@ -216,8 +222,10 @@ const struct val *cluster_refresh(const struct site_cluster *c, const struct val
     struct err *errors = err_new(a);
     if (val_unobserved_why(observed))
         return observed;
-    const struct val *v = cluster_call(c, "refresh", observed, earlier && !val_unobserved_why(earlier) ? earlier : NULL, a, errors);
-    return v ? v : val_unobserved(a, arena_printf(a, "state.%s is not valid: %s", c->name, errors->first ? errors->first->message : "nil"));
+    const struct val *v = cluster_call(c, "refresh", observed, earlier && !val_unobserved_why(earlier) ? earlier : NULL, a,
+                                       errors);
+    const char *why = errors->first ? errors->first->message : "nil";
+    return v ? v : val_unobserved(a, arena_printf(a, "state.%s is not valid: %s", c->name, why));
 }
 
 static int by_name(const void *a, const void *b) {

@@ -385,12 +385,14 @@ static void check_step(struct loading *ld, const struct step *st) {
 void refs_check_answer(struct loading *ld, const struct reading *r, const struct expr *e, const char *key) {
     static const char *const of_command[] = {"stdout", "stderr", "status", "value", "ok", NULL};
     static const char *const of_request[] = {"body", "status", "value", "ok", NULL};
-    see(&(struct place){.ld = ld, .own_item = r->step.for_each != NULL, .names = r->step.kind == STEP_COMMAND ? of_command : of_request},
+    see(&(struct place){.ld = ld, .own_item = r->step.for_each != NULL,
+                        .names = r->step.kind == STEP_COMMAND ? of_command : of_request},
         e);
     for (size_t i = 0; e && i < e->nrefs; i++) {
         const char *root = e->refs[i].names[0];
         if (!strcmp(root, "state") || !strcmp(root, "run") || library_is_family(ld->ld->lib, root))
-            err_add(ld->err, e->refs[i].mark, "unknown-name", "'%s' can read only the outputs of its reading, item, inputs and site", key);
+            err_add(ld->err, e->refs[i].mark, "unknown-name",
+                    "'%s' can read only the outputs of its reading, item, inputs and site", key);
     }
 }
 

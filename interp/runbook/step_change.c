@@ -36,7 +36,8 @@ static const struct site_cluster *choose_cluster(struct loading *ld, const struc
     for (size_t i = 0; i < n; i++)
         names[i] = site->clusters[i].name;
     struct diag *d = named ? err_add(ld->err, named->mark, "no-cluster", "the site has no cluster '%s'", val_cstr(named))
-                           : err_add(ld->err, key->mark, "no-cluster", "the site has several clusters, so the step needs 'cluster'");
+                           : err_add(ld->err, key->mark, "no-cluster",
+                                     "the site has several clusters, so the step needs 'cluster'");
     diag_accepted(ld->err, d, named ? val_cstr(named) : "", names, n);
     return NULL;
 }

@@ -41,7 +41,8 @@ const char *change_apply(struct arena *a, struct model *state, const struct step
     static const char *const names[] = {"begin", "work", "ok", "unfenced", "failed", "unseen"};
     struct err *errors = err_new(a);
     const char *refusal = NULL;
-    if (!model_effect(state, st->change->model, val_map_with(a, change, "stage", val_str(a, names[stage])), a, NULL, &refusal, errors))
+    if (!model_effect(state, st->change->model, val_map_with(a, change, "stage", val_str(a, names[stage])), a, NULL, &refusal,
+                      errors))
         return errors->first->message;
     return refusal;
 }

@@ -78,7 +78,8 @@ static const struct val *world_of_site(struct arena *a, const struct site *site)
 /* Adds a healthy state for each cluster of the site that the world lacks. */
 static const struct val *with_clusters(struct trial *x, const struct site *site, const struct val *state) {
     for (const struct site_cluster *c = site->clusters; c && c < site->clusters + site->nclusters; c++) {
-        const struct val *v = val_get(state, c->name) ? NULL : cluster_call(c, "simulate", c->description, c->members, x->arena, x->t->c->err);
+        const struct val *v = val_get(state, c->name) ? NULL
+            : cluster_call(c, "simulate", c->description, c->members, x->arena, x->t->c->err);
         state = v ? val_map_with(x->arena, state, c->name, v) : state;
     }
     return state;

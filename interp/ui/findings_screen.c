@@ -31,7 +31,8 @@ static void advise(struct buf *out, struct style s, const char *label, const cha
     for (size_t i = 0; i < val_len(r.fixes); i++) {
         const char *advice = fix_advice(a, val_at(r.fixes, i)), *before = i ? "" : r.text;
         const char *gap = !*before ? "" : strchr(".!?", before[strlen(before) - 1]) ? " " : ". ";
-        entry(out, s, LOOK_BOLD, i ? "" : label, arena_printf(a, "%s%s%s", before, gap, advice ? advice : i ? "Or:" : "Next:"), false);
+        entry(out, s, LOOK_BOLD, i ? "" : label, arena_printf(a, "%s%s%s", before, gap, advice ? advice : i ? "Or:" : "Next:"),
+              false);
         entry(out, s, LOOK_PLAIN, "", fix_command(a, val_at(r.fixes, i)), true);
     }
     arena_free(a);

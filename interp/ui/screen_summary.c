@@ -90,7 +90,8 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
     *ret_all_failed = true;
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value;
-        const char *text = !it->fan ? NULL : it->destroys && it->fan->step->destroys ? it->destroys : step_declared_loss(it->fan->step);
+        const char *text = !it->fan ? NULL : it->destroys && it->fan->step->destroys ? it->destroys
+            : step_declared_loss(it->fan->step);
         if (!text || !it->attempt || (it->outcome != OUT_OK && it->outcome != OUT_UNKNOWN && it->outcome != OUT_FAILED))
             continue;
         if (step_no_return(it->fan->step)) {

@@ -123,7 +123,8 @@ findings.member_alone = finding {
   needs = { name },
   when = function(state)
     local c = state[name]
-    return each_member(c, "alone", function(member) return "Read the log of " .. member .. ". It must follow " .. c.leader .. "." end)
+    return each_member(c, "alone",
+                       function(member) return "Read the log of " .. member .. ". It must follow " .. c.leader .. "." end)
   end,
 }
 
@@ -135,7 +136,8 @@ findings.member_down = finding {
     local c = state[name]
     return each_member(c, "down", function(member)
       if c.kind == "majority" then
-        return "Start " .. member .. ". But if the cluster was rebuilt without it, " .. member .. " must not start with its old data."
+        return "Start " .. member .. ". But if the cluster was rebuilt without it, " .. member ..
+          " must not start with its old data."
       end
       return "If " .. member .. " was the leader, it must not start with its old settings, because it would lead again. " ..
         "Otherwise, start it."
@@ -164,7 +166,8 @@ findings.no_reserve = finding {
       c.kind == "primary" and c.following[1] ~= nil
     if not has_one_leader(c) or is_enough or c.unknown[1] then return nil end
     local why = c.kind == "primary" and "no member follows " .. c.leader or
-      #members.voters(c, members.works) .. " of " .. #members.voters(c) .. " members work, and " .. members.needed(c) .. " are needed"
+      #members.voters(c, members.works) .. " of " .. #members.voters(c) .. " members work, and " ..
+       members.needed(c) .. " are needed"
     return list{ { what = name .. " cannot lose another member: " .. why } }
   end,
 }

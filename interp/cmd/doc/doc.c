@@ -190,7 +190,8 @@ static size_t list_kind(struct arena *a, const char *const *names, const struct 
         if (kind == DEF_FUNC && !family && !val_get_bool(defs[i]->decl, "public", false))
             continue;
         /* steps use the actions and the probe of a cluster only through their keys */
-        if ((kind == DEF_ACTION || kind == DEF_PROBE) && !family && !strncmp(defs[i]->file, CLUSTER_FAMILY "/", sizeof CLUSTER_FAMILY))
+        if ((kind == DEF_ACTION || kind == DEF_PROBE) && !family &&
+            !strncmp(defs[i]->file, CLUSTER_FAMILY "/", sizeof CLUSTER_FAMILY))
             continue;
         if (!listed++) {
             out_adds(stdout, first ? "" : "\n");

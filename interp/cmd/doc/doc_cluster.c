@@ -26,9 +26,9 @@ static const char *const steps[][2] = {
 };
 
 void doc_cluster_keys(void) {
-    doc_text("Under `clusters: NAME:`, a site describes how to ask a member for its role. diagnose then examines the cluster, each "
-             "runbook can read state.NAME, and quorate refuses steps that can give two leaders. `quorate doc clusters.members` "
-             "describes state.NAME, and `quorate doc clusters` lists the rules and findings.");
+    doc_text("Under `clusters: NAME:`, a site describes how to ask a member for its role. diagnose then examines the cluster, "
+             "each runbook can read state.NAME, and quorate refuses steps that can give two leaders. "
+             "`quorate doc clusters.members` describes state.NAME, and `quorate doc clusters` lists the rules and findings.");
     doc_heading("keys");
     doc_fields(2, cluster_fields);
     doc_heading("roles. state.NAME has a sorted list for each");

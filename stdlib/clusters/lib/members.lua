@@ -29,7 +29,9 @@ function lib.is_running(m, key) return m.pending ~= nil and m.pending[key] == "r
 -- Whether a step with this key has begun for the member earlier in this run, and has not succeeded.
 function lib.was_tried(m, key) return m.pending ~= nil and m.pending[key] ~= nil end
 
-function lib.voters(c, test) return lib.names(c, function(m, name) return m.voter ~= false and (not test or test(m, name)) end) end
+function lib.voters(c, test)
+  return lib.names(c, function(m, name) return m.voter ~= false and (not test or test(m, name)) end)
+end
 
 function lib.needed(c) return quorum(#lib.voters(c)) end
 

@@ -5,7 +5,9 @@ local members = library "clusters/members"
 
 local function holds(fact) return fact ~= nil and fact.value ~= nil and fact.value ~= false end
 
-local function failure_of(answer) return answer.error or answer.message or "the answer has the status " .. tostring(answer.status) end
+local function failure_of(answer)
+  return answer.error or answer.message or "the answer has the status " .. tostring(answer.status)
+end
 
 -- A refused ssh connection proves that the machine runs, and a failed jump host proves nothing about it.
 local function is_unreachable(name, answer)
