@@ -81,7 +81,7 @@ const struct field retry_fields[] = {
 const struct field input_fields[] = {
     {"type", F_STRING, true, "the type of the value", NULL, value_type_names},
     {"default", F_ANY, false, "the value if the input is not given. The default can read the state", NULL, NULL},
-    {"required", F_BOOL, false, "whether the input must be given", NULL, NULL},
+    {"required", F_BOOL, false, "whether the input must be given. A secret is required unless this is false", NULL, NULL},
     {"enum", F_LIST, false, "the accepted values", NULL, NULL},
     {"pattern", F_STRING, false, "a POSIX extended regular expression that the whole value must match", NULL, NULL},
     {"min", F_NUMBER | F_STRING, false, "the smallest value (a number, a duration or a size), or the minimum length of a string or list",
