@@ -112,8 +112,8 @@ lose_primary_now() {
 propose() {
 	type_in 'quorate diagnose'
 	exits "$screen" 1
-	if said "$screen" | xargs -d '\n' | tr -s ' ' | grep -q 'with --input node=NODE'; then
-		type_in "quorate plan $example/rejoin --input node=node1" # of two primaries, the operator keeps the new one
+	if said "$screen" | xargs -d '\n' | tr -s ' ' | grep -q 'Of two primaries'; then
+		type_in "$(suggested | grep -m 1 'node=node1')" # of two primaries, the operator keeps the new one
 	else
 		type_in "$(suggested | grep -m 1 '^quorate plan')"
 	fi

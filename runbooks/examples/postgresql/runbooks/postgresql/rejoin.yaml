@@ -25,7 +25,11 @@ preconditions:
     check: inputs.node ~= nil
     message: >-
       quorate cannot tell which member must become a replica. Of two primaries, keep the one that
-      your clients use. Plan postgresql/rejoin for the other one, with --input node=NODE.
+      your clients use.
+    fix: >-
+      ${{ map(state.postgresql.leading[2] and state.postgresql.leading or list{}, function(n)
+        return { runbook = "postgresql/rejoin", inputs = { node = n },
+                 advice = "To give up the writes of " .. n } end) }}
   - id: primary
     check: >-
       not inputs.node or

@@ -24,7 +24,11 @@ preconditions:
     check: inputs.node ~= nil
     message: >-
       quorate cannot tell which member must become a replica. Of two primaries, keep the one that
-      your clients use. Plan redis/rejoin for the other one, with --input node=NODE.
+      your clients use.
+    fix: >-
+      ${{ map(state.redis.leading[2] and state.redis.leading or list{}, function(n)
+        return { runbook = "redis/rejoin", inputs = { node = n },
+                 advice = "To give up the writes of " .. n } end) }}
   - id: primary
     check: >-
       not inputs.node or
