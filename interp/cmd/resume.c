@@ -184,6 +184,14 @@ static bool same_runbook(struct app *c, struct taken *t) {
     return false;
 }
 
+/* A secret with `required: false` is not optional for a run that has begun with it. */
+static bool report_missing_secret(struct app *c, const struct input *in) {
+    struct diag *d = err_add(c->err, in->mark, "missing-input",
+                             "the run began with the secret '%s', and the journal does not store secrets", in->name);
+    diag_hint(c->err, d, "give it again with --input %s=@FILE", in->name);
+    return false;
+}
+
 /* Finds the inputs again. Most values come from the journal. The journal does not store values that contain secrets. quorate reads these values in the same way
  * as for a new run. */
 static bool inputs_again(struct app *c, const struct taken *t, const struct val **ret) {
@@ -198,6 +206,8 @@ static bool inputs_again(struct app *c, const struct taken *t, const struct val 
         const struct val *v = val_get(known ? then : now, name);
         if (known || (v && !val_is_null(v)))
             val_map_set(c->arena, given, name, v);
+        else if (input_is_secret(&t->rb->inputs[i]) && t->rb->inputs[i].def && !val_is_null(was))
+            return report_missing_secret(c, &t->rb->inputs[i]);
     }
     *ret = given;
     return true;
