@@ -326,7 +326,7 @@ static void count_acts(struct plan *p) {
         last = l;
         p->acts++;
         p->changes++;
-        p->modelled += l->is_in_change || l->step->neffects || (l->step->def && l->step->def->fn[FN_EFFECT]);
+        p->modelled += l->is_in_change || l->step->has_effect || (l->step->def && l->step->def->fn[FN_EFFECT]);
     }
 }
 

@@ -61,7 +61,7 @@ bool step_is_modelled(const struct step *st) {
     case STEP_ASK:
         return st->has_effect || st->prompt;
     case STEP_ACTION:
-        return st->neffects || st->def->fn[FN_EFFECT];
+        return st->has_effect || st->def->fn[FN_EFFECT];
     case STEP_GROUP:
     case STEP_FIRST_OF:
         return list_is_modelled(st->children, st->nchildren);
