@@ -332,7 +332,7 @@ static const struct val *predict_inputs(struct prediction *w, const struct frame
     const struct step *st = it->fan->step;
     struct evaluator ev = w->ev;
     ev.invalid = f->maybe ? NULL : ev.err;
-    const struct evaluated r = eval_inputs(&ev, f->at);
+    const struct evaluated r = (st->wait_def ? eval_wait_inputs : eval_inputs)(&ev, f->at);
     const char *secret = st->kind == STEP_COMMAND && r.value ? command_tells(r.value) : NULL;
     if (r.status == CALL_UNKNOWN || r.status == CALL_UNOBSERVED)
         err_add(ev.err, st->mark, "unobserved", "the step '%s' needs a fact that could not be observed: %s", it->path, r.detail);

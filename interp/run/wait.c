@@ -88,9 +88,9 @@ static void wait_look(struct live *l) {
 }
 
 void wait_start(struct live *l) {
-    const struct evaluated timeout = live_eval(l, eval_timeout);
-    if (!timeout.ok) {
-        wait_end(l, OUT_FAILED, timeout.why, NULL);
+    const struct evaluated timeout = live_eval(l, eval_timeout), inputs = live_eval(l, eval_wait_inputs);
+    if (!timeout.ok || !inputs.ok) {
+        wait_end(l, OUT_FAILED, timeout.ok ? inputs.why : timeout.why, NULL);
         return;
     }
     l->deadline = now_ms(l->x) + timeout.value->integer;

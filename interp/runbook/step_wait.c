@@ -13,6 +13,14 @@ static const struct def *find_wait(struct loading *ld, const struct val *uses) {
                : NULL;
 }
 
+/* Returns a template whose result is the default if the given expression is nil, as for the input of an action. */
+static const struct val *with_default(struct arena *a, const struct val *given, const struct val *fallback) {
+    const bool is_true = val_is(fallback, VAL_BOOL) && fallback->boolean;
+    const char *text = is_true ? "${{ with.given == nil or with.given }}" : "${{ with.given or with.fallback }}";
+    const struct val *values = val_map_with(a, val_map_with(a, val_map_new(a), "given", given), "fallback", fallback);
+    return substitute_template(&(struct substitution){.arena = a, .values = values, .mark = given->mark}, val_str(a, text));
+}
+
 /* Returns the given value or the default of each declared input. */
 static const struct val *input_values(struct arena *a, const struct def *wait, const struct val *with) {
     const struct val *declared = val_get(wait->decl, "inputs");
@@ -20,7 +28,10 @@ static const struct val *input_values(struct arena *a, const struct def *wait, c
     for (size_t i = 0; i < val_len(declared); i++) {
         const struct val_pair *p = &declared->map.pairs[i];
         const struct val *given = val_get(with, p->key), *fallback = val_get(p->val, "default");
-        val_map_set(a, values, p->key, !val_is_null(given) ? given : fallback ? def_value(a, p->val, fallback) : val_null());
+        fallback = fallback ? def_value(a, p->val, fallback) : val_null();
+        if (!val_is_null(fallback) && val_cstr(given) && strstr(val_cstr(given), "${{"))
+            given = with_default(a, given, fallback);
+        val_map_set(a, values, p->key, val_is_null(given) ? fallback : given);
     }
     return values;
 }

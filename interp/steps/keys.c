@@ -166,6 +166,27 @@ struct evaluated eval_wait(const struct evaluator *ev, struct origin o) {
                : r;
 }
 
+/* Without this check, a condition such as "this node is not a member" would hold at once for nil. */
+struct evaluated eval_wait_inputs(const struct evaluator *ev, struct origin o) {
+    const struct step *st = o.fan->step;
+    const struct val *declared = st->wait_inputs ? val_get(st->wait_def->decl, "inputs") : NULL;
+    struct evaluator quiet = *ev;
+    quiet.err = NULL; /* the keys that read an input report its errors */
+    for (size_t i = 0; i < val_len(declared); i++) {
+        const struct val_pair *p = &declared->map.pairs[i];
+        const struct tmpl *given = val_get_bool(p->val, "required", false) ? tmpl_at(st->wait_inputs, p->key) : NULL;
+        const struct evaluated r = eval_template(&quiet, o, "with", given);
+        if (!given || !r.ok || !val_is_null(r.value))
+            continue;
+        const char *why = arena_printf(ev->arena, "%s needs the input '%s', but this input has no value", st->wait_def->name,
+                                       p->key);
+        if (ev->invalid)
+            err_add(ev->invalid, tmpl_source(given)->mark, "missing-input", "%s", why);
+        return (struct evaluated){.status = CALL_OK, .why = why, .detail = why};
+    }
+    return absent;
+}
+
 struct evaluated eval_verify(const struct evaluator *ev, struct origin o) {
     return require(ev, o, "verify", o.fan->step->verify, true, "its 'verify' does not hold");
 }
