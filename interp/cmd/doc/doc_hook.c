@@ -55,9 +55,9 @@ void doc_kind(const char *kind) {
                                         [DEF_CAPABILITY] = "is a condition that a working cluster meets. Runbooks name it under `requires`, and `diagnose` checks it.",
                                         [DEF_FINDING] = "is a fault or a risk that `diagnose` looks for. Expressions can use it as a condition.",
                                         [DEF_FAMILY] = "describes a system. Its file is FAMILY/family.lua.",
-                                        [DEF_WAIT] = "is a `wait_for` step with a name. A step names it under `uses`, and can "
-                                                     "replace each key except `wait_for`. quorate evaluates the expressions of "
-                                                     "`with` again wherever the wait reads them.",
+                                        [DEF_WAIT] = ("is a `wait_for` step with a name. A step names it under `uses`, and can "
+                                                      "replace each key except `wait_for`. quorate evaluates the expressions of "
+                                                      "`with` again wherever the wait reads them."),
                                         [DEF_FUNC] = "is a pure function for expressions and for other Lua files."};
     for (int k = DEF_ACTION; k <= DEF_FUNC; k++) {
         if (strcmp(def_kind_name((enum def_kind)k), kind) != 0)
