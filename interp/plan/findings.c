@@ -145,6 +145,7 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault"));
     struct finding f = {.code = d->name, .layer = layer, .fault = strcmp(severity, "warning") != 0, .what = val_get_str(v, "what", NULL),
                         .evidence = val_get(v, "evidence"), .advice = val_get_str(v, "advice", NULL)};
+    f.is_cause = val_get_bool(d->decl, "is_cause", false);
     const struct val *advice = val_get(v, "advice");
     if (val_is(advice, VAL_MAP)) {
         f.remedy = (struct remedy){val_get_str(advice, "text", ""), val_get(advice, "fix")};
@@ -262,10 +263,12 @@ const struct finding *findings_first(const struct findings *f) {
     const struct finding *fault = NULL;
     for (size_t i = 0; i < f->n && !fault; i++)
         fault = f->list[i].fault ? &f->list[i] : NULL;
+    const struct finding *first = NULL;
     for (size_t i = 0; i < f->n; i++) {
         const struct finding *one = &f->list[i];
-        if (applies(one->repair) && (!fault || (one->fault && !strcmp(one->layer, fault->layer))))
-            return one;
+        if (applies(one->repair) && (!fault || (one->fault && !strcmp(one->layer, fault->layer))) &&
+            (!first || (one->is_cause && !first->is_cause)))
+            first = one;
     }
-    return fault;
+    return first ? first : fault;
 }

@@ -18,6 +18,7 @@ struct finding {
     const char *code;         /* the name of the finding or the capability, such as "db.no_quorum" */
     const char *layer;
     bool fault;               /* false: a warning */
+    bool is_cause;            /* other faults of the layer can be its symptoms */
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */
     const char *advice;       /* advice for the operator, or NULL */

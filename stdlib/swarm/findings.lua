@@ -339,6 +339,7 @@ findings.wrong_address = finding {
   description = "Other machines do not find this manager. This happens if its machine has a new address, or after a backup was restored on another machine.",
   see = { "https://github.com/moby/moby/issues/34306" },
   severity = "fault",
+  is_cause = true,
   needs = { "swarm" },
   when = function(state)
     local s, names, places = state.swarm, list{}, list{}

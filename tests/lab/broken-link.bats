@@ -39,7 +39,9 @@ well() {
 	unchanged diagnose 1 diagnose
 	# `diagnose` wraps its lines.
 	said diagnose | tr -s ' \n' ' ' | grep -E 'cannot reach each other\. .*Repair the network between node1 [^ ]+ and node2'
-	says_not diagnose 'plan swarm/recover-quorum'
+	# A forced cluster is only the last resort, for the time after the other manager is switched off.
+	said diagnose | tr -s ' \n' ' ' | sed -E 's/except node[12], and keep them off\. Then: quorate plan [^ ]+//' |
+		{ ! grep 'plan swarm/recover-quorum'; }
 	unchanged recover 4 run swarm/recover-quorum --yes --attest node1,node2 "${quick[@]}"
 	says recover 'Repair the network between node1 .*node2'
 	unchanged force 4 run swarm/recover-quorum --yes --input survivor=node1 --attest node2 "${quick[@]}"
