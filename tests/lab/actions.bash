@@ -13,10 +13,14 @@ inputs_of() {
 		END { for (i = 1; i <= n; i++) print names[i] required[i] }'
 }
 
-# Prints the calls that the tests must make. Each action needs one call with only its required inputs, and one call with all its inputs.
+# Prints the calls that the tests must make. Each action needs one call with only its required inputs.
+# Each input needs a call too. One call cannot have all inputs, because some exclude each other.
 to_run() {
 	local action
-	for action in $(actions); do printf '%s fewest\n%s all\n' "$action" "$action"; done | sort
+	for action in $(actions); do
+		echo "$action fewest"
+		inputs_of "$action" | awk -v action="$action" '{ print action, "with", $1 }'
+	done | sort
 }
 
 # ran ACTION INPUT...: records that the action has succeeded with these inputs.
@@ -25,7 +29,7 @@ ran() {
 	shift
 	given=$(printf '%s\n' "$@" | sort)
 	[[ $given != "$(inputs_of "$action" | sed -n 's/ required$//p' | sort)" ]] || echo "$action fewest" >>"$BATS_FILE_TMPDIR/ran"
-	[[ $given != "$(inputs_of "$action" | cut -d' ' -f1 | sort)" ]] || echo "$action all" >>"$BATS_FILE_TMPDIR/ran"
+	for given; do echo "$action with $given"; done >>"$BATS_FILE_TMPDIR/ran"
 }
 
 # act STATUS ACTION INPUT=YAML... [--OPTION...]: runs a runbook with only this action, and checks the exit status of the run. quorate explores no

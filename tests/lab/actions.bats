@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Runs every action of the library in a runbook of its own, once with only its required inputs and once with all its inputs. The tests read the results from
+# Runs every action of the library in a runbook of its own, with only its required inputs, and with each other input. The tests read the results from
 # the engines. The last test fails if an action or an input is missing from this file.
 
 bats_require_minimum_version 1.5.0
@@ -182,7 +182,7 @@ ended() {
 	same "node1 node2 node3 node4 node5" hosts
 	act 0 swarm.remove_node "node_id=$id" name=node5 left=true may_return=true via=node1
 	same "node1 node2 node3 node4" hosts
-	act 0 swarm.leave node=node5 "node_id=$(id_of node5)" replaced_by=node1 via=node5
+	act 0 swarm.leave node=node5 "node_id=$(id_of node5)" replaced_by=node1 via=node5 locked=false
 	same inactive swarm_of node5 .LocalNodeState
 	act 0 swarm.join node=node5 role=worker labels='{ zone: b }' availability=pause left=true old_addresses=true via=node1 \
 		"advertise_addr=$address" "listen_addr='$address:2400'" "data_path_addr=$address"
@@ -339,7 +339,8 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	act 1 dtr.remove "existing_replica=$key" "replicas=['000000000005']" protect_images=true
 	says act 'quorate removed no replica'
 	same "000000000004 000000000005" replicas
-	act 0 dtr.remove "existing_replica=$key" "replicas=['000000000005']" protect_images=false "${dtr[@]}" "${extra[@]}"
+	act 0 dtr.remove "existing_replica=$key" "replicas=['000000000005']" nodes='[node5]' protect_images=false \
+		"${dtr[@]}" "${extra[@]}"
 	tool_got node5 remove
 	same 000000000004 replicas
 	same "" replicas_on node5
@@ -423,6 +424,24 @@ ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
 	same "$address:2377 $address" addresses_of node1
 }
 
-@test "each action was tested with only its required inputs and with all inputs" {
+@test "swarm.leave works without a leader, and swarm.clear_directory deletes old state" {
+	replace node3
+	until_ 30 docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "10.99.$QUORATE_LAB_NET.1:2377"
+	managers_are node1 node3
+	cp -a "$root/swarm" "$work/old-swarm"
+	"$lab" sever node1 node3
+	until_ 60 no_quorum node1
+	until_ 60 no_quorum node3
+	act 0 swarm.leave node=node3 survivor=node1
+	same inactive swarm_of node3 .LocalNodeState
+	"$lab" heal node1 node3
+	docker_on node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
+	until_ 60 same node1 reachable_managers
+	cp -a "$work/old-swarm/." "$root/swarm"
+	act 0 swarm.clear_directory node=node3
+	same "" ls -A "$root/swarm"
+}
+
+@test "each action was tested with only its required inputs, and with each input" {
 	same "$(to_run)" sort -u "$BATS_FILE_TMPDIR/ran"
 }
