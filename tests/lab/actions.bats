@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# Runs every action of the library in a runbook of its own, with only its required inputs, and with each other input. The tests read the results from
-# the engines. The last test fails if an action or an input is missing from this file.
+# Runs every action of the library in a runbook of its own, with only its required inputs, and with each other input. The tests
+# read the results from the engines. The last test fails if an action or an input is missing from this file.
 
 bats_require_minimum_version 1.5.0
 load scenario

@@ -13,8 +13,9 @@ def ended_tasks:
 
 # Whether a step of the plan announces the end of this task. Without a quorum, a plan cannot list the services on a node.
 def is_named($plan):
-  . as $task | any($plan.lines[] | select(.will != "skip" and (.title + .destroys | contains("task")));
-    .with.service == $task.service or .with.node == $task.node and ((.title + " " | gsub("[,.] "; " ") | contains(" of \($task.service) ")) or $plan.before.swarm.quorum.held != true));
+  . as $task | any($plan.lines[] | select(.will != "skip" and (.title + .note + .destroys | contains("task")));
+    .with.service == $task.service or .with.node == $task.node and
+    ((.title + " " + .note + " " | gsub("[,.] "; " ") | contains(" of \($task.service) ")) or $plan.before.swarm.quorum.held != true));
 
 def unnamed(tasks): plan as $plan | [tasks | select(is_named($plan) | not) | "\(.service) on \(.node)"] | unique | join(", ");
 
