@@ -15,7 +15,8 @@ def ended_tasks:
 def is_named($plan):
   . as $task | any($plan.lines[] | select(.will != "skip" and (.title + .note + .destroys | contains("task")));
     .with.service == $task.service or .with.node == $task.node and
-    ((.title + " " + .note + " " | gsub("[,.] "; " ") | contains(" of \($task.service) ")) or $plan.before.swarm.quorum.held != true));
+    ((.title + " " + .note + " " | gsub("[,.] "; " ") | contains(" of \($task.service) ")) or
+      $plan.before.swarm.quorum.held != true));
 
 def unnamed(tasks): plan as $plan | [tasks | select(is_named($plan) | not) | "\(.service) on \(.node)"] | unique | join(", ");
 
