@@ -37,7 +37,7 @@ struct http_result {
     const char *certificate; /* with wants_certificate: the server's certificate as PEM; or NULL */
     int64_t elapsed_ms;
     bool sent;              /* false: no part of the request was sent, so the request has changed nothing */
-    bool is_unreachable;    /* there is no route to the machine, or it has not reacted to the connection */
+    bool is_unreachable;    /* no route leads to the machine, or it has not reacted to the connection */
     bool is_port_closed;    /* with HTTP_CONNECT: nothing listens on the port or socket. For an engine: at any of its URLs */
     bool names_url;         /* `message` has the URLs that were tried */
     bool refused;           /* a server runs, but does not let quorate in: TLS has failed, or the answer is not HTTP */

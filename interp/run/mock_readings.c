@@ -39,7 +39,7 @@ static bool check_answer(struct arena *a, const struct runbook *rb, const struct
     const struct val *answer, bool is_first, struct err *err) {
     static const struct field more[] = {
         {"after", F_STRING, false, "the step after whose success this answer begins", NULL, NULL},
-        {"unreachable", F_BOOL, false, "true: there is no answer, so the value is unobserved", NULL, NULL}, {0}};
+        {"unreachable", F_BOOL, false, "true: the reading gets no answer, so the value is unobserved", NULL, NULL}, {0}};
     if (!mock_check_outputs(&part->reading->step, name, answer, more, err))
         return false;
     const struct val *after = val_get(answer, "after");
@@ -113,7 +113,7 @@ bool reading_mocks_judge(const struct reading_mocks *m, const struct val *writte
 static const struct val *value_of(struct reading_mocks *m, const struct mocked *r, const struct cursor *c, struct arena *a) {
     const struct val *answer = val_at(c->answers, c->position);
     if (val_get_bool(answer, "unreachable", false))
-        return val_unobserved(a, "rehearsed: there is no answer");
+        return val_unobserved(a, "rehearsed: the reading gets no answer");
     struct val *own = val_map_new(a);
     for (const struct val_pair *p = answer->map.pairs; p && p < answer->map.pairs + val_len(answer); p++)
         if (strcmp(p->key, "after") != 0 && strcmp(p->key, "unreachable") != 0)

@@ -67,7 +67,7 @@ const char *git_init(struct arena *a, const char *dir) {
 
 /* Why a file does not count as a file of its commit. */
 struct git_objection {
-    const char *text; /* continues a sentence about the file. NULL: there is no objection */
+    const char *text; /* continues a sentence about the file. NULL: quorate does not object */
     bool git_failed;  /* quorate does not know whether the file has changed */
 };
 

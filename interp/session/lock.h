@@ -25,7 +25,7 @@ void lock_wait(struct app *c, struct lock_waiting *w); /* runs the loop until `o
 const char *const *lock_inventory(struct app *c);
 /* Whether a probe or an action of the runbook, or of a runbook that it uses, can send requests to engines. */
 bool runbook_uses_engines(struct app *c, const struct runbook *rb);
-/* These two return a lock that is not yet acquired, or NULL if no node can have it. `held` is as in quorum_lock_spec. */
+/* These two return a lock that the caller must acquire, or NULL if no node can have it. `held` is as in quorum_lock_spec. */
 struct quorum_lock *lock_on_engines(struct app *c, const char *run_id, const char *const *held);
 /* The lock is on the members with a shell of the clusters in which rb promotes or fences. rb NULL: of all clusters. */
 struct quorum_lock *lock_on_members(struct app *c, const struct runbook *rb, const char *run_id, const char *const *held);

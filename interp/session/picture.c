@@ -24,7 +24,7 @@ struct picture_line picture_line_of(struct app *c, const struct model *state, co
     return (struct picture_line){text ? call_on_part(c, state, part, "heading") : NULL, text};
 }
 
-/* Describes a part with the value v. If v is NULL, the value is unknown, and there is no line. */
+/* Describes a part with the value v. If v is NULL, the value is unknown, and the picture gets no line. */
 static struct picture_line picture_of_value(void *ud, const char *part, const struct val *v) {
     struct app *c = ud;
     if (!v)

@@ -24,7 +24,7 @@ static bool check_name(struct app *c) {
     const struct val *all = list_examples(c->arena);
     if (val_get(all, c->opt.example))
         return true;
-    struct diag *d = err_add(c->err, mark_none(), "usage", "there is no example '%s'. These examples exist:", c->opt.example);
+    struct diag *d = err_add(c->err, mark_none(), "usage", "unknown example '%s'. These examples exist:", c->opt.example);
     for (size_t i = 0; i < val_len(all); i++)
         diag_note(c->err, d, "%-16s %s", all->map.pairs[i].key, val_cstr(all->map.pairs[i].val));
     return false;
