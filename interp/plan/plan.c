@@ -173,15 +173,6 @@ const char *step_title(struct arena *a, struct loader *ld, const struct step *st
 
 /* ---- attestations ---- */
 
-bool names_has(const struct val *list, const char *name) {
-    for (size_t i = 0; i < val_len(list); i++) {
-        const char *s = val_cstr(val_at(list, i));
-        if (s && !strcmp(s, name))
-            return true;
-    }
-    return false;
-}
-
 const struct val *names_as_set(struct arena *a, const struct val *list) {
     struct val *set = val_map_new(a);
     for (size_t i = 0; i < val_len(list); i++)

@@ -145,8 +145,6 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
 const char *text_with(struct arena *a, const char *text, const struct val *values);
 /* The title of a plan line: the step's own title, or else a description of the step, or else its ID. */
 const char *step_title(struct arena *a, struct loader *ld, const struct step *st, const struct scope *scope, const struct val *with);
-/* Whether a list of strings contains the name. */
-bool names_has(const struct val *list, const char *name);
 /* Converts a list of names to a map {name: true}, which is the form of state.attested. */
 const struct val *names_as_set(struct arena *a, const struct val *list);
 /* Whether the operator has accepted the risk of this rule. accepted: a list of names that ends with NULL; or NULL. */

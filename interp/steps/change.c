@@ -4,13 +4,6 @@
 
 #include <string.h>
 
-static bool has_text(const struct val *list, const char *text) {
-    for (size_t i = 0; i < val_len(list); i++)
-        if (val_cstr(val_at(list, i)) && !strcmp(val_cstr(val_at(list, i)), text))
-            return true;
-    return false;
-}
-
 struct evaluated eval_change(const struct evaluator *ev, struct origin o) {
     const struct member_change *change = o.fan->step->change;
     struct evaluated r = eval_template(ev, o, NULL, change ? change->with : NULL);
@@ -19,7 +12,7 @@ struct evaluated eval_change(const struct evaluator *ev, struct origin o) {
         const char *name = v ? val_cstr(val_as_text(ev->arena, v)) : NULL;
         if (!tmpl_at(change->with, *key) || val_unknown_provider(v))
             continue;
-        if (name && has_text(change->cluster->members, name)) {
+        if (name && names_has(change->cluster->members, name)) {
             r.value = val_map_with(ev->arena, r.value, *key, val_str(ev->arena, name));
             continue;
         }
@@ -58,7 +51,7 @@ size_t change_objections(struct arena *a, struct library *lib, const struct mode
     (void)library_of_kind(lib, DEF_RULE, &rules, &nrules, err_new(a)); /* the exploration reports rules that cannot be loaded */
     *ret = arena_array(a, struct change_objection, nrules + 1);
     for (size_t i = 0; i < nrules; i++) {
-        if (!rules[i]->fn[FN_REFUSES] || !has_text(val_get(rules[i]->decl, "needs"), st->change->cluster->name))
+        if (!rules[i]->fn[FN_REFUSES] || !names_has(val_get(rules[i]->decl, "needs"), st->change->cluster->name))
             continue;
         struct call_signal sig = {0};
         struct err *errors = err_new(a);

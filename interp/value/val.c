@@ -363,3 +363,12 @@ void val_digest(const struct val *v, char ret_hex[33]) {
     const struct hash h = hash_of(v ? v : val_null());
     snprintf(ret_hex, 33, "%016" PRIx64 "%016" PRIx64, h.hi, h.lo);
 }
+
+bool names_has(const struct val *list, const char *name) {
+    for (size_t i = 0; i < val_len(list); i++) {
+        const char *s = val_cstr(val_at(list, i));
+        if (s && !strcmp(s, name))
+            return true;
+    }
+    return false;
+}

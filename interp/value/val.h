@@ -123,4 +123,7 @@ const char *val_kind_name(enum val_kind k); /* for messages: "a string", "a list
  * there is no limit. val_show does not escape control characters, so the caller must print the text with buf_add_visible. */
 void val_show(const struct val *v, struct buf *out, size_t max);
 
+/* Whether a list of strings contains the name. */
+bool names_has(const struct val *list, const char *name);
+
 #endif
