@@ -88,7 +88,8 @@ static bool is_to_begin(const struct plan_line *l) {
 }
 
 /* Whether the plan cannot predict how a wait, a `verify` or a postcondition ends. An action without an `effect` makes this prediction impossible, because the
- * action may change any fact. The plan then assumes a success, but the rehearsal evaluates the condition. */
+ * action may change any fact. So does an action that the run may or may not reach. The plan then assumes a success, but the
+ * rehearsal evaluates the condition. */
 static bool is_open(const struct plan *p) {
     bool blind = false, checked = false;
     for (size_t i = 0; i < p->nlines; i++) {
@@ -96,7 +97,7 @@ static bool is_open(const struct plan *p) {
         const struct step *st = l->step;
         if ((l->will == WILL_WAIT && l->known == KNOWN_UNKNOWN && !l->holds) || (st->kind == STEP_RUNBOOK && st->sub->npost && !step_is_modelled(st)))
             return true;
-        blind |= st->kind == STEP_ACTION && !st->def->fn[FN_EFFECT] && l->will == WILL_RUN;
+        blind |= st->kind == STEP_ACTION && (l->will == WILL_MAYBE || (!st->def->fn[FN_EFFECT] && l->will == WILL_RUN));
         checked |= st->verify || (st->kind == STEP_RUNBOOK && st->sub->npost);
     }
     return blind && checked;
