@@ -7,7 +7,7 @@ local capabilities = {}
 local function without_leader(s)
   local r = list{}
   for name, e in pairs(s.engines) do
-    if e.answers and e.local_state == "error" then r[#r + 1] = name .. " has an error (" .. lib.own_words(tostring(e.error)) .. ")" end
+    if e.answers and e.local_state == "error" then r[#r + 1] = name .. " has an error (" .. lib.error_text(e) .. ")" end
   end
   return #r > 0 and lib.sentences(r) or "the state of the nodes is not known, because quorate found no leader"
 end

@@ -165,9 +165,10 @@ findings.even_managers = finding {
 -- ---- managers and workers --------------------------------------------------------------------------------------------
 
 -- The advice for a node whose engine reports a swarm error.
-local function advice_for_error(name, text)
-  local missing = swarm.missing_address(text)
+local function advice_for_error(name, e)
+  local missing = swarm.missing_address(e.error)
   if missing then return "Give " .. name .. " the address " .. missing .. " again, and restart its engine" end
+  if not e.error then return "Restart the engine of " .. name .. ". This stops its tasks" end -- see lib.error_text
   return "If you can, repair the cause that the engine of " .. name .. " reports"
 end
 
@@ -185,11 +186,10 @@ findings.engine_error = finding {
     local held, expired, managers = seen(s.quorum, "held"), swarm.expired_nodes(s), has_quorum(s) and swarm.broken_managers(s) or list{}
     local waits_for_quorum, outside = held == false or held == nil and #swarm.locked_engines(s) > 0, swarm.outside_engines(s)
     for name, e in pairs(s.engines) do
-      local found = { evidence =
-                      list{ lib.own_words(tostring(e.error or "the engine reports no reason")), held == nil and in_doubt or nil },
+      local found = { evidence = list{ lib.error_text(e), held == nil and in_doubt or nil },
                       fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
-        found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, found.evidence[1])
+        found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, e)
         if contains(managers, name) then found.fix = #swarm.with_foreign_state(s, list{ name }) == 0 and replace_manager or
           found.fix end
       elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then

@@ -54,6 +54,13 @@ local function add_managers(s, total, chosen, named, wanted)
            advice = "To get " .. total .. " managers, add " .. text.names(names) .. table.concat(risks) }
 end
 
+-- The repair does not add managers, so its run would be the operator's last command, and leave the swarm with too few of them.
+local function after_repair(s, wanted)
+  local repair = swarm.repair_fix(s)
+  local lacks = repair and wanted and s.quorum.voters < wanted
+  return list{ repair, lacks and { advice = "Afterwards, to add managers", runbook = "swarm/add-managers" } or nil }
+end
+
 -- The first fix uses only machines that can become managers without harm to a service. If these machines are too few, a second
 -- fix names other workers, too.
 fixes.manager_fixes = func {
@@ -62,7 +69,8 @@ fixes.manager_fixes = func {
     "possible up to `wanted`. By default, `wanted` is the next odd number. " ..
     "names: the machines that the operator has named, which were too few",
   call = function(s, wanted, names)
-    if not has_one_leader(s) or not swarm.managers_agree(s) then return list{ swarm.repair_fix(s) } end
+    if not has_one_leader(s) then return list{ swarm.repair_fix(s) } end
+    if not swarm.managers_agree(s) then return after_repair(s, not names and wanted) end
     local risky
     for total = odd_at_most(math.max(wanted or 1, swarm.next_manager_count(s))), s.quorum.voters + 1, -2 do
       local chosen = swarm.new_managers(s, total, {}, "zone")

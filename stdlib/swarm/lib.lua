@@ -66,6 +66,11 @@ function lib.state_text(name, e)
   return name .. (e.local_state == "error" and " has an error" or " is " .. tostring(e.local_state))
 end
 
+-- The reason why an engine is in the state "error". The reason is empty if the engine's swarm component has ended and restarted
+-- by itself, because the state then lasts until the engine restarts (cancelReconnect in
+-- https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go; seen on Docker Engine 28.5.2 after a demotion).
+function lib.error_text(e) return e.error and lib.own_words(e.error) or "the engine reports no reason" end
+
 -- Only these words get a capital letter, because a text can also begin with the name of a node or a file.
 local first_words = { the = "The", no = "No", two = "Two", service = "Service", services = "Services" }
 

@@ -157,7 +157,7 @@ observation.preflight_warnings = func {
 -- The problem of one engine in a swarm with one leader, or nil.
 local function engine_trouble(s, name, e)
   if e.local_state == "pending" or e.local_state == "error" or e.local_state == "locked" then
-    return lib.state_text(name, e) .. (e.error and " (" .. lib.own_words(e.error) .. ")" or "")
+    return lib.state_text(name, e) .. ((e.error or e.local_state == "error") and " (" .. lib.error_text(e) .. ")" or "")
   end
   if e.cluster_id and s.cluster.id and e.cluster_id ~= s.cluster.id then return name .. " is in another swarm, " .. e.cluster_id end
   local m = e.node_id and s.managers[e.node_id]

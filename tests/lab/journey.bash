@@ -99,12 +99,14 @@ suggested() {
 }
 
 # follow [REGEX]: types the first suggested command, until a run or a diagnosis ends with status 0. If several commands are
-# suggested, the operator prefers one that matches REGEX. Only a finding (1) and remaining work (11) may come between. Sets
-# `quorum_after` to the seconds from the start of a run until it has forced a new cluster.
+# suggested, the operator prefers one that matches REGEX. Only a finding (1) and remaining work (11) may come between. The
+# operator types a command that is suggested for afterwards at the end. Sets `quorum_after` to the seconds from the start of a run
+# until it has forced a new cluster.
 follow() {
-	local line forced_at
+	local line forced_at later='' next=''
 	while :; do
-		line=$({ suggested | grep -E -- "${1:-.}" || suggested; } | head -n 1)
+		line=${next:-$({ suggested | grep -E -- "${1:-.}" || suggested; } | head -n 1)} next=''
+		later=$(said "$screen" | sed -nE 's/^Afterwards, [^:]*: (quorate .*)/\1/p' | grep . || echo "$later")
 		[[ $line ]] || { echo "$screen suggests no command"; return 1; }
 		((typed < 16)) || { echo "too many commands"; return 1; }
 		type_in "$line"
@@ -112,7 +114,7 @@ follow() {
 		# shellcheck disable=SC2034
 		[[ ! $forced_at ]] || quorum_after=$((($(date -ud "$forced_at" +%s) - began + 86400) % 86400))
 		case $(cut -d' ' -f2 <<<"$line"):$(status_of "$screen") in
-		run:0 | diagnose:0) return ;;
+		run:0 | diagnose:0) [[ $later ]] || return 0; next=$later later='' ;;
 		plan:0 | diagnose:1 | run:11) ;;
 		*) echo "'$line' ended with status $(status_of "$screen")"; return 1 ;;
 		esac

@@ -162,6 +162,17 @@ test("the message about a node that is down says what to do", function()
   assert(ailment(s):find("node3 is disconnected according to the leader, but its engine runs (403: forbidden)", 1, true))
 end)
 
+test("a swarm that needs a repair and more managers gets both fixes, in this order", function()
+  local s = whole({ 1 })
+  s.engines.node2 = { answers = true, control = false, local_state = "error", node_id = "id2", members = {} }
+  s.nodes.id2 = { name = "node2", role = "worker", in_raft = false, state = "ready", ghost = false }
+  local function runbooks(...) return table.concat(E.map(swarm.manager_fixes(s, ...), "runbook"), " ") end
+  same("swarm/reset-node swarm/add-managers", runbooks(3))
+  same("swarm/reset-node", runbooks(1))
+  same("swarm/reset-node", runbooks(3, list{}))
+  same("node2 has an error (the engine reports no reason)", swarm.problem_summary(s))
+end)
+
 test("without a leader, only engines with an error show an unhealthy node", function()
   local s = lost(m3, { 1 })
   assert(ailment(s):find("not known", 1, true))

@@ -117,6 +117,12 @@ test("a broken manager is replaced, unless only its certificate has expired", fu
   same("certificate fault: The certificate of node3 has expired", only(broken("certificate (1 - x) not valid after Mon, 02 Feb 2026")))
 end)
 
+test("an engine in the state error that reports no reason is restarted", function()
+  local f = swarm.engine_error.when(state(function(s) s.engines.node3.local_state = "error" end))[1]
+  same("the engine reports no reason", f.evidence[1])
+  same("Restart the engine of node3. This stops its tasks", f.advice)
+end)
+
 test("more managers are suggested if there are enough machines", function()
   local function single(machines)
     return function(s)
