@@ -49,11 +49,12 @@ unlock() {
 	for node in $(engines_up); do docker_on "$node" volume rm -f quorate-lock >/dev/null; done
 }
 
-# Succeeds when no remaining timer can start the engine.
+# Succeeds when no timer of the newest run can start the engine. A timer that has fired repeats a failed start command, so its
+# process must have ended, too. This machine also sees the processes of the nodes.
 timers_over() {
-	local look='ls -d /run/quorate-timer-*/armed /run/quorate-timer-*/renew.* 2>/dev/null | grep -F "$1" || true'
-	same "" sh -c "$look" sh "$(newest | head -n 1 | jq -r .run)"
-	same "" "$lab" ssh node3 "sh -c '$look' sh ''"
+	local run look='ls -d /run/quorate-timer-*/armed /run/quorate-timer-*/renew.* 2>/dev/null | grep -F "$1" || true'
+	run=$(newest | head -n 1 | jq -r .run)
+	same "" sh -c "$look" sh "$run" && same "" "$lab" ssh node3 "sh -c '$look' sh ''" && ! pgrep -f "quorate-timer-$run"
 }
 three_managers() { same "node1 node2 node3" eval 'reachable_managers | xargs'; }
 # Checks the managers again after 5 s, in case one of them becomes unreachable again.
