@@ -103,7 +103,9 @@ findings.no_quorum = finding {
     else
       local enough = #off > 0 and q.answering + #off >= q.needed
       found.advice = enough and "If you can, start " .. names_text(off) .. ". Then the quorum returns without a repair" or nil
-      found.fix = { runbook = "swarm/recover-quorum" }
+      -- No machine can join a survivor with a new address, until swarm/change-address has run. That runbook needs the quorum.
+      local has_moved = swarm.wrong_advertised_address(s, (s.engines[swarm.best_survivor(s)] or {}).node_id or "")
+      found.fix = { runbook = "swarm/recover-quorum", inputs = has_moved and { managers = 1, rejoin_as_workers = false } or nil }
     end
     return list{ found }
   end,
@@ -172,9 +174,6 @@ local function advice_for_error(name, e)
   return "If you can, repair the cause that the engine of " .. name .. " reports"
 end
 
--- If UCP is installed, prefer UCP's runbook, because that runbook also protects the quorum of UCP's databases.
-local replace_manager = list{ { runbook = "ucp/replace-manager" }, { runbook = "swarm/replace-manager" } }
-
 local in_doubt = "So it is not known whether the swarm has its quorum"
 
 findings.engine_error = finding {
@@ -190,8 +189,7 @@ findings.engine_error = finding {
                       fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
         found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, e)
-        if contains(managers, name) then found.fix = #swarm.with_foreign_state(s, list{ name }) == 0 and replace_manager or
-          found.fix end
+        if contains(managers, name) and #swarm.with_foreign_state(s, list{ name }) == 0 then lib.with_replacement(s, found) end
       elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then
         found.what = name .. " is not connected to the swarm yet"
         found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"
@@ -257,8 +255,8 @@ findings.manager_unavailable = finding {
       local names = names_text(map(silent, function(x) return x.name end))
       local evidence = map(silent, function(x) return x.text end)
       evidence[#evidence + 1] = counts[1]
-      r[#r + 1] = { what = plural(#silent, "The manager " .. names .. " is", "The managers " .. names .. " are") .. " not available", evidence = evidence,
-                    advice = "If you can, start " .. names, fix = replace_manager }
+      local what = plural(#silent, "The manager " .. names .. " is", "The managers " .. names .. " are") .. " not available"
+      r[#r + 1] = lib.with_replacement(s, { what = what, evidence = evidence, advice = "If you can, start " .. names })
     end
     return r
   end,

@@ -142,9 +142,9 @@ findings.stale_record = finding {
       local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in " ..
                       "a minute"
       if n.ghost and n.in_raft then
-        r[#r + 1] = { what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
-                      evidence = list{ tostring(n.why), "node ID " .. id },
-                      fix = list{ { runbook = "ucp/replace-manager" }, { runbook = "swarm/replace-manager" } } }
+        r[#r + 1] = lib.with_replacement(s, {
+          what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
+          evidence = list{ tostring(n.why), "node ID " .. id } })
       elseif n.ghost then
         r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
                       advice = not clean and not_yet or nil }

@@ -64,12 +64,21 @@ resetting.reset_items = func {
   end,
 }
 
+resetting.wrong_advertised_address = func {
+  summary = "wrong_advertised_address(swarm, id) → a manager's address in the swarm, if its engine and the site name another one",
+  call = function(s, id)
+    local e, advertised = lib.engine_of(s, id), address.host((s.managers[id] or {}).addr)
+    local is_wrong = e and advertised and e.address and not address.same_host(advertised, e.address) and
+      not address.same_host(advertised, e.site_address)
+    return is_wrong and advertised or nil
+  end,
+}
+
 resetting.obstacle_to_joining = func {
   summary = "obstacle_to_joining(swarm) → why a machine that leaves could not join again, and what to do; or \"\"",
   call = function(s)
-    local leader, advertised = lib.engine_of(s, s.leader or ""), address.host((s.managers[s.leader or ""] or {}).addr)
-    if leader and advertised and leader.address and not address.same_host(advertised, leader.address) and
-        not address.same_host(advertised, leader.site_address) then
+    local advertised = swarm.wrong_advertised_address(s, s.leader or "")
+    if advertised then
       return "No machine can join, because the swarm advertises its leader at " .. advertised .. ". Give " ..
         swarm.leader_name(s) .. " this old address"
     end

@@ -117,6 +117,29 @@ test("a broken manager is replaced, unless only its certificate has expired", fu
   same("certificate fault: The certificate of node3 has expired", only(broken("certificate (1 - x) not valid after Mon, 02 Feb 2026")))
 end)
 
+test("a manager is not replaced while the swarm advertises its leader at a wrong address", function()
+  local f = swarm.engine_error.when(state(function(s)
+    s.engines.node3 = { answers = true, local_state = "error", error = "broken log", members = {} }
+    s.managers.id3.answers, s.managers.id3.reachability, s.managers.id1.addr = false, "unreachable", "10.9.9.9:2377"
+  end))[1]
+  same(nil, f.fix)
+  assert(f.advice:find("Give node1 this old address", 1, true))
+end)
+
+test("a survivor with a new address is recovered alone, unless only the site has another address", function()
+  local function inputs(own)
+    return swarm.no_quorum.when(state(function(s)
+      s.quorum.held, s.quorum.answering, s.leader = false, 1, nil
+      s.engines.node2, s.engines.node3 = { answers = false, members = {} }, { answers = false, members = {} }
+      s.managers.id2.answers, s.managers.id3.answers = false, false
+      s.engines.node1.address, s.engines.node1.site_address, s.engines.node1.leader = own, "10.9.9.9", nil
+    end), now)[1].fix.inputs
+  end
+  same(1, inputs("10.9.9.9").managers)
+  same(false, inputs("10.9.9.9").rejoin_as_workers)
+  same(nil, inputs("10.0.0.1"))
+end)
+
 test("an engine in the state error that reports no reason is restarted", function()
   local f = swarm.engine_error.when(state(function(s) s.engines.node3.local_state = "error" end))[1]
   same("the engine reports no reason", f.evidence[1])
