@@ -10,7 +10,8 @@ local function has_quorum(s) return seen(s.quorum, "held") == true and not s.spl
 
 local is_broken = library "swarm/identity".is_broken
 
-local function reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
+local repairs = library "swarm/repairs"
+local reset = repairs.reset
 
 -- Gives a finding the way forward for a swarm without an intact manager.
 local function with_restore(found, state, now)
@@ -189,7 +190,9 @@ findings.engine_error = finding {
                       fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
         found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, e)
-        if contains(managers, name) and #swarm.with_foreign_state(s, list{ name }) == 0 then lib.with_replacement(s, found) end
+        if contains(managers, name) and #swarm.with_foreign_state(s, list{ name }) == 0 then
+          repairs.with_replacement(s, found)
+        end
       elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then
         found.what = name .. " is not connected to the swarm yet"
         found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"
@@ -256,7 +259,7 @@ findings.manager_unavailable = finding {
       local evidence = map(silent, function(x) return x.text end)
       evidence[#evidence + 1] = counts[1]
       local what = plural(#silent, "The manager " .. names .. " is", "The managers " .. names .. " are") .. " not available"
-      r[#r + 1] = lib.with_replacement(s, { what = what, evidence = evidence, advice = "If you can, start " .. names })
+      r[#r + 1] = repairs.with_replacement(s, { what = what, evidence = evidence, advice = "If you can, start " .. names })
     end
     return r
   end,

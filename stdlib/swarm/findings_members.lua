@@ -4,7 +4,8 @@ local text = library "common/text"
 local names_text, plural = text.few_names, text.plural
 local findings = {}
 
-local function reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
+local repairs = library "swarm/repairs"
+local reset = repairs.reset
 
 local function manager_addresses(e) return names_text(sorted(values(e.members))) end
 
@@ -142,7 +143,7 @@ findings.stale_record = finding {
       local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in " ..
                       "a minute"
       if n.ghost and n.in_raft then
-        r[#r + 1] = lib.with_replacement(s, {
+        r[#r + 1] = repairs.with_replacement(s, {
           what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
           evidence = list{ tostring(n.why), "node ID " .. id } })
       elseif n.ghost then

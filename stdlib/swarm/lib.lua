@@ -71,15 +71,6 @@ end
 -- https://github.com/moby/moby/blob/v20.10.24/daemon/cluster/noderunner.go; seen on Docker Engine 28.5.2 after a demotion).
 function lib.error_text(e) return e.error and lib.own_words(e.error) or "the engine reports no reason" end
 
--- Gives a finding the fix that replaces a manager, or the advice that must come first. If UCP is installed, UCP's runbook is
--- preferred, because that runbook also protects the quorum of UCP's databases.
-function lib.with_replacement(s, found)
-  local obstacle = swarm.obstacle_to_joining(s)
-  found.fix = obstacle == "" and list{ { runbook = "ucp/replace-manager" }, { runbook = "swarm/replace-manager" } } or nil
-  if obstacle ~= "" then found.advice = (found.advice and found.advice .. ". " or "") .. obstacle end
-  return found
-end
-
 -- Only these words get a capital letter, because a text can also begin with the name of a node or a file.
 local first_words = { the = "The", no = "No", two = "Two", service = "Service", services = "Services" }
 
