@@ -111,4 +111,16 @@ test("the next number of managers is odd and tolerates one more failure", functi
   for now, wanted in pairs{ 3, 3, 5, 5, 7 } do same(wanted, swarm.next_manager_count{ quorum = { voters = now } }) end
 end)
 
+test("a missing list of networks does not prove that an engine has removed its old network", function()
+  local old = ok{ { Id = "n1", Name = "back", Scope = "swarm" } }
+  local function waits(own, managers)
+    local ctx = engines.world({ node1 = { ["/networks"] = managers }, node2 = { ["/networks"] = own } }, { "node1", "node2" })
+    return (pcall(E.library "swarm/old_networks".wait_for_removal, ctx, "node2", ctx.docker("node1")))
+  end
+  same(true, waits(function(t) return t < 3 and old or ok{} end, old))
+  same(true, waits(old, ok{}), "the network belongs to another swarm")
+  same(false, waits(old, engines.no(500, "busy")))
+  same(false, waits(function(t) return t == 0 and old or engines.no(500, "busy") end, old))
+end)
+
 H.run()

@@ -4,16 +4,22 @@
 -- network with the old address of its load balancer. The swarm can assign this address again, and the new tasks of the node may
 -- reach no other task (seen on Docker Engine 28.5.2). The API cannot delete the networks, because it sends this request to a
 -- manager.
+--
+-- If the node's record changes while the engine leaves, the engine can keep its ingress network until it restarts: the removal
+-- waits behind a setup that waits for the next join (setupIngress in
+-- https://github.com/moby/moby/blob/v20.10.24/daemon/network.go). After that join, the removal fails if a task has already
+-- attached (seen on Docker Engine 20.10.24).
 
 local text, swarm_lib = library "common/text", library "swarm"
 local lib = {}
 
 local patience = 30 -- seconds
 
--- The names of an engine's swarm networks, by ID. Empty if the engine does not list its networks.
+-- The names of an engine's swarm networks, by ID. nil if the engine does not list its networks.
 local function read_networks(engine)
   local got, r = engine:get("/networks", { timeout = 20 }), {}
-  for _, n in ipairs(got.ok and type(got.body) == "table" and got.body or {}) do
+  if not got.ok or type(got.body) ~= "table" then return nil end
+  for _, n in ipairs(got.body) do
     if n.Scope == "swarm" then r[n.Id] = n.Name end
   end
   return r
@@ -23,11 +29,11 @@ end
 -- swarm.
 function lib.wait_for_removal(ctx, node, manager)
   local left = read_networks(ctx.docker(node))
-  if next(left) == nil then return end
-  local used = read_networks(manager)
+  if next(left or {}) == nil then return end
+  local used = read_networks(manager) or left
   ctx.progress("waiting until the engine has removed its old networks")
   local is_clean = swarm_lib.poll(ctx, patience, 0.5, function()
-    left = filter(read_networks(ctx.docker(node)), function(_, id) return used[id] ~= nil end)
+    left = filter(read_networks(ctx.docker(node)) or left, function(_, id) return used[id] ~= nil end)
     return next(left) == nil
   end)
   if is_clean then return end
