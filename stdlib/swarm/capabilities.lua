@@ -1,6 +1,6 @@
 -- The capabilities of a swarm. A capability is a condition that runbooks can require (`requires`).
 
-local address = library "common/address"
+local moves = library "swarm/moves"
 local capabilities = {}
 
 -- Without a leader, quorate knows only the errors that the engines report.
@@ -25,18 +25,6 @@ local function down(s, id, n)
   return text .. " according to the leader, but its engine answers quorate. Repair the network between them"
 end
 
--- Describes the problem if the swarm advertises a manager at a wrong address. Otherwise, returns nil. No machine can join through a manager with a wrong
--- address. For example, the address is wrong if a backup was restored on another machine (https://github.com/moby/moby/issues/34306). If the leader reaches a
--- manager, the address is correct, even if the engine reports another address, for example behind NAT. The address is also correct if it equals the address in
--- the site.
-local function moved(s, id, m)
-  if id ~= s.leader and m.reachability == "reachable" then return nil end
-  local e = lib.engine_of(s, id)
-  if not e or not e.control or not address.host(e.address) or not address.host(m.addr) or address.same_host(e.address, m.addr) or
-      address.same_host(e.site_address, m.addr) then return nil end
-  return lib.label(m, id) .. " is at " .. e.address .. ", but the swarm advertises it at " .. address.host(m.addr)
-end
-
 capabilities.healthy = capability {
   summary = "Every node of the swarm works, and every service runs all its tasks",
   needs = { "swarm" },
@@ -46,7 +34,10 @@ capabilities.healthy = capability {
     if not seen(s.quorum, "held") then return false, without_leader(s) end
     local r, trouble = list{}, swarm.problem_summary(s)
     if trouble ~= "" then r[1] = trouble end
-    for id, m in pairs(s.managers) do r[#r + 1] = moved(s, id, m) end
+    for id, m in pairs(s.managers) do
+      local move = moves.certain(s, id)
+      r[#r + 1] = move and moves.describe(lib.label(m, id), move) or nil
+    end
     for id, n in pairs(s.nodes) do
       if (n.state == "down" or n.state == "disconnected") and not n.ghost then r[#r + 1] = down(s, id, n) end
     end

@@ -10,7 +10,7 @@ local function has_quorum(s) return seen(s.quorum, "held") == true and not s.spl
 
 local is_broken = library "swarm/identity".is_broken
 
-local repairs = library "swarm/repairs"
+local moves, repairs = library "swarm/moves", library "swarm/repairs"
 local reset = repairs.reset
 
 -- Gives a finding the way forward for a swarm without an intact manager.
@@ -104,9 +104,14 @@ findings.no_quorum = finding {
     else
       local enough = #off > 0 and q.answering + #off >= q.needed
       found.advice = enough and "If you can, start " .. names_text(off) .. ". Then the quorum returns without a repair" or nil
-      -- No machine can join a survivor with a new address, until swarm/change-address has run. That runbook needs the quorum.
-      local has_moved = swarm.wrong_advertised_address(s, (s.engines[swarm.best_survivor(s)] or {}).node_id or "")
-      found.fix = { runbook = "swarm/recover-quorum", inputs = has_moved and { managers = 1, rejoin_as_workers = false } or nil }
+      local fix, name, move = repairs.recovery(s)
+      found.fix = fix
+      if move then
+        found.evidence[#found.evidence + 1] = moves.describe(name, move) .. ". No machine can join until this is corrected. " ..
+          "So the recovery keeps only this manager. Run quorate diagnose again afterwards"
+        found.advice = found.advice or "If you can, give " .. name .. " the address " .. move.old ..
+          " again, also in the site file. Then run quorate diagnose again"
+      end
     end
     return list{ found }
   end,
@@ -302,39 +307,6 @@ findings.worker_unavailable = finding {
   end,
 }
 
--- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
-local function is_reached(s, id, m)
-  if not has_quorum(s) then return false end
-  if id ~= s.leader then return m.reachability == "reachable" end
-  local missed
-  for other, n in pairs(s.nodes) do
-    if other ~= id and n.state == "ready" then return true end
-    if other ~= id and lib.engine_of(s, other) then missed = true end
-  end
-  return not missed and nil
-end
-
--- Returns the real address of a manager's machine if the advertised address is wrong, otherwise nil. `site_counts`: whether the address in the site can be used
--- as the real address.
-local function real_address(s, id, m, site_counts)
-  local e = lib.engine_of(s, id)
-  if not e or not e.control or not address.host(m.addr) or address.same_host(m.addr, e.site_address) then return nil end
-  local reached, own = is_reached(s, id, m), address.host(e.address)
-  -- If the leader reaches a manager, the address is correct, even if the engine reports another address, for example behind NAT.
-  if own and not address.same_host(m.addr, own) and (id == s.leader or not reached) then return own end
-  -- quorate assumes that an engine can still report its old address after its machine got a new address.
-  return site_counts and reached == false and address.host(e.site_address) or nil
-end
-
--- Whether the swarm reaches a manager at an address that differs from the manager's address in the site. In this case, the site file lists the addresses of
--- another network, such as an administration network.
-local function site_has_other_network(s)
-  return any(s.managers, function(m, id)
-    local e = lib.engine_of(s, id)
-    return e ~= nil and address.host(e.site_address) ~= nil and not address.same_host(m.addr, e.site_address) and is_reached(s, id, m) == true
-  end)
-end
-
 findings.wrong_address = finding {
   summary = "The swarm advertises a manager at a wrong address",
   description = "Other machines do not find this manager. This happens if its machine has a new address, or after a backup was restored on another machine.",
@@ -345,19 +317,26 @@ findings.wrong_address = finding {
   when = function(state)
     local s, names, places = state.swarm, list{}, list{}
     if not has_quorum(s) and (s.split or seen(s.quorum, "held") ~= false or not leaderless.majority(s)) then return nil end
-    local site_counts = not site_has_other_network(s)
+    local addresses, is_certain, site_differs = {}, has_quorum(s), false
     for id, m in pairs(s.managers) do
-      local new = real_address(s, id, m, site_counts)
-      if new then
-        names[#names + 1] = lib.label(m, id)
-        places[#places + 1] = names[#names] .. " is at " .. new .. ", but the swarm advertises it at " .. address.host(m.addr)
+      local move = moves.likely(s, id)
+      if move then
+        local e, name = lib.engine_of(s, id)
+        names[#names + 1], places[#places + 1] = lib.label(m, id), moves.describe(lib.label(m, id), move)
+        addresses[name], is_certain = move.new, is_certain or move.is_certain
+        site_differs = site_differs or not address.same_host(move.new, e.site_address)
       end
     end
     if #names == 0 then return nil end
-    return list{ { what = #names == 1 and places[1] or "The swarm advertises " .. names_text(names) .. " at wrong addresses", evidence = #names > 1 and places or nil,
-                   advice = swarm.address_changes(s).obstacle ~= "" and "Give " .. names_text(names) .. plural(#names, " its old address", " their old addresses") ..
-                     ". Until then, no machine can join through " .. plural(#names, "this manager", "these managers") or nil,
-                   fix = { runbook = "swarm/change-address" } } }
+    local found = { what = #names == 1 and places[1] or "The swarm advertises " .. names_text(names) .. " at wrong addresses",
+                    evidence = #names > 1 and places or nil,
+                    fix = { runbook = "swarm/change-address", inputs = site_differs and { addresses = addresses } or nil } }
+    if swarm.address_changes(s, site_differs and addresses or nil).obstacle ~= "" then
+      found.advice = "Give " .. names_text(names) .. plural(#names, " its old address", " their old addresses") ..
+        ". Until then, no machine can join through " .. plural(#names, "this manager", "these managers")
+    end
+    if not is_certain then found.advice = lib.sentences{ moves.other_network_advice, found.advice } end
+    return list{ found }
   end,
 }
 

@@ -1,6 +1,6 @@
 -- Functions for the keys `fix` and `unplanned` of runbooks. Each function returns only fixes whose runbook accepts the state.
 
-local text = library "common/text"
+local repairs, text = library "swarm/repairs", library "common/text"
 local fixes = {}
 
 local function has_one_leader(s) return swarm.has_quorum(s) and not s.split and s.others == nil end
@@ -15,7 +15,9 @@ end
 local function without_quorum(s)
   if #swarm.locked_engines(s) > 0 then return { advice = "To unlock the managers", runbook = "swarm/unlock" } end
   if seen(s.quorum, "held") == false and #swarm.survivors(s) > 0 and swarm.obstacle_to_forcing(s) == "" then
-    return { advice = "To recover the quorum", runbook = "swarm/recover-quorum" }
+    local fix = repairs.recovery(s)
+    fix.advice = "To recover the quorum"
+    return fix
   end
   return nil
 end
@@ -31,7 +33,7 @@ fixes.repair_fix = func {
     local foreign = swarm.with_foreign_state(s, broken)
     if #foreign > 0 then
       stray = foreign
-    elseif #broken > 0 then
+    elseif #broken > 0 and swarm.obstacle_to_joining(s) == "" then
       return { advice = "If you cannot start or repair " .. text.names(broken), runbook = "swarm/replace-manager" }
     end
     if #stray > 0 and swarm.obstacle_to_reset(s, stray) == "" then
@@ -54,11 +56,18 @@ local function add_managers(s, total, chosen, named, wanted)
            advice = "To get " .. total .. " managers, add " .. text.names(names) .. table.concat(risks) }
 end
 
--- The repair does not add managers, so its run would be the operator's last command, and leave the swarm with too few of them.
+-- The repair would be the operator's last command, and could leave the swarm with too few managers. Only a reset adds managers.
 local function after_repair(s, wanted)
-  local repair = swarm.repair_fix(s)
-  local lacks = repair and wanted and s.quorum.voters < wanted
-  return list{ repair, lacks and { advice = "Afterwards, to add managers", runbook = "swarm/add-managers" } or nil }
+  local repair, voters = swarm.repair_fix(s), s.quorum.voters
+  if not repair or not wanted then return list{ repair } end
+  if repair.runbook == "swarm/reset-node" then
+    for _, x in ipairs(swarm.reset_items(s, repair.inputs.nodes, "auto")) do
+      voters = voters + (x.role == "manager" and 1 or 0) - (x.is_member and 1 or 0)
+    end
+  end
+  local total = odd_at_most(wanted)
+  return list{ repair, voters < total and
+    { advice = "Afterwards, to add managers", runbook = "swarm/add-managers", inputs = { managers = total } } or nil }
 end
 
 -- The first fix uses only machines that can become managers without harm to a service. If these machines are too few, a second

@@ -1,7 +1,7 @@
 -- Functions for the expressions of runbooks. `quorate doc` lists the functions with `public = true`.
 
 local address = library "common/address"
-local identity = library "swarm/identity"
+local identity, moves = library "swarm/identity", library "swarm/moves"
 local functions = {}
 
 -- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the manager role. It omits all members
@@ -57,7 +57,7 @@ local function is_dropped(s, e)
 end
 
 -- The criteria for choosing a survivor, in the order of their importance. Lower numbers are better.
-local function rank(s, e)
+local function rank(s, e, by_address)
   local disk, clock, locked = seen(e, "disk_free_percent"), seen(e, "clock_offset_ms") or 0, seen(e, "key_locked")
   if clock < 0 then clock = -clock end
   return {
@@ -67,7 +67,9 @@ local function rank(s, e)
     locked == nil and 1 or locked and 2 or 0,
     disk and disk < 5 and 1 or 0,
     clock > 60000 and 1 or 0,
+    by_address and moves.certain(s, e.node_id) and 1 or 0,
     e.swarm_dir == "present" and 0 or 1,
+    by_address and moves.likely(s, e.node_id) and 1 or 0,
   }
 end
 
@@ -75,13 +77,14 @@ end
 -- best. `swarm.describe_engine` lists the known facts.
 functions.best_survivor = func {
   public = true,
-  summary = "best_survivor(swarm) → name of the manager to rebuild from; any node if no manager answers",
-  call = function(s)
+  summary = "best_survivor(swarm[, by_address]) → name of the manager to rebuild from; any node if no manager answers. " ..
+    "by_address: prefer a manager that has kept its address",
+  call = function(s, by_address)
     local best, best_rank
     for _, name in ipairs(sorted(keys(s.engines))) do
       local e = s.engines[name]
       if e.answers then
-        local r, better = rank(s, e), best == nil
+        local r, better = rank(s, e, by_address), best == nil
         if best then
           for i = 1, #r do
             if r[i] ~= best_rank[i] then

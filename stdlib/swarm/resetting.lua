@@ -1,7 +1,7 @@
 -- Functions for the runbook swarm/reset-node.
 
 local identity = library "swarm/identity"
-local address, text = library "common/address", library "common/text"
+local moves, text = library "swarm/moves", library "common/text"
 local resetting = {}
 
 -- The records of a machine, with its current record first. `left`: the record belongs to the state that the reset clears.
@@ -64,22 +64,12 @@ resetting.reset_items = func {
   end,
 }
 
-resetting.wrong_advertised_address = func {
-  summary = "wrong_advertised_address(swarm, id) → a manager's address in the swarm, if its engine and the site name another one",
-  call = function(s, id)
-    local e, advertised = lib.engine_of(s, id), address.host((s.managers[id] or {}).addr)
-    local is_wrong = e and advertised and e.address and not address.same_host(advertised, e.address) and
-      not address.same_host(advertised, e.site_address)
-    return is_wrong and advertised or nil
-  end,
-}
-
 resetting.obstacle_to_joining = func {
   summary = "obstacle_to_joining(swarm) → why a machine that leaves could not join again, and what to do; or \"\"",
   call = function(s)
-    local advertised = swarm.wrong_advertised_address(s, s.leader or "")
-    if advertised then
-      return "No machine can join, because the swarm advertises its leader at " .. advertised .. ". Give " ..
+    local move = moves.certain(s, s.leader)
+    if move then
+      return "No machine can join, because the swarm advertises its leader at " .. move.old .. ". Give " ..
         swarm.leader_name(s) .. " this old address"
     end
     return ""

@@ -168,9 +168,24 @@ test("a swarm that needs a repair and more managers gets both fixes, in this ord
   s.nodes.id2 = { name = "node2", role = "worker", in_raft = false, state = "ready", ghost = false }
   local function runbooks(...) return table.concat(E.map(swarm.manager_fixes(s, ...), "runbook"), " ") end
   same("swarm/reset-node swarm/add-managers", runbooks(3))
+  same(5, swarm.manager_fixes(s, 5)[2].inputs.managers)
   same("swarm/reset-node", runbooks(1))
   same("swarm/reset-node", runbooks(3, list{}))
   same("node2 has an error (the engine reports no reason)", swarm.problem_summary(s))
+end)
+
+test("no managers are added after a reset that restores their number", function()
+  local s = whole({ 1, 2 })
+  s.engines.node3 = { answers = true, control = false, local_state = "error", node_id = "id3", members = {} }
+  s.nodes.id3 = { name = "node3", role = "manager", in_raft = false, state = "down", ghost = false }
+  same("swarm/reset-node", table.concat(E.map(swarm.manager_fixes(s, 3), "runbook"), " "))
+end)
+
+test("no fix replaces a manager while no machine can join", function()
+  local s = whole(m3, { 1, 2 })
+  same("swarm/replace-manager", swarm.repair_fix(s).runbook)
+  s.engines.node1.address, s.engines.node1.site_address = "10.9.9.9", "10.9.9.9"
+  same(nil, swarm.repair_fix(s))
 end)
 
 test("without a leader, only engines with an error show an unhealthy node", function()

@@ -140,10 +140,58 @@ test("a survivor with a new address is recovered alone, unless only the site has
   same(nil, inputs("10.0.0.1"))
 end)
 
+-- No leader is known. Each manager has the address `own` in its engine and `site` in the site. %d is its number.
+local function without_leader(own, site, change)
+  return state(function(s)
+    s.quorum.held, s.leader = false, nil
+    for i = 1, 3 do
+      local e = s.engines["node" .. i]
+      e.leader, e.address, e.site_address = nil, own:format(i), site and site:format(i)
+      e.members = { id1 = "10.0.0.1:2377", id2 = "10.0.0.2:2377", id3 = "10.0.0.3:2377" }
+    end
+    if change then change(s) end
+  end)
+end
+
+test("without a leader, other addresses in the site alone do not prove a move", function()
+  local f = swarm.wrong_address.when(without_leader("10.0.0.%d", "192.168.0.%d"))[1]
+  assert(f.advice:find("^If the machines have not moved"))
+  same(nil, f.fix.inputs)
+  same(nil, swarm.wrong_address.when(without_leader("10.0.1.%d", "10.0.1.%d"))[1].advice)
+end)
+
+test("the fix uses the addresses that the finding names, also if the site has others or none", function()
+  for _, moved in ipairs{ without_leader("10.0.1.%d", "192.168.0.%d"), without_leader("10.0.1.%d") } do
+    local f = swarm.wrong_address.when(moved)[1]
+    same("10.0.1.2", f.fix.inputs.addresses.node2)
+    same(nil, f.advice)
+    same(nil, swarm.no_quorum.when(moved, now)[1].fix, "swarm/rebuild refuses managers that have moved")
+  end
+end)
+
+test("a manager that has kept its address is the better survivor", function()
+  local function survivor(own, site)
+    local inputs = swarm.no_quorum.when(without_leader("10.0.0.%d", "10.0.0.%d", function(s)
+      s.engines.node1.address, s.engines.node1.site_address, s.engines.node3 = own, site, { answers = false, members = {} }
+      for i = 1, 2 do s.engines["node" .. i].members.id4 = "10.0.0.4:2377" end
+    end), now)[1].fix.inputs or {}
+    same(nil, inputs.managers)
+    return inputs.survivor
+  end
+  same(nil, survivor("10.0.0.1", "10.0.0.1"))
+  same("node2", survivor("10.0.1.1", "10.0.1.1"))
+  same("node2", survivor("10.0.0.1", "10.0.1.1"))
+end)
+
 test("an engine in the state error that reports no reason is restarted", function()
   local f = swarm.engine_error.when(state(function(s) s.engines.node3.local_state = "error" end))[1]
   same("the engine reports no reason", f.evidence[1])
   same("Restart the engine of node3. This stops its tasks", f.advice)
+  f = swarm.engine_error.when(state(function(s)
+    s.engines = { node1 = { answers = true, local_state = "error", members = {} } }
+    s.quorum, s.leader, s.managers, s.nodes = {}, nil, {}, {}
+  end), now)[1]
+  assert(f.advice.text:find("^Restart the engine of node1"))
 end)
 
 test("more managers are suggested if there are enough machines", function()

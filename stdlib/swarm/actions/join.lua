@@ -2,7 +2,7 @@
 -- An engine answers 400 after 10 s if the token was rotated (seen on Docker Engine 20.10.24). A join that takes longer than 20 s continues in the background
 -- (swarmConnectTimeout in https://github.com/moby/moby/blob/master/daemon/cluster/cluster.go).
 
-local address, merge = library "common/address", library "merge"
+local address, merge, moves = library "common/address", library "merge", library "swarm/moves"
 
 -- Members of Raft, by ID.
 local function voters(s)
@@ -14,15 +14,7 @@ local function possible(s, e)
   return e and e.answers and e.local_state == "inactive" and e.swarm_dir ~= "present" and s.quorum.held
 end
 
--- Whether the address in the leader's record differs from the address that the leader's engine reports. These addresses differ after a restore on another
--- machine (https://github.com/moby/moby/issues/34306), and new nodes then cannot reach the leader. quorate assumes that an engine can also report a second
--- address of its machine. So the address in the record counts as correct if the site has the same address.
-local function elsewhere(s)
-  local m = s.leader and s.managers[s.leader]
-  local e = m and m.name and s.engines[m.name]
-  return e ~= nil and e.answers and address.host(m.addr) ~= nil and e.address ~= nil and not address.same_host(m.addr, e.address) and
-    not address.same_host(m.addr, e.site_address)
-end
+local function elsewhere(s) return moves.certain(s, s.leader) ~= nil end
 
 -- The swarm before the step. Effects check their conditions on this value, because it is faster to read. quorate copies each part of `state` that an effect
 -- reads.

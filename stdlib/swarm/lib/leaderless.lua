@@ -1,6 +1,7 @@
 -- Explains why a swarm has no leader, and finds the way forward. `s` is state.swarm.
 
 local address, text, swarm_lib = library "common/address", library "common/text", library "swarm"
+local moves = library "swarm/moves"
 local lib = {}
 
 -- The sorted names of the machines that run and may be managers, but whose engines quorate could not ask. `members`: { [node ID]
@@ -39,18 +40,17 @@ end
 
 -- ---- a majority that elects no leader --------------------------------------------------------------------------------
 
--- Returns a text for each manager whose address in the site differs from its address in the swarm.
+-- Returns a text for each manager that has moved, and whether an engine confirms one of these moves.
 local function moved(s, names)
-  local r = list{}
+  local r, is_certain = list{}, false
   for _, name in ipairs(names) do
-    local e = s.engines[name]
-    local m = s.managers[e.node_id]
-    local old = m and address.host(m.addr)
-    if old and e.site_address and not address.same_host(old, e.site_address) then
-      r[#r + 1] = name .. " is at " .. e.site_address .. ", and the others look for it at " .. old
+    local move = moves.likely(s, s.engines[name].node_id)
+    if move then
+      r[#r + 1] = name .. " is at " .. move.new .. ", and the others look for it at " .. move.old
+      is_certain = is_certain or move.is_certain
     end
   end
-  return r
+  return r, is_certain
 end
 
 -- The facts that can prevent an election although the network works, as a list of texts.
@@ -77,10 +77,11 @@ end
 
 -- What to repair if the managers `names` are a majority, but have no leader.
 function lib.majority_advice(s, names)
-  local found, enough = moved(s, names), "These managers are enough for a quorum, so do not force a new cluster. "
+  local found, is_certain = moved(s, names)
+  local enough = "These managers are enough for a quorum, so do not force a new cluster. "
   if #found > 0 then
     return text.names(names) .. " answer, but do not find each other. " .. table.concat(found, ". ") .. ". " .. enough ..
-      "Give the machines their old addresses"
+      "Give the machines their old addresses" .. (is_certain and "" or ". " .. moves.other_network_advice)
   end
   local places = map(names, function(name) return name .. " (" .. tostring((s.managers[s.engines[name].node_id] or {}).addr) .. ")" end)
   local causes = other_causes(s, names)
@@ -128,8 +129,11 @@ function lib.restore_advice(state, now)
   local broken = managers(function(e) return e.answers and (e.local_state == "error" or e.local_state == "pending") end)
   if not any(s.engines, "answers") then first[1] = "Check the URLs in the site file" end
   if #off > 0 then first[#first + 1] = "If you can, start " .. text.few_names(off) end
-  if #broken > 0 then first[#first + 1] = "If you can, repair the cause that the engine of " .. text.few_names(broken) ..
-    " reports, and restart it" end
+  if any(broken, function(name) return s.engines[name].error ~= nil end) then
+    first[#first + 1] = "If you can, repair the cause that the engine of " .. text.few_names(broken) .. " reports, and restart it"
+  elseif #broken > 0 then
+    first[#first + 1] = "Restart the engine of " .. text.few_names(broken)
+  end
   if any(known, function(m) return not m.name end) then
     first[#first + 1] = "Add the managers to the site file, if they still exist"
   end

@@ -1,8 +1,20 @@
--- The repairs that several findings suggest.
+-- The repairs that several findings and fixes suggest.
 
+local moves = library "swarm/moves"
 local lib = {}
 
 function lib.reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
+
+-- The fix for a lost quorum, the survivor, and its move or nil. No machine can join a survivor with a new address until
+-- swarm/change-address has run, and that runbook needs the quorum. The runbook's default for `survivor` ignores addresses,
+-- because released tests rely on this.
+function lib.recovery(s)
+  local name = swarm.best_survivor(s, true)
+  local move = moves.certain(s, (s.engines[name] or {}).node_id)
+  local inputs = move and { managers = 1, rejoin_as_workers = false } or {}
+  inputs.survivor = name ~= swarm.best_survivor(s) and name or nil
+  return { runbook = "swarm/recover-quorum", inputs = next(inputs) and inputs or nil }, name, move
+end
 
 -- Gives a finding the fix that replaces a manager, or the advice that must come first. If UCP is installed, UCP's runbook is
 -- preferred, because that runbook also protects the quorum of UCP's databases.

@@ -1,0 +1,62 @@
+-- Decides whether the swarm advertises a manager at a wrong address. No machine can join through such a manager. The address is
+-- wrong if the machine has a new one, or if a backup was restored on another machine (https://github.com/moby/moby/issues/34306).
+-- `s` is state.swarm, and `id` is the node ID of a manager.
+
+local address, swarm_lib = library "common/address", library "swarm"
+local lib = {}
+
+-- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
+local function is_reached(s, id)
+  if seen(s.quorum, "held") ~= true or s.split then return false end
+  if id ~= s.leader then return s.managers[id].reachability == "reachable" end
+  local missed
+  for other, n in pairs(s.nodes) do
+    if other ~= id and n.state == "ready" then return true end
+    if other ~= id and swarm_lib.engine_of(s, other) then missed = true end
+  end
+  return not missed and nil
+end
+
+-- The engine and the advertised address of a manager that answers. nil if the site confirms this address, because an engine can
+-- also report a second address of its machine.
+local function in_doubt(s, id)
+  local m = id and s.managers[id]
+  local e, old = m and swarm_lib.engine_of(s, id), m and address.host(m.addr)
+  if e and e.control and old and not address.same_host(old, e.site_address) then return e, old end
+  return nil
+end
+
+-- Whether the site lists the addresses of another network, such as one for administration.
+local function site_has_other_network(s)
+  return any(s.managers, function(_, id)
+    local e = in_doubt(s, id)
+    return e ~= nil and address.host(e.site_address) ~= nil and is_reached(s, id) == true
+  end)
+end
+
+-- { old, new, is_certain = true } if the manager's own engine reports another address, otherwise nil. If the leader reaches the
+-- manager, the advertised address is right all the same, for example behind NAT.
+function lib.certain(s, id)
+  local e, old = in_doubt(s, id)
+  local new = e and address.host(e.address)
+  if not new or address.same_host(old, new) or id ~= s.leader and is_reached(s, id) then return nil end
+  return { old = old, new = new, is_certain = true }
+end
+
+-- Like `certain`, but also { old, new } if only the site has another address, and no node reaches the manager. quorate assumes
+-- that an engine can still report its old address after its machine got a new one.
+function lib.likely(s, id)
+  local move = lib.certain(s, id)
+  if move then return move end
+  local e, old = in_doubt(s, id)
+  local new = e and address.host(e.site_address)
+  return new and is_reached(s, id) == false and not site_has_other_network(s) and { old = old, new = new } or nil
+end
+
+function lib.describe(name, move) return name .. " is at " .. move.new .. ", but the swarm advertises it at " .. move.old end
+
+-- Without a leader, a cut network looks like a move if the site lists another network.
+lib.other_network_advice = "If the machines have not moved, write the addresses that the swarm uses into the site file, and " ..
+  "run quorate diagnose again"
+
+return lib
