@@ -141,7 +141,7 @@ test("a survivor with a new address is recovered alone, unless only the site has
 end)
 
 -- No leader is known. Each manager has the address `own` in its engine and `site` in the site. %d is its number.
-local function without_leader(own, site, change)
+local function with_addresses(own, site, change)
   return state(function(s)
     s.quorum.held, s.leader = false, nil
     for i = 1, 3 do
@@ -154,14 +154,14 @@ local function without_leader(own, site, change)
 end
 
 test("without a leader, other addresses in the site alone do not prove a move", function()
-  local f = swarm.wrong_address.when(without_leader("10.0.0.%d", "192.168.0.%d"))[1]
+  local f = swarm.wrong_address.when(with_addresses("10.0.0.%d", "192.168.0.%d"))[1]
   assert(f.advice:find("^If the machines have not moved"))
   same(nil, f.fix.inputs)
-  same(nil, swarm.wrong_address.when(without_leader("10.0.1.%d", "10.0.1.%d"))[1].advice)
+  same(nil, swarm.wrong_address.when(with_addresses("10.0.1.%d", "10.0.1.%d"))[1].advice)
 end)
 
 test("the fix uses the addresses that the finding names, also if the site has others or none", function()
-  for _, moved in ipairs{ without_leader("10.0.1.%d", "192.168.0.%d"), without_leader("10.0.1.%d") } do
+  for _, moved in ipairs{ with_addresses("10.0.1.%d", "192.168.0.%d"), with_addresses("10.0.1.%d") } do
     local f = swarm.wrong_address.when(moved)[1]
     same("10.0.1.2", f.fix.inputs.addresses.node2)
     same(nil, f.advice)
@@ -171,7 +171,7 @@ end)
 
 test("a manager that has kept its address is the better survivor", function()
   local function survivor(own, site)
-    local inputs = swarm.no_quorum.when(without_leader("10.0.0.%d", "10.0.0.%d", function(s)
+    local inputs = swarm.no_quorum.when(with_addresses("10.0.0.%d", "10.0.0.%d", function(s)
       s.engines.node1.address, s.engines.node1.site_address, s.engines.node3 = own, site, { answers = false, members = {} }
       for i = 1, 2 do s.engines["node" .. i].members.id4 = "10.0.0.4:2377" end
     end), now)[1].fix.inputs or {}
