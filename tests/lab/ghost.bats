@@ -61,17 +61,8 @@ runbooks() {
 @test "after a forced leave, the manager is still a member: quorate reports this and continues" {
 	rest_depends
 	quorate_as ghost run ghost.yaml --yes --accept-risk swarm.odd_voters
-	# An engine that leaves just after it has joined can keep its ingress network (seen on Docker Engine 20.10.24).
-	if says ghost 'Restart the engine of node3, and repeat this step' >/dev/null; then
-		echo "# the engine of node3 has kept a network, and is restarted" >&3
-		exits ghost 1
-		"$lab" stop node3
-		"$lab" start node3
-		quorate_as again resume last --retry --yes
-		exits again 0
-	else
-		exits ghost 0
-	fi
+	restart_if_asked ghost
+	exits ghost 0
 	says ghost 'accepted risk, swarm.odd_voters'
 	says ghost 'the result differs from the prediction, but the run can continue \(state.swarm.quorum.voters: predicted 2, observed 3\)'
 }

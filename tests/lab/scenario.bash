@@ -147,6 +147,23 @@ exits() { [[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(st
 says() { said "$1" | grep -qiE -- "$2" || { echo "$1: no line has '$2'"; return 1; }; }
 says_not() { ! said "$1" | grep -iE -- "$2"; }
 
+# restart_if_asked NAME: follows the advice if the run NAME has stopped because an engine has kept a network (kept-network.bats).
+# An engine can do this if it leaves just after a demotion or a join. NAME gets the output and the status of the resumed run.
+restart_if_asked() {
+	local node last=$1 restarted=''
+	while node=$(said "$last" | grep -m 1 -oP 'Restart the engine of \Knode\d(?=, and repeat this step)'); do
+		exits "$last" 1
+		[[ $restarted != *"$node"* ]] || { echo "the restart of $node has not helped"; return 1; }
+		echo "# the engine of $node has kept a network, and is restarted" >&3
+		"$lab" stop "$node"
+		"$lab" start "$node"
+		last=resumed restarted+=$node
+		quorate_as resumed resume last --retry --yes
+		said resumed >>"$BATS_FILE_TMPDIR/$1.out"
+		status_of resumed >"$BATS_FILE_TMPDIR/$1.rc"
+	done
+}
+
 # ---- the state of the swarm, read from the engines
 
 docker_on() { timeout 25 "$lab" docker "$@"; }
