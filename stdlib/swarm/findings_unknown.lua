@@ -17,7 +17,8 @@ local most_elections = 2
 -- https://github.com/moby/swarmkit/blob/master/manager/dispatcher/dispatcher.go). After about 30 s, the other nodes are `down`.
 local function instability(s)
   if not swarm.has_quorum(s) or s.split then return nil end
-  if (s.quorum.elections or 0) > most_elections then
+  -- An only manager cannot lose the lead. Its elections are from the time of other managers, as after swarm/change-address.
+  if s.quorum.voters > 1 and (s.quorum.elections or 0) > most_elections then
     return { what = "The leader keeps changing", advice = flapping_advice,
              evidence = list{ "The managers have elected a new leader " .. s.quorum.elections ..
                               " times in the last two minutes" } }

@@ -194,8 +194,8 @@ kill_run() {
 	says unasked 'held on 1 of 3 members'
 	hold_run
 	"$lab" start node1
+	until_ 20 same 'yes yes no' locked # a run adds members only until it has a majority
 	on node3 systemctl kill -s CONT lab-sshd
-	until_ 20 same 'yes yes yes' locked
 	finish_run 0
 	same 'no no no' locked
 }

@@ -211,6 +211,7 @@ test("the swarm is not healthy while nodes are unknown or the leader keeps chang
   same(false, (swarm.healthy.holds(state(unknown))))
   same("unstable fault: The leader keeps changing", only(function(s) s.quorum.elections = 3 end))
   same("", only(function(s) s.quorum.elections = 1 end))
+  same("", found("unstable", function(s) s.quorum.elections, s.quorum.voters = 3, 1 end))
 end)
 
 test("each machine that quorate could not ask is named", function()
