@@ -328,10 +328,11 @@ findings.wrong_address = finding {
       end
     end
     if #names == 0 then return nil end
+    addresses = site_differs and addresses or nil -- the runbook's default is the addresses of the site
     local found = { what = #names == 1 and places[1] or "The swarm advertises " .. names_text(names) .. " at wrong addresses",
                     evidence = #names > 1 and places or nil,
-                    fix = { runbook = "swarm/change-address", inputs = site_differs and { addresses = addresses } or nil } }
-    if swarm.address_changes(s, site_differs and addresses or nil).obstacle ~= "" then
+                    fix = { runbook = "swarm/change-address", inputs = addresses and { addresses = addresses } } }
+    if swarm.address_changes(s, addresses).obstacle ~= "" then
       found.advice = "Give " .. names_text(names) .. plural(#names, " its old address", " their old addresses") ..
         ". Until then, no machine can join through " .. plural(#names, "this manager", "these managers")
     end

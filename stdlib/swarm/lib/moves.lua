@@ -7,7 +7,7 @@ local lib = {}
 
 -- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
 local function is_reached(s, id)
-  if seen(s.quorum, "held") ~= true or s.split then return false end
+  if not swarm.has_quorum(s) or s.split then return false end
   if id ~= s.leader then return s.managers[id].reachability == "reachable" end
   local missed
   for other, n in pairs(s.nodes) do
