@@ -2,8 +2,10 @@
  * uses the runbooks of the release with the current library. */
 #include "lua_kit.h"
 
+#include "runbook/clusters.h"
 #include "runbook/load.h"
 #include "runbook/site.h"
+#include "session/session.h"
 #include "run/run.h"
 #include "store/run_transfer.h"
 #include "store/store.h"
@@ -23,6 +25,8 @@ static const struct corpus {
     {.folder = "tests/released/0.1.0", .exports = "tests/released/0.1.0/exports", .journals = {"journal.db", "killed.db"}, .facts = "expected/facts.jsonl", .min_runs = 25},
     {.folder = "tests/released/0.2.0", .exports = "tests/released/0.2.0/exports", .journals = {"journal.db", "killed.db"},
      .facts = "expected/facts.jsonl", .min_runs = 25},
+    {.folder = "tests/released/0.3.0", .exports = "tests/released/0.3.0/exports", .journals = {"journal.db", "killed.db"},
+     .facts = "expected/facts.jsonl", .min_runs = 27},
 };
 enum { max_file = 8 << 20, statuses = 132 /* 0: the run has no end, else 1 + exit status */ };
 
@@ -33,9 +37,19 @@ static struct loader *loader_of(struct kit *k, const char *folder) {
     assert_true(files_add_dir(k->files, folder, "", mark_none(), k->err));
     assert_true(access(hooks, F_OK) || files_add_dir(k->files, hooks, "stdlib/", mark_none(), k->err));
     assert_true(files_add_dir(k->files, "stdlib", "stdlib/", mark_none(), k->err));
+    assert_true(files_add_dir(k->files, "runbooks", "runbooks/", mark_none(), k->err)); /* a `fix` names other runbooks */
     k->lib = library_new(k->a, k->sandbox, k->files);
+    const char *site_file = arena_printf(k->a, "%s/site.yaml", folder); /* a step with `promotes` needs the site's cluster */
+    struct site *site = site_none(k->a);
+    if (!access(site_file, F_OK) && !site_load(k->a, site_file, NULL, &site, k->err))
+        fail_msg("%s", kit_errors(k));
+    const bool has_clusters = val_get(site->doc, "clusters");
+    if (has_clusters)
+        clusters_declare(k->lib, site, k->err);
     struct loader *ld = arena_new_of(k->a, struct loader);
-    *ld = (struct loader){.arena = k->a, .sandbox = k->sandbox, .files = k->files, .lib = k->lib, .site = site_none(k->a)};
+    *ld = (struct loader){.arena = k->a, .sandbox = k->sandbox, .files = k->files, .lib = k->lib, .site = site};
+    if (has_clusters && !clusters_load(ld, site, site_seen(k->a, site, site_nodes_val(site, k->a)), k->err))
+        fail_msg("%s", kit_errors(k));
     return ld;
 }
 

@@ -1,0 +1,64 @@
+world:
+  nodes:
+    etcd1: { address: 10.0.0.1, groups: [etcd] }
+    etcd2: { address: 10.0.0.2, groups: [etcd] }
+    etcd3: { address: 10.0.0.3, groups: [etcd] }
+  state: {}
+set:
+  etcd.members:
+    etcd1: { role: down }
+    etcd2: { role: alone, position: 7 }
+    etcd3: { role: down }
+cases:
+  - name: the survivor is restored, and the others join as learners
+    expect:
+      order: [fence, restore, disarm, add, empty, start, vote, hash]
+      never: ["fence[etcd2]"]
+      state: state.etcd.leader == "etcd2" and count(state.etcd.following) == 2
+  - name: a machine that quorate cannot reach needs an attestation
+    set: { etcd.members.etcd3.unreachable: true }
+    expect: { exit: 5, never: [restore] }
+  - name: an attested machine does not join
+    set: { etcd.members.etcd1.unreachable: true }
+    attest: [etcd1]
+    expect:
+      exit: 11
+      order: ["fence[etcd3]", restore, "join[etcd3]"]
+      never: ["join[etcd1]"]
+      fix: { runbook: etcd/replace, inputs: { node: etcd1 } }
+  - name: a majority runs behind a partition
+    set: { etcd.members.etcd1.role: leading, etcd.members.etcd3.role: following }
+    expect: { verdict: refused, message: has a leader }
+  - name: a majority runs, but its members cannot reach each other
+    set: { etcd.members.etcd1: { role: alone, position: 7 } }
+    expect: { verdict: refused, message: Repair the network }
+  - name: a member that refuses the login may lead
+    set: { etcd.members.etcd1.role: unknown }
+    expect: { verdict: refused, rule: etcd.unknown_member }
+  - name: a stopped member with data is started first
+    set: { etcd.members.etcd1.position: 7 }
+    expect: { verdict: refused, fix: { runbook: etcd/start } }
+  - name: a member that does not start can be the survivor
+    set: { etcd.members.etcd1.position: 9 }
+    inputs: { started: true }
+    expect: { order: ["fence[etcd2]", restore], state: state.etcd.leader == "etcd1" }
+  - name: the survivor must not be behind
+    set: { etcd.members.etcd1.position: 9 }
+    inputs: { started: true, survivor: etcd2 }
+    expect: { verdict: refused, rule: etcd.behind }
+  - name: a failure stops the run before the next member
+    fail_each: [fence, restore, disarm, add, empty, start, vote]
+    expect: { exit: 1, never: ["join[etcd3]"] }
+  - name: different data at the end is a failure
+    mock: { hash: { status: 1 } }
+    expect: { exit: 1, order: [hash] }
+  - name: the survivor is the only member
+    set: { etcd.members: { etcd2: { role: down, position: 7 } } }
+    inputs: { started: true }
+    expect: { order: [restore, hash], never: [add] }
+  - name: a new installation is not a member with data
+    set: { etcd.members.etcd1.position: 0 }
+    expect: { order: [restore, "join[etcd1]"] }
+  - name: no member has data
+    set: { etcd.members.etcd2: { role: down } }
+    expect: { verdict: refused, message: restore a backup }

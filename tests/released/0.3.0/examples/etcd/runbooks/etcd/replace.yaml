@@ -1,0 +1,63 @@
+title: Replace a member of etcd
+description: |
+  For a member that has lost its data, has wrong data, or runs on a new machine. The cluster needs
+  a leader. If the member is only stopped, `systemctl start` is enough.
+inputs:
+  node: { type: node, required: true, description: The member to replace }
+  discard_newer:
+    type: boolean
+    default: false
+    description: Also replace a member whose revision is higher than the leader's
+state:
+  peers:                                   # can the member reach the peer ports of the others?
+    for_each: ${{ site.groups.etcd }}
+    on: ${{ inputs.node }}
+    env: { PORT: "/dev/tcp/${{ site.nodes[item].address }}/${{ site.settings.PEER_PORT }}" }
+    command: [timeout, 3, bash, -c, ': <"$PORT"']
+preconditions:
+  - check: state.etcd.leader ~= nil
+    message: The cluster needs exactly one leader.
+    fix: { runbook: etcd/recover }
+  - check: count(state.etcd.unknown) == 0
+    message: quorate cannot read ${{ table.concat(state.etcd.unknown, ", ") }}. Run diagnose.
+  - check: state.peers[state.etcd.leader].ok
+    message: ${{ inputs.node }} cannot reach the peer port of the leader. Repair the network.
+  - check: inputs.discard_newer or all(concat(state.etcd.down, state.etcd.alone), function(n)
+      return (state.etcd.members[n].position or 0) <= state.etcd.members[state.etcd.leader].position
+      end)
+    message: >-
+      A missing member has a higher revision than the leader, so the leader may have the wrong data.
+      If so, stop the leader and run diagnose. If not, add --input discard_newer=true.
+steps:
+  - id: stop
+    title: Stop etcd on ${{ inputs.node }}
+    on: ${{ inputs.node }}
+    stops: ${{ inputs.node }}
+    command: [systemctl, stop, "${{ site.settings.UNIT }}"]
+    repeatable: true
+    undo: [command: [systemctl, start, "${{ site.settings.UNIT }}"]]
+  - { id: leader, wait_for: state.etcd.leader ~= nil, every: 1s, timeout: 1m }
+  # etcd adds no member while another one is missing. So all missing members leave the list.
+  - id: remove
+    title: Remove ${{ item }} from the member list, unless it still works
+    for_each: ${{ concat(state.etcd.down, state.etcd.alone) }}
+    on: ${{ state.etcd.leader }}
+    env: ${{ site.settings }}
+    stdin: "${{ item }} ${{ site.nodes[item].address }}\n"
+    destroys: the membership of ${{ item }}. It can return only through etcd/replace
+    shell: |
+      read -r name address
+      # A member can work although quorate cannot reach its machine.
+      url=${ETCDCTL_ENDPOINTS%%:*}://$address:${ETCDCTL_ENDPOINTS##*:}
+      status=$(ETCDCTL_ENDPOINTS=$url etcdctl endpoint status -w json --command-timeout 2s \
+        2>/dev/null) || true
+      case $status in *'"isLearner":true'*) ;; *'"leader":'*) echo "$name works"; exit; esac
+      members=$(etcdctl member list)
+      echo "$members" | grep -F -e ", $name, " -e "://$address:$PEER_PORT, " | cut -d, -f1 |
+        xargs -r -n 1 etcdctl member remove
+    until: outputs.status == 0
+    every: 1s
+    timeout: 1m
+    effect: {}
+  - { id: join, uses: "runbook:etcd/join", with: { node: "${{ inputs.node }}" } }
+  - { id: compare, uses: "runbook:etcd/compare" }

@@ -1,0 +1,57 @@
+world:
+  nodes:
+    cache1: { address: 192.0.2.1, groups: [redis] }
+    cache2: { address: 192.0.2.2, groups: [redis] }
+    cache3: { address: 192.0.2.3, groups: [redis] }
+  state: {}
+# The primary cache1 is down, and cache3 has the most writes.
+set:
+  redis.members.cache1: { role: down }
+  redis.members.cache2: { role: alone, position: 500 }
+  redis.members.cache3: { role: alone, position: 700 }
+cases:
+  - name: the old primary is fenced, and the most advanced replica leads
+    expect:
+      order: ["fence[cache1]", promote, "follow[cache2]"]
+      state: [state.redis.leader == "cache3", 'state.redis.following[1] == "cache2"']
+
+  - name: a host that cannot be fenced needs an attestation
+    fail: { "fence[cache1]": failed }
+    expect: { exit: 5, never: [promote.replicaof] }
+
+  - name: an attested host needs no fence
+    set: { redis.members.cache1.unreachable: true }
+    attest: [cache1]
+    expect: { state: state.redis.leader == "cache3" }
+
+  - name: a replica that is behind is not promoted
+    inputs: { new: cache2 }
+    expect: { verdict: refused, message: behind cache3 }
+
+  - name: a replica without data is not promoted, even if no other is left
+    set: { redis.members.cache2: { role: down }, redis.members.cache3.position: 0 }
+    expect: { verdict: refused, message: has no data }
+
+  - name: a primary that refuses the login may still lead
+    set: { redis.members.cache1.role: unknown }
+    expect: { verdict: refused, message: second leader }
+
+  - name: after a failed promotion, no replica changes
+    fail: { promote.replicaof: failed }
+    expect: { exit: 1, never: ["follow[cache2]"] }
+
+  - name: without another replica, only the promotion is left
+    set: { redis.members.cache2: { role: down } }
+    expect: { order: ["fence[cache2]", promote], never: ["follow[cache2]"] }
+
+  - name: if all members are replicas, no fence is needed
+    set: { redis.members.cache1: { role: alone, position: 600 } }
+    expect: { never: ["fence[cache1]"], state: "#state.redis.following == 2" }
+
+  - name: the new primary stays if a replica cannot follow
+    fail: { "follow[cache2].replicaof": failed }
+    expect: { exit: 1, state: state.redis.leader == "cache3" }
+
+  - name: without an offset, no member is chosen
+    set: { redis.members.cache2: { role: alone }, redis.members.cache3: { role: alone } }
+    expect: { verdict: refused, message: --input new=NODE }

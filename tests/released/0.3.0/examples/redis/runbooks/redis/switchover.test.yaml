@@ -1,0 +1,35 @@
+world:
+  nodes:
+    cache1: { address: 192.0.2.1, groups: [redis] }
+    cache2: { address: 192.0.2.2, groups: [redis] }
+    cache3: { address: 192.0.2.3, groups: [redis] }
+  state: {}
+unreachable:
+  "follow: list empty": The old primary is always in the list.
+cases:
+  - name: the replica takes over, and all other members follow it
+    inputs: { new: cache3 }
+    expect:
+      order: [hand_over, keep, "follow[cache2]"]
+      state: [state.redis.leader == "cache3", "#state.redis.following == 2"]
+
+  - name: a replica without a connection cannot take over
+    set: { redis.members.cache3.role: alone }
+    inputs: { new: cache3 }
+    expect: { verdict: refused, message: can lack writes }
+
+  - name: the old primary must be able to follow
+    set: { redis.members.cache1.faults: [{ message: no masterauth }] }
+    expect: { verdict: refused, check: masterauth }
+
+  - name: if the replica does not catch up, nothing else changes
+    fail: { hand_over: failed }
+    expect: { exit: 1, never: [keep], state: state.redis.leader == "cache1" }
+
+  - name: the primary cannot take over from itself
+    inputs: { new: cache1 }
+    expect: { verdict: refused, check: pair }
+
+  - name: after a later failure, the new primary stays
+    fail_each: [keep, "follow[cache3].replicaof"]
+    expect: { exit: 1, state: state.redis.leader == "cache2" }
