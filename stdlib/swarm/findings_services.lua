@@ -78,7 +78,7 @@ end
 local function fault_heading(service)
   if service.mode == "job" then return "This job does not complete", "These jobs do not complete" end
   if health.judge(service) == "restarting" then return "This service is in a crash loop", "These services are in a crash loop" end
-  if health.lacks_tasks(service) then return "This service lacks tasks", "These services lack tasks" end
+  if health.lacks_tasks(service) or service.desired == 0 then return "This service lacks tasks", "These services lack tasks" end
   if health.judge(service) == "updating" then return "The update of this service hangs", "The updates of these services hang" end
   return "This service cannot start its new tasks", "These services cannot start their new tasks"
 end
@@ -98,7 +98,8 @@ findings.tasks_missing = finding {
       if health.is_stuck(first) then
         found.advice, found.fix = nil, { runbook = "swarm/repair-services" }
       elseif health.can_restart(first) then
-        found.advice = "Find out whether the cause still exists (docker service ps --no-trunc " .. names[1] .. ")"
+        found.advice = (find(health.causes(first), "before_restart") or {}).before_restart or
+          "Find out whether the cause still exists (docker service ps --no-trunc " .. names[1] .. ")"
         found.fix = { runbook = "swarm/repair-services", inputs = { services = names } }
       end
     end)
@@ -139,6 +140,30 @@ findings.services_changing = finding {
       return words[1], words[2]
     end
     return describe_all(s, group_by_cause(s, names, heading), now)
+  end,
+}
+
+findings.global_tasks_missing = finding {
+  summary = "Paused or drained nodes keep global services from running",
+  description = "Docker does not count these tasks, so docker service ls shows no missing task.",
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state)
+    local groups, by_cause = list{}, {}
+    for name, service in pairs(has_services(state.swarm) and state.swarm.services or {}) do
+      local p = service.problems and find(service.problems, function(x) return x.kind == "inactive" end)
+      if p and not by_cause[p.what] then
+        by_cause[p.what] = { problem = p, names = list{} }
+        groups[#groups + 1] = by_cause[p.what]
+      end
+      if p then table.insert(by_cause[p.what].names, name) end
+    end
+    return map(take(groups, most), function(group)
+      local names = group.names
+      local heading = plural(#names, "This global service lacks tasks: ", "These global services lack tasks: ")
+      return { what = heading .. names_text(names), evidence = list{ names[1] .. ": " .. group.problem.what },
+               advice = group.problem.next }
+    end)
   end,
 }
 

@@ -7,6 +7,7 @@ local E, test, same = H.env, H.test, H.same
 local swarm, reader, list = H.family("swarm"), E.library "swarm/service_state", E.list
 
 local function has(text, words) assert(tostring(text):find(words, 1, true), tostring(text)) end
+local function lacks(text, words) assert(not tostring(text):find(words, 1, true), tostring(text)) end
 
 local now = 1772366400
 local function ago(seconds) return os.date("!%Y-%m-%dT%H:%M:%SZ", now - seconds) end
@@ -14,15 +15,19 @@ local function ago(seconds) return os.date("!%Y-%m-%dT%H:%M:%SZ", now - seconds)
 -- A task on node `n` (or nil) that was created `age` seconds ago. o: life (seconds until its last state), err, slot, more fields.
 local function task(n, state, desired, age, o)
   o = o or {}
-  return { ServiceID = "s1", NodeID = n and "id" .. n, Slot = o.slot or 1, DesiredState = desired, CreatedAt = ago(age),
+  return { ID = "t" .. (o.slot or 1), ServiceID = "s1", NetworksAttachments = o.attached, NodeID = n and "id" .. n,
+           Slot = o.slot or 1, DesiredState = desired, CreatedAt = ago(age),
            JobIteration = o.iteration and { Index = o.iteration },
-           Status = { State = state, Err = o.err, Timestamp = ago(age - (o.life or 0)) } }
+           Status = { State = state, Err = o.err, Message = o.message, Timestamp = ago(age - (o.life or 0)) } }
 end
 local function running(n, slot, age) return task(n, "running", "running", age or 9000, { slot = slot }) end
 local function crashed(age, life) return task(1, "failed", "shutdown", age,
                                               { life = life or 8, err = "task: non-zero exit (1)" }) end
 
--- The state of a swarm with three nodes and the service `web`. o: mode, template, ports, update, job, networks, node(i, node).
+local requests -- of the last call of `observe`, such as "node1 /tasks"
+
+-- The state of a swarm with three nodes and the service `web`. o: mode, template, ports, update, job, networks, node(i, node),
+-- engine(i, engine), and `on`: the answers of single nodes, by name and path. With the answer false, the request times out.
 local function observe(tasks, o)
   o = o or {}
   local template, raw, s = o.template or {}, list{}, { quorum = { held = true }, engines = {}, nodes = {} }
@@ -34,6 +39,7 @@ local function observe(tasks, o)
     if o.node then o.node(i, n) end
     raw[i], s.nodes[n.ID] = n, { name = "node" .. i, state = n.Status.State, availability = n.Spec.Availability }
     s.engines["node" .. i] = { answers = true, node_id = n.ID }
+    if o.engine then o.engine(i, s.engines["node" .. i], s.nodes[n.ID]) end
   end
   local service = { ID = "s1", UpdatedAt = ago(o.changed or 9000), UpdateStatus = o.update, JobStatus = o.job,
                     PreviousSpec = o.previous and { TaskTemplate = o.previous },
@@ -42,7 +48,16 @@ local function observe(tasks, o)
   local answers = { ["/services"] = list{ service }, ["/tasks"] = list(tasks), ["/networks"] = o.networks or list{} }
   local ctx = { now = function() return now * 1000 end,
                 all = function(calls) return E.map(calls, function(f) return f() end) end }
-  function ctx.docker() return { get = function(_, path) return { ok = true, body = answers[path] } end } end
+  requests = list{}
+  function ctx.docker(name)
+    return { get = function(_, path)
+      path = path:match("^[^?]*")
+      requests[#requests + 1] = name .. " " .. path
+      local body = ((o.on or {})[name] or {})[path]
+      if body == nil then body = answers[path] end
+      return { ok = body and true or false, status = body and 200 or body == nil and 404 or nil, body = body or nil }
+    end }
+  end
   s.services = reader.read(ctx, "node1", s.engines, s.nodes, raw)
   same(nil, H.misfit(swarm.cluster.schema.keys.services, s.services))
   return s
@@ -288,6 +303,214 @@ test("a node that leaves stops the services that are bound to its ID, even if it
   same("This stops all tasks on the node", swarm.task_loss(s, "node2"))
   s.engines.node1.node_id, s.engines.node1.error = nil, "certificate (1 - id1) not valid after Mon, 01 Jun 2026"
   has(swarm.task_loss(s, "node1"), "web is bound to the node ID of node1")
+end)
+
+-- ---- paused and drained nodes
+
+local function availability(...)
+  local wanted = { ... }
+  return function(i, n) n.Spec.Availability = wanted[i] end
+end
+local function pending(slot) return task(nil, "pending", "running", 99, { slot = slot, err = "no suitable node" }) end
+local function pinned() return { Placement = { Constraints = list{ "node.hostname==node2" } } } end
+local activate = "docker node update --availability active "
+
+test("paused nodes are named, with a command for each, and a drained node only if none is paused", function()
+  local text = told({ pending() }, { node = availability("drain", "pause", "pause") })
+  has(text, "because node2 and node3 are paused, and node1 is drained")
+  has(text, activate .. "node2 && " .. activate .. "node3") lacks(text, activate .. "node1")
+  text = told({ pending() }, { node = availability("drain", "drain", "drain") })
+  has(text, activate .. "node1") lacks(text, "&&")
+  text = told({ pending() }, { template = pinned(), node = availability("pause", "pause", "active") })
+  has(text, "because node2 is paused") lacks(text, "node1")
+  has(told({ task(nil, "pending", "running", 99) }, { node = availability("pause", "pause", "pause") }), "are paused")
+end)
+
+test("a paused node is the cause if the active nodes are full, but not if the task would not fit on it", function()
+  local function memory(bytes)
+    return function(i, n)
+      n.Spec.Availability, n.Description.Resources.MemoryBytes = i == 3 and "pause" or "active", i == 3 and bytes or 1
+    end
+  end
+  local reserves = { Resources = { Reservations = { MemoryBytes = 10 } } }
+  local text = told({ pending() }, { template = reserves, node = memory(10) })
+  has(text, "but node3 is paused") has(text, activate .. "node3") lacks(text, "Add a node")
+  lacks(told({ pending() }, { template = reserves, node = memory(5) }), "paused")
+  text = told({ running(1, 1, 90000), running(2, 2), pending(1) },
+    { mode = replicas(2), template = { Placement = { MaxReplicas = 1 } }, node = availability("active", "active", "pause") })
+  has(text, activate .. "node3") lacks(text, "stop-first")
+end)
+
+test("the command has the ID of a paused node whose name is not its host name", function()
+  local function outside(i, _, record) if i == 2 then record.name = nil end end
+  has(told({ pending() }, { template = pinned(), node = availability("active", "pause"), engine = outside }), activate .. "id2")
+end)
+
+test("a global service that paused nodes keep from running is a fault, and a warning if it runs elsewhere", function()
+  local function options(...) return { mode = { Global = {} }, node = availability(...) } end
+  local function warnings(tasks, o) return swarm.global_tasks_missing.when{ swarm = observe(tasks, o) } end
+  local text = told({}, options("pause", "pause", "drain"))
+  has(text, "This service lacks tasks: web 0/0 | web: it runs on no node, because node1 and node2 are paused")
+  same(0, #swarm.underreplicated_services(observe({}, options("pause", "pause", "drain"))), "no wait can end this")
+  same("healthy", judged({ running(1) }, options("active", "pause", "drain")))
+  local found = warnings({ running(1) }, options("active", "pause", "drain"))[1]
+  has(found.evidence[1], "because node2 is paused") lacks(found.evidence[1], "node3") has(found.advice, activate .. "node2")
+  same(0, #warnings({ running(1), running(2) }, options("active", "pause", "drain")))
+  same("healthy", judged({}, options("drain", "drain", "drain")))
+  has(warnings({}, options("drain", "drain", "drain"))[1].evidence[1], "are drained")
+  local once = options("pause", "drain", "drain")
+  once.template = restart("none")
+  same("healthy", judged({ task(1, "complete", "shutdown", 900) }, once))
+end)
+
+test("a node that is not ready is only started if its engine may be off", function()
+  local function text(state, answers, is_paused)
+    return told({ pending() }, { template = pinned(), engine = function(i, e) e.answers = i ~= 2 or answers end,
+      node = function(i, n)
+        if i == 2 then n.Status.State, n.Spec.Availability = state, is_paused and "pause" or "active" end
+      end })
+  end
+  has(text("down", false), "| Start node2")
+  has(text("down", false, true), "Start node2. Make a node active again")
+  has(text("down", true), "Reconnect node2") lacks(text("down", true), "Start")
+  lacks(text("unknown", false), "Start")
+end)
+
+test("a pending task does not use its own port, and a service can use up the nodes for its port", function()
+  local ports = list{ { PublishMode = "host", PublishedPort = 80 } }
+  local own = task(3, "pending", "running", 99, { err = "no suitable node (missing plugin on 1 node)" })
+  lacks(told({ running(1), running(2), own }, { mode = { Global = {} }, ports = ports }), "port")
+  has(told({ running(1, 1), running(2, 2), running(3, 3), pending(4) }, { mode = replicas(4), ports = ports }), "run fewer tasks")
+end)
+
+-- ---- containers that never ran. The errors were seen on Docker Engine 20.10.24 and 28.5.2
+
+local function failures(state, err, o)
+  local r = { task(2, "ready", "ready", 1) }
+  o = o or {}
+  o.err = err
+  for i = 1, 4 do r[i + 1] = task(2, state, "shutdown", 5 * i, o) end
+  return r
+end
+
+test("a container that cannot start is no crash loop, and has no log", function()
+  local err = "starting container failed: unable to find user shop: no matching entries in passwd file"
+  same("failed fault", judged(failures("failed", err)))
+  local text = told(failures("failed", err))
+  has(text, "its container cannot start on node2: " .. err) lacks(text, "service logs")
+  lacks(told(failures("failed", "no space left on device", { message = "starting" })), "service logs")
+  text = told({ task(2, "failed", "shutdown", 99, { err = err }) }, { template = restart("none") })
+  has(text, "has never run") lacks(text, "service logs")
+  local unhealthy = "task: non-zero exit (143): dockerexec: unhealthy container"
+  has(told(failures("failed", unhealthy, { message = "starting" })), "docker service logs web")
+  lacks(told(failures("failed", unhealthy), { template = { LogDriver = { Name = "none" } } }), "service logs")
+end)
+
+test("the advice for a port fits its user, and the advice for an image fits its name", function()
+  local function port(err) return told(failures("failed", "starting container failed: " .. err)) end
+  has(port("Bind for 0.0.0.0:80 failed: port is already allocated"), "docker ps --filter publish=80")
+  has(port("listen tcp4 0.0.0.0:80: bind: address already in use"), "ss -lntup sport = :80")
+  has(port("failed to bind host port for 0.0.0.0:80:172.17.0.2:8080/tcp: address already in use"), "ss -lntup sport = :80")
+  local function image(name)
+    return told(failures("rejected", "No such image: " .. name), { template = { ContainerSpec = { Image = name } } })
+  end
+  lacks(image("sha256:5e5e"), "login")
+  has(image("web:2@sha256:5e5e"), "--no-resolve-image --image web:2 web")
+  lacks(image("web:2"), "digest")
+end)
+
+-- ---- tasks that hang, and stale networks
+
+local function network(id, name, subnet, o)
+  o = o or {}
+  return { Id = id, Name = name, Scope = o.scope or "swarm", Driver = o.driver or "overlay", Ingress = name == "ingress",
+           IPAM = { Config = list{ { Subnet = subnet } } } }
+end
+local function attached(net)
+  return list{ { Network = { ID = net.Id, Spec = { Name = net.Name, Ingress = net.Ingress }, DriverState = { Name = net.Driver },
+                             IPAMOptions = { Configs = net.IPAM.Config } } } }
+end
+local function with_container(state, networks)
+  local listed = list{ { Id = "other", Labels = {} }, { Id = "c1", Labels = { ["com.docker.swarm.task.id"] = "t1" } } }
+  return { ["/containers/json"] = listed, ["/containers/c1/json"] = { State = state }, ["/networks"] = networks }
+end
+local function hangs(state, answers, template)
+  return told({ task(2, state, "running", 7200) }, { on = { node2 = answers }, template = template })
+end
+
+test("the container of a task that hangs shows the cause", function()
+  local text = hangs("starting", with_container{ Status = "created", Error = "error while mounting volume:\nno route to host" })
+  has(text, "its container cannot start: error while mounting volume: no route to host") lacks(text, "service logs")
+  lacks(text, "health")
+  has(hangs("starting", with_container{ Status = "created", Error = "network n1 not found" }), "restart the engine of node2")
+  text = hangs("starting", with_container{ Status = "running", Health = { Status = "starting" } })
+  has(text, "has not passed its health check") has(text, "docker container inspect web.1.t1") has(text, "docker service logs web")
+  lacks(hangs("starting", with_container{ Status = "running" }), "health")
+  text = hangs("preparing", with_container{ Status = "created", Error = "" })
+  has(text, "its container has not started") lacks(text, "pull")
+end)
+
+test("without the container, only the spec can suggest a health check or a pull", function()
+  local function spec(container) return { ContainerSpec = container } end
+  local text = hangs("starting", {})
+  has(text, "on node2: docker container inspect web.1.t1") lacks(text, "health") lacks(text, "service logs")
+  has(hangs("starting", {}, spec{ Healthcheck = { Test = list{ "CMD", "true" } } }), "health check may never pass")
+  lacks(hangs("starting", {}, spec{ Healthcheck = { Test = list{ "NONE" } } }), "health")
+  has(hangs("preparing", {}, spec{ Image = "web@sha256:5e" }), "docker pull")
+  lacks(hangs("preparing", { ["/images/web@sha256:5e/json"] = {} }, spec{ Image = "web@sha256:5e" }), "pull")
+  lacks(hangs("preparing", {}, spec{ Image = "sha256:5e" }), "pull")
+end)
+
+test("only a task that hangs causes requests to its node, and they are limited", function()
+  observe({ running(1, 1), task(2, "starting", "running", 20, { slot = 2 }) }, { mode = replicas(2) })
+  same(2, #requests)
+  local function many(o)
+    local tasks = {}
+    for i = 1, 100 do
+      tasks[i] = task(2, "starting", "running", 7200, { slot = i })
+      tasks[i].Status.ContainerStatus = { ContainerID = "c" .. i }
+    end
+    o.mode = replicas(100)
+    has(told(tasks, o), "hangs in the state starting")
+    return E.count(requests, function(r) return r:find("^node2") ~= nil end)
+  end
+  assert(many{} <= 40)
+  same(1, many{ on = { node2 = setmetatable({}, { __index = function() return false end }) } })
+  same(0, many{ engine = function(i, _, record) if i == 2 then record.name = nil end end })
+end)
+
+test("a stale copy of a network is named, also on the manager that quorate asks", function()
+  local ingress, old = network("new1", "ingress", "10.0.0.0/24"), network("old1", "ingress", "10.0.0.0/24")
+  for n = 1, 2 do
+    local on = { ["node" .. n] = with_container({ Status = "created", Error = "network old1 not found" }, list{ old, ingress }) }
+    local text = told({ task(n, "starting", "running", 7200, { attached = attached(ingress) }) },
+                      { networks = list{ ingress }, on = on })
+    has(text, "network old1 not found") lacks(text, "service logs")
+    has(text, "node" .. n .. " has a second ingress network (old1), but the swarm uses ingress (new1)")
+    has(text, "Make sure that all managers are available, and restart the engine of node" .. n)
+  end
+  local shop = network("new2", "shop", "10.0.1.0/24")
+  local function rejected(err, own, listed)
+    return told(failures("rejected", err, { attached = attached(shop) }),
+                { networks = listed or list{ shop }, on = { node2 = { ["/networks"] = list{ own } } } })
+  end
+  has(rejected("network new2 not found", network("old2", "shop", "10.0.7.0/24")), "node2 has the stale network shop (old2)")
+  local overlap, gone = "Pool overlaps with other one on this address space", network("old3", "gone", "10.0.1.0/24")
+  has(rejected(overlap, gone), "node2 has the stale network gone (old3)")
+  lacks(rejected(overlap, gone, list{}), "stale") -- a manager lists no swarm network if the swarm gives an error
+  has(rejected("invalid config for network shop", network("l1", "shop", "172.20.0.0/16", { scope = "local" })),
+      "local network l1")
+  lacks(rejected("no space left on device", network("old2", "shop", "10.0.7.0/24")), "stale")
+end)
+
+test("a network that exists already needs a restart, or a new network if it is a bridge", function()
+  local function text(driver)
+    local net = network("n1", "edge", "10.0.1.0/24", { driver = driver })
+    return told(failures("rejected", "network n1 exists", { attached = attached(net) }))
+  end
+  has(text("overlay"), "restart the engine of node2")
+  has(text("bridge"), "--network-add NETWORK --network-rm edge web") lacks(text("bridge"), "restart the engine")
+  has(told(failures("failed", "starting container failed: error creating vxlan interface: file exists")), "the machine node2")
 end)
 
 H.run()

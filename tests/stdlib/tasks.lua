@@ -61,7 +61,7 @@ test("if only one node fulfils the other constraints, the command names this nod
 end)
 
 test("a node that takes no tasks is named", function()
-  same("node 1 no node that fulfils the constraint node.role==worker is ready and active | " ..
+  same("node 1 no node that fulfils the constraint node.role==worker is ready and active, because node3 is drained | " ..
        "Make a node active again: docker node update --availability active node3",
        problems({ Placement = { Constraints = list{ "node.role==worker" } } }, { waiting(unsuitable) },
                 { nodes = { [3] = { Spec = { Role = "worker", Availability = "drain" } } } }))

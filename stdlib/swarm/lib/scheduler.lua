@@ -2,7 +2,7 @@
 -- constraint nor the resource. So this file checks the nodes as the scheduler does
 -- (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/scheduler/filter.go). `view`: see lib.view in tasks.lua.
 
-local text = library "common/text"
+local advice, text = library "swarm/node_advice", library "common/text"
 local lib = {}
 
 local shell_word = text.shell_word
@@ -42,7 +42,7 @@ local function add_amounts(totals, resources)
 end
 
 -- What the tasks use on each node: { [node ID] = { reserved, ports, tasks } }. `ports` has the name of a service for each host
--- port.
+-- port. A pending task of a global service has its node already, but uses nothing.
 local function read_use(view)
   if view.use then return view.use end
   view.use = {}
@@ -50,7 +50,8 @@ local function read_use(view)
   for id, service in pairs(view.services) do
     local ports = host_ports(service)
     for _, t in ipairs(view.tasks[id] or {}) do
-      local use = view.is_live[t.Status.State] and view.use[t.NodeID or ""]
+      local state = t.Status.State
+      local use = view.is_live[state] and state ~= "new" and state ~= "pending" and view.use[t.NodeID or ""]
       if use then
         local reserved = t.Spec.Resources and t.Spec.Resources.Reservations
         if reserved then add_amounts(use.reserved, reserved) end
@@ -65,17 +66,11 @@ end
 -- ---- conditions ----------------------------------------------------------------------------------------------------------------
 
 -- A condition for nodes has these keys:
---   key          equal for all conditions that accept the same nodes; default: `text`
+--   key          for conditions that depend on the other tasks: equal if they accept the same nodes. The default is `text`
 --   text         the words after "no node" in a message, such as "has the platform of the image"
 --   fits(node)   whether the node fulfils the condition; nil if this cannot be determined
+--   reason(nodes) optional: the words after `text`
 --   next(nodes)  what a person can do. `nodes`: the nodes that fulfil the conditions before this one
-
--- The name of a node for a docker command, which accepts a host name or an ID, but not the name in the site.
-local function node_name(view, nodes)
-  if #nodes ~= 1 then return "NODE" end
-  local host = nodes[1].Description and nodes[1].Description.Hostname
-  return host and host == nodes[1].name and #view.by_host[host] == 1 and host or nodes[1].ID
-end
 
 -- A machine that joins again gets a new record. → the ready record with the host name and the address of the record `old`, or nil
 local function find_successor(view, old)
@@ -114,7 +109,7 @@ local function constraint_advice(view, service, c, nodes, successor)
   end
   if label then
     return (holder or "") .. "Run docker node update --label-add " .. shell_word(label .. "=" .. c.value) .. " " ..
-      (successor and successor.ID or holder and "NODE" or node_name(view, nodes))
+      (successor and successor.ID or (holder or #nodes ~= 1) and "NODE" or advice.docker_name(view, nodes[1]))
   end
   local pin = c.operator == "==" and string.lower(c.name)
   if holder and (pin == "node.id" or pin == "node.hostname") then
@@ -174,21 +169,23 @@ local function volume_plugin(driver)
   }
 end
 
--- `constraints`: the conditions for the constraints of the service.
+-- `constraints`: the conditions for the constraints of the service. `reason` and `next` are for nodes of which none is ready.
 local function availability(view, service, constraints)
   return {
     text = "is ready and active",
-    fits = function(n) return n.Status.State == "ready" and (n.Spec.Availability or "active") == "active" end,
+    is_availability = true,
+    fits = function(n) return n.Status.State == "ready" and advice.is_active(n) end,
+    reason = function(nodes)
+      local inactive = filter(nodes, function(n) return not advice.is_active(n) end)
+      return #inactive > 0 and ", because " .. advice.describe_inactive(inactive) or ""
+    end,
     next = function(nodes)
-      local ready = filter(nodes, function(n) return n.Status.State == "ready" end)
-      if #ready > 0 then return "Make a node active again: docker node update --availability active " ..
-        node_name(view, ready) end
       for _, old in ipairs(nodes) do
         local successor = find_successor(view, old)
         local unmet = successor and find(constraints, function(c) return c.fits(successor) == false end)
         if unmet then return constraint_advice(view, service, unmet, nodes, successor) end
       end
-      return "Start " .. text.few_names(map(nodes, "name"))
+      return advice.bring_back(view, nodes) .. (any(nodes, advice.is_active) and "" or ". " .. advice.activate(view, nodes))
     end,
   }
 end
@@ -217,16 +214,22 @@ local function resource(view, name, kind, wanted)
   }
 end
 
-local function host_port(view, wanted)
+local function host_port(view, name, wanted)
+  local function users(nodes)
+    local r = {}
+    for _, n in ipairs(nodes) do r[read_use(view)[n.ID].ports[wanted]] = true end
+    return keys(r)
+  end
   return {
+    key = "port " .. wanted,
     text = "has the port " .. wanted .. " free",
     fits = function(n) return read_use(view)[n.ID].ports[wanted] == nil end,
-    reason = function(nodes)
-      local users = {}
-      for _, n in ipairs(nodes) do users[read_use(view)[n.ID].ports[wanted]] = true end
-      return ", because the service " .. text.few_names(keys(users)) .. " uses it"
+    reason = function(nodes) return ", because the service " .. text.few_names(users(nodes)) .. " uses it" end,
+    next = function(nodes)
+      local is_alone = all(users(nodes), function(user) return user == name end)
+      return is_alone and "Add a node, or run fewer tasks. Each node can publish this port for only one task" or
+        "Add a node, or publish another port for one of the services"
     end,
-    next = function() return "Add a node, or publish another port for one of the services" end,
   }
 end
 
@@ -262,7 +265,7 @@ local function node_conditions(view, service, platforms)
   for kind, wanted in pairs(add_amounts({}, task.Resources and task.Resources.Reservations or {})) do
     if wanted > 0 then r[#r + 1] = resource(view, service.Spec.Name, kind, wanted) end
   end
-  for _, wanted in ipairs(host_ports(service)) do r[#r + 1] = host_port(view, wanted) end
+  for _, wanted in ipairs(host_ports(service)) do r[#r + 1] = host_port(view, service.Spec.Name, wanted) end
   return r
 end
 
@@ -290,6 +293,7 @@ local function narrow(selection, condition)
       r.nodes[size], r.fits[n.ID] = n, fits == true and selection.fits[n.ID]
     end
   end
+  if size == #selection.nodes and r.is_certain then r = selection end -- shares the results of the next conditions
   selection.narrower[key] = r
   return r
 end
@@ -304,13 +308,15 @@ end
 -- active node that fulfils the constraints
 -- (https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/orchestrator/global/global.go). On a node with another platform,
 -- this task stays pending, and is not missing. `placed`: the nodes that have a wanted task.
+-- The second result is the list of the nodes that have no task only because they are paused or drained.
 function lib.global_nodes(view, service, placed)
-  local selection, r = select_nodes(view, placement_conditions(view, service)), {}
+  local selection, r, inactive = select_nodes(view, placement_conditions(view, service)), {}, list{}
   for _, n in ipairs(selection.nodes) do
-    local is_active = (n.Spec.Availability or "active") == "active"
-    if n.Status.State == "ready" and (placed[n.ID] or is_active and selection.fits[n.ID]) then r[n.ID] = true end
+    if n.Status.State == "ready" and (placed[n.ID] or selection.fits[n.ID]) then
+      if placed[n.ID] or advice.is_active(n) then r[n.ID] = true else inactive[#inactive + 1] = n end
+    end
   end
-  return r
+  return r, inactive
 end
 
 -- The number of ready, active nodes that have no task of a service, and cannot take one. `spread`: its running tasks, by node ID.
@@ -332,20 +338,39 @@ function lib.count_unsuitable(view, service, spread)
   return n
 end
 
--- Returns { what, next, is_full } for the first condition that no node fulfils. `is_full`: other tasks use what the task needs.
--- Otherwise, returns nil and whether a node certainly fulfils all conditions. `only`: the ID of the node of a global task.
+local ready_inactive = { text = "is paused or drained",
+                         fits = function(n) return n.Status.State == "ready" and not advice.is_active(n) end }
+
+-- → { what, next } for the ready nodes of a selection that could take a task if they were not paused or drained, or nil
+local function find_inactive(view, selection, conditions)
+  selection = narrow(selection, ready_inactive)
+  for _, c in ipairs(conditions) do
+    if not c.is_availability then selection = narrow(selection, c) end
+  end
+  if #selection.nodes == 0 then return nil end
+  selection.inactive = selection.inactive or
+    { what = advice.describe_inactive(selection.nodes), next = advice.activate(view, selection.nodes) }
+  return selection.inactive
+end
+
+-- Returns { what, next, is_full } for the first condition that no node fulfils. `is_full`: other tasks use what the task needs,
+-- and no paused or drained node has room. Otherwise, returns nil and whether a node certainly fulfils all conditions.
+-- `only`: the ID of the node of a global task.
 function lib.find_obstacle(view, service, only)
   local conditions, selection, narrowed = node_conditions(view, service), all_nodes(view), list{}
   local max = (template_of(service).Placement or {}).MaxReplicas or 0
   if max > 0 and not only then conditions[#conditions + 1] = replica_limit(view, service, max) end
   if only then selection = { nodes = list{ view.node[only] }, fits = { [only] = true }, narrower = {}, is_certain = true } end
-  local who = only and "no node without a running task " or "no node "
+  local who, candidates = only and "no node without a running task " or "no node ", selection
   for _, c in ipairs(conditions) do
     local fitting = narrow(selection, c)
     if #fitting.nodes == 0 then
       local what = who .. (#narrowed > 0 and "that " .. table.concat(narrowed, " and ") .. " " or "") .. c.text
-      return { what = what .. (c.reason and c.reason(selection.nodes) or ""), next = c.next(selection.nodes),
-               is_full = c.key ~= nil or c.reason ~= nil }
+      local inactive = find_inactive(view, candidates, conditions) or c.is_availability and find_inactive(view, selection, {})
+      if inactive and c.is_availability then return { what = what .. ", because " .. inactive.what, next = inactive.next } end
+      what = what .. (c.reason and c.reason(selection.nodes) or "")
+      if not inactive then return { what = what, next = c.next(selection.nodes), is_full = c.key ~= nil } end
+      return { what = what .. ". A task would fit on another node, but " .. inactive.what, next = inactive.next }
     end
     if #fitting.nodes < #selection.nodes then narrowed[#narrowed + 1] = c.text end
     selection = fitting

@@ -5,7 +5,9 @@ local scheduler, subnets = library "swarm/scheduler", library "swarm/subnets"
 local lib = {}
 
 local apart = 3 -- seconds between two attempts to list the services
-local most_asked = 3 -- nodes that are asked for their networks. A fault of many nodes needs only a few examples
+-- Limits for the questions about tasks that do not start. A fault of many nodes needs only a few examples.
+local most_nodes, most_requests = 5, 40
+local node_timeout = 5 -- seconds. An engine that hangs in the start of a container can also hang in these requests
 
 -- Why a task does not run, or nil if it runs or ended normally.
 local function why_waiting(task)
@@ -75,17 +77,37 @@ local function describe(view, service)
   return r
 end
 
--- A function for `list_networks` in tasks.view.
-local function network_reader(ctx, manager, engines, nodes)
-  local answers = {}
-  return function(node_id)
-    local name = not node_id and manager or nodes[node_id] and nodes[node_id].name
-    if not name or not engines[name].answers or node_id and engines[name].node_id ~= node_id then return nil end
-    if not answers[name] and (name == manager or count(answers) < most_asked) then
-      answers[name] = ctx.docker(name):get("/networks", { timeout = 20 })
+-- The functions for `more` in tasks.view.
+local function node_access(ctx, manager, engines, nodes)
+  local answers, is_silent, requests, access = {}, {}, 0, {}
+  local function get(name, path, timeout)
+    answers[name] = answers[name] or {}
+    if not answers[name][path] then
+      answers[name][path], requests = ctx.docker(name):get(path, { timeout = timeout }), requests + 1
     end
-    return answers[name] and answers[name].ok and answers[name].body or nil
+    local got = answers[name][path]
+    if not got.ok and not got.status then is_silent[name] = true end
+    return got.ok and type(got.body) == "table" and got.body or nil
   end
+  local function engine_of(node_id)
+    local name = nodes[node_id] and nodes[node_id].name
+    return name and engines[name] or {}, name
+  end
+  function access.ask(node_id, path)
+    local engine, name = engine_of(node_id)
+    if not engine.answers or engine.node_id ~= node_id then return nil end
+    local is_allowed = not is_silent[name] and requests < most_requests and (answers[name] or count(answers) < most_nodes)
+    return (is_allowed or (answers[name] or {})[path]) and get(name, path, node_timeout) or nil
+  end
+  function access.list_networks(node_id)
+    if node_id and select(2, engine_of(node_id)) ~= manager then return access.ask(node_id, "/networks") end
+    return get(manager, "/networks", 20)
+  end
+  function access.engine_runs(node_id)
+    local engine = engine_of(node_id)
+    return engine.answers or engine.refuses
+  end
+  return access
 end
 
 -- Reads the services through the engine `manager`, and sets `last_services` in `nodes`. `raw_nodes`: the answer to GET /nodes.
@@ -101,8 +123,8 @@ function lib.read(ctx, manager, engines, nodes, raw_nodes)
     ctx.log(swarm_lib.sentences{ why, "quorate asks again" })
     ctx.sleep(apart)
   end
-  local more = { now = ctx.now() + (seen(engines[manager], "clock_offset_ms") or 0),
-                 list_networks = network_reader(ctx, manager, engines, nodes) }
+  local more = node_access(ctx, manager, engines, nodes)
+  more.now = ctx.now() + (seen(engines[manager], "clock_offset_ms") or 0)
   local view, services = tasks_of.view(got.services.body, got.tasks.body, raw_nodes, map(nodes, swarm_lib.label), more), {}
   for _, service in ipairs(sorted(got.services.body, function(s) return s.Spec.Name end)) do
     services[service.Spec.Name] = describe(view, service)

@@ -26,23 +26,23 @@ end
 -- Since Docker 18.09, each node with tasks in a network also needs an address (https://github.com/moby/moby/issues/40989). All
 -- nodes have an address in the ingress network (allocateNode in
 -- https://github.com/moby/swarmkit/blob/3e72cb64da35/manager/allocator/network.go).
--- → { [ID] = { name, configs, is_ingress, used } }
+-- → { [ID] = { id, name, driver, configs, is_ingress, used } }
 local function read_networks(view)
   if view.networks then return view.networks end
   local r = {}
-  local function add(id, name, configs, is_ingress)
-    r[id] = r[id] or { name = name or id, configs = configs or {}, is_ingress = is_ingress, users = {} }
+  local function add(id, name, configs, is_ingress, driver)
+    r[id] = r[id] or { id = id, name = name or id, driver = driver, configs = configs or {}, is_ingress = is_ingress, users = {} }
     return r[id]
   end
   for _, n in ipairs(view.list_networks() or {}) do
-    if n.Scope == "swarm" then add(n.Id, n.Name, n.IPAM and n.IPAM.Config, n.Ingress) end
+    if n.Scope == "swarm" then add(n.Id, n.Name, n.IPAM and n.IPAM.Config, n.Ingress, n.Driver) end
   end
   for _, tasks in pairs(view.tasks) do
     for _, t in ipairs(tasks) do
       for _, a in ipairs(t.NetworksAttachments or {}) do
         local spec = a.Network and a.Network.Spec or {}
-        local net = a.Network and
-          add(a.Network.ID, spec.Name, a.Network.IPAMOptions and a.Network.IPAMOptions.Configs, spec.Ingress)
+        local net = a.Network and add(a.Network.ID, spec.Name, (a.Network.IPAMOptions or {}).Configs, spec.Ingress,
+                                      (a.Network.DriverState or {}).Name)
         if net and view.is_live[t.Status.State] then
           for _, address in ipairs(a.Addresses or {}) do net.users[address] = true end
           if t.NodeID then net.users[t.NodeID] = true end
@@ -58,7 +58,8 @@ local function read_networks(view)
   for _, net in pairs(r) do
     for _, n in ipairs(net.is_ingress and view.nodes or {}) do net.users[n.ID] = true end
     net.used, net.users = count(net.users), nil
-    if net.is_ingress then view.ingress = net end
+    -- A manager also lists its own stale ingress network, in which no task or service has an address.
+    if net.is_ingress and net.used > (view.ingress and view.ingress.used or -1) then view.ingress = net end
   end
   view.networks = r
   return r
@@ -69,8 +70,11 @@ function lib.uses_ingress(service)
   return any((service.Spec.EndpointSpec or {}).Ports or {}, function(p) return p.PublishMode ~= "host" end)
 end
 
-local function networks_of(view, service)
+-- The networks of a service. `task` is optional. Its own networks come from the allocator, and can differ during an update.
+function lib.networks_of(view, service, task)
   local networks, r = read_networks(view), list{}
+  for _, a in ipairs(task and task.NetworksAttachments or {}) do r[#r + 1] = a.Network and networks[a.Network.ID] end
+  if #r > 0 then return r end
   for _, where in ipairs{ service.Spec.TaskTemplate or {}, service.Spec } do
     for _, target in ipairs(where.Networks or {}) do r[#r + 1] = networks[target.Target] end
   end
@@ -84,7 +88,7 @@ local new_ingress = "(https://docs.docker.com/engine/swarm/networking/#customize
 
 -- → { what, next } for the first network of the service that has no free address, or nil
 function lib.find_full(view, service)
-  local net = find(networks_of(view, service), function(n) return n.used >= (capacity(n.configs) or math.huge) end)
+  local net = find(lib.networks_of(view, service), function(n) return n.used >= (capacity(n.configs) or math.huge) end)
   if not net then return nil end
   local what = "the network " .. net.name .. " has no free address (all " .. capacity(net.configs) .. " of " ..
     subnets_text(net) .. ")"
@@ -96,7 +100,7 @@ function lib.find_full(view, service)
     "--network-add NETWORK --network-rm " .. net.name .. " " .. service.Spec.Name }
 end
 
-local function overlaps(configs, others)
+function lib.overlaps(configs, others)
   return any(configs, function(c)
     local a, a_size = parse_subnet(c.Subnet)
     return a ~= nil and any(others, function(other)
@@ -111,7 +115,7 @@ function lib.explain_overlap(view, service, node_id)
   local where = view.names[node_id] or "the node"
   for _, own in ipairs(view.list_networks(node_id) or {}) do
     local configs = own.Scope ~= "swarm" and own.IPAM and own.IPAM.Config or {}
-    local net = find(networks_of(view, service), function(n) return overlaps(n.configs, configs) end)
+    local net = find(lib.networks_of(view, service), function(n) return lib.overlaps(n.configs, configs) end)
     if net then
       local cure = own.Name == "bridge" and "Give the engine of " .. where .. " another subnet (bip in daemon.json)" or
         "Create the network " .. own.Name .. " on " .. where .. " with another subnet"

@@ -1,28 +1,79 @@
 -- Explains the error of a task that has failed or was rejected. The texts of the errors were seen on Docker Engine 20.10.24 and
 -- 28.5.2, unless a source is given.
 
-local subnets, text = library "swarm/subnets", library "common/text"
+local subnets, stale, text = library "swarm/subnets", library "swarm/stale_networks", library "common/text"
 local lib = {}
 
 local function says(err, ...)
   return any({ ... }, function(words) return string.find(string.lower(err), words, 1, true) ~= nil end)
 end
 
+function lib.one_line(err) return (string.gsub(err, "%s*\n%s*", " ")) end
+
+function lib.is_image_id(image) return string.find(image, "^sha256:%x+$") ~= nil end
+
+-- Whether a task has ended before its container ran. Message is the last state that the task has reached. A container that fails
+-- its first health checks also ends in "starting", but with an exit status.
+function lib.never_ran(task)
+  local status, err = task.Status, task.Status.Err or ""
+  if status.State ~= "failed" then return status.State == "rejected" end
+  return says(err, "starting container failed") or status.Message == "starting" and not says(err, "non-zero exit", "dockerexec")
+end
+
+function lib.see_tasks(service) return "Look at its tasks: docker service ps --no-trunc " .. service.Spec.Name end
+
+-- The advice for a container that has run.
+function lib.see_log(service)
+  if ((service.Spec.TaskTemplate or {}).LogDriver or {}).Name == "none" then
+    return "The service keeps no log. To get one: docker service update --log-driver json-file " .. service.Spec.Name
+  end
+  return "Read the log of the service: docker service logs " .. service.Spec.Name
+end
+
+-- The advice for a container that cannot start, if its error has no known cause.
+function lib.correct_start(where)
+  return "The container has never run, so it has no log. Correct what the error names in the service, in its image or on " ..
+    where
+end
+
 -- A node pulls with the login that is stored in the service, and reports a refused login as "No such image"
--- (https://github.com/moby/moby/issues/34351).
+-- (https://github.com/moby/moby/issues/34351). A loaded image has no digest (https://github.com/moby/moby/issues/22011).
 local function missing_image(name, image, nodes)
-  local registry = string.match(image, "^([^/]*[.:][^/]*)/")
-  return { kind = "image",
-           what = text.few_names(nodes) .. text.plural(#nodes, " does", " do") .. " not have the image " .. image .. ", and cannot pull it",
-           next = "Check the name of the image. If the registry needs a login, run docker login" ..
-             (registry and " " .. registry or "") ..
-             " on a manager, and then docker service update --with-registry-auth " .. name ..
-             ". If the registry is down, load the image on the nodes (docker load)" }
+  local r = { kind = "image", what = text.few_names(nodes) .. text.plural(#nodes, " does", " do") .. " not have the image " ..
+                image .. ", and cannot pull it" }
+  if lib.is_image_id(image) then
+    r.next = "A node cannot pull an image by its ID. Load the image on the nodes (docker load), or use its name: " ..
+      "docker service update --image IMAGE " .. name
+    return r
+  end
+  local registry, tagged = string.match(image, "^([^/]*[.:][^/]*)/"), string.match(image, "^(.+)@sha256:")
+  r.next = "Check the name of the image. If the registry needs a login, run docker login" ..
+    (registry and " " .. registry or "") .. " on a manager, and then docker service update --with-registry-auth " .. name ..
+    ". If the registry is down, load the image on the nodes (docker load)"
+  if tagged then
+    r.next = r.next .. ", and use it without the digest: docker service update --no-resolve-image --image " ..
+      tagged .. " " .. name
+  end
+  return r
+end
+
+-- The engine knows the ports of its containers ("already allocated"). The kernel refuses the ports of all other programs.
+local function used_port(err, where)
+  local port, command = string.match(err, ":(%d+) failed: port is already allocated"), "docker ps --filter publish="
+  local user = port and "container" or "program"
+  if not port then
+    port = string.match(err, ":(%d+)[^ ]*: bind: address already in use") or
+      string.match(err, "failed to bind host port .-:(%d+)[:/].*address already in use")
+    command = "ss -lntup sport = :"
+  end
+  return port and { kind = "port", what = "the port " .. port .. " of " .. where .. " is in use",
+                    next = "To see which " .. user .. " uses it, run on " .. where .. ": " .. command .. port }
 end
 
 -- → { kind, what, next } if the error has a known cause, otherwise nil. `nodes`: the names of all nodes with this error.
-function lib.explain(view, service, task, nodes)
-  local err, name, where = task.Status.Err or "", service.Spec.Name, text.few_names(nodes)
+-- `container_error` replaces the error of the task.
+function lib.explain(view, service, task, nodes, container_error)
+  local err, name, where = container_error or task.Status.Err or "", service.Spec.Name, text.few_names(nodes)
   local image = (task.Spec.ContainerSpec or {}).Image
   if image and says(err, "no such image", "pull access denied", "failed to resolve reference") then
     return missing_image(name, image, nodes)
@@ -32,10 +83,12 @@ function lib.explain(view, service, task, nodes)
     return { kind = "mount", what = "the path " .. (path or "of a bind mount") .. " does not exist on " .. where,
              next = "Put the file or folder there, or correct the mount of the service. A swarm does not create this path" }
   end
-  local port = string.match(err, ":(%d+) failed: port is already allocated") or string.match(err, ":(%d+)[^ ]*: bind: address already in use")
-  if port then
-    return { kind = "port", what = "the port " .. port .. " of " .. where .. " is in use",
-             next = "To see which container uses it, run on " .. where .. ": docker ps --filter publish=" .. port }
+  local port = used_port(err, where)
+  if port then return port end
+  local left = (container_error or lib.never_ran(task)) and stale.explain(view, service, task, err, where)
+  if left then
+    local quoted = container_error and "" or " (" .. lib.one_line(err) .. ")"
+    return { kind = "rejected", what = left.what .. quoted, next = left.next }
   end
   local found, kind
   if says(err, "pool overlaps") then found, kind = subnets.explain_overlap(view, service, task.NodeID), "overlap" end

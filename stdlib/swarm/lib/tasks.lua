@@ -4,7 +4,7 @@
 -- most one *wanted* task, except during an update with the order start-first.
 
 local scheduler, subnets, errors = library "swarm/scheduler", library "swarm/subnets", library "swarm/task_errors"
-local text = library "common/text"
+local advice, hanging, text = library "swarm/node_advice", library "swarm/hanging_tasks", library "common/text"
 local lib = {}
 
 -- The states of a task that still uses its node, its addresses and its ports
@@ -28,11 +28,16 @@ local loop_length = 3 -- a swarm keeps four old tasks for each slot by default (
 -- Prepares the lists of GET /services, /tasks and /nodes. `names`: the names of the nodes, by ID. `more` can have these keys:
 --   now                     the time on the clock of the manager
 --   list_networks(node ID)  the answer to GET /networks on this node (default: a manager), or nil
+--   ask(node ID, path)      the answer to another GET request on this node, or nil
+--   engine_runs(node ID)    true if the engine of this node is known to run
 function lib.view(services, tasks, nodes, names, more)
-  local view = { services = {}, tasks = {}, nodes = list{}, node = {}, by_host = {}, names = names, is_live = is_live, is_wanted = is_wanted,
-                 now = more and more.now, list_networks = more and more.list_networks or function() return nil end }
+  more = more or {}
+  local function unknown() return nil end
+  local view = { services = {}, tasks = {}, nodes = list{}, node = {}, by_host = {}, names = names, is_live = is_live,
+                 is_wanted = is_wanted, now = more.now, list_networks = more.list_networks or unknown, ask = more.ask or unknown,
+                 engine_runs = more.engine_runs or unknown }
   for _, s in ipairs(services) do view.services[s.ID], view.tasks[s.ID] = s, list{} end
-  for i, raw in ipairs(nodes) do
+  for i, raw in ipairs(sorted(nodes, function(raw) return names[raw.ID] or raw.ID end)) do
     local about, spec = raw.Description or {}, raw.Spec or {}
     local platform, host = about.Platform or {}, about.Hostname
     local n = { ID = raw.ID, name = names[raw.ID], Spec = spec, Status = raw.Status or {}, Description = raw.Description,
@@ -82,8 +87,7 @@ local function node_names(view, tasks)
   return keys(names)
 end
 
-local function see_tasks(service) return "Look at its tasks: docker service ps --no-trunc " .. service.Spec.Name end
-local function see_log(service) return "Read the log of the service: docker service logs " .. service.Spec.Name end
+local see_tasks, see_log = errors.see_tasks, errors.see_log
 local function restart_policy(service) return (service.Spec.TaskTemplate or {}).RestartPolicy or {} end
 local function milliseconds(nanoseconds) return (nanoseconds or 0) // 1000000 end
 
@@ -114,15 +118,15 @@ local function short_lives(service, endings)
   local r, longest = list{}, 0
   for _, t in ipairs(endings) do
     local life = between(t.CreatedAt, t.Status.Timestamp) or 0
-    if t.Status.State == "rejected" or life > short_life or is_periodic(service, t) then break end
+    if errors.never_ran(t) or life > short_life or is_periodic(service, t) then break end
     r[#r + 1], longest = t, math.max(longest, life)
   end
   return r, longest
 end
 
 local function ending_text(task)
-  return (task.Status.Err or "") ~= "" and task.Status.Err or task.Status.State == "complete" and "exit status 0" or
-    task.Status.State
+  if (task.Status.Err or "") ~= "" then return errors.one_line(task.Status.Err) end
+  return task.Status.State == "complete" and "exit status 0" or task.Status.State
 end
 
 local function crash_loop(service, crashes)
@@ -151,6 +155,10 @@ local function failure(view, service, endings)
       return { kind = "rejected", what = where .. " rejected its task: " .. ending_text(last),
                next = "Look for this error in the log of the engine on " .. where .. " (journalctl -u docker)" }
     end
+    if errors.never_ran(last) then
+      return { kind = "failure", what = "its container cannot start on " .. where .. ": " .. ending_text(last),
+               next = errors.correct_start(where) }
+    end
     return { kind = "failure", what = "the last task on " .. where .. " failed: " .. ending_text(last), next = see_log(service) }
   end
   return { key = ending_text(last) .. (#crashes >= loop_length and " again" or ""), describe = describe, evidence = alike }
@@ -165,13 +173,17 @@ local function has_finished(service, task, is_job)
   return #((service.Spec.EndpointSpec or {}).Ports or {}) == 0 and (condition == "none" or condition == "on-failure" and is_short)
 end
 
-local function ended(service, task, is_job)
-  local why = (task.Status.Err or "") ~= "" and " (" .. task.Status.Err .. ")" or ""
-  local cause = task.Status.State == "failed" and see_log(service) .. ". " or ""
+local function ended(view, service, task, is_job)
+  local why, where = (task.Status.Err or "") ~= "" and " (" .. ending_text(task) .. ")" or "", view.names[task.NodeID or ""]
+  local first = task.Status.State == "failed" and see_log(service) or nil
+  if errors.never_ran(task) then
+    local known = errors.explain(view, service, task, list{ where or "its node" })
+    first = known and known.next or errors.correct_start(where or "its node")
+  end
+  local last = is_job and "Correct the cause, and deploy the job again" or "swarm/repair-services can restart them"
   return { kind = is_job and "failure" or "ended", evidence = list{ task },
            what = "its tasks have ended" .. why .. ", and its restart policy does not start them again",
-           next = cause .. (is_job and "Correct the cause, and deploy the job again" or
-                            "swarm/repair-services can restart them") }
+           next = (first and first .. ". " or "") .. last, before_restart = errors.never_ran(task) and first or nil }
 end
 
 -- ---- tasks that wait -----------------------------------------------------------------------------------------------------------
@@ -184,9 +196,10 @@ end
 -- (becomeLeader in https://github.com/moby/swarmkit/blob/master/manager/manager.go).
 local function stuck(view, task)
   if is_recent(view, task.CreatedAt, placing) then return starting_problem(task) end
+  local restart = advice.count_managers(view) == 1 and "restart the engine of the manager" or
+    "make sure that all managers are available, and restart the engine of the leader, so that another manager becomes the leader"
   return { kind = "stuck", what = "its tasks wait, although nothing is missing", evidence = list{ task },
-           next = "If a restart with swarm/repair-services does not help, make sure that all managers are " ..
-             "available, and restart the engine of the leader, so that another manager becomes the leader" }
+           next = "If a restart with swarm/repair-services does not help, " .. restart }
 end
 
 -- The problem of a task that has no address or no node yet. `memo` keeps the obstacle that all slots of a service share.
@@ -195,7 +208,7 @@ local function unplaced(view, service, task, is_served, memo)
   if err == "" then
     if memo.full == nil then memo.full = task.Status.State == "new" and subnets.find_full(view, service) or false end
     if memo.full then return { kind = "address", what = memo.full.what, next = memo.full.next, evidence = evidence } end
-    return stuck(view, task)
+    if task.Status.State == "new" or is_recent(view, task.CreatedAt, placing) then return stuck(view, task) end
   end
   local key = view.node[task.NodeID or ""] and task.NodeID or ""
   memo[key] = memo[key] or { scheduler.find_obstacle(view, service, key ~= "" and key or nil) }
@@ -210,7 +223,7 @@ local function unplaced(view, service, task, is_served, memo)
   -- quorate assumes that the scheduler can overlook a node that has become suitable. But the scheduler also checks plugins for
   -- networks and logs, and cluster volumes.
   local is_checked = string.find(err, "^no suitable node") and not string.find(err, "plugin") and not string.find(err, "volume")
-  if is_certain and is_checked then return stuck(view, task) end
+  if err == "" or is_certain and is_checked then return stuck(view, task) end
   return { kind = "node", what = err, next = see_tasks(service), evidence = evidence }
 end
 
@@ -223,19 +236,6 @@ local function patience(service, state)
   return starting + milliseconds(check.StartPeriod) + milliseconds(check.Interval) * (check.Retries or 3)
 end
 
-local function hanging(service, task)
-  local state, image = task.Status.State, (task.Spec.ContainerSpec or {}).Image or "IMAGE"
-  local function describe(nodes)
-    local where = text.few_names(nodes)
-    local check = state == "preparing" and
-      "The pull of the image may hang. Try it on " .. where .. " (docker pull " .. image .. "), and read" or
-      state == "starting" and "Its health check may never pass. " .. see_log(service) .. ". Also read" or "Read"
-    return { kind = "hanging", what = "its task on " .. where .. " hangs in the state " .. state,
-             next = check .. " the log of the engine on " .. where .. " (journalctl -u docker)" }
-  end
-  return { key = state, describe = describe, evidence = list{ task } }
-end
-
 -- ---- slots ---------------------------------------------------------------------------------------------------------------------
 
 -- Judges a slot. `tasks`: its tasks, the newest one first. → its problem, or "finished", or nil if its wanted task runs well
@@ -245,14 +245,14 @@ local function judge_slot(view, service, tasks, is_job, memo)
   if not current then -- a task that was shut down with its node is normally replaced in a moment
     local policy = restart_policy(service)
     local is_final = has_ended[tasks[1].Status.State] or policy.Condition == "none" or (policy.MaxAttempts or 0) > 0
-    return is_final and ended(service, tasks[1], is_job) or nil
+    return is_final and ended(view, service, tasks[1], is_job) or nil
   end
   if runs(view, current) then return find_loop(view, service, tasks, current) end
   local state, node, endings = current.Status.State, view.node[current.NodeID or ""], last_endings(service, tasks)
   if node and node.Status.State ~= "ready" then
     return { kind = "node", what = "its task is on " .. node.name .. ", which is " .. tostring(node.Status.State),
              evidence = list{ current },
-             next = "Start " .. node.name .. ", or wait until the swarm has replaced the task" }
+             next = advice.bring_back(view, list{ node }) .. ", or wait until the swarm has replaced the task" }
   end
   -- A new task can need the port or the reservation of the task that it replaces.
   local old = find(tasks, function(t) return t.Status.State == "running" and not is_wanted[t.DesiredState] and
@@ -264,7 +264,7 @@ local function judge_slot(view, service, tasks, is_job, memo)
   end
   if endings[1] and is_periodic(service, endings[1]) then return "finished" end
   if is_live[state] and is_recent(view, current.Status.Timestamp, patience(service, state)) == false then
-    return hanging(service, current)
+    return hanging.explain(view, service, current)
   end
   if endings[1] then return failure(view, service, endings) end
   return view.now and starting_problem(current) or nil
@@ -286,22 +286,38 @@ local function read_slots(view, service, is_global, is_job)
   return slots
 end
 
--- The number of tasks that must run or complete, and for a global service or job the IDs of their nodes. The third result
--- is true if nodes seem to fit, but the service has no task at all.
+-- The problem of a global service whose tasks are missing on paused or drained nodes, or nil. The swarm does not count these
+-- tasks. A drained node is meant to have no tasks, so it is only named if the service runs nowhere.
+local function inactive_problem(view, nodes, is_nowhere)
+  local is_paused = any(nodes, advice.is_paused)
+  if not is_nowhere then nodes = filter(nodes, advice.is_paused) end
+  if #nodes == 0 then return nil end
+  return { kind = is_nowhere and is_paused and "node" or "inactive", tasks = 0, nodes = map(nodes, "name"),
+           what = (is_nowhere and "it runs on no node" or "it lacks a task on some nodes") .. ", because " ..
+             advice.describe_inactive(nodes),
+           next = advice.activate(view, nodes) }
+end
+
+-- The number of tasks that must run or complete, and for a global service or job the IDs of their nodes. The third result is a
+-- problem of a global service that its slots do not show.
 local function count_wanted(view, service, mode)
   if mode.Replicated then return mode.Replicated.Replicas or 0 end
   if mode.ReplicatedJob then return mode.ReplicatedJob.TotalCompletions or mode.ReplicatedJob.MaxConcurrent or 1 end
-  local placed, running = {}, {}
+  local placed, finished, running = {}, {}, {}
   for _, t in ipairs(view.tasks[service.ID]) do
     if t.NodeID and is_wanted[t.DesiredState] then placed[t.NodeID] = true end
+    if t.NodeID and has_finished(service, t) then finished[t.NodeID] = true end
     if runs(view, t) then running[#running + 1] = t.NodeID end
   end
-  local nodes = scheduler.global_nodes(view, service, placed)
+  local nodes, inactive = scheduler.global_nodes(view, service, placed)
   for _, id in ipairs(running) do nodes[id] = true end
   -- The orchestrator creates the tasks at once. If it has never created one, it may have rejected the nodes for a reason
   -- that quorate does not see. So no wait expects these tasks.
-  if #view.tasks[service.ID] == 0 and not is_recent(view, service.UpdatedAt, placing) then return 0, {}, count(nodes) > 0 end
-  return count(nodes), nodes
+  if #view.tasks[service.ID] == 0 and count(nodes) > 0 and not is_recent(view, service.UpdatedAt, placing) then
+    return 0, {}, { kind = "taskless", tasks = 0, what = "it has no task, although nodes seem to fit", next = see_tasks(service) }
+  end
+  inactive = filter(inactive, function(n) return mode.Global ~= nil and not finished[n.ID] end)
+  return count(nodes), nodes, inactive_problem(view, inactive, count(nodes) == 0)
 end
 
 -- Joins the problems that have the same cause. → list of { kind, tasks, what, next, since, nodes }
@@ -321,7 +337,7 @@ local function summarize(view, problems)
       if time and (not since or time < since) then since = time end
     end
     local p = group.first.describe and group.first.describe(#nodes > 0 and nodes or list{ "an unknown node" }) or group.first
-    return { kind = p.kind, tasks = group.tasks, what = p.what, next = p.next, since = since,
+    return { kind = p.kind, tasks = group.tasks, what = p.what, next = p.next, before_restart = p.before_restart, since = since,
              nodes = #nodes > 0 and nodes or nil }
   end)
 end
@@ -433,7 +449,7 @@ function lib.examine(view, id)
   local service = view.services[id]
   local mode = service.Spec.Mode or { Replicated = {} }
   local is_job = not mode.Replicated and not mode.Global
-  local desired, nodes, is_taskless = count_wanted(view, service, mode)
+  local desired, nodes, unplaced_problem = count_wanted(view, service, mode)
   local r, waiting, endings = { desired = desired, running = 0, completed = 0, spread = {} }, 0, 0
   for _, t in ipairs(view.tasks[id]) do
     if runs(view, t) then
@@ -446,12 +462,9 @@ function lib.examine(view, id)
   end
   local is_calm = r.running >= desired and waiting == 0 and endings < loop_length -- most services need no look at their slots
   r.problems = is_calm and list{} or judge_slots(view, service, r, nodes, is_job)
-  if is_taskless then
-    r.problems[1] = { kind = "taskless", tasks = 0, what = "it has no task, although nodes seem to fit",
-                      next = see_tasks(service) }
-  end
   local is_explained = #r.problems > 0
   r.problems[#r.problems + 1] = not is_explained and stalled_update(view, service) or update_problem(view, service, is_explained)
+  r.problems[#r.problems + 1] = unplaced_problem
   return r
 end
 

@@ -1,0 +1,87 @@
+-- Explains why a node cannot connect a task to its networks. An engine creates a local copy of a swarm's network for its first
+-- task, and can keep this copy for too long. `view`: see lib.view in tasks.lua.
+
+local subnets, advice = library "swarm/subnets", library "swarm/node_advice"
+local lib = {}
+
+local function short_id(id) return string.sub(id, 1, 12) end -- as in docker network ls
+local function node_name(view, task) return view.names[task.NodeID or ""] or "the node" end
+local function restart_engine(view, task) return advice.restart(view, task.NodeID, "the engine of " .. node_name(view, task)) end
+
+-- Whether a manager's list proves that the swarm has no network with this ID. If the swarm gives an error, the list has only the
+-- manager's local networks, so it must have all networks in `needed`.
+local function is_removed(view, id, needed)
+  local has = {}
+  for _, n in ipairs(view.list_networks() or {}) do has[n.Id] = true end
+  return not has[id] and all(needed, function(net) return has[net.id] == true end)
+end
+
+-- → a network of the task's node that is in the way, and the task's network that it blocks
+local function find_obstacle(view, service, task, scope)
+  local needed = subnets.networks_of(view, service, task)
+  for _, own in ipairs(#needed > 0 and task.NodeID and view.list_networks(task.NodeID) or {}) do
+    local is_candidate = own.Scope == scope and not any(needed, function(net) return net.id == own.Id end)
+    local blocked = is_candidate and find(needed, function(net)
+      if own.Name == net.name or own.Ingress and net.is_ingress then return true end
+      return scope == "swarm" and subnets.overlaps(net.configs, own.IPAM and own.IPAM.Config or {}) and
+        is_removed(view, own.Id, needed)
+    end)
+    if blocked then return own, blocked end
+  end
+end
+
+-- → { what, next } if the task's node has kept a network that the swarm has replaced, otherwise nil. The API cannot remove this
+-- copy, because it sends the request to the swarm (deleteNetwork in
+-- https://github.com/moby/moby/blob/v28.5.2/api/server/router/network/network_routes.go). A restart removes it
+-- (https://github.com/moby/moby/issues/24400).
+function lib.find_copy(view, service, task)
+  local own, blocked = find_obstacle(view, service, task, "swarm")
+  if not own then return nil end
+  local kept = own.Ingress and blocked.is_ingress and "a second ingress network" or "the stale network " .. own.Name
+  return { what = node_name(view, task) .. " has " .. kept .. " (" .. short_id(own.Id) .. "), but the swarm uses " ..
+             blocked.name .. " (" .. short_id(blocked.id) .. ")",
+           next = restart_engine(view, task) }
+end
+
+-- The engine finds the networks of a task by name, so a local network hides the swarm's (seen on Docker Engine 28.5.2).
+local function find_namesake(view, service, task)
+  local own, where = find_obstacle(view, service, task, "local"), node_name(view, task)
+  return own and { what = where .. " has a local network with the name of the swarm's network " .. own.Name,
+                   next = "Remove the local network " .. short_id(own.Id) .. " on " .. where ..
+                     ". If containers use it, give them a network with another name first" }
+end
+
+-- After a power cut, the bridge driver still has a network with the scope swarm, but the engine does not list it. Neither a
+-- restart nor docker network rm ends this, but a new network does (seen on Docker Engine 20.10.24 and 28.5.2;
+-- https://github.com/moby/moby/issues/38318).
+local function explain_existing(view, service, task, id, where)
+  local net = find(subnets.networks_of(view, service, task), function(n) return n.id == id or n.name == id end)
+  local name = net and net.name or id
+  local move = "a network with another name and subnet, and move the service to it: " ..
+    "docker service update --network-add NETWORK --network-rm " .. name .. " " .. service.Spec.Name
+  local r = { what = "a stale copy of the network " .. name .. " is left on " .. where }
+  if net and net.driver == "bridge" then
+    r.next = "A restart of the engine does not remove this copy. Create " .. move
+  else
+    r.next = restart_engine(view, task) .. (net and net.is_ingress and "" or ". If the error stays, create " .. move)
+  end
+  return r
+end
+
+-- → { what, next } if the error `err` of a task or of its container comes from a leftover on its node, otherwise nil.
+-- `where`: the nodes with this error.
+function lib.explain(view, service, task, err, where)
+  local lower = string.lower(err)
+  -- The interface belongs to the kernel, so it outlives the engine (https://github.com/moby/moby/issues/47728).
+  if string.find(lower, "error creating vxlan interface: file exists", 1, true) then
+    return { what = "a stale VXLAN interface is left on " .. where,
+             next = advice.restart(view, task.NodeID, "the machine " .. node_name(view, task)) }
+  end
+  if not string.find(lower, "network") and not string.find(lower, "pool overlaps") then return nil end
+  local found = lib.find_copy(view, service, task) or find_namesake(view, service, task)
+  local id = string.match(err, "network (%S+) exists") or string.match(err, "network (%S+) already exists") or
+    string.match(err, "network with name (%S+) already exists") or string.match(err, "network (%S+) that already exists")
+  return found or id and explain_existing(view, service, task, id, where) or nil
+end
+
+return lib
