@@ -113,4 +113,22 @@ test("tasks that the restart policy does not start again have ended", function()
        problems({}, { { NodeID = "id1", DesiredState = "shutdown", Status = { State = "failed", Err = "task: non-zero exit (1)" } } }))
 end)
 
+test("500 services that wait for 1,000 paused nodes stay within the instruction limit of a probe", function()
+  local nodes, names, services, all = list{}, {}, list{}, list{}
+  for i = 1, 1000 do
+    nodes[i], names["id" .. i] = { ID = "id" .. i, Status = { State = "ready" }, Spec = { Availability = "pause" } }, "node" .. i
+  end
+  for i = 1, 500 do
+    services[i] = { ID = "s" .. i, Spec = { Name = "web" .. i, Mode = { Replicated = { Replicas = 1 } },
+                                            TaskTemplate = { Placement = { MaxReplicas = 1 } } } }
+    all[i] = waiting(unsuitable)
+    all[i].ServiceID = "s" .. i
+  end
+  local view, millions = tasks.view(services, all, nodes, names), 0
+  debug.sethook(function() millions = millions + 1 end, "", 1000000)
+  for _, service in ipairs(services) do assert(tasks.problems(view, service.ID)[1].what:find("are paused")) end
+  debug.sethook()
+  assert(millions < 40, millions)
+end)
+
 H.run()
