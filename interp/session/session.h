@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#define QUORATE_VERSION "0.3.0"
+#define QUORATE_VERSION "0.4.0"
 
 struct words { /* the values of an option that users can give several times */
     const char **items;
