@@ -3,6 +3,7 @@
 #include "session/observe.h"
 #include "session/picture.h"
 #include "session/unfinished.h"
+#include "session/vet.h"
 
 #include "base/clock.h"
 #include "plan/findings.h"
@@ -17,7 +18,8 @@
 struct diagnosis {
     struct observed seen;
     struct findings found;
-    const struct advice *advice;
+    struct advice *advice;
+    const char **commands;       /* for each advice: the command of a runbook that applies, or NULL */
     size_t nadvice;
     const struct val *wrong;     /* the codes of faults, the names of false or unknown capabilities, and state.PART for each part that could not be probed.
                                     The entry "state" means that quorate has probed nothing */
@@ -54,18 +56,35 @@ static struct picture_line picture_of(struct app *c, const struct model *state, 
 
 /* ---- recommended commands ---- */
 
-/* inputs: the values of some inputs, or NULL. */
-static const char *command_for(struct app *c, const struct advice *a, const struct val *inputs) {
-    struct val *fix = val_map_new(c->arena);
-    val_map_set(c->arena, fix, "runbook", val_str(c->arena, a->name));
-    val_map_set(c->arena, fix, "inputs", inputs ? inputs : val_null());
-    return fix_command(c->arena, fix);
+/* Returns the command that repairs a finding. Returns NULL if quorate would refuse the command, if a run is unfinished, or if
+ * another layer must be repaired first. */
+static const char *repair_command(struct app *c, const struct diagnosis *d, const struct finding *f) {
+    const bool can = !d->run.is_midway && f && f->is_accepted;
+    return can && (!d->first || !d->first->fault || !strcmp(f->layer, d->first->layer)) ? fix_command(c->arena, f->repair) : NULL;
 }
 
-/* Returns the command that repairs a finding. Returns NULL if no runbook applies, the runbook cannot be used now, or another layer must be repaired first. */
-static const char *repair_command(struct app *c, const struct diagnosis *d, const struct finding *f) {
-    const bool can = !d->run.is_midway && f && f->repair && (f->repair->kind == ADVICE_APPLIES || f->repair->kind == ADVICE_ANYTIME);
-    return can && (!d->first->fault || !strcmp(f->layer, d->first->layer)) ? command_for(c, f->repair, f->inputs) : NULL;
+/* Vets the commands in the list of all runbooks. */
+static void vet_runbooks(struct app *c, struct vetter *v, struct diagnosis *d) {
+    d->commands = arena_array(c->arena, const char *, d->nadvice + 1);
+    for (size_t i = 0; i < d->nadvice; i++) {
+        struct advice *a = &d->advice[i];
+        if (a->kind != ADVICE_APPLIES)
+            continue;
+        const struct vetted r = vet_fix(v, fix_for(c->arena, a->name), true);
+        if (r.kind == VET_ACCEPTED && !d->run.is_midway)
+            d->commands[i] = fix_command(c->arena, r.fix);
+        if (r.kind == VET_REFUSED || r.kind == VET_UNTOLD) {
+            a->kind = r.kind == VET_REFUSED ? ADVICE_NOT : ADVICE_UNTOLD;
+            a->message = r.refusal.text;
+            a->fixes = r.refusal.fixes;
+        }
+    }
+    for (struct advice *a = d->advice; a < d->advice + d->nadvice; a++)
+        if (a->kind == ADVICE_NOT) {
+            const struct remedy r = vet_remedy(c->arena, v, (struct remedy){a->message, a->fixes});
+            a->message = message_with_fixes(c->arena, r.text, r.fixes);
+            a->fixes = r.fixes;
+        }
 }
 
 /* ---- text ---- */
@@ -100,8 +119,8 @@ static void print_advice(struct app *c, const struct diagnosis *d, const char *l
         if (a->kind == ADVICE_UNTOLD)
             text = arena_printf(c->arena, "cannot be checked: %s", a->message);
         line(c, b, kinds[a->kind].look, kinds[a->kind].word, a->name, text);
-        if (a->kind == ADVICE_APPLIES && !d->run.is_midway)
-            line(c, b, LOOK_PLAIN, "", command_for(c, a, NULL), NULL);
+        if (d->commands[a - d->advice])
+            line(c, b, LOOK_PLAIN, "", d->commands[a - d->advice], NULL);
     }
 }
 
@@ -223,6 +242,11 @@ static void set_text(struct arena *a, struct val *m, const char *key, const char
         val_map_set(a, m, key, val_str(a, text));
 }
 
+static void set_fixes(struct arena *a, struct val *m, const struct val *fixes) {
+    if (val_len(fixes))
+        val_map_set(a, m, "fix", fixes_with_commands(a, fixes));
+}
+
 static void print_finding(struct app *c, const struct diagnosis *d, const struct finding *f) {
     struct arena *a = c->arena;
     struct val *m = record_new(a, "finding");
@@ -232,11 +256,15 @@ static void print_finding(struct app *c, const struct diagnosis *d, const struct
     set_text(a, m, "what", f->what);
     if (f->evidence)
         val_map_set(a, m, "evidence", f->evidence);
-    set_text(a, m, "advice", d->run.is_midway ? NULL : f->advice);
-    set_text(a, m, "runbook", f->repair ? f->repair->name : NULL);
-    set_text(a, m, "refused", f->refused ? f->refused->name : NULL);
-    if (f->inputs)
-        val_map_set(a, m, "inputs", f->inputs);
+    const struct remedy advice = d->run.is_midway ? (struct remedy){0} : finding_advice(f);
+    set_text(a, m, "advice", advice.text ? message_with_fixes(a, advice.text, advice.fixes) : NULL);
+    set_text(a, m, f->refusal.text ? "refused" : "runbook", val_get_str(f->repair, "runbook", NULL));
+    if (val_len(val_get(f->repair, "inputs")))
+        val_map_set(a, m, "inputs", val_get(f->repair, "inputs"));
+    struct val *fixes = val_list_new(a);
+    for (size_t i = 0, own = val_len(f->advice.fixes); advice.text && i < own + val_len(f->refusal.fixes); i++)
+        val_list_add(a, fixes, i < own ? val_at(f->advice.fixes, i) : val_at(f->refusal.fixes, i - own));
+    set_fixes(a, m, fixes);
     set_text(a, m, "command", repair_command(c, d, f));
     record(m);
 }
@@ -271,7 +299,8 @@ static void print_json(struct app *c, const struct diagnosis *d) {
         set_text(a, m, "layer", ad->layer);
         set_text(a, m, "advice", advice_kind_name(ad->kind));
         set_text(a, m, "message", ad->message);
-        set_text(a, m, "command", ad->kind == ADVICE_APPLIES && !d->run.is_midway ? command_for(c, ad, NULL) : NULL);
+        set_text(a, m, "command", d->commands[i]);
+        set_fixes(a, m, ad->fixes);
         record(m);
     }
     for (size_t i = 0; i < d->found.n; i++)
@@ -290,7 +319,8 @@ static void print_json(struct app *c, const struct diagnosis *d) {
     val_map_set(a, m, "wrong", d->wrong);
     if (val_len(d->found.unchecked))
         val_map_set(a, m, "unchecked", d->found.unchecked);
-    set_text(a, m, "begin", repair_command(c, d, d->first) && d->first->fault ? d->first->repair->name : NULL);
+    if (repair_command(c, d, d->first) && d->first->fault)
+        val_map_set(a, m, "begin", val_get(d->first->repair, "runbook"));
     val_map_set(a, m, "exit", val_int(a, val_len(d->wrong) ? EXIT_STEP : EXIT_DONE));
     record(m);
 }
@@ -315,15 +345,18 @@ int cmd_diagnose(struct app *c) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;
     }
+    c->loader.cache = map_new(c->arena); /* vetting loads the runbooks again */
     const struct advisor *ad = advise_load(&c->loader);
     if (!c->opt.site && c->site->src) /* monitoring can pass the commands to a shell without $QUORATE_SITE */
         c->opt.site = c->site->src->name;
     struct diagnosis d = {.seen = observe_all(c, ad, false)};
     const struct advise_spec spec = {.state = d.seen.state, .site = c->site_val, .run = c->run_val, .parts = d.seen.decls,
-                                     .nparts = d.seen.n, .observe_with = observe_with_inputs, .ud = &d.seen};
+                                     .nparts = d.seen.n};
     d.advice = advise_on(c->arena, ad, &spec, &d.nadvice);
     omit_foreign_advice(c, &d);
-    d.found = findings_look(c->arena, &c->loader, ad, &spec, d.advice, d.nadvice, c->err);
+    d.found = findings_look(c->arena, &c->loader, d.seen.state, d.advice, d.nadvice, c->err);
+    struct vetter *vetter = vetter_new(c, (struct vet_spec){.diagnosed = d.seen.state, .may_probe = true});
+    vet_findings(c->arena, vetter, &d.found);
     d.first = findings_first(&d.found);
     list_wrong(c, &d);
     if (d.seen.skipped)
@@ -340,6 +373,9 @@ int cmd_diagnose(struct app *c) {
     const char *unlisted = unlisted_text(c, d.seen.state);
     if (unlisted)
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, unlisted));
+    if (prints_json(c) || c->opt.verbose)
+        vet_runbooks(c, vetter, &d);
+    vetter_free(vetter);
     if (prints_json(c)) {
         json_version(stdout);
         print_json(c, &d);

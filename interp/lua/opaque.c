@@ -216,3 +216,7 @@ void opaque_open(struct sandbox *b, lua_State *L) {
     lua_setmetatable(L, -2);
     b->intern = luaL_ref(L, LUA_REGISTRYINDEX);
 }
+
+void sandbox_forget_unknown(struct sandbox *b) {
+    b->has_unknown = false;
+}

@@ -59,6 +59,9 @@ struct call_signal {
     const char *text; /* the provider of an unknown value, or the reason why a value was not observed */
 };
 
+/* An unknown value makes all later effects slow (expr_edit). Call this before a plan whose state has no unknown value yet. */
+void sandbox_forget_unknown(struct sandbox *b);
+
 /* Call sandbox_many_states before you make and keep many models. Call sandbox_few_states afterwards. Between these two calls, the sandbox collects garbage only
  * after the memory in use has at least doubled. Otherwise, the collector would repeatedly scan the same models. */
 void sandbox_many_states(struct sandbox *b);

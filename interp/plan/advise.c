@@ -1,7 +1,6 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/advise.h"
 
-#include "plan/fixes.h"
 #include "runbook/reading.h"
 
 #include <stdlib.h>
@@ -125,13 +124,11 @@ static const char *part_missing(struct arena *a, const struct runbook *rb, const
     return NULL;
 }
 
-/* Computes the inputs without running a probe. more: inputs that override the site's inputs, or NULL. Returns NULL after an error. */
-static struct bind *bind_offline(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct val *more,
+/* Computes the inputs without running a probe. Returns NULL after an error. */
+static struct bind *bind_offline(struct arena *a, const struct advisor *ad, const struct runbook *rb,
                                  const struct advise_spec *spec, struct err *err) {
     const struct site *site = ad->ld->site;
     const struct val *given = site ? val_get(site->inputs, rb->name) : NULL;
-    for (size_t i = 0; i < val_len(more); i++)
-        given = val_map_with(a, given ? given : val_map_new(a), more->map.pairs[i].key, more->map.pairs[i].val);
     const struct bind_spec bs = {.ld = ad->ld, .rb = rb, .given = given,
                                  .state = (struct model *)(uintptr_t)spec->state, /* the state does not change, because bind_observed is not called */
                                  .site = spec->site, .run = spec->run, .lenient = true};
@@ -141,30 +138,14 @@ static struct bind *bind_offline(struct arena *a, const struct advisor *ad, cons
     return bind_step(b, &wants, &n, err) == BIND_DONE ? b : NULL;
 }
 
-/* A fix that names the refused runbook itself changes only some inputs, so its command also needs the other inputs. */
-static const struct val *keep_inputs(
-    struct arena *a, const struct runbook *rb, const struct val *fixes, const struct val *inputs) {
-    struct val *list = val_list_new(a);
-    for (size_t i = 0; i < val_len(fixes); i++) {
-        const struct val *fix = val_at(fixes, i), *changed = val_get(fix, "inputs"), *all = inputs;
-        if (val_len(inputs) && !strcmp(val_get_str(fix, "runbook", ""), rb->name)) {
-            for (size_t k = 0; val_is(changed, VAL_MAP) && k < val_len(changed); k++)
-                all = val_map_with(a, all, changed->map.pairs[k].key, changed->map.pairs[k].val);
-            fix = val_map_with(a, fix, "inputs", all);
-        }
-        val_list_add(a, list, fix);
-    }
-    return list;
-}
-
-static void judge(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct val *inputs, const struct advise_spec *spec,
+static void judge(struct arena *a, const struct advisor *ad, const struct runbook *rb, const struct advise_spec *spec,
                   struct advice *ret) {
     ret->kind = ADVICE_UNTOLD;
     ret->message = part_missing(a, rb, spec);
     if (ret->message)
         return;
     struct err *faults = err_new(a);
-    const struct bind *b = bind_offline(a, ad, rb, inputs, spec, faults);
+    const struct bind *b = bind_offline(a, ad, rb, spec, faults);
     struct plan_check *checks = NULL;
     size_t n = 0;
     if (b) {
@@ -181,8 +162,8 @@ static void judge(struct arena *a, const struct advisor *ad, const struct runboo
     for (size_t i = 0; i < n; i++) {
         if (!checks[i].held && !checks[i].untold) { /* one false check excludes the runbook, even if other checks lack a fact */
             ret->kind = ADVICE_NOT;
-            ret->remedy = (struct remedy){checks[i].message, keep_inputs(a, rb, checks[i].fixes, inputs)};
-            ret->message = message_with_fixes(a, ret->remedy.text, ret->remedy.fixes);
+            ret->message = checks[i].message;
+            ret->fixes = checks[i].fixes;
             return;
         }
         if (checks[i].untold && ret->kind == ADVICE_APPLIES) {
@@ -192,42 +173,30 @@ static void judge(struct arena *a, const struct advisor *ad, const struct runboo
     }
 }
 
-static struct advice advise_entry(struct arena *a, struct arena *scratch, const struct advisor *ad, const struct entry *e, const struct val *inputs,
+static struct advice advise_entry(struct arena *a, struct arena *scratch, const struct advisor *ad, const struct entry *e,
                                   const struct advise_spec *spec) {
     struct advice out = {.name = e->name, .layer = e->layer, .rb = e->rb, .kind = ADVICE_ANYTIME, .title = e->rb ? e->rb->title : NULL};
     if (!e->rb) {
         out.kind = ADVICE_BROKEN;
         out.message = e->fault;
     } else if (e->rb->nrequires + e->rb->npre) {
-        judge(scratch, ad, e->rb, inputs, spec, &out);
+        judge(scratch, ad, e->rb, spec, &out);
         if (e->rb->routine && out.kind == ADVICE_APPLIES)
             out.kind = ADVICE_ANYTIME;
         out.message = out.message ? arena_strdup(a, out.message) : NULL;
-        if (out.remedy.text)
-            out.remedy = (struct remedy){arena_strdup(a, out.remedy.text),
-                                         out.remedy.fixes ? val_copy(a, out.remedy.fixes) : NULL};
+        out.fixes = out.fixes ? val_copy(a, out.fixes) : NULL;
     }
     return out;
 }
 
-const struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n) {
+struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n) {
     struct advice *list = arena_array(a, struct advice, ad->n + 1);
     struct arena *scratch = arena_new();
     for (size_t i = 0; i < ad->n; i++)
-        list[i] = advise_entry(a, scratch, ad, &ad->entries[i], NULL, spec);
+        list[i] = advise_entry(a, scratch, ad, &ad->entries[i], spec);
     arena_free(scratch);
     *ret_n = ad->n;
     return list;
-}
-
-const struct advice *advise_one(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, const char *name, const struct val *inputs) {
-    for (size_t i = 0; i < ad->n; i++)
-        if (!strcmp(ad->entries[i].name, name)) {
-            struct advice *one = arena_new_of(a, struct advice);
-            *one = advise_entry(a, a, ad, &ad->entries[i], inputs, spec);
-            return one;
-        }
-    return NULL;
 }
 
 static bool reads_inputs(const struct expr *e) {
@@ -255,7 +224,7 @@ static bool applies(struct arena *a, const struct advisor *ad, const struct entr
     struct advice out = {.kind = ADVICE_ANYTIME};
     if (!e->rb || e->rb->routine || !(e->rb->nrequires + e->rb->npre) || surely_not(a, ad, e->rb, spec))
         return false;
-    judge(a, ad, e->rb, NULL, spec, &out);
+    judge(a, ad, e->rb, spec, &out);
     return out.kind == ADVICE_APPLIES;
 }
 

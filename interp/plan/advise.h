@@ -10,7 +10,7 @@
 #define PLAN_ADVISE_H
 
 #include "lua/family.h"
-#include "plan/plan.h"
+#include "plan/fixes.h"
 
 enum advice_kind {
     ADVICE_APPLIES,
@@ -21,18 +21,12 @@ enum advice_kind {
 };
 const char *advice_kind_name(enum advice_kind k);
 
-/* What an operator can do. `fixes` is a list or NULL. */
-struct remedy {
-    const char *text;
-    const struct val *fixes;
-};
-
 struct advice {
     const char *name, *title; /* title can be NULL */
     const char *layer;        /* such as "db". NULL: the runbook reads no state, or has errors */
     enum advice_kind kind;
     const char *message;      /* NULL for ADVICE_APPLIES and ADVICE_ANYTIME */
-    struct remedy remedy;     /* ADVICE_NOT: the parts of `message` */
+    const struct val *fixes;  /* ADVICE_NOT: the fixes of the check, or NULL */
     const struct runbook *rb; /* NULL for ADVICE_BROKEN */
 };
 
@@ -51,18 +45,11 @@ struct advise_spec {
      * parts. NULL: probes are not compared. */
     const struct part *parts;
     size_t nparts;
-    /* Optional. Returns a copy of `state` with the parts whose probes need these inputs of the runbook, or NULL. The caller frees
-     * the copy. */
-    struct model *(*observe_with)(void *ud, const struct runbook *rb, const struct val *inputs);
-    void *ud;
 };
 
 /* Returns one advice for each runbook, sorted by layer, then by name. Only the list and its messages stay in the arena, so many calls need little
  * memory. */
-const struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n);
-/* Returns the advice for one runbook. inputs: values that override the site's inputs, or NULL. Returns NULL if no runbook has this name. The message is in the
- * arena. */
-const struct advice *advise_one(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, const char *name, const struct val *inputs);
+struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n);
 /* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns the number of names. */
 size_t advise_names(struct arena *a, struct advisor *ad, const struct advise_spec *spec, const char *const **ret);
 

@@ -102,6 +102,11 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
     return names;
 }
 
+const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix) {
+    (void)a, (void)s;
+    return fix;
+}
+
 bool attest_same_name(const char *x, const char *y) {
     struct in6_addr one, other;
     if (inet_pton(AF_INET6, x, &one) == 1 && inet_pton(AF_INET6, y, &other) == 1)

@@ -30,6 +30,9 @@ const struct val *attest_val(struct arena *a, const struct site *s, const struct
  * "node2,node3,node3". */
 const char *attest_names(struct arena *a, const struct site *s, const struct val *members);
 
+/* Returns the fix with the machines of its `attest` in the form of attest_names. */
+const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix);
+
 /* Whether an action with these inputs runs on the member itself. The attestation is then about old data on the disk of the member. */
 bool attest_is_used(const struct val *with, const char *member);
 /* Whether two names or addresses are the same. The comparison ignores differences in case and in the notation of an IPv6 address. */

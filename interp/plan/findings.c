@@ -1,8 +1,6 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/findings.h"
 
-#include "plan/fixes.h"
-#include "runbook/reading.h"
 #include "value/suggest.h"
 
 #include <stdlib.h>
@@ -11,8 +9,7 @@
 struct look {
     struct arena *arena;
     struct loader *ld;
-    const struct advisor *advisor;
-    const struct advise_spec *spec;
+    const struct model *state;
     const struct advice *all;
     size_t nall;
     struct err *err;
@@ -36,7 +33,7 @@ static const char *layer_of(const struct look *k, const struct def *d, bool *ret
     *ret_there = val_len(needs) > 0;
     for (size_t i = 0; i < val_len(needs); i++) {
         const char *part = val_cstr(val_at(needs, i));
-        *ret_there &= part && model_is_observed(k->spec->state, part);
+        *ret_there &= part && model_is_observed(k->state, part);
         if (part && (!layer || layer_cmp(k->ld->lib, part, layer) > 0))
             layer = part;
     }
@@ -73,7 +70,7 @@ static void check_capabilities(struct look *k) {
         struct call_signal sig = {0};
         struct err *faults = err_new(k->arena);
         const struct val *holds = NULL, *why = NULL;
-        const enum call_result r = model_call(k->spec->state, defs[i], FN_HOLDS, NULL, 0, k->arena, &holds, &why, &sig, faults);
+        const enum call_result r = model_call(k->state, defs[i], FN_HOLDS, NULL, 0, k->arena, &holds, &why, &sig, faults);
         c.unchecked = r != CALL_OK;
         c.holds = r == CALL_OK && val_is(holds, VAL_BOOL) && holds->boolean;
         c.unneeded = r == CALL_OK && (!holds || val_is_null(holds));
@@ -96,47 +93,21 @@ static void add(struct look *k, const struct def *d, struct finding f) {
     k->list[k->n++] = (struct found){.f = f, .def = d};
 }
 
-static const struct advice *advice_for(const struct look *k, const char *name, const struct val *inputs) {
-    for (size_t i = 0; i < k->nall && !val_len(inputs); i++)
-        if (!strcmp(k->all[i].name, name) && !(k->all[i].kind == ADVICE_UNTOLD && runbook_has_readings(k->all[i].rb, false)))
-            return &k->all[i];
-    const struct advice *a = advise_one(k->arena, k->advisor, k->spec, name, inputs);
-    struct model *more =
-        a && a->kind == ADVICE_UNTOLD && k->spec->observe_with ? k->spec->observe_with(k->spec->ud, a->rb, inputs) : NULL;
-    if (!more)
-        return a;
-    struct advise_spec spec = *k->spec;
-    spec.state = more;
-    a = advise_one(k->arena, k->advisor, &spec, name, inputs);
-    model_free(more);
-    return a;
-}
-
-static bool applies(const struct advice *a) {
-    return a && (a->kind == ADVICE_APPLIES || a->kind == ADVICE_ANYTIME);
-}
-
-/* Chooses the first repair that applies, or else the last repair. fix: a map or a list of maps. Returns false if a repair is malformed. */
-static bool choose_repair(const struct look *k, const struct val *fix, struct finding *f) {
-    const size_t n = val_is(fix, VAL_LIST) ? val_len(fix) : fix != NULL;
-    for (size_t i = 0; i < n && !applies(f->repair); i++) {
-        const struct val *one = val_is(fix, VAL_LIST) ? val_at(fix, i) : fix, *inputs = val_get(one, "inputs");
-        const char *runbook = val_get_str(one, "runbook", NULL);
-        if (!runbook || (val_len(inputs) && !val_is(inputs, VAL_MAP)))
+/* fix: a map, a list of maps or NULL. Returns false if a fix is malformed. */
+static bool take_fixes(const struct look *k, const struct val *fix, const char *code, const struct val **ret) {
+    struct val *fixes = val_list_new(k->arena);
+    for (size_t i = 0; i < (val_is(fix, VAL_LIST) ? val_len(fix) : fix != NULL); i++) {
+        const struct val *one = val_is(fix, VAL_LIST) ? val_at(fix, i) : fix;
+        if (!fix_is_valid(one))
             return false;
-        f->inputs = val_len(inputs) ? inputs : NULL;
-        f->repair = advice_for(k, runbook, f->inputs);
-        if (!f->repair)
-            err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist", f->code, runbook);
+        const char *name = val_get_str(one, "runbook", "");
+        if (files_has(k->ld->files, arena_printf(k->arena, "runbooks/%s.yaml", name)))
+            val_list_add(k->arena, fixes, one);
+        else
+            err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist",
+                     code, name);
     }
-    if (f->repair && f->repair->kind == ADVICE_NOT) { /* the runbook does not apply, so the message of its failed check becomes the advice */
-        f->remedy = f->advice ? f->remedy : f->repair->remedy;
-        f->advice = f->advice ? f->advice : f->repair->message;
-        f->refused = f->repair;
-        f->repair = NULL;
-    } else if (f->repair && !applies(f->repair) && !f->advice) {
-        f->advice = arena_printf(k->arena, "quorate cannot check whether %s applies: %s", f->repair->name, f->repair->message);
-    }
+    *ret = fixes;
     return true;
 }
 
@@ -144,17 +115,15 @@ static bool choose_repair(const struct look *k, const struct val *fix, struct fi
 static bool add_entry(struct look *k, const struct def *d, const char *layer, const struct val *v) {
     const char *severity = val_get_str(v, "severity", val_get_str(d->decl, "severity", "fault"));
     struct finding f = {.code = d->name, .layer = layer, .fault = strcmp(severity, "warning") != 0, .what = val_get_str(v, "what", NULL),
-                        .evidence = val_get(v, "evidence"), .advice = val_get_str(v, "advice", NULL)};
+                        .evidence = val_get(v, "evidence"), .advice.text = val_get_str(v, "advice", NULL)};
     f.is_cause = val_get_bool(d->decl, "is_cause", false);
     const struct val *advice = val_get(v, "advice");
     if (val_is(advice, VAL_MAP)) {
-        f.remedy = (struct remedy){val_get_str(advice, "text", ""), val_get(advice, "fix")};
-        for (size_t i = 0; i < val_len(f.remedy.fixes); i++)
-            if (!val_is(f.remedy.fixes, VAL_LIST) || !fix_is_valid(val_at(f.remedy.fixes, i)))
-                return false;
-        f.advice = message_with_fixes(k->arena, f.remedy.text, f.remedy.fixes);
+        f.advice.text = val_get_str(advice, "text", "");
+        if (val_len(val_get(advice, "fix")) && !take_fixes(k, val_get(advice, "fix"), f.code, &f.advice.fixes))
+            return false;
     }
-    if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !choose_repair(k, val_get(v, "fix"), &f))
+    if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !take_fixes(k, val_get(v, "fix"), f.code, &f.fixes))
         return false;
     add(k, d, f);
     return true;
@@ -168,7 +137,7 @@ static void look_for(struct look *k, const struct def *d) {
     const struct val *found = NULL, *unchecked = NULL;
     if (!there)
         return;
-    const enum call_result r = model_call(k->spec->state, d, FN_WHEN, NULL, 0, k->arena, &found, &unchecked, &sig, faults);
+    const enum call_result r = model_call(k->state, d, FN_WHEN, NULL, 0, k->arena, &found, &unchecked, &sig, faults);
     if (r != CALL_OK) {
         val_list_add(k->arena, k->unchecked, val_printf(k->arena, "%s: %s", val_get_str(d->decl, "summary", d->name), reason(r, &sig, faults)));
         return;
@@ -200,11 +169,12 @@ static bool is_repeated(const struct findings *to, size_t i) {
     return false;
 }
 
-static const struct advice *repair_of(const struct look *k, const char *layer) {
+static const struct val *repairs_of(const struct look *k, const char *layer) {
+    struct val *fixes = val_list_new(k->arena);
     for (size_t i = 0; i < k->nall; i++)
         if (k->all[i].kind == ADVICE_APPLIES && k->all[i].layer && !strcmp(k->all[i].layer, layer))
-            return &k->all[i];
-    return NULL;
+            val_list_add(k->arena, fixes, fix_for(k->arena, k->all[i].name));
+    return fixes;
 }
 
 /* Returns the reason why a capability does not hold. The text includes the name of the layer. */
@@ -226,7 +196,8 @@ static void add_conditions(struct look *k) {
         if (c->unchecked)
             val_list_add(k->arena, k->unchecked, val_printf(k->arena, "%s: %s", val_get_str(c->def->decl, "summary", c->def->name), c->why));
         else if (!is_repeated(to, i))
-            add(k, c->def, (struct finding){.code = c->def->name, .layer = c->layer, .fault = true, .what = named(k, c), .repair = repair_of(k, c->layer)});
+            add(k, c->def, (struct finding){.code = c->def->name, .layer = c->layer, .fault = true, .what = named(k, c),
+                                            .fixes = repairs_of(k, c->layer)});
     }
 }
 
@@ -240,10 +211,11 @@ static int by_layer(const void *a, const void *b, void *lib) {
     return file ? file : (x->def->at > y->def->at) - (x->def->at < y->def->at);
 }
 
-struct findings findings_look(struct arena *a, struct loader *ld, const struct advisor *ad, const struct advise_spec *spec, const struct advice *all, size_t nall,
-                              struct err *err) {
+struct findings findings_look(struct arena *a, struct loader *ld, const struct model *state, const struct advice *all,
+                              size_t nall, struct err *err) {
     struct findings to = {.n = 0};
-    struct look k = {.arena = a, .ld = ld, .advisor = ad, .spec = spec, .all = all, .nall = nall, .err = err, .to = &to, .unchecked = val_list_new(a)};
+    struct look k = {.arena = a, .ld = ld, .state = state, .all = all, .nall = nall, .err = err, .to = &to,
+                     .unchecked = val_list_new(a)};
     const struct def *const *defs;
     const size_t n = defs_of(&k, DEF_FINDING, &defs);
     check_capabilities(&k);
@@ -259,16 +231,26 @@ struct findings findings_look(struct arena *a, struct loader *ld, const struct a
     return to;
 }
 
-const struct finding *findings_first(const struct findings *f) {
-    const struct finding *fault = NULL;
-    for (size_t i = 0; i < f->n && !fault; i++)
-        fault = f->list[i].fault ? &f->list[i] : NULL;
+struct remedy finding_advice(const struct finding *f) {
+    return f->advice.text ? f->advice : f->refusal;
+}
+
+static const struct finding *first_fault(const struct findings *all) {
+    for (size_t i = 0; i < all->n; i++)
+        if (all->list[i].fault)
+            return &all->list[i];
+    return NULL;
+}
+
+bool findings_can_be_first(const struct findings *all, const struct finding *f) {
+    const struct finding *fault = first_fault(all);
+    return !fault || (f->fault && !strcmp(f->layer, fault->layer));
+}
+
+const struct finding *findings_first(const struct findings *all) {
     const struct finding *first = NULL;
-    for (size_t i = 0; i < f->n; i++) {
-        const struct finding *one = &f->list[i];
-        if (applies(one->repair) && (!fault || (one->fault && !strcmp(one->layer, fault->layer))) &&
-            (!first || (one->is_cause && !first->is_cause)))
-            first = one;
-    }
-    return first ? first : fault;
+    for (const struct finding *f = all->list; f < all->list + all->n; f++)
+        if (f->is_accepted && findings_can_be_first(all, f) && (!first || (f->is_cause && !first->is_cause)))
+            first = f;
+    return first ? first : first_fault(all);
 }

@@ -21,11 +21,12 @@ struct finding {
     bool is_cause;            /* other faults of the layer can be its symptoms */
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */
-    const char *advice;       /* advice for the operator, or NULL */
-    struct remedy remedy;     /* the parts of `advice`, if it has commands */
-    const struct advice *repair; /* the runbook that repairs the fault, and whether this runbook applies now; or NULL */
-    const struct advice *refused; /* the runbook for this fault, if one of its preconditions does not hold. `repair` is then NULL */
-    const struct val *inputs; /* the inputs for the runbook in `repair` or `refused`, or NULL */
+    struct remedy advice;     /* advice for the operator. `text` can be NULL */
+    const struct val *fixes;  /* a list of repairs, the best first; or NULL */
+    /* set by vet_findings (session/vet.h) */
+    const struct val *repair; /* the first repair that quorate would accept, or else the last repair; or NULL */
+    bool is_accepted;         /* quorate has planned `repair` */
+    struct remedy refusal;    /* why quorate would refuse `repair`. Otherwise `text` is NULL */
 };
 
 struct findings {
@@ -38,10 +39,14 @@ struct findings {
 
 /* Looks for findings in the parts that spec->state has. all: the result of advise_on for this state. Adds a warning to err for each definition with errors.
  * Without the warning, users could think that the check had passed. */
-struct findings findings_look(struct arena *a, struct loader *ld, const struct advisor *ad, const struct advise_spec *spec, const struct advice *all, size_t nall,
-                              struct err *err);
+struct findings findings_look(struct arena *a, struct loader *ld, const struct model *state, const struct advice *all,
+                              size_t nall, struct err *err);
+/* Returns the advice of the finding, or else the reason why quorate would refuse its repair. */
+struct remedy finding_advice(const struct finding *f);
+/* Whether the finding is a fault in the lowest faulty layer. Without a fault, each finding can be the first. */
+bool findings_can_be_first(const struct findings *all, const struct finding *f);
 /* Returns the finding to repair first. Chooses a fault in the lowest faulty layer, and prefers faults for which a runbook applies.
  * If there is no fault, returns the first warning whose runbook applies. Returns NULL if no finding qualifies. */
-const struct finding *findings_first(const struct findings *f);
+const struct finding *findings_first(const struct findings *all);
 
 #endif

@@ -80,21 +80,26 @@ const struct val *fixes_of_checks(struct arena *a, const struct val *checks) {
 
 const struct val *fixes_with_commands(struct arena *a, const struct val *fixes) {
     struct val *list = val_list_new(a);
-    for (size_t i = 0; i < val_len(fixes); i++)
-        val_list_add(a, list, val_map_with(a, val_at(fixes, i), "command", val_str(a, fix_command(a, val_at(fixes, i)))));
+    for (size_t i = 0; i < val_len(fixes); i++) {
+        const struct val *fix = val_at(fixes, i);
+        val_list_add(a, list, val_get(fix, "command") ? fix : val_map_with(a, fix, "command", val_str(a, fix_command(a, fix))));
+    }
     return list;
+}
+
+const char *with_period(struct arena *a, const char *text) {
+    return !*text || strchr(".!?", text[strlen(text) - 1]) ? text : arena_printf(a, "%s.", text);
 }
 
 const char *message_with_fixes(struct arena *a, const char *message, const struct val *fixes) {
     for (size_t i = 0; i < val_len(fixes); i++) {
         const char *advice = fix_advice(a, val_at(fixes, i)), *command = fix_command(a, val_at(fixes, i));
-        const char *stop = !*message || strchr(".!?", message[strlen(message) - 1]) ? "" : ".";
         const char *gap = *message ? " " : "";
         advice = advice ? advice : i ? "Or:" : "Next:";
-        message = i + 1 == val_len(fixes)
-                      ? arena_printf(a, "%s%s%s%s %s", message, stop, gap, advice, command)
-                      : arena_printf(a, "%s%s%s%.*s (%s)", message, stop, gap,
-                                     (int)strlen(advice) - 1, advice, command);
+        message = with_period(a, message);
+        message = i + 1 == val_len(fixes) ? arena_printf(a, "%s%s%s %s", message, gap, advice, command)
+                                          : arena_printf(a, "%s%s%.*s (%s)", message, gap, (int)strlen(advice) - 1, advice,
+                                                         command);
     }
     return message;
 }

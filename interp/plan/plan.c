@@ -235,6 +235,7 @@ static bool check_capability(struct arena *a, const struct check *c, const struc
     out->id = out->text = c->capability->name;
     out->held = r == CALL_OK && val_is(holds, VAL_BOOL) && holds->boolean;
     out->untold = r == CALL_OK ? NULL : sig.text ? sig.text : "?";
+    out->is_open = r == CALL_UNKNOWN;
     const char *reason = val_cstr(why);
     out->message = out->untold ? arena_printf(a, "%s is required, but %s", c->capability->name, not_determined(a, "it", r, out->untold))
                                : arena_printf(a, "%s is required, but does not hold%s%s", c->capability->name, reason ? ": " : "",
@@ -272,6 +273,7 @@ bool plan_checks(struct arena *a, struct loader *ld, const struct runbook *rb, b
                                                 : check_describe(a, ld, c->expr, scope, o->held);
             if (r != CALL_OK) {
                 o->held = false;
+                o->is_open = r == CALL_UNKNOWN;
                 o->untold = sig.text ? sig.text : "?";
                 o->message = not_determined(a, arena_printf(a, "'%s'", c->expr->text), r, o->untold);
             } else if (!o->held) {
@@ -335,7 +337,7 @@ bool plan_make(struct arena *a, const struct plan_spec *spec, const struct plan 
     const struct scope sc = eval_scope(&ev, origin_of_runbook(&root));
     bool ok = state_val(a, ev.state, rb, &p->before, err) && plan_checks(a, spec->ld, rb, false, &sc, KNOWN_PROBED, &p->pre, &p->npre, err);
     for (size_t i = 0; ok && i < p->npre; i++)
-        p->refused |= !p->pre[i].held;
+        p->refused |= !p->pre[i].held && !(p->pre[i].is_open && spec->assumes_open_checks);
     if (ok && !p->refused) {
         ok = predict_runbook(&ev, &root, spec->accepted, p) && state_val(a, ev.state, rb, &p->after, err);
         plan_images(a, spec->state, p);

@@ -76,6 +76,7 @@ struct plan_check { /* the result of a precondition, a postcondition or a capabi
     struct mark mark;
     bool held;
     const char *untold; /* the missing fact that the check needs. `held` is then false. NULL: no fact is missing */
+    bool is_open;       /* the missing fact is an unknown value, not an unobserved one */
     enum known known;
 };
 
@@ -132,6 +133,7 @@ struct plan_spec {
     const struct val *site, *run; /* the values of `site` and `run` in expressions. run.attested: a list of names */
     const char *const *accepted; /* see rule_is_accepted */
     const char *path;            /* the path of the step that uses this runbook. NULL: no step uses it */
+    bool assumes_open_checks;    /* a precondition that reads an unknown value does not refuse the plan */
 };
 
 /* Returns false only after an error, for example in an expression, in an effect or in the inputs of a step. If a precondition does not hold, the plan is

@@ -166,9 +166,10 @@ void contract_report(struct exec *x) {
         struct plan_check result = {.message = message};
         fixes_eval(x->scratch, x->spec->ld, it->fan->step->unplanned, &scope, &result);
         struct val *note = event_data(x);
-        field_str(x, note, "text", message_with_fixes(x->scratch, result.message, result.fixes));
+        const struct remedy r = remedy_vetted(x, (struct remedy){result.message, result.fixes});
+        field_str(x, note, "text", message_with_fixes(x->scratch, r.text, r.fixes));
         field_str(x, note, "kind", cause);
-        val_map_set(x->scratch, note, "fix", result.fixes);
+        val_map_set(x->scratch, note, "fix", r.fixes);
         record_event(x, EV_NOTE, NULL, 0, note);
     }
 }

@@ -371,5 +371,7 @@ void locked_ended(struct exec *x);
 
 /* Ends the run after all steps have ended, or after the run was stopped. If all steps succeeded, checks the postconditions first. */
 void finish(struct exec *x);
+/* See exec_spec.vet. */
+struct remedy remedy_vetted(struct exec *x, struct remedy r);
 
 #endif

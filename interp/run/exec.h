@@ -9,6 +9,7 @@
 
 #include "lock/quorum_lock.h"
 #include "plan/explore.h"
+#include "plan/fixes.h"
 #include "run/run.h"
 #include "run/runner.h"
 #include "store/store.h"
@@ -79,6 +80,9 @@ struct exec_spec {
     const struct val *locked;     /* data for EV_LOCK, or NULL: how quorate acquired the lock, or why the run has no lock */
     /* the values for prompts: name of a step (step_name.h) → value; or NULL. See exec_answers_check */
     const struct val *answers;
+    /* Returns the fixes that quorate would accept in `state`, for the end of the run. NULL: the records get all fixes */
+    struct remedy (*vet)(void *ud, struct remedy r);
+    void *vet_ud;
     const struct resume *resume;  /* NULL: a new run */
     const char *asked, *folder;   /* asked: the runbook as the command line names it. folder: the working directory. A later `quorate resume` reads both values
                                      from the journal */

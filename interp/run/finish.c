@@ -15,7 +15,33 @@ struct verdict {
     const struct val *checks; /* the checks that caused this verdict, or NULL */
 };
 
+struct remedy remedy_vetted(struct exec *x, struct remedy r) {
+    return x->spec->vet && val_len(r.fixes) ? x->spec->vet(x->spec->vet_ud, r) : r;
+}
+
+/* The message of the run ends with the message of its first check, so it also gets the reasons for refused fixes. */
+static void vet_checks(struct exec *x, struct verdict *v) {
+    struct arena *a = x->scratch;
+    struct val *checks = val_list_new(a);
+    for (size_t i = 0; i < val_len(v->checks); i++) {
+        const struct val *old = val_at(v->checks, i);
+        const char *message = val_get_str(old, "message", "");
+        const struct remedy r = remedy_vetted(x, (struct remedy){message, val_get(old, "fix")});
+        struct val *check = val_map_new(a);
+        for (const struct val_pair *p = old->map.pairs; p < old->map.pairs + val_len(old); p++)
+            if (strcmp(p->key, "fix") != 0)
+                val_map_set(a, check, p->key, strcmp(p->key, "message") ? p->val : val_str(a, r.text));
+        if (val_len(r.fixes))
+            val_map_set(a, check, "fix", r.fixes);
+        val_list_add(a, checks, check);
+        if (!i)
+            v->message = arena_printf(a, "%s%s", v->message, r.text + strlen(message));
+    }
+    v->checks = checks;
+}
+
 static void run_end(struct exec *x, struct verdict v) {
+    vet_checks(x, &v);
     if (v.status == EXIT_DONE || v.status == EXIT_POSTCONDITION || v.status == EXIT_STEP)
         contract_report(x);
     locked_ending(x);

@@ -1,5 +1,9 @@
 #include "run/runner.h"
 
+#include "runbook/reading.h"
+
+#include <string.h>
+
 struct waited {
     struct arena *arena;
     bool done, ok;
@@ -38,5 +42,33 @@ bool runner_probe_wait(struct runner *r, struct arena *a, const struct part *par
     }
     *ret = w->value;
     *ret_message = w->message;
+    runner_remember(r, a, part, with,
+                    w->ok ? w->value : val_unobserved(a, arena_printf(a, "%s: %s", part->probe->name, w->message)));
     return w->ok;
+}
+
+void runner_remember(struct runner *r, struct arena *a, const struct part *part, const struct val *with,
+                     const struct val *value) {
+    struct probe_answer *answer = arena_new_of(a, struct probe_answer);
+    *answer = (struct probe_answer){.earlier = r->answers, .part = *part, .with = with, .value = value};
+    r->answers = answer;
+}
+
+/* A reading gets all inputs of its runbook, but only `parse` can read them. */
+static bool is_same_question(const struct part *part, const struct val *x, const struct val *y) {
+    if (part->reading && !(part->reading->parse && strstr(part->reading->parse->text, "inputs"))) {
+        x = val_get(x, "calls");
+        y = val_get(y, "calls");
+    }
+    return x && y && val_equal(x, y);
+}
+
+const struct val *runner_recall(const struct runner *r, const struct part *part, const struct val *with) {
+    for (const struct probe_answer *p = r->answers; p; p = p->earlier) {
+        if (strcmp(p->part.name, part->name) != 0 || p->part.probe != part->probe || p->part.reading != part->reading)
+            continue;
+        if (part_has_inputs(part) ? is_same_question(part, with, p->with) : !part_has_inputs(&p->part))
+            return p->value;
+    }
+    return NULL;
 }

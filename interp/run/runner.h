@@ -72,6 +72,13 @@ struct runner_ops {
     void (*close)(struct runner *r);
 };
 
+/* The result of a call of runner_probe_wait. */
+struct probe_answer {
+    const struct probe_answer *earlier;
+    struct part part;
+    const struct val *with, *value; /* value: unobserved if the probe has failed */
+};
+
 struct runner {
     const struct runner_ops *ops;
     struct loop *loop;
@@ -80,6 +87,7 @@ struct runner {
     /* Called after each item of a reading, or NULL */
     void (*items_read)(void *ud, const char *name, size_t ended, size_t total);
     void *items_read_ud;
+    const struct probe_answer *answers; /* the newest first */
 };
 
 struct runner *runner_live(struct arena *a, const struct task_world *world, bool may_change);
@@ -105,5 +113,8 @@ const struct model *runner_world_model(const struct runner *r);
 /* Calls a probe and runs the loop until the probe has answered. Use this only before a run begins. The value is copied to the arena `a`. */
 bool runner_probe_wait(struct runner *r, struct arena *a, const struct part *part, const struct val *with, const struct val **ret,
                        const char **ret_message);
+void runner_remember(struct runner *r, struct arena *a, const struct part *part, const struct val *with, const struct val *value);
+/* Returns the newest answer for this part and these inputs, or NULL. Ignores `with` unless part_has_inputs is true. */
+const struct val *runner_recall(const struct runner *r, const struct part *part, const struct val *with);
 
 #endif

@@ -163,7 +163,7 @@ static void bind_given(struct bind *b, struct err *err) {
         }
         const struct val *v = p->val;
         /* Like the steps of a group, the steps of a helper are planned and explored even if some of their values are open. */
-        if ((s->rb->helper && s->inner && input_is_open(v)) ||
+        if ((s->rb->helper && s->inner && input_is_open(v)) || (s->lenient && !s->inner && val_unknown_provider(v)) ||
             input_convert(b->arena, in->input, s->ld->site, v, v->mark, &v, err))
             bound(b, in, v, "given");
         else

@@ -27,6 +27,9 @@ const struct field fix_fields[] = {
     {"attest", F_LIST | F_TEMPLATE, false, "machines for --attest. The advice must say what the operator confirms", NULL, NULL},
     {"accept", F_LIST | F_TEMPLATE, false, "rules for --accept-risk", NULL, NULL},
     {"advice", F_STRING | F_TEMPLATE, false, "the words before the command, such as 'To add managers'", NULL, NULL},
+    {"later", F_BOOL | F_TEMPLATE, false,
+     "true: the command only works after the work that the advice names, or after an earlier fix. quorate shows it without "
+     "planning it", NULL, NULL},
     {"if", F_EXPR, false, "suggests the command only if this condition is true", NULL, NULL},
     {0},
 };

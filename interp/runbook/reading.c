@@ -279,3 +279,7 @@ bool reading_keys(struct loader *ld, const struct part *part, const struct expr 
     }
     return true;
 }
+
+bool part_has_inputs(const struct part *p) {
+    return p->with || p->reading;
+}

@@ -29,5 +29,7 @@ bool runbook_has_readings(const struct runbook *rb, bool deep);
  * expression may read all items. */
 bool reading_keys(struct loader *ld, const struct part *part, const struct expr *e, const struct scope *scope, struct arena *a,
                   struct val *keys);
+/* Whether the value of the part can depend on the inputs of its runbook. */
+bool part_has_inputs(const struct part *p);
 
 #endif

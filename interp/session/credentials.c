@@ -79,6 +79,15 @@ static bool read_secret(struct app *c, const struct site_settings *s, const stru
     return true;
 }
 
+bool credentials_needed_by(struct app *c, const struct def *probe) {
+    for (const struct site_settings *s = c->site->settings; s->family; s++)
+        for (const struct site_secret *secret = s->secrets; secret->key; secret++)
+            if (*secret->from && family_is_below_or_same(c->lib, s->family, probe->family) &&
+                !val_get(val_get(c->task_world.site, s->family->family), secret->key))
+                return true;
+    return false;
+}
+
 /* Reads the inputs of a cluster, and computes the commands or requests for its members. Errors go to c->err. */
 static bool prepare_cluster(struct app *c, struct site_cluster *cluster) {
     struct bind_spec spec = {.ld = &c->loader, .rb = cluster->asking, .state = model_new(c->sandbox), .site = cluster->site_val};

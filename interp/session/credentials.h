@@ -9,5 +9,11 @@ void credentials_add_tls(struct app *c);
 
 /* Reads only the inputs that have `from`. The command line gives no values. */
 bool inputs_from_sources(struct app *c, const struct runbook *rb, const struct val **ret);
+/* Returns the value from the first source of an input, without a question or a command. The value is unknown if only these could
+ * give it, or if the user must still provide a secret. Returns NULL if the input would get its default. */
+const struct val *input_at_hand(struct app *c, const struct input *in);
+
+/* Whether a shipped probe needs secrets of the site that quorate has not read. */
+bool credentials_needed_by(struct app *c, const struct def *probe);
 
 #endif

@@ -1,8 +1,10 @@
 #include "session/picture.h"
 #include "run/step_name.h"
 #include "session/replan.h"
+#include "session/vet.h"
 
 #include "plan/fixes.h"
+#include "runbook/reading.h"
 #include "store/store.h"
 #include "ui/asker.h"
 #include "ui/out.h"
@@ -119,6 +121,37 @@ void run_identify(struct app *c, const char *id) {
     c->run_val = val_map_with(c->arena, c->run_val, "id", val_str(c->arena, id));
 }
 
+struct run_vetting {
+    struct app *app;
+    const struct execution *execution;
+    struct vetter *vetter; /* NULL until the run ends with a fix */
+};
+
+static void remember_parts(struct app *c, const struct runbook *rb, const struct model *state) {
+    for (const struct part *p = rb->parts; p < rb->parts + rb->nparts; p++) {
+        const struct val *v = NULL;
+        if (part_has_inputs(p) || runner_recall(c->runner, p, NULL))
+            continue;
+        if (model_get(state, p->name, c->arena, &v, err_new(c->arena)) && v)
+            runner_remember(c->runner, c->arena, p, NULL, v);
+    }
+    for (size_t i = 0; i < rb->nall; i++)
+        if (rb->all[i]->sub)
+            remember_parts(c, rb->all[i]->sub, state);
+}
+
+/* The executor calls this function from the event loop, so the vetter cannot wait for probes. */
+static struct remedy vet_after_run(void *ud, struct remedy r) {
+    struct run_vetting *v = ud;
+    struct app *c = v->app;
+    if (!v->vetter) {
+        c->runner->answers = NULL; /* they describe the cluster before the run */
+        remember_parts(c, v->execution->plan->rb, v->execution->state);
+        v->vetter = vetter_new(c, (struct vet_spec){.may_probe = false});
+    }
+    return vet_remedy(c->arena, v->vetter, (struct remedy){r.text, val_copy(c->arena, r.fixes)});
+}
+
 int execute(struct app *c, struct execution *e) {
     int parallel;
     struct explore_limits limits;
@@ -131,14 +164,17 @@ int execute(struct app *c, struct execution *e) {
     struct screen *screens[2] = {screen_for(c, e), NULL};
     c->task_world.run = c->run_val;
     char *folder = getcwd(NULL, 0);
+    struct run_vetting vetting = {.app = c, .execution = e};
     const struct exec_spec spec = {.ld = &c->loader, .loop = c->loop, .store = e->store, .runner = c->runner, .asker = e->asker, .screens = screens,
                                    .run_id = e->run_id, .plan = e->plan, .state = e->state, .site = c->site_val, .run = c->run_val, .about = about(c, e->plan->rb),
                                    .parallel = parallel, .limits = limits, .accepted = accepted, .answers = answers,
                                    .lock = e->lock, .broke_off = e->site ? &e->broke_off : NULL, .locked = e->locked, .resume = e->resume,
+                                   .vet = vet_after_run, .vet_ud = &vetting,
                                    .asked = c->argv[0], .folder = folder ? arena_strdup(c->arena, folder) : NULL,
                                    .plan_id = c->saved ? c->saved->id : NULL, .plan_digest = c->saved_digest};
     free(folder);
     const int status = exec_run(c->arena, &spec, c->err);
+    vetter_free(vetting.vetter);
     const char *code = status == EXIT_JOURNAL && c->err->first ? c->err->first->code : "";
     return !strcmp(code, "plan-used") ? EXIT_REFUSED /* another process has used the plan since saved_begin */ : !strcmp(code, "usage") ? EXIT_USAGE : status;
 }

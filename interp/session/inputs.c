@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static const size_t max_input = 16 << 20; /* maximum size of a file with inputs, in bytes */
@@ -131,6 +132,27 @@ static bool take_from(struct app *c, const struct input *in, const struct found 
     diag_hint(c->err, d, "give it with --input %s=@FILE", in->name);
     add_tried(c, d, tried);
     return false;
+}
+
+/* Reading a pipe would take the value away from the next command. */
+static bool can_read_again(struct app *c, const char *from) {
+    struct stat st;
+    return !strncmp(from, "env:", 4) ||
+           (!strncmp(from, "file:", 5) && (stat(path_join(c->arena, c->site->dir, from + 5), &st) || S_ISREG(st.st_mode)));
+}
+
+const struct val *input_at_hand(struct app *c, const struct input *in) {
+    struct err *outer = c->err;
+    const struct val *v = NULL;
+    bool ok = true;
+    c->err = err_new(c->arena);
+    for (size_t i = 0; ok && !v && i < val_len(in->from); i++) {
+        const char *from = val_cstr(val_at(in->from, i));
+        ok = can_read_again(c, from) && take_source(c, in, from, val_list_new(c->arena), &v);
+    }
+    c->err = outer;
+    const bool is_missing = !v && !in->def && (input_is_secret(in) || (in->from && in->required));
+    return !ok || is_missing ? val_unknown(c->arena, arena_printf(c->arena, "the input %s", in->name)) : v;
 }
 
 /* ---- saved plans, which contain the source of a secret, but not its value ---- */

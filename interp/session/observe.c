@@ -158,15 +158,13 @@ static void answer(struct app *c, struct model *state, struct seen *s, const str
     model_set(state, s->part.name, val_unobserved(c->arena, arena_printf(c->arena, "%s: %s", s->part.probe->name, s->why)));
 }
 
-/* Runs a probe with inputs. Computes the inputs in the same way as a run of the runbook. more: further inputs, or NULL. */
-static void ask_with(struct app *c, struct observed *o, struct seen *s, const struct runbook *rb, const struct val *more) {
+/* Runs a probe with inputs. Computes the inputs in the same way as a run of the runbook. */
+static void ask_with(struct app *c, struct observed *o, struct seen *s, const struct runbook *rb) {
     struct err *faults = err_new(c->arena), *outer = c->err;
     const struct val *given = NULL;
     c->err = faults; /* an error in the inputs does not fail the command. The error becomes the reason why this part has no value */
     (void)inputs_given(c, rb, &given);
     c->err = outer;
-    for (size_t i = 0; i < val_len(more); i++)
-        given = val_map_with(c->arena, given ? given : val_map_new(c->arena), more->map.pairs[i].key, more->map.pairs[i].val);
     struct model *scratch = model_clone(o->state); /* the inputs can depend on other parts. The results of their probes go into this copy of the state */
     const struct bind_spec spec = {.ld = &c->loader, .rb = rb, .given = given, .state = scratch, .site = c->site_val, .run = c->run_val, .lenient = true};
     struct bind *b = bind_new(c->arena, &spec);
@@ -184,26 +182,6 @@ static void ask_with(struct app *c, struct observed *o, struct seen *s, const st
         model_set(o->state, s->part.name, val_unobserved(c->arena, s->why));
     }
     model_free(scratch);
-}
-
-struct model *observe_with_inputs(void *ud, const struct runbook *rb, const struct val *inputs) {
-    const struct observed *o = ud;
-    bool is_needed = runbook_has_readings(rb, false);
-    for (size_t i = 0; i < o->n; i++)
-        for (size_t k = 0; k < rb->nparts; k++)
-            is_needed |= o->parts[i].how == SEEN_UNASKED && !strcmp(o->parts[i].part.name, rb->parts[k].name);
-    if (!is_needed)
-        return NULL;
-    struct observed copy = {.state = model_new(o->app->sandbox)};
-    for (size_t i = 0; i < o->n; i++)
-        if (o->parts[i].val && !o->parts[i].part.with)
-            model_set(copy.state, o->parts[i].part.name, o->parts[i].val);
-    for (size_t i = 0; i < rb->nparts; i++) {
-        struct seen s = {.part = rb->parts[i]};
-        if (s.part.reading || (s.part.with && model_has(o->state, s.part.name)))
-            ask_with(o->app, &copy, &s, rb, inputs);
-    }
-    return copy.state;
 }
 
 /* Returns whether a layer has lost its quorum, or could have lost it. The result is false if no member of the lowest layer answers, because the repair then
@@ -255,7 +233,7 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
         const char *why = absent(c, &choices[i], for_plans && (choices[i].is_read_by_site || !is_described));
         all[i] = (struct seen){.part = choices[i].part, .why = why, .how = why ? SEEN_ABSENT : SEEN_UNASKED};
     }
-    struct observed o = {.app = c, .state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
+    struct observed o = {.state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
                          .decls = arena_array(c->arena, struct part, n + 1)};
     for (size_t i = 0; i < n; i++) {
         if (is_foreign(c, all, n, &all[i]))
@@ -269,7 +247,7 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
     }
     for (size_t i = 0; i < o.n; i++)
         if (o.parts[i].how != SEEN_ABSENT && o.parts[i].part.with)
-            ask_with(c, &o, &o.parts[i], choices[i].rb, NULL);
+            ask_with(c, &o, &o.parts[i], choices[i].rb);
     observe_backups(c, &o);
     return o;
 }

@@ -21,7 +21,6 @@ struct seen {
 };
 
 struct observed {
-    struct app *app;
     struct model *state;  /* parts with SEEN_UNOBSERVED or SEEN_UNASKED have an unobserved value. The state omits parts with SEEN_ABSENT */
     struct seen *parts;   /* sorted by layer */
     struct part *decls;   /* the parts in the form that advise_on needs */
@@ -37,7 +36,5 @@ struct observed {
 struct observed observe_all(struct app *c, const struct advisor *ad, bool for_plans);
 /* Returns the reason why a family does not apply to the site, or NULL. */
 const char *family_absence(struct app *c, const char *family);
-/* The function observe_with of struct advise_spec. ud: the result of observe_all. */
-struct model *observe_with_inputs(void *ud, const struct runbook *rb, const struct val *inputs);
 
 #endif

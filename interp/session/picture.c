@@ -84,7 +84,7 @@ static void offer_risks(struct app *c, const struct plan *p, struct plan_words *
         conditions = conditions ? arena_printf(c->arena, "%s, and %s", conditions, condition) : condition;
         val_list_add(c->arena, rules, val_str(c->arena, b->rule->name));
     }
-    if (!conditions)
+    if (!conditions || plan_missing(c->arena, p))
         return;
     val_map_set(c->arena, fix, "runbook", val_str(c->arena, p->rb->name));
     val_map_set(c->arena, fix, "accept", rules);

@@ -2,6 +2,7 @@
 #include "session/picture.h"
 
 #include "session/preflight.h"
+#include "session/vet.h"
 #include "ui/progress.h"
 
 /* Runs the probes that the inputs or the state need. If a probe fails, its part gets an unobserved value with the reason. */
@@ -96,10 +97,12 @@ const struct plan *plan_with(struct arena *a, const struct plan *p, const struct
     return whole;
 }
 
-/* Explores the plan. On failure, frees p->state and returns false with an error in err. */
-static bool explore_whole(struct arena *a, const struct prepare_spec *spec, struct prepared *p, struct err *err) {
+/* Explores the plan, or vets the fixes of a refused plan. On failure, frees p->state and adds an error to c->err. */
+static bool explore_whole(struct app *c, const struct prepare_spec *spec, struct prepared *p) {
+    struct arena *a = c->arena;
+    p->plan = vet_refusal(c, p);
     sandbox_many_states(spec->ld->sandbox); /* only the exploration and the search for runbooks evaluate many states */
-    const bool explored = prepare_explore(a, spec, p, &p->explored, err);
+    const bool explored = prepare_explore(a, spec, p, &p->explored, c->err);
     if (explored && p->explored && spec->fails)
         explore_advise(a, p->explored, spec->ld, spec->site, spec->run);
     sandbox_few_states(spec->ld->sandbox);
@@ -152,7 +155,7 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
         model_free(p->state);
         return false;
     }
-    return explore_whole(c->arena, spec, p, c->err);
+    return explore_whole(c, spec, p);
 }
 
 static bool load(struct app *c, const char *name, struct prepare_spec *spec) {
@@ -178,14 +181,14 @@ bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, stru
     if (!explore_options(c, &spec.limits, &spec.accepted) || !prepare_plan(c->arena, &spec, ret, c->err))
         return false;
     *ret_same = !ret->plan->refused && val_equal(ret->plan->before, p->plan->before);
-    return *ret_same || explore_whole(c->arena, &spec, ret, c->err);
+    return *ret_same || explore_whole(c, &spec, ret);
 }
 
 bool prepare_attested(struct app *c, const struct prepared *p, struct prepared *ret) {
     struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .rb = p->rb, .given = p->given, .site = c->site_val,
                                 .run = c->run_val, .observed = p->plan->before};
     return explore_options(c, &spec.limits, &spec.accepted) && prepare_plan(c->arena, &spec, ret, c->err) &&
-           explore_whole(c->arena, &spec, ret, c->err);
+           explore_whole(c, &spec, ret);
 }
 
 bool prepare_watched(struct app *c, const char *name, struct prepared *ret) {

@@ -22,9 +22,9 @@ static void entry(struct buf *out, struct style s, enum look look, const char *l
 }
 
 /* Each command gets its own line, because nobody can copy a wrapped command. */
-static void advise(struct buf *out, struct style s, const char *label, const char *text, struct remedy r) {
+static void advise(struct buf *out, struct style s, const char *label, struct remedy r) {
     if (!val_len(r.fixes)) {
-        entry(out, s, LOOK_BOLD, label, text, false);
+        entry(out, s, LOOK_BOLD, label, r.text, false);
         return;
     }
     struct arena *a = arena_new();
@@ -85,8 +85,8 @@ static void print_finding(const struct finding *f, const struct findings_words *
                                                        suggest(a, "diagnose", NULL, NULL)), false);
             arena_free(a);
         }
-    } else if (f->advice && f != w->first) {
-        advise(out, s, "", f->advice, f->remedy);
+    } else if (finding_advice(f).text && f != w->first) {
+        advise(out, s, "", finding_advice(f));
     }
 }
 
@@ -102,17 +102,17 @@ static void print_run(const struct findings_words *w, struct style s, struct buf
 }
 
 static void print_next(const struct findings_words *w, struct style s, struct buf *out) {
-    const char *advice = w->first ? w->first->advice : NULL;
-    if (!advice && !w->command)
+    const struct remedy advice = w->first ? finding_advice(w->first) : (struct remedy){0};
+    if (!advice.text && !w->command)
         return;
     buf_addc(out, '\n');
-    const char *refusal = advice && w->first->refused && w->first->refused->message != advice ? w->first->refused->message : NULL;
-    if (advice)
-        advise(out, s, w->command || refusal ? "FIRST" : "NEXT", advice, w->first->remedy);
-    if (refusal)
-        advise(out, s, "ELSE", refusal, w->first->refused->remedy);
+    const bool has_both = advice.text && w->first->advice.text && w->first->refusal.text;
+    if (advice.text)
+        advise(out, s, w->command || has_both ? "FIRST" : "NEXT", advice);
+    if (has_both)
+        advise(out, s, "ELSE", w->first->refusal);
     if (w->command)
-        entry(out, s, LOOK_BOLD, advice ? "ELSE" : "NEXT", w->command, true);
+        entry(out, s, LOOK_BOLD, advice.text ? "ELSE" : "NEXT", w->command, true);
 }
 
 /* Returns a text such as "etcd 3.5.16 is healthy: …". */

@@ -71,7 +71,11 @@ static bool is_names(const struct val *v) {
     return is_empty_or(v, VAL_LIST);
 }
 
-const char fix_form[] = "a fix must be a map with 'runbook', and optional 'inputs', 'attest', 'accept' and 'advice'";
+const char fix_form[] = "a fix must be a map with 'runbook', and optional 'inputs', 'attest', 'accept', 'advice' and 'later'";
+
+const struct val *fix_for(struct arena *a, const char *runbook) {
+    return val_map_with(a, val_map_new(a), "runbook", val_str(a, runbook));
+}
 
 bool fix_is_valid(const struct val *v) {
     return val_get_str(v, "runbook", NULL) && is_empty_or(val_get(v, "inputs"), VAL_MAP) && is_names(val_get(v, "attest")) &&

@@ -22,9 +22,10 @@ const char *suggestion_text(struct arena *a, struct suggestion s);
 /* Returns "quorate VERB ARGUMENT OPTIONS FLAG". argument and flag can be NULL. */
 const char *suggest(struct arena *a, const char *verb, const char *argument, const char *flag);
 
-/* A fix is a map {runbook, inputs, attest, accept, advice}, in which only `runbook` is required. Findings and failed checks have
- * fixes. */
+/* A fix is a map {runbook, inputs, attest, accept, advice, later}, in which only `runbook` is required. Findings and failed
+ * checks have fixes. */
 
+const struct val *fix_for(struct arena *a, const char *runbook);
 /* Whether v has the form of a fix. fix_form describes this form for errors. */
 extern const char fix_form[];
 bool fix_is_valid(const struct val *v);

@@ -65,6 +65,7 @@ preconditions:
       advice: >-
         Without ssh, switch off all managers except ${{ inputs.survivor }}, and keep them off. Then
       runbook: swarm/recover-quorum
+      later: true
       inputs:
         survivor: ${{ inputs.survivor }}
         autolock: ${{ inputs.autolock ~= "unknown" and inputs.autolock or nil }}

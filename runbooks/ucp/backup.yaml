@@ -58,9 +58,11 @@ preconditions:
       - advice: If UCP has no quorum afterwards, restore an older backup
         runbook: ucp/restore-from-backup
         inputs: { file: BACKUP }
+        later: true
       - advice: If you have no backup
         runbook: ucp/recover-without-backup
         inputs: { file: FILE }
+        later: true
   - id: ucp-installed
     check: state.ucp.installed
     message: UCP is not installed (${{ state.ucp.why }}), so there is nothing to back up.

@@ -67,7 +67,7 @@ local function after_repair(s, wanted)
   end
   local total = odd_at_most(wanted)
   return list{ repair, voters < total and
-    { advice = "Afterwards, to add managers", runbook = "swarm/add-managers", inputs = { managers = total } } or nil }
+    { advice = "Afterwards, to add managers", runbook = "swarm/add-managers", inputs = { managers = total }, later = true } or nil }
 end
 
 -- The first fix uses only machines that can become managers without harm to a service. If these machines are too few, a second

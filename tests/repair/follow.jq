@@ -22,6 +22,7 @@ def unnamed(tasks): plan as $plan | [tasks | select(is_named($plan) | not) | "\(
 
 def answer($question):
   if $question == "command" then findings | map(select(.command)) | sort_by(.severity != "fault") | .[0].command // ""
+  elif $question == "refused runbook" then (tojson | length) as $any | map(select(.type == "runbook" and .fix)) | .[$any % ([length, 1] | max)].runbook // ""
   elif $question == "faults" then findings | map(select(.severity == "fault") | "\(.what) (\(.advice))") | join("; ")
   elif $question == "advice" then findings | map(select(.severity == "fault").advice) | if all then unique | join(" ") else "" end
   elif $question == "failed checks" then map(select(.type == "run.ended").checks[]?.check) | join(" ")
