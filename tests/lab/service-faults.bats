@@ -99,3 +99,46 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	exits undone 0
 	explains undone 'was rolled back: web 2/2'
 }
+
+@test "a container that cannot start is named with its error, and without a log" {
+	service stranger 'sleep 9999' --user stranger --restart-delay 1s
+	until_ 60 has_tasks stranger 3 '^Failed'
+	quorate_as unstarted diagnose
+	exits unstarted 1
+	explains unstarted 'stranger: its container cannot start on .*unable to find user stranger'
+	run ! explains unstarted 'service logs|crash loop'
+	docker_on node1 service rm stranger
+}
+
+@test "a paused node is named, and the printed command ends the fault" {
+	local words
+	docker_on node1 node update --availability pause node2
+	service pinned 'sleep 9999' --constraint node.hostname==node2
+	service helper 'sleep 9999' --constraint node.hostname==node2 --mode global
+	until_ 30 has_tasks pinned 1 'no suitable node'
+	quorate_as paused diagnose
+	exits paused 1
+	explains paused 'pinned: no node .* because node2 is paused'
+	explains paused 'helper: it runs on no node, because node2 is paused'
+	read -ra words < <(flat paused | grep -oE 'node update --availability active [a-z0-9]+')
+	docker_on node1 "${words[@]}"
+	until_ 60 tasks_run pinned 1
+	until_ 60 tasks_run helper 1
+	docker_on node1 service rm pinned helper
+}
+
+@test "the advice for a bridge network that exists after a power cut works" {
+	docker_on node1 network create --scope swarm -d bridge edge >/dev/null
+	service gateway 'sleep 9999' --network edge --constraint node.hostname==node2 --restart-delay 1s
+	until_ 60 tasks_run gateway 1
+	"$lab" kill node2
+	"$lab" start node2
+	until_ 90 has_tasks gateway 2 'network .* exists'
+	quorate_as stale diagnose
+	exits stale 1
+	explains stale 'a stale copy of the network edge is left on node2'
+	explains stale 'docker service update --network-add NETWORK --network-rm edge gateway'
+	docker_on node1 network create --scope swarm -d bridge edge2 >/dev/null
+	docker_on node1 service update -d --no-resolve-image --network-add edge2 --network-rm edge gateway >/dev/null
+	until_ 60 tasks_run gateway 1
+}
