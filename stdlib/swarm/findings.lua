@@ -190,6 +190,7 @@ findings.engine_error = finding {
     local s, r = state.swarm, list{}
     local held, expired, managers = seen(s.quorum, "held"), swarm.expired_nodes(s), has_quorum(s) and swarm.broken_managers(s) or list{}
     local waits_for_quorum, outside = held == false or held == nil and #swarm.locked_engines(s) > 0, swarm.outside_engines(s)
+    local last_copies = library "swarm/raft_log".last_copies(s) -- swarm.unreadable_log reports them, and the way forward
     for name, e in pairs(s.engines) do
       local found = { evidence = list{ lib.error_text(e), held == nil and in_doubt or nil },
                       fix = has_quorum(s) and reset(list{ name }) or nil }
@@ -202,9 +203,9 @@ findings.engine_error = finding {
         found.what = name .. " is not connected to the swarm yet"
         found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"
       end
-      if found.what and held == nil and leaderless.has_no_manager(s) and not swarm.missing_address(e.error) then
-        with_restore(found, state, now) end
-      r[#r + 1] = found.what and found or nil
+      if found.what and #last_copies == 0 and held == nil and leaderless.has_no_manager(s) and
+        not swarm.missing_address(e.error) then with_restore(found, state, now) end
+      r[#r + 1] = found.what and not contains(last_copies, name) and found or nil
     end
     return r
   end,
