@@ -99,13 +99,17 @@ m.unreadable_log = finding {
         ". Give its engine an ssh:// URL for root in the site file, and run quorate diagnose again"
     end
     local _, restore, backup = leaderless.restore_advice(state, now)
-    evidence[#evidence + 1] = backup
-    fixes[#fixes + 1] = { advice = backup and "To restore the newest backup instead" or "To restore a backup instead",
-                          runbook = "swarm/restore", inputs = backup and restore and restore.inputs or { file = "FILE" } }
-    return list{ { what = text.few_names(names) .. " cannot read " .. text.plural(#names, "its", "their") ..
-                     " Raft log or snapshot, and quorate found no intact manager",
-                   evidence = evidence,
-                   advice = { text = table.concat(steps, ". ") .. ".", fix = fixes } } }
+    local found = { what = text.few_names(names) .. " cannot read " .. text.plural(#names, "its", "their") ..
+                      " Raft log or snapshot, and quorate found no intact manager", evidence = evidence }
+    evidence[#evidence + 1], restore = backup, backup and restore
+    if restore and #fixes == 0 then
+      found.advice, found.fix = table.concat(steps, ". "), restore
+    else
+      fixes[#fixes + 1] = { advice = "To restore a backup instead", runbook = "swarm/restore",
+                            inputs = restore and restore.inputs or { file = "FILE" } }
+      found.advice = { text = table.concat(steps, ". ") .. ".", fix = fixes }
+    end
+    return list{ found }
   end,
 }
 

@@ -79,6 +79,9 @@ test("the newest backup is the alternative", function()
   local s = state{ m1 = broken(torn) }
   s.backup_folder = { files = E.list{ { kind = "swarm", file = "/backups/a.tgz", made = 0 } } }
   same("/backups/a.tgz", find(s).advice.fix[2].inputs.file)
+  s.swarm.engines.m1 = broken("snap: crc mismatch")
+  same("/backups/a.tgz", find(s).fix.inputs.file)
+  has(find(s).advice, "First copy")
 end)
 
 test("a damaged manager is not the last copy while another manager is intact, locked or refuses quorate", function()
