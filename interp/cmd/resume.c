@@ -52,7 +52,7 @@ static bool can_go_on(struct app *c, const struct taken *t) {
     else if (was_rolled_back(t))
         diag_hint(c->err, d, "remove the cause, then continue the rollback: %s. Or mark the failed step with --done STEP or --skip STEP --because "
                              "WHY", undo);
-    else if (status == EXIT_POSTCONDITION)
+    else if (status == EXIT_POSTCONDITION && !val_get(last->data, "step"))
         diag_hint(c->err, d, "the run has no more steps to do, so make a new plan");
     else if (status == EXIT_MOVED)
         diag_hint(c->err, d, "make a new plan, or mark the stopped step with --done STEP or --skip STEP --because WHY");

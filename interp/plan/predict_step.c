@@ -1,5 +1,6 @@
 #include "plan/predict.h"
 
+#include "base/exits.h"
 #include "plan/attest.h"
 #include "runbook/reading.h"
 #include "steps/change.h"
@@ -129,7 +130,8 @@ static struct result predict_group(struct prediction *w, const struct frame *f, 
     const enum outcome end = predict_inside(w, inner, it);
     const char *broken = end == OUT_OK && it->rb ? false_postcondition(w, inner, it) : NULL;
     if (broken)
-        return predict_failure(w, at, arena_printf(w->arena, "a postcondition of its runbook is false afterwards: %s", broken), f->known);
+        return predict_failure(w, at, arena_printf(w->arena, "a postcondition of its runbook is false afterwards (exit %d): %s",
+                                                   EXIT_POSTCONDITION, broken), f->known);
     return end == OUT_OK ? predict_success(w, f, it, at, f->known) : (struct result){end, f->known};
 }
 

@@ -64,6 +64,24 @@ struct blame run_blame(const struct run *r) {
     return inmost ? item_blame(inmost) : (struct blame){0};
 }
 
+const struct item *run_incomplete_step(const struct run *r) {
+    const struct item *first = NULL;
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        if (!item_counts(r, it) || !is_own_end(it))
+            continue;
+        if (!it->rb || it->outcome != OUT_FAILED || !val_len(map_get(r->step_checks, it->path)))
+            return NULL;
+        first = first ? first : it;
+    }
+    for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
+        const struct fan *f = i.value;
+        if (f->blocked && !f->failed_need && counts(r, f))
+            return NULL;
+    }
+    return first;
+}
+
 struct blame run_blame_corrected(const struct run *r) {
     const struct item *named = r->exit_status == EXIT_STEP && !r->undoing ? old_blamed_item(r) : NULL;
     return named && !item_counts(r, named) ? run_blame(r) : (struct blame){0};

@@ -172,38 +172,104 @@ static struct verdict of_steps(struct exec *x) {
                                  : (struct verdict){.outcome = OUT_OK, .status = EXIT_DONE, .message = complete(x, "")};
 }
 
+/* Returns the steps that have not run because of this failure, or NULL. Omits a step whose `if` is false anyway. */
+static const char *steps_left_out(struct exec *x, const struct item *failed) {
+    struct buf b = BUF_INIT;
+    for (const struct item *it = failed; it->fan; it = it->fan->owner) {
+        if (it->fan->over < it->fan->count)
+            buf_printf(&b, "%sthe other items of '%s'", b.len ? ", " : "", it->fan->path);
+        for (const struct fan *f = it->fan->list; f < it->fan->list + it->fan->nlist; f++) {
+            const struct evaluated cond = f->blocked ? eval_if(&x->ev, origin_of_fan(f)) : (struct evaluated){.status = CALL_OK};
+            if (cond.ok || cond.status != CALL_OK)
+                buf_printf(&b, "%s'%s'", b.len ? ", " : "", f->path);
+        }
+    }
+    const char *text = b.len ? arena_strdup(x->scratch, b.data) : NULL;
+    buf_done(&b);
+    return text;
+}
+
+/* Ends a run whose postconditions, or those of an inner runbook, do not hold. */
+static void end_incomplete(struct exec *x, struct verdict v) {
+    for (size_t i = val_len(v.checks); i-- > 0;) {
+        const struct val *check = val_at(v.checks, i);
+        const char *message = val_get_str(check, "message", ""), *text = val_get_str(check, "check", "");
+        const bool is_unknown = val_get_bool(check, "unknown", false);
+        const char *sentence = arena_printf(x->scratch, "a postcondition does not hold: %s (%s)", message, text);
+        struct val *d = note_data(x, "postcondition", is_unknown ? message : sentence);
+        field_str(x, d, "id", val_get_str(check, "id", NULL));
+        field_str(x, d, "message", message);
+        field_str(x, d, "check", is_unknown ? NULL : text);
+        record_event(x, EV_NOTE, NULL, 0, d);
+    }
+    v.outcome = OUT_FAILED;
+    v.status = EXIT_POSTCONDITION;
+    v.message = arena_printf(x->scratch, "%s%s", v.message ? v.message : "", val_get_str(val_at(v.checks, 0), "message", ""));
+    run_end(x, v);
+}
+
+/* Appends the checks of `more`, unless `checks` has one with the same ID or message. */
+static const struct val *join_checks(struct arena *a, const struct val *checks, const struct val *more) {
+    struct val *all = val_list_new(a);
+    for (size_t i = 0; i < val_len(checks); i++)
+        val_list_add(a, all, val_at(checks, i));
+    for (size_t i = 0; i < val_len(more); i++) {
+        const struct val *check = val_at(more, i), *id = val_get(check, "id");
+        bool is_new = true;
+        for (size_t k = 0; k < val_len(checks); k++) {
+            const struct val *old = val_at(checks, k);
+            is_new &= !val_equal(val_get(old, "message"), val_get(check, "message")) &&
+                      !(id && val_get(old, "id") && val_equal(id, val_get(old, "id")));
+        }
+        if (is_new)
+            val_list_add(a, all, check);
+    }
+    return all;
+}
+
 static void judge(struct live *l) {
     struct exec *x = l->x;
     struct scope sc = eval_scope(&x->ev, origin_of_runbook(&x->run->root));
+    const struct item *inner = x->run->root.inside_failed ? run_incomplete_step(x->run) : NULL;
     struct err *errs = err_new(x->scratch);
-    struct plan_check *post;
-    size_t n;
-    if (!plan_checks(x->scratch, x->spec->ld, x->run->rb, true, &sc, KNOWN_PROBED, &post, &n, errs)) {
+    struct plan_check *post = NULL;
+    size_t n = 0;
+    /* after a failed step, a postcondition can lack its outputs */
+    if (!plan_checks(x->scratch, x->spec->ld, x->run->rb, true, &sc, KNOWN_PROBED, &post, &n, errs) && !inner) {
         run_end(x, (struct verdict){.outcome = OUT_FAILED, .status = EXIT_STEP, .message = eval_error_text(x->scratch, errs)});
         return;
     }
-    struct verdict v = {.outcome = OUT_OK, .status = EXIT_DONE, .message = complete(x, ", and all postconditions hold")};
-    for (size_t i = n; i-- > 0;)
-        if (!post[i].held) {
-            const char *text = arena_printf(x->scratch, "a postcondition does not hold: %s (%s)", post[i].message, post[i].text);
-            struct val *d = note_data(x, "postcondition", post[i].untold ? post[i].message : text);
-            field_str(x, d, "id", post[i].id);
-            field_str(x, d, "message", post[i].message);
-            field_str(x, d, "check", post[i].untold ? NULL : post[i].text);
-            record_event(x, EV_NOTE, NULL, 0, d);
-            v = (struct verdict){.outcome = OUT_FAILED, .status = EXIT_POSTCONDITION, .message = post[i].message};
-        }
-    v.checks = failed_checks_val(x->scratch, post, n);
-    run_end(x, v);
+    const struct val *checks = failed_checks_val(x->scratch, post, n);
+    if (inner)
+        checks = join_checks(x->scratch, checks, map_get(x->run->step_checks, inner->path));
+    if (val_len(checks))
+        end_incomplete(x, (struct verdict){.checks = checks});
+    else
+        run_end(x, (struct verdict){OUT_OK, EXIT_DONE, complete(x, ", and all postconditions hold"), NULL, NULL});
+}
+
+/* Later steps may rely on the postconditions of an inner runbook, so they have not run. The postconditions of the outer runbook
+ * then say nothing. */
+static void finish_incomplete(struct exec *x, const struct item *inner) {
+    const char *left_out = steps_left_out(x, inner);
+    if (!left_out) {
+        postconditions_look(live_of(x, &x->run->root), judge);
+        return;
+    }
+    const char *path = inner->path, *message = arena_printf(x->scratch,
+        "quorate has left out %s. When the postconditions of '%s' hold, resume --retry continues the run. ", left_out, path);
+    end_incomplete(x, (struct verdict){.message = message, .step = path, .checks = map_get(x->run->step_checks, path)});
 }
 
 void finish(struct exec *x) {
     struct verdict v;
     if (!cut_short(x, &v))
         v = x->run->undoing ? of_undo(x) : of_steps(x);
-    if (v.outcome != OUT_OK || !x->run->rb->npost) {
+    const struct item *inner = v.status == EXIT_STEP && !x->run->undoing ? run_incomplete_step(x->run) : NULL;
+    if (inner)
+        finish_incomplete(x, inner);
+    else if (v.outcome != OUT_OK || !x->run->rb->npost)
         run_end(x, v);
-        return;
-    }
-    postconditions_await(live_of(x, &x->run->root), judge);
+    else
+        postconditions_await(live_of(x, &x->run->root), judge);
 }

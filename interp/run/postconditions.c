@@ -51,3 +51,10 @@ void postconditions_await(struct live *l, live_fn *judge) {
     l->announced = false;
     look(l);
 }
+
+void postconditions_look(struct live *l, live_fn *judge) {
+    l->judge = judge;
+    l->announced = true;
+    l->deadline = now_ms(l->x);
+    look(l);
+}

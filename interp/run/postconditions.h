@@ -7,5 +7,7 @@
 /* Probes the state of a runbook, and then calls `judge`, which must check the postconditions. l: a runbook step, or the root
  * item. While a postcondition that reads the state is false, repeats the probes for a short time first. */
 void postconditions_await(struct live *l, live_fn *judge);
+/* Like postconditions_await, but probes only once. */
+void postconditions_look(struct live *l, live_fn *judge);
 
 #endif

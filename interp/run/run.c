@@ -273,6 +273,7 @@ static bool on_run_ended(struct run *r, const struct event *e, struct err *err) 
     r->exit_status = (int)val_get_int(e->data, "exit", EXIT_JOURNAL);
     r->message = val_get_str(e->data, "message", "");
     r->checks = val_get(e->data, "checks");
+    r->blamed = val_get_str(e->data, "step", NULL);
     r->root.ended_at = e->at;
     return true;
 }

@@ -47,6 +47,7 @@ struct run {
     enum outcome outcome;
     int exit_status;
     const char *message;
+    const char *blamed;       /* `step` of the last EV_RUN_ENDED, or NULL */
     const struct val *checks; /* `checks` of the last EV_RUN_ENDED, or NULL */
     struct map *step_checks;  /* path → `checks` of the step's last EV_ENDED */
     size_t acting;            /* number of items in ITEM_ACTING */
@@ -79,6 +80,8 @@ struct blame {
     const char *path, *why;
 };
 struct blame run_blame(const struct run *r);
+/* Returns the first step of a runbook whose postconditions are false, if only such steps have made the run fail. Otherwise NULL. */
+const struct item *run_incomplete_step(const struct run *r);
 struct blame item_blame(const struct item *it);
 /* Versions of quorate up to 0.1.0 could record the wrong step as the reason for a failure. Call this after the last record was applied. If this record names
  * the wrong step, returns the step that caused the failure. If the record is correct, the path in the result is NULL. */

@@ -75,7 +75,8 @@ static const char *result_message(const struct report *r) {
     const char *message = val_get_str(r->h->last->data, "message", "");
     if (r->blamed && r->status == EXIT_UNKNOWN)
         return "quorate does not know whether this step was done";
-    return r->status == EXIT_POSTCONDITION && r->h->has_failed_postcondition ? exits_text(r->status) : message;
+    const bool has_all_steps = r->status == EXIT_POSTCONDITION && !val_get(r->h->last->data, "step");
+    return has_all_steps && r->h->has_failed_postcondition ? exits_text(r->status) : message;
 }
 
 static void add_result(const struct report *r) {
@@ -188,6 +189,8 @@ static void add_next_command(const struct report *r) {
         add_task(r, "Check whether the process still runs. If it has died, continue the run:", resume);
     else if (run_can_go_on(r->status))
         add_task(r, r->open ? "Make sure that the step is not still running. Then let quorate check its outcome and continue:" : "Continue the run:", resume);
+    else if (r->status == EXIT_POSTCONDITION && val_get(r->h->last->data, "step"))
+        add_task(r, "Remove the cause. Then continue the run:", suggest(a, "resume", id, "--retry"));
     else if (r->status == EXIT_MOVED || r->status == EXIT_POSTCONDITION)
         add_task(r, "Check the cluster before you make a new plan:", diagnose);
     else if (r->status)
@@ -378,7 +381,8 @@ const struct val *html_report(struct canvas *c, const struct history *h, const s
     const struct history_step *blamed = map_get(h->steps, val_get_str(end, "step", ""));
     struct report r = {.arena = a, .h = h, .page = val_map_new(a), .detail = detail, .status = (int)val_get_int(end, "exit", no_status),
                        .is_real = val_get_bool(h->started->data, "real", true), .blamed = blamed ? blamed->last : NULL, .open = h->entries};
-    r.is_complete = outcome_of(val_get_str(end, "outcome", NULL)) == OUT_OK || r.status == EXIT_POSTCONDITION;
+    r.is_complete = outcome_of(val_get_str(end, "outcome", NULL)) == OUT_OK ||
+                    (r.status == EXIT_POSTCONDITION && !val_get(end, "step"));
     while (r.open && !is_open(r.open))
         r.open = r.open->next;
     add_result(&r);

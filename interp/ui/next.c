@@ -66,7 +66,12 @@ struct val *next_commands(struct arena *a, const struct run *r) {
     else if (r->exit_status == EXIT_MOVED)
         next_add(a, all, arena_printf(a, "%sto check the cluster before you make a new plan:", where),
             suggest(a, "diagnose", NULL, NULL));
-    else if (run_can_retry(r))
+    else if (r->exit_status == EXIT_POSTCONDITION && !val_len(fixes) && r->blamed)
+        next_add(a, all, arena_printf(a, "%sto continue the run, after you have removed the cause:", where),
+            suggest(a, "resume", id, "--retry"));
+    else if (r->exit_status == EXIT_POSTCONDITION && !val_len(fixes) && run_can_retry(r))
+        next_add(a, all, arena_printf(a, "%sto find the remaining work:", where), suggest(a, "diagnose", NULL, NULL));
+    else if (r->exit_status != EXIT_POSTCONDITION && run_can_retry(r))
         next_add(a, all,
             arena_printf(a, "%sto repeat the %s step%s, after you have removed the cause:", where,
                 r->outcome == OUT_REFUSED ? "refused" : "failed", run_rescue_failed(r) ? " of the rescue" : ""),

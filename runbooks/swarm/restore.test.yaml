@@ -84,7 +84,7 @@ cases:
   - name: too few managers at the end are reported
     inputs: { file: /backups/swarm.tgz, managers: 3 }
     fail: { recover.machines: timeout }
-    expect: { exit: 1, order: [recover.force], state: [ state.swarm.quorum.voters == 1 ] }
+    expect: { exit: 11, order: [recover.force], state: [ state.swarm.quorum.voters == 1 ] }
 
   - name: if the engine cannot be stopped, its swarm folder is not replaced
     fail: { "stop": failed }
@@ -112,7 +112,7 @@ cases:
 
   - name: a worker that does not find the new cluster is reported
     happen: { recover.agreed: { swarm.engines.node4.local_state: pending } }
-    expect: { exit: 1, order: [recover.agreed] }
+    expect: { exit: 11, order: [recover.agreed] }
 
   - name: for an autolocked swarm with several managers, a single backup is refused
     set: { backup.unlock_key: true }

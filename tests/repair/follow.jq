@@ -25,7 +25,6 @@ def answer($question):
   elif $question == "refused runbook" then (tojson | length) as $any | map(select(.type == "runbook" and .fix)) | .[$any % ([length, 1] | max)].runbook // ""
   elif $question == "faults" then findings | map(select(.severity == "fault") | "\(.what) (\(.advice))") | join("; ")
   elif $question == "advice" then findings | map(select(.severity == "fault").advice) | if all then unique | join(" ") else "" end
-  elif $question == "failed checks" then map(select(.type == "run.ended").checks[]?.check) | join(" ")
   elif $question == "attests" then plan.attests // {} | keys | join(" ")
   elif $question == "lost in rehearsal" then unnamed(ended_tasks)
   elif $question == "lost containers" then unnamed(.[] | select(.container))

@@ -24,7 +24,8 @@ static const struct {
     {EXIT_LOCKED, "quorate unlock shows which run holds the lock. Wait until this run ends. If its process died, continue the run: quorate resume RUN"},
     {EXIT_JOURNAL, "The message names the problem, for example with the disk, the permissions or etcd. Correct it. To continue a run that had begun: quorate resume last"},
     {EXIT_CHANGES, "Nothing was changed yet."},
-    {EXIT_POSTCONDITION, "The message names the remaining problem. Correct it, or make a new plan."},
+    {EXIT_POSTCONDITION, "The message names the remaining problem. Correct it, or make a new plan. If an inner runbook has "
+                         "this result, later steps have not run. To continue with them: quorate resume last --retry"},
     {EXIT_INTERRUPTED, "To continue a run that had begun: quorate resume last"},
 };
 
