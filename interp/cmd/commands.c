@@ -67,8 +67,8 @@ const struct option_info option_infos[] = {
      "set an input. NAME=@FILE reads the value from a YAML file, or a secret from a text file"},
     {"inputs", 'I', "FILE", OPT_INPUT, KIND_TEXT, offsetof(struct options, inputs_file), "a YAML file with inputs"},
     {"attest", 'A', "NODE,...", OPT_ATTEST, KIND_WORDS, offsetof(struct options, attest),
-     "confirm that these machines cannot come back with their old state. --yes does not confirm this. Name a machine twice if "
-     "quorate has not tried to reach it"},
+     "confirm that these machines cannot come back with their old state. --yes does not confirm this. Write NODE:untried if "
+     "quorate has not tried to reach the machine"},
     {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (recorded in the journal)"},
     {"dry-run", 0, NULL, OPT_DRY_RUN, KIND_FLAG, offsetof(struct options, dry_run), "only show the plan, like quorate plan"},
     {"approve", 0, "STEP", OPT_RESUME, KIND_WORDS, offsetof(struct options, approve), "answer yes to the approval of this step (recorded in the journal)"},

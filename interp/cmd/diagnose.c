@@ -269,6 +269,15 @@ static void print_finding(struct app *c, const struct diagnosis *d, const struct
     record(m);
 }
 
+static void set_holder(struct arena *a, struct val *m, const struct lock_holder *h) {
+    struct buf since = BUF_INIT;
+    time_print(&since, h->since);
+    set_text(a, m, "user", h->user);
+    set_text(a, m, "host", h->host);
+    set_text(a, m, "since", h->since ? since.data : NULL);
+    buf_done(&since);
+}
+
 static void print_json(struct app *c, const struct diagnosis *d) {
     struct arena *a = c->arena;
     for (size_t i = 0; i < d->seen.n; i++) {
@@ -311,6 +320,8 @@ static void print_json(struct app *c, const struct diagnosis *d) {
         set_text(a, run, "runbook", d->run.runbook);
         set_text(a, run, "state", d->run.state);
         set_text(a, run, "command", d->run.command);
+        if (d->run.holder)
+            set_holder(a, run, d->run.holder);
         val_map_set(a, run, "holds_advice", val_bool(a, d->run.is_midway));
         record(run);
     }
@@ -355,6 +366,7 @@ int cmd_diagnose(struct app *c) {
     d.advice = advise_on(c->arena, ad, &spec, &d.nadvice);
     omit_foreign_advice(c, &d);
     d.found = findings_look(c->arena, &c->loader, d.seen.state, d.advice, d.nadvice, c->err);
+    attest_note_attempts(c);
     struct vetter *vetter = vetter_new(c, (struct vet_spec){.diagnosed = d.seen.state, .may_probe = true});
     vet_findings(c->arena, vetter, &d.found);
     d.first = findings_first(&d.found);

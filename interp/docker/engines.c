@@ -80,6 +80,11 @@ void engines_add(struct engines *e, const struct engine_spec *spec) {
     map_put(e->nodes, n->name, n);
 }
 
+bool engines_is_reached(const struct engines *e, const char *node) {
+    const struct node *n = map_get(e->nodes, node);
+    return n && connection_ready(&n->way);
+}
+
 const char *engines_unreached(const struct engines *e, const char *node) {
     const struct node *n = map_get(e->nodes, node);
     return n && !connection_ready(&n->way) && n->way.why.len ? n->way.why.data : NULL;

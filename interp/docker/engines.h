@@ -31,6 +31,7 @@ void engines_add(struct engines *e, const struct engine_spec *spec); /* copies e
 /* If quorate has no working endpoint for the node, returns "URL: reason" for each endpoint that failed in the last search. Returns NULL if an endpoint works,
  * or if no endpoint has failed. The text is valid until the next request to this node. */
 const char *engines_unreached(const struct engines *e, const char *node);
+bool engines_is_reached(const struct engines *e, const char *node); /* whether quorate has a working endpoint for the node */
 bool engines_has(const struct engines *e, const char *name);
 
 struct engine_call {

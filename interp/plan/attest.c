@@ -4,6 +4,25 @@
 #include <string.h>
 #include <strings.h>
 
+const char attest_untried_mark[] = ":untried";
+
+void attest_each_member(const struct def *family, const struct val *part, void (*fn)(void *ud, const struct member_names *m),
+                        void *ud) {
+    static const char *const defaults[] = {"managers", "nodes", "gone"};
+    const struct val *declared = family ? val_get(family->decl, "members") : NULL;
+    for (size_t i = 0; i < (declared ? val_len(declared) : sizeof defaults / sizeof *defaults); i++) {
+        const char *key = declared ? val_cstr(val_at(declared, i)) : defaults[i];
+        const struct val *records = key ? val_get(part, key) : NULL;
+        for (size_t k = 0; val_is(records, VAL_MAP) && k < val_len(records); k++) {
+            const struct val_pair *p = &records->map.pairs[k];
+            const char *host = val_get_str(p->val, "host", NULL);
+            const bool is_own_host = host && !val_get_bool(p->val, "shared_host", false);
+            fn(ud, &(struct member_names){.id = p->key, .label = val_get_str(p->val, "name", is_own_host ? host : p->key),
+                                          .host = host, .address = val_get_str(p->val, "addr", NULL)});
+        }
+    }
+}
+
 bool attest_untried(const struct site *s, const char *member) {
     if (!s || s->is_world)
         return false;
@@ -92,10 +111,9 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
     struct buf b = BUF_INIT;
     for (size_t i = 0; i < val_len(members); i++) {
         const char *name = members->map.pairs[i].key;
-        for (int times = attest_untried(s, name) ? 2 : 1; times; times--) {
-            buf_adds(&b, b.len ? "," : "");
-            buf_add_visible(&b, name, strlen(name)); /* the name can contain any character, because it can come from the cluster */
-        }
+        buf_adds(&b, b.len ? "," : "");
+        buf_add_visible(&b, name, strlen(name)); /* the name can contain any character, because it can come from the cluster */
+        buf_adds(&b, attest_untried(s, name) ? attest_untried_mark : "");
     }
     const char *names = arena_strdup(a, b.data);
     buf_done(&b);
@@ -103,8 +121,20 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
 }
 
 const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix) {
-    (void)a, (void)s;
-    return fix;
+    const struct val *members = val_get(fix, "attest");
+    const char *untried = NULL;
+    struct val *names = val_list_new(a);
+    for (size_t i = 0; i < val_len(members); i++) {
+        const char *name = val_cstr(val_at(members, i));
+        const bool needs_mark = attest_untried(s, name) && !strstr(name, attest_untried_mark);
+        val_list_add(a, names, val_printf(a, "%s%s", name, needs_mark ? attest_untried_mark : ""));
+        if (needs_mark)
+            untried = untried ? arena_printf(a, "%s, %s", untried, name) : name;
+    }
+    if (!untried)
+        return fix;
+    const struct val *advice = val_printf(a, "%s. %s", attest_untried_text(a, s, untried), val_get_str(fix, "advice", "Next"));
+    return val_map_with(a, val_map_with(a, fix, "attest", names), "advice", advice);
 }
 
 bool attest_same_name(const char *x, const char *y) {

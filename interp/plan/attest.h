@@ -3,11 +3,24 @@
 #ifndef PLAN_ATTEST_H
 #define PLAN_ATTEST_H
 
+#include "lua/library.h"
 #include "runbook/site.h"
 #include "value/val.h"
 
-/* Whether the site has no URL for the engine of this machine, and no probe has tried to reach it in another way. In that case, the operator must attest the
- * machine twice. Returns false for the nodes of a world file, and if s is NULL. */
+extern const char attest_untried_mark[];
+
+struct member_names {
+    const char *id;
+    const char *label;          /* the name in plans and attestations: the name in the site, the host name, or the ID */
+    const char *host, *address; /* or NULL. The address can have a port */
+};
+/* Calls fn for each member that a part of the state lists. family can be NULL. */
+void attest_each_member(const struct def *family, const struct val *part, void (*fn)(void *ud, const struct member_names *m),
+                        void *ud);
+
+/* Whether the site has no URL for the engine of this machine, and no probe has tried to reach it in another way. In that case,
+ * the operator must add attest_untried_mark to its name, or name it twice. Returns false for the nodes of a world file, and if s
+ * is NULL. */
 bool attest_untried(const struct site *s, const char *member);
 /* Returns a text for the operator: "quorate never tried to reach node3: site.yaml does not name the engine of this machine". members: one name,
  * or several names separated by commas. */
@@ -26,11 +39,10 @@ const struct val *attest_reasons(struct arena *a, const struct val *members);
 const struct val *attest_texts(struct arena *a, const struct site *s, const struct val *members);
 /* Returns the facts about these members in machine-readable form: a list of {member, why, address, engines, tried, untried}. */
 const struct val *attest_val(struct arena *a, const struct site *s, const struct val *members);
-/* Returns the value for --attest that attests all members of {member: why}. If quorate has never tried to reach a member, the value names this member twice:
- * "node2,node3,node3". */
+/* Returns the value for --attest that attests all members of {member: why}: "node2,node3:untried". */
 const char *attest_names(struct arena *a, const struct site *s, const struct val *members);
 
-/* Returns the fix with the machines of its `attest` in the form of attest_names. */
+/* Returns the fix with the machines of its `attest` in the form of attest_names. The advice names the untried ones. */
 const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix);
 
 /* Whether an action with these inputs runs on the member itself. The attestation is then about old data on the disk of the member. */

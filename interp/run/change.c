@@ -95,7 +95,7 @@ static bool needs_answer(struct live *l, const struct val *with) {
                (g->owner == l->item && request_approval(l, with, live_title(l, with)));
     const struct val *missing = NULL;
     struct err *errors = err_new(x->scratch);
-    if (!plan_attests(x->scratch, g->owner->fan->step->change->model, x->spec->state, g->change, x->run->attested, &missing,
+    if (!plan_attests(x->scratch, g->owner->fan->step->change->model, x->spec->state, g->change, x->attested, &missing,
                       errors))
         return refuse(l, eval_error_text(x->scratch, errors));
     return missing && refuse(l, arena_printf(x->scratch, "%s is down now, and needs an attestation", missing->map.pairs[0].key));

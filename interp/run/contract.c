@@ -63,7 +63,7 @@ void contract_apply(struct run *r, const struct event *e) {
 /* The operator also names a machine with an attestation, which --yes never gives. */
 static bool is_named(const struct exec *x, const struct val *v) {
     if (!val_is(v, VAL_LIST))
-        return val_cstr(v) && (val_get(x->run->named, val_cstr(v)) || names_has(x->run->attested, val_cstr(v)));
+        return val_cstr(v) && (val_get(x->run->named, val_cstr(v)) || names_has(x->attested, val_cstr(v)));
     for (size_t i = 0; i < val_len(v); i++)
         if (!is_named(x, val_at(v, i)))
             return false;
@@ -113,7 +113,7 @@ static bool is_planned(const struct exec *x, const struct item *it) {
     if (!is_numbered && may_run(map_get(x->lines, it->path)))
         return true;
     return is_named(x, val_get(it->item, "id")) || is_named(x, val_get(it->item, "node_id")) ||
-        (name && names_has(x->run->attested, name));
+        (name && names_has(x->attested, name));
 }
 
 /* The plan shows a fallback as one line, without the steps inside it. */
@@ -146,7 +146,7 @@ bool contract_stops(struct live *l, const struct val *with) {
         return false;
     if (st->unplanned)
         leave_alone(l, name);
-    else if (plan_attests(x->scratch, st->def, x->spec->state, with, x->run->attested, &attests, err_new(x->scratch)) &&
+    else if (plan_attests(x->scratch, st->def, x->spec->state, with, x->attested, &attests, err_new(x->scratch)) &&
         val_len(attests))
         return false; /* the operator is asked first */
     else

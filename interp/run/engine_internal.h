@@ -92,6 +92,9 @@ struct exec {
     size_t nbatch, capbatch;
     struct command *commands;
     size_t ncommands, capcommands;
+    const struct val *attested; /* a list of each name that an attested member has had, or NULL. See attested_follow */
+    struct map *labels;      /* the ID of a member → its labels */
+    size_t observations;
     struct map *lives;       /* path → struct live * */
     struct map *lines;       /* path → const struct plan_line * */
     struct map *restorers;   /* see plan_find_restorer */
@@ -371,6 +374,8 @@ void locked_ended(struct exec *x);
 
 /* Ends the run after all steps have ended, or after the run was stopped. If all steps succeeded, checks the postconditions first. */
 void finish(struct exec *x);
+/* Call this after each event was applied. Updates x->attested, and gives run.attested the present labels of its members. */
+void attested_follow(struct exec *x, const struct event *e);
 /* See exec_spec.vet. */
 struct remedy remedy_vetted(struct exec *x, struct remedy r);
 

@@ -66,6 +66,7 @@ void record_event(struct exec *x, enum event_type type, const char *path, int at
                                       data ? val_copy(x->arena, data) : NULL);
     bool ok = run_apply(x->run, e, x->err);
     assert(ok); /* the executor creates only events that are valid in the current state */
+    attested_follow(x, e);
     *mem_push(x->batch, x->nbatch, x->capbatch) = e;
 }
 

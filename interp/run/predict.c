@@ -161,8 +161,8 @@ const char *predict_broken_rule(struct live *l, const struct prediction *p) {
     struct model *was = model_new(x->spec->ld->sandbox), *is = model_clone(x->spec->state);
     for (size_t i = 0; i < val_len(p->before); i++)
         model_set(was, p->before->map.pairs[i].key, p->before->map.pairs[i].val);
-    model_set(was, "attested", names_as_set(x->scratch, x->run->attested));
-    model_set(is, "attested", names_as_set(x->scratch, x->run->attested));
+    model_set(was, "attested", names_as_set(x->scratch, x->attested));
+    model_set(is, "attested", names_as_set(x->scratch, x->attested));
     const char *ret = NULL;
     for (size_t i = 0; i < n && !ret; i++) {
         const char *message = NULL;

@@ -23,8 +23,6 @@ static void answer_handle(struct exec *x, struct pending_event *h) {
     h->live->looked = false; /* the state may have changed before the answer came */
     h->live->yes_to_any = h->yes && !strcmp(h->text, ANSWER_YES);
     record_event(x, EV_ANSWERED, h->live->item->path, 0, d);
-    if (val_len(x->run->attested)) /* expressions can read the new attestation */
-        x->ev.run = val_map_with(x->arena, x->ev.run, "attested", x->run->attested);
 }
 
 static void answer(void *ud, bool yes, const char *how) {
@@ -110,7 +108,7 @@ bool request_attestation(struct live *l, const struct def *action, const struct 
     struct exec *x = l->x;
     const struct val *missing = NULL;
     struct err *errs = err_new(x->scratch);
-    if (!plan_attests(x->scratch, action, x->spec->state, with, x->run->attested, &missing, errs)) {
+    if (!plan_attests(x->scratch, action, x->spec->state, with, x->attested, &missing, errs)) {
         end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
         return true;
     }

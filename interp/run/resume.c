@@ -12,13 +12,15 @@
 
 static bool fold(struct exec *x) {
     const struct resume *re = x->spec->resume;
-    for (size_t i = 0; i < re->n; i++)
+    for (size_t i = 0; i < re->n; i++) {
         if (!run_apply(x->run, re->events[i], x->err)) {
             struct diag *d = x->err->last;
             diag_note(x->err, d, "record %zu of the run %s", i + 1, x->run->id);
             diag_hint(x->err, d, "the journal was changed, or the run used another version of the runbook");
             return false;
         }
+        attested_follow(x, re->events[i]);
+    }
     return true;
 }
 
@@ -314,8 +316,6 @@ bool resume_start(struct exec *x) {
         return false;
     x->recorded = (int64_t)re->n;
     resumed(x);
-    if (val_len(x->run->attested))
-        x->ev.run = val_map_with(x->arena, x->ev.run, "attested", x->run->attested);
     if (!all_there(x, "--done", re->done, true) || !all_there(x, "--skip", re->skip, false))
         return false;
     /* skip steps in the same batch as EV_RESUMED, so that the journal stores either all these events or none */

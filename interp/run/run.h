@@ -80,7 +80,7 @@ struct blame {
     const char *path, *why;
 };
 struct blame run_blame(const struct run *r);
-/* Returns the first step of a runbook whose postconditions are false, if only such steps have made the run fail. Otherwise NULL. */
+/* If only false postconditions of inner runbooks have made the run fail, returns the first of their steps. Otherwise NULL. */
 const struct item *run_incomplete_step(const struct run *r);
 struct blame item_blame(const struct item *it);
 /* Versions of quorate up to 0.1.0 could record the wrong step as the reason for a failure. Call this after the last record was applied. If this record names

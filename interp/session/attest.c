@@ -38,25 +38,12 @@ static const char *without_port(struct arena *a, const char *addr) {
     return colon && strchr(addr, ':') == colon ? arena_strndup(a, addr, (size_t)(colon - addr)) : addr;
 }
 
-/* Adds the names of the members that a part of the state lists. Each member has an ID. A member can also have a name in the site, a host name and an
- * address. */
-static void add_members(struct names *all, const struct val *part, const struct def *family) {
-    static const char *const defaults[] = {"managers", "nodes", "gone"};
-    const struct val *declared = family ? val_get(family->decl, "members") : NULL;
-    for (size_t i = 0; i < (declared ? val_len(declared) : sizeof defaults / sizeof *defaults); i++) {
-        const char *key = declared ? val_cstr(val_at(declared, i)) : defaults[i];
-        const struct val *records = key ? val_get(part, key) : NULL;
-        for (size_t k = 0; val_is(records, VAL_MAP) && k < val_len(records); k++) {
-            const struct val_pair *p = &records->map.pairs[k];
-            const char *host = val_get_str(p->val, "host", NULL);
-            const bool own_host = host && !val_get_bool(p->val, "shared_host", false); /* if several machines have the same host name, plans show their IDs instead */
-            const char *label = val_get_str(p->val, "name", own_host ? host : p->key);
-            add_name(all, label, label);
-            add_name(all, label, host);
-            add_name(all, label, p->key);
-            add_name(all, label, without_port(all->arena, val_get_str(p->val, "addr", NULL)));
-        }
-    }
+static void add_member(void *ud, const struct member_names *m) {
+    struct names *all = ud;
+    add_name(all, m->label, m->label);
+    add_name(all, m->label, m->host);
+    add_name(all, m->label, m->id);
+    add_name(all, m->label, without_port(all->arena, m->address));
 }
 
 /* Collects the names of all machines in the site and in the state. state: NULL if nothing was observed yet. */
@@ -70,7 +57,8 @@ static bool known_names(struct app *c, const struct runbook *rb, const struct mo
         const struct val *part = NULL;
         if (!model_get(state, rb->parts[i].name, c->arena, &part, c->err))
             return false;
-        add_members(ret, part, family_get(c->lib, rb->parts[i].probe ? rb->parts[i].probe->family : NULL, NULL));
+        const struct def *probe = rb->parts[i].probe;
+        attest_each_member(family_get(c->lib, probe ? probe->family : NULL, NULL), part, add_member, ret);
     }
     return true;
 }
@@ -93,14 +81,17 @@ static const char *label_of(const struct names *all, const char *word, const cha
     return found;
 }
 
-/* Splits the values of --attest at commas and white space. Returns the names as the user typed them. */
+/* Splits the values of --attest at commas and white space. A name with attest_untried_mark counts as two names. */
 static const struct val *typed(struct app *c) {
     static const char separators[] = ", \t\n";
     struct val *list = val_list_new(c->arena);
     for (size_t i = 0; i < c->opt.attest.n; i++)
         for (const char *s = c->opt.attest.items[i]; *(s += strspn(s, separators));) {
             const size_t n = strcspn(s, separators);
-            val_list_add(c->arena, list, val_strn(c->arena, s, n));
+            const size_t mark = strlen(attest_untried_mark);
+            const bool has_mark = n > mark && !strncmp(s + n - mark, attest_untried_mark, mark);
+            for (int copies = has_mark ? 2 : 1; copies; copies--)
+                val_list_add(c->arena, list, val_strn(c->arena, s, has_mark ? n - mark : n));
             s += n;
         }
     return list;
@@ -161,12 +152,16 @@ static void note_attempts(struct app *c, struct site_node *n) {
     n->unreached = why ? arena_strdup(c->arena, why) : NULL;
 }
 
+void attest_note_attempts(struct app *c) {
+    for (size_t i = 0; c->engines && i < c->site->nnodes; i++)
+        note_attempts(c, &c->site->nodes[i]);
+}
+
 bool attest_observed(struct app *c, const struct runbook *rb, const struct model *state) {
     struct names all;
     if (!known_names(c, rb, state, &all))
         return false;
-    for (size_t i = 0; c->engines && i < c->site->nnodes; i++)
-        note_attempts(c, &c->site->nodes[i]);
+    attest_note_attempts(c);
     for (size_t i = 0; c->engines && i < c->site->nnodes; i++) /* a cluster's reading is an attempt, even if it runs elsewhere */
         for (size_t k = 0; k < rb->nparts; k++)
             c->site->nodes[i].is_tried |= rb->parts[k].cluster &&
@@ -197,7 +192,7 @@ static void refuse(struct app *c, const struct names *all, const char *word, con
 
 static void once(struct app *c, const char *label) {
     struct diag *d = err_warn(c->err, mark_none(), "attest-once", "--attest %s does not count yet. %s", label, attest_untried_text(c->arena, c->site, label));
-    diag_hint(c->err, d, "%s, or give the name twice: --attest %s,%s", attest_untried_remedy(c->site), label, label);
+    diag_hint(c->err, d, "%s, or confirm this with --attest %s%s", attest_untried_remedy(c->site), label, attest_untried_mark);
 }
 
 bool attest_known(struct app *c, const struct runbook *rb, const struct model *state, const struct plan *plan, const struct val *asked) {

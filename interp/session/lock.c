@@ -91,6 +91,40 @@ struct quorum_lock *lock_on_members(struct app *c, const struct runbook *rb, con
     return n ? lock_new(c, shell_wire_new(c->arena, c->loop, c->task_world.shells, NULL), nodes, run_id, held) : NULL;
 }
 
+/* A run locks each node that answers, so a few nodes are enough. */
+enum { glance_nodes = 16, glance_ms = 2000 };
+
+static const struct lock_answer *glance_at(struct app *c, struct lock_wire *wire, const char *const *nodes) {
+    struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting); /* answers can arrive after the timeout */
+    size_t n;
+    w->lock = lock_new(c, wire, nodes, "", NULL);
+    quorum_lock_look(w->lock, lock_over, w);
+    const uint64_t timer = loop_timer(c->loop, glance_ms, lock_over, w);
+    lock_wait(c, w);
+    loop_timer_stop(c->loop, timer);
+    const struct lock_answer *answers = quorum_lock_answers(w->lock, &n);
+    for (size_t i = 0; i < n; i++)
+        if (answers[i].seen == LOCK_OTHERS && *answers[i].holder.run)
+            return &answers[i];
+    return NULL;
+}
+
+const struct lock_answer *lock_glance(struct app *c) {
+    const char **engines = arena_array(c->arena, const char *, glance_nodes + 1),
+               **members = arena_array(c->arena, const char *, glance_nodes + 1);
+    const struct val *hosts = site_cluster_hosts(c->arena, c->site);
+    size_t nengines = 0, nmembers = 0;
+    for (const struct site_node *n = c->site->nodes; c->engines && n < c->site->nodes + c->site->nnodes; n++) {
+        if (nengines < glance_nodes && engines_is_reached(c->engines, n->name))
+            engines[nengines++] = n->name;
+        if (nmembers < glance_nodes && names_has(hosts, n->name) &&
+            shells_contact(c->task_world.shells, n->name) == SHELL_REACHED)
+            members[nmembers++] = n->name;
+    }
+    const struct lock_answer *found = nengines ? glance_at(c, volume_wire_new(c->arena, c->loop, c->engines), engines) : NULL;
+    return found || !nmembers ? found : glance_at(c, shell_wire_new(c->arena, c->loop, c->task_world.shells, NULL), members);
+}
+
 static void answered(void *ud, bool yes, const char *how) {
     struct lock_waiting *w = ud;
     w->over = true;

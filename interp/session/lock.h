@@ -29,6 +29,9 @@ bool runbook_uses_engines(struct app *c, const struct runbook *rb);
 struct quorum_lock *lock_on_engines(struct app *c, const char *run_id, const char *const *held);
 /* The lock is on the members with a shell of the clusters in which rb promotes or fences. rb NULL: of all clusters. */
 struct quorum_lock *lock_on_members(struct app *c, const struct runbook *rb, const char *run_id, const char *const *held);
+/* Returns the answer of a node on which a run has its lock, or NULL. Asks only some nodes that have answered a probe, and waits
+ * only briefly. */
+const struct lock_answer *lock_glance(struct app *c);
 /* Asks a question after lock_begin and before the run, and waits for the answer or an interrupt. */
 const struct lock_waiting *lock_ask(struct app *c, struct asker *asker, const struct question *q);
 /* Asks a question about the lock. If the answer is no, prints the option that approves the question, and returns false. */

@@ -198,8 +198,10 @@ const struct runbook *runbook_then(struct app *c, const struct event *first);
 /* ---- attest.c ---- */
 
 /* Returns the machines that --attest names. quorate has not observed the state yet, so this function returns a name unchanged if it matches no node of the
- * site. If quorate never tried to reach a machine, the user must name the machine twice. An attestation from the saved plan is always valid. */
+ * site. If quorate never tried to reach a machine, see attest_untried. An attestation from the saved plan is always valid. */
 const struct val *attest_given(struct app *c);
+/* Stores in each node of the site whether the probes have tried to reach it. attest_observed does this, too. */
+void attest_note_attempts(struct app *c);
 /* Finds the machines that --attest names, among the nodes of the site and the members in the observed state. Stores these machines in run.attested. If an
  * engine did not answer, also stores the reason in the field `unreached` of the engine's node. */
 bool attest_observed(struct app *c, const struct runbook *rb, const struct model *state);

@@ -70,7 +70,7 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
     const int64_t age = last ? clock_system()->wall_ms(clock_system()) - last->at : 0;
     const struct store_owner *by = NULL;
     (void)s->ops->owner(s, run->id, a, &by, err_new(a));
-    if (!last || status == EXIT_DONE || status == EXIT_POSTCONDITION ||
+    if (!last || status == EXIT_DONE || (status == EXIT_POSTCONDITION && !val_get(last->data, "step")) ||
         (!by && (age > named_ms || is_abandoned(a, run->id, last->at))))
         return (struct unfinished){0};
     const struct progress_made made = read_progress(c, s, run->id, first);
@@ -117,6 +117,28 @@ static struct unfinished find_in(struct app *c, struct store *s, const struct st
     return (struct unfinished){0};
 }
 
+static struct unfinished find_by_lock(struct app *c) {
+    struct arena *a = c->arena;
+    const struct lock_answer *found = lock_glance(c);
+    if (!found)
+        return (struct unfinished){0};
+    const struct lock_holder *h = &found->holder;
+    const enum owner_life life = lock_process(h);
+    struct buf b = BUF_INIT;
+    buf_adds(&b, "The ");
+    lock_describe(h, &b);
+    buf_printf(&b, ", has its lock on %s, so no other run can begin. ", found->node);
+    if (life == OWNER_ALIVE)
+        buf_adds(&b, "Its process still runs. Wait for its end. To see the lock:");
+    else
+        buf_printf(&b, "%s It is best to resume the run with its journal. Only if it will never continue, remove the lock:",
+                   life == OWNER_GONE ? "Its process has ended." : "Ask this user whether it still runs.");
+    const struct unfinished u = {.id = h->run, .holder = h, .state = "locked", .text = arena_strdup(a, b.data),
+                                 .command = suggest(a, "unlock", life == OWNER_ALIVE ? NULL : h->run, NULL)};
+    buf_done(&b);
+    return u;
+}
+
 struct unfinished unfinished_find(struct app *c) {
     struct unfinished u = {0};
     struct store *s = NULL;
@@ -133,12 +155,16 @@ struct unfinished unfinished_find(struct app *c) {
         u.unread = errors->first ? errors->first->message : "no reason is known";
     if (s)
         s->ops->close(s);
-    return u;
+    if (u.id)
+        return u;
+    struct unfinished locked = find_by_lock(c);
+    locked.unread = u.unread;
+    return locked;
 }
 
 void unfinished_print(struct app *c, const struct runbook *rb) {
     const struct unfinished u = unfinished_find(c);
-    if (!u.id || !(u.is_midway || !strcmp(u.runbook, rb->name)))
+    if (!u.id || !(u.is_midway || u.holder || !strcmp(u.runbook, rb->name)))
         return;
     struct buf b = BUF_INIT;
     lock_visible(&b, u.text);

@@ -1,4 +1,5 @@
-/* unfinished.h: finds the newest run of the site in the journal, if this run has not finished. */
+/* unfinished.h: finds the newest run of the site in the journal, if this run has not finished. Otherwise finds a run by
+ * its lock, because the journal of this run can be on another machine. */
 #ifndef SESSION_UNFINISHED_H
 #define SESSION_UNFINISHED_H
 
@@ -6,10 +7,11 @@
 
 struct unfinished {
     const char *id;      /* NULL: there is no such run, and only `unread` can be set */
-    const char *runbook;
-    const char *state;   /* "running", "died", "stopped" or "failed" */
+    const char *runbook; /* NULL if only the lock is known */
+    const struct lock_holder *holder; /* if only the lock is known. Otherwise NULL */
+    const char *state;   /* "running", "died", "stopped", "failed" or "locked" */
     const char *text;    /* sentences about the run, which lead to the command */
-    const char *command; /* continues the run, or shows it if a process still works on it */
+    const char *command; /* continues the run, shows it if a process still works on it, or removes its lock */
     bool is_midway;      /* the cluster is between two steps of the run, so other repairs could work against the run */
     const char *unread;  /* the reason why quorate could not read the journal, or NULL */
 };

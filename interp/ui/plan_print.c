@@ -210,14 +210,14 @@ static void print_untried(const struct val *members, const struct site *site, st
     if (n && !site_has_engines(site)) {
         buf_adds(out, "No probe has tried to reach ");
         style_add(out, s, LOOK_WARN, names.data, 0);
-        buf_printf(out, ", so give the name%s twice in --attest.\n", n == 1 ? "" : "s");
+        buf_printf(out, ", so add %s to the name%s in --attest.\n", attest_untried_mark, n == 1 ? "" : "s");
     } else if (n) {
         buf_printf(out, "Recommended: name the engine%s of ", n == 1 ? "" : "s");
         style_add(out, s, LOOK_WARN, names.data, 0);
         buf_adds(out, " in ");
         style_add(out, s, LOOK_PLAIN, site->src ? site->src->name : "a site file (quorate new site writes one)", 0);
-        buf_printf(out, ", so that quorate can try to reach %s. Then plan again.\nIf that is not possible, give the name%s twice in --attest.\n",
-                   n == 1 ? "it" : "them", n == 1 ? "" : "s");
+        buf_printf(out, ", so that quorate can try to reach %s. Then plan again.\n", n == 1 ? "it" : "them");
+        buf_printf(out, "If that is not possible, add %s to the name%s in --attest.\n", attest_untried_mark, n == 1 ? "" : "s");
     }
     buf_done(&names);
 }
