@@ -9,7 +9,7 @@
 #include <ctype.h>
 #include <string.h>
 
-/* The cost of a plan grows with the number of values in the state. A swarm with 1,000 workers has about 50,000 values. */
+/* The cost of a plan grows with the number of values in the state. tests/bench/README.md has the resulting costs. */
 enum { most_plans = 12, most_further_plans = 48, values_for_further_plans = 50000 };
 static const struct explore_limits most_explored = {.max_states = 20000, .max_ms = 500};
 
@@ -34,7 +34,7 @@ struct attempt {
 
 /* ---- placeholders ---- */
 
-/* Whether a word of the text has only capital letters, as in FILE or docker/ucp:VERSION. */
+/* Whether a word of the text has only capital letters, as in FILE or app:VERSION. */
 static bool has_capital_word(const char *s) {
     while (*s) {
         const size_t capitals = strspn(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_");
