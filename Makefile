@@ -173,7 +173,7 @@ build/portable/libjansson.a: FORCE
 build/portable/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) build/portable/libcurl.a build/portable/libjansson.a
 	$(call say,LINK,$@)
 	$(Q)set -o pipefail; LC_ALL=C $(CC) -static-pie -s -Wl,--gc-sections $(filter-out -pie,$(ALL_LDFLAGS)) -o $@ $^ \
-		$$(pkg-config --static --libs $(PKGS:libuv=libuv-static) libarchive openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d; /: note: the message above/d' >&2
+		$$(pkg-config --static --libs $(PKGS:libuv=libuv-static) libarchive libsodium openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d; /: note: the message above/d' >&2
 
 clean:
 	rm -rf build
@@ -182,13 +182,13 @@ clean:
 
 # Each word is a package, or a|b if one of two packages is enough. If both are missing, .ci/install installs package a.
 DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libsqlite3-dev libuv1-dev libjansson-dev \
-	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev
+	libcurl4-openssl-dev|libcurl4-gnutls-dev|libcurl4-nss-dev uthash-dev libarchive-dev zlib1g-dev libssl-dev libsodium-dev
 # The tests start their own etcd, so they do not need the services of these packages.
 DEPS_ETCD := etcd-server etcd-client
 DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg \
 	shellcheck lua-check clang libclang-rt-14-dev clang-tidy lua5.4 git gpg gpg-agent sudo
 
-DEPS_PACKAGE := dpkg-dev cmake libssl-dev libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
+DEPS_PACKAGE := dpkg-dev cmake libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
 DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base
 
 .PHONY: deps deps-package deps-test deps-lab

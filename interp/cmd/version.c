@@ -1,6 +1,7 @@
 #include "cmd/cmd.h"
 
 #include "io/archive.h"
+#include "io/crypto.h"
 #include "io/linkage.h"
 #include "ui/out.h"
 
@@ -29,5 +30,7 @@ void version_print(void) {
     print_row("libuv", uv_version_string());
     print_row("libcurl", curl ? curl : HTTP_LIBRARY_MISSING);
     print_row("libarchive", archive ? archive : ARCHIVE_LIBRARY_MISSING);
+    print_row("libcrypto", crypto_libcrypto_version());
+    print_row("libsodium", crypto_libsodium_version());
     arena_free(a);
 }

@@ -1,5 +1,5 @@
-/* linkage.h: the differences between the normal program and the portable build. The normal program loads libcurl and libarchive at their first use. The
- * portable build is one static file that contains both libraries. For the portable build, `make` recompiles each file that includes this header, and defines
+/* linkage.h: the differences between the normal program and the portable build. The normal program loads some libraries at their first use. The
+ * portable build is one static file that contains them. For the portable build, `make` recompiles each file that includes this header, and defines
  * QUORATE_PORTABLE. */
 #ifndef IO_LINKAGE_H
 #define IO_LINKAGE_H

@@ -68,6 +68,14 @@ static const struct host {
       "Ctrl-C. To keep the file, rename it",
       TASK_CHANGE}, host_temporary},
     {{"ctx.mkdir", "(path)", "creates a folder on the operator's machine, if it does not exist", TASK_CHANGE}, host_mkdir},
+    {{"ctx.decrypt_pkcs8", "(der, password)",
+      "decrypts a private key in the format PKCS #8 (PBES2 with PBKDF2), and returns the plain key in DER. After a failure, "
+      "returns nil, the reason, and whether the password is wrong",
+      TASK_READ}, host_decrypt_pkcs8},
+    {{"ctx.open_secretbox", "(box, nonce, key)",
+      "decrypts a secretbox of NaCl, and returns its content. After a failure, returns nil, the reason, and whether the key is "
+      "wrong",
+      TASK_READ}, host_open_secretbox},
     {{"ctx.sleep", "(seconds)", "waits for this number of seconds", TASK_READ}, host_sleep},
     {{"ctx.now", "()", "returns the time in milliseconds since 1970", TASK_READ}, host_now},
     {{"ctx.log", "(text)", "writes a line to the log of the run", TASK_READ}, host_log},

@@ -158,6 +158,8 @@ int host_rename(lua_State *L);
 int host_remove(lua_State *L);
 int host_temporary(lua_State *L);
 int host_mkdir(lua_State *L);
+int host_decrypt_pkcs8(lua_State *L);
+int host_open_secretbox(lua_State *L);
 int host_sleep(lua_State *L);
 int host_now(lua_State *L);
 int host_log(lua_State *L);
