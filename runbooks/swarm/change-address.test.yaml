@@ -3,7 +3,6 @@ runbook: swarm/change-address
 world: worlds/new-addresses.yaml
 
 unreachable:
-  "change: list empty": the preconditions need at least one manager to change
   "change.leave: ghost": the manager was demoted before
   "change.remove: half": the manager was demoted before
   "change.join: pending": the managers answer at their old addresses
@@ -233,3 +232,74 @@ cases:
     happen: { "workers[node4].tasks": { swarm.services.web.running: 3 } }
     fail: { "workers[node4].tasks": timeout }
     expect: { order: ["workers[node4].tasks", agreed] }
+
+  # ---- a manager is lost, too --------------------------------------------------------------------
+
+  - name: a lost manager becomes a worker, and a worker takes its place
+    set: &lost
+      swarm.engines.node3: { answers: false, control: false, why: connection refused,
+        address: 10.0.1.3, site_address: 10.0.1.3, members: {} }
+      swarm.managers.cccc3node3ccccccccccccccc.answers: false
+    attest: [node3]
+    expect:
+      verdict: safe
+      order: [old_addresses, "lost[node3]", "change[node2].join", "change[node1].join", add]
+      state: >-
+        state.swarm.quorum.voters == 3
+        and state.swarm.nodes.cccc3node3ccccccccccccccc.role == "worker"
+
+  - name: if the lost manager keeps its vote, no other manager leaves
+    set: *lost
+    attest: [node3]
+    fail: { lost: failed }
+    expect: { exit: 1, never: ["change[node2].demote"] }
+
+  - name: if the lost manager only gets the role of a worker, no other manager leaves
+    set: *lost
+    attest: [node3]
+    fail: { lost: half }
+    expect: { exit: 7, never: ["change[node2].demote"] }
+
+  - name: if the demotion of the lost manager reports an error, no other manager leaves
+    set: *lost
+    attest: [node3]
+    fail: { lost: late_error }
+    expect: { exit: 1, never: ["change[node2].demote"] }
+
+  - name: if the third manager cannot be added, the run fails
+    set: *lost
+    attest: [node3]
+    fail: { add.add.leave: failed }
+    expect: { exit: 1, never: [odd] }
+
+  - name: without another machine, one manager remains, and the run says so
+    set: &no_spare
+      <<: *lost
+      swarm.engines.node4: { answers: false, control: false, why: connection refused, members: {} }
+    attest: [node3]
+    expect: { exit: 11, check: enough-managers, order: [odd] }
+
+  - name: if the second of two managers cannot be demoted, the run fails
+    set: *no_spare
+    attest: [node3]
+    fail: { odd: failed }
+    expect: { exit: 1, state: state.swarm.quorum.voters == 2 }
+
+  - name: if the second of two managers only gets the role of a worker, the outcome is unknown
+    set: *no_spare
+    attest: [node3]
+    fail: { odd: half }
+    expect: { exit: 7 }
+
+  - name: if the demotion of the second of two managers reports an error, the run fails
+    set: *no_spare
+    attest: [node3]
+    fail: { odd: late_error }
+    expect: { exit: 1, state: state.swarm.quorum.voters == 1 }
+
+  - name: a worker whose machine has a new address joins again at this address
+    world: worlds/healthy.yaml
+    set: { swarm.engines.node4.machine: { addresses: [10.0.0.44], routes: {} } }
+    expect:
+      order: ["workers[node4].join"]
+      state: state.swarm.engines.node4.address == "10.0.0.44"

@@ -10,9 +10,11 @@ description: |
   one manager at a time leaves the swarm, and joins again at its new address, with the same labels
   and availability. The services, secrets and configs stay. If the swarm has only one manager, the
   runbook temporarily promotes a worker.
-  At the end, workers that do not find the managers join again, if the plan names them. If other
-  workers have new addresses, name these workers (--input workers='[node4]'). Otherwise, their
-  containers cannot reach containers on other machines.
+  At the end, workers join again if their machines have new addresses, or if they do not find the
+  managers. If quorate has no shell on a worker with a new address, name this worker (--input
+  workers='[node4]'). Otherwise, its containers cannot reach containers on other machines.
+  A lost manager needs an attestation (--attest NODE). It becomes a worker first, and keeps its
+  record. Another machine then becomes a manager in its place.
   First write the new addresses into the site file, and make sure that no other machine has one of
   the old addresses. If the site file has the addresses of another network, such as one for
   administration, name the new addresses: --input addresses='{ node1: 10.0.0.1 }'.
@@ -24,6 +26,11 @@ inputs:
     description: >-
       The new addresses, such as { node1: 10.0.0.1 }. By default, each manager gets its address from
       the site file
+  managers:
+    type: integer
+    min: 1
+    default: ${{ swarm.usual_manager_count(state.swarm) }}
+    description: The number of managers at the end, if a manager is lost
   prefix:
     type: integer
     min: 1
@@ -63,6 +70,16 @@ preconditions:
   - id: obstacle
     check: swarm.address_changes(state.swarm, inputs.addresses).obstacle == ""
     message: ${{ swarm.address_changes(state.swarm, inputs.addresses).obstacle }}.
+  - id: lost-managers
+    check: >-
+      count(swarm.unattested_managers(swarm.address_changes(state.swarm).lost, run.attested).names)
+      == 0
+    message: >-
+      ${{ swarm.unattested_managers(swarm.address_changes(state.swarm).lost, run.attested).text }}
+    fix:
+      advice: If the machine can never start again with its old data
+      runbook: swarm/change-address
+      attest: ${{ swarm.unattested_managers(swarm.address_changes(state.swarm).lost, {}).names }}
 
 steps:
   - id: old_addresses
@@ -83,6 +100,12 @@ steps:
     outputs:
       remove: ${{ swarm.address_changes(state.swarm, inputs.addresses, inputs.prefix).remove }}
       substitute: ${{ swarm.address_changes(state.swarm, inputs.addresses).substitute }}
+
+  - id: lost
+    title: Make ${{ item.name }} a worker, because it does not answer
+    for_each: ${{ swarm.address_changes(state.swarm, inputs.addresses).lost }}
+    uses: swarm.demote
+    with: { node_id: "${{ item.node_id }}" }
 
   - id: change
     title: Make ${{ item.name }} leave and join again as a manager at ${{ item.address }}
@@ -164,7 +187,9 @@ steps:
 
   - id: workers
     title: Make the worker ${{ item.name }} leave and join again
-    for_each: ${{ swarm.stranded_workers(state.swarm, inputs.workers) }}
+    for_each: >-
+      ${{ swarm.stranded_workers(state.swarm, inputs.workers,
+      swarm.address_changes(state.swarm, inputs.addresses).workers) }}
     unplanned: ${{ swarm.record_fixes(state.swarm, item) }}
     steps:
       - id: leave
@@ -177,24 +202,46 @@ steps:
         uses: swarm.remove_node
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
       - id: join
-        title: Join ${{ item.name }} again as a worker
+        title: >-
+          Join ${{ item.name }} again as a worker${{ item.address and " at " .. item.address or "" }}
         uses: swarm.join
         with:
           node: ${{ item.name }}
           role: worker
           labels: ${{ item.labels }}
           availability: ${{ item.availability }}
+          advertise_addr: ${{ item.address }}
           left: true
           data_path_addr: >-
             ${{ inputs.data_path_addr[item.name]
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
       - id: tasks
         title: Wait until the tasks of ${{ item.name }} run again
-        if: contains(inputs.workers, item.name)
+        if: contains(inputs.workers, item.name) or item.address ~= nil
         uses: swarm.until_services_run
         every: 2s
         timeout: 1m
         on_failure: continue
+
+  - id: add
+    title: Add a manager, because an even number of managers adds no fault tolerance
+    if: >-
+      state.swarm.quorum.voters < inputs.managers and state.swarm.quorum.voters % 2 == 0
+      and swarm.managers_agree(state.swarm)
+      and count(swarm.new_managers(state.swarm, state.swarm.quorum.voters + 1, {}, "zone")) > 0
+    unplanned: ${{ swarm.manager_fixes(state.swarm) }}
+    uses: runbook:swarm/add-managers
+    with: { data_path_addr: "${{ inputs.data_path_addr }}", running_tasks: {} }
+
+  - id: odd
+    title: Make ${{ swarm.spare_manager(state.swarm).name }} a worker
+    note: An even number of managers (${{ state.swarm.quorum.voters }}) adds no fault tolerance
+    if: >-
+      state.swarm.quorum.voters < inputs.managers and swarm.spare_manager(state.swarm) ~= nil
+      and swarm.managers_agree(state.swarm)
+    unplanned: ${{ swarm.manager_fixes(state.swarm) }}
+    uses: swarm.demote
+    with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
 
   - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
@@ -208,3 +255,7 @@ postconditions:
     check: swarm.managers_agree(state.swarm)
     message: ${{ swarm.describe_disagreement() }}
     fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: enough-managers
+    check: state.swarm.quorum.voters >= inputs.managers
+    message: ${{ swarm.describe_too_few_managers(state.swarm, inputs.managers, {}) }}
+    fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}

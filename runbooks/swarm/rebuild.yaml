@@ -8,7 +8,6 @@ description: |
   One manager keeps its state. The runbook copies the swarm folders of the other managers, and
   clears them, so that these managers cannot form a second swarm. Then it runs swarm/recover-quorum,
   which forces a new cluster and joins them again. You lose changes that the survivor has missed.
-routine: true
 
 inputs:
   survivor:

@@ -4,6 +4,10 @@ runbook: swarm/recover-quorum
 world: worlds/lost-quorum.yaml
 attest: [node2, node3]
 
+unreachable:
+  "autolocked.decrypt: if false": only a resumed run repeats the setup after the force
+  "autolocked.rebuild: inactive": the key of the survivor is decrypted
+
 cases:
   # ---- succeeds ----------------------------------------------------------------------------------
 
@@ -575,3 +579,117 @@ cases:
   - name: an even number of managers
     inputs: { managers: 2 }
     expect: { verdict: refused, message: tolerates no more failures }
+
+  # ---- autolock ----------------------------------------------------------------------------------
+
+  - name: with the unlock key, a locked survivor is forced, and its key is encrypted again
+    world: worlds/locked-survivor.yaml
+    inputs: &key { key_file: unlock-key }
+    expect:
+      verdict: safe
+      order: [copy, autolocked.decrypt, autolocked.rebuild, autolocked.encrypt]
+      never: [grace, force]
+      state: state.swarm.quorum.voters == 3 and not state.swarm.engines.node1.key_decrypted
+
+  - name: an autolocked survivor that has not restarted first waits for the other managers
+    set: { swarm.cluster.autolock: "on", swarm.engines.node1.key_locked: true }
+    inputs: *key
+    expect: { verdict: safe, order: [grace, autolocked.decrypt, autolocked.rebuild] }
+
+  - name: without the unlock key, the refusal names the input
+    world: worlds/locked-survivor.yaml
+    expect: { verdict: refused, check: autolock-on, message: key_file=FILE }
+
+  - name: the unlock key is useless if quorate cannot read the survivor's files
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    set: { swarm.engines.node1.swarm_dir: unknown }
+    expect: { verdict: refused, check: key-readable }
+
+  - name: locked managers that are enough for a quorum are not forced
+    world: worlds/locked.yaml
+    inputs: *key
+    attest: []
+    expect: { verdict: refused, check: no-quorum }
+
+  - name: a second locked manager of five needs no attestation, and joins again
+    world: worlds/locked-survivor.yaml
+    inputs: { key_file: unlock-key, managers: 3, survivor: node1 }
+    attest: [node3, dddd4, eeee5]
+    set:
+      swarm.quorum.voters: 5
+      swarm.quorum.needed: 3
+      swarm.engines.node2: { answers: true, local_state: locked, control: false, host: node2,
+        stored_id: bbbb2node2bbbbbbbbbbbbbbb, address: 10.0.0.2, swarm_dir: present, members: {} }
+      swarm.managers.dddd4: &absent
+        { addr: "10.0.0.4:2377", answers: false, in_raft: true, reachability: unknown, members: [] }
+      swarm.managers.eeee5: *absent
+    expect:
+      order: [autolocked.rebuild, "replace[node2].leave", "replace[node2].join"]
+      state: swarm.is_working_manager(state.swarm, "node2")
+
+  - name: if the restart fails, the key is encrypted again, and nothing is forced
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    fail: { autolocked.decrypt: failed }
+    expect: { exit: 1, order: [autolocked.encrypt], never: [autolocked.rebuild] }
+
+  - name: if forcing fails, the survivor is locked again
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    fail: { autolocked.rebuild: failed }
+    expect: { exit: 1, state: state.swarm.engines.node1.local_state == "locked" }
+
+  - name: if forcing does not finish, the survivor is locked again
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    fail: { autolocked.rebuild: half_way }
+    expect: { exit: 7, order: [autolocked.encrypt], never: [found] }
+
+  - name: if forcing reports an error after it succeeded, the key is encrypted
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    fail: { autolocked.rebuild: late_error }
+    expect: { exit: 1, state: not state.swarm.engines.node1.key_decrypted }
+
+  - name: if the key cannot be encrypted, no machine joins
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    fail: { autolocked.encrypt: failed }
+    expect: { exit: 1, never: [found] }
+
+  - name: an only manager elects itself after the restart, so it is not forced
+    world: worlds/locked-survivor.yaml
+    inputs: *key
+    attest: []
+    set:
+      swarm.managers.bbbb2node2bbbbbbbbbbbbbbb: null
+      swarm.managers.cccc3node3ccccccccccccccc: null
+      swarm.quorum.voters: 1
+      swarm.quorum.needed: 1
+    expect: { order: [autolocked.decrypt, autolocked.encrypt], never: [autolocked.rebuild, force] }
+
+  # ---- addresses ---------------------------------------------------------------------------------
+
+  - name: a survivor with a new address is first recovered alone
+    set: &moved { swarm.engines.node1.machine: { addresses: [10.0.1.1], routes: {} } }
+    expect: { verdict: refused, check: own-address, message: has the address 10.0.1.1 now }
+
+  - name: a survivor with a new address is forced at this address
+    set: *moved
+    inputs: { managers: 1, rejoin_as_workers: false }
+    expect: { verdict: safe, state: state.swarm.engines.node1.address == "10.0.1.1" }
+
+  - name: a survivor that sends from another address is not forced
+    set:
+      swarm.engines.node1.machine:
+        { addresses: [10.0.0.21, 10.0.0.1], routes: { 10.0.0.4: { source: 10.0.0.21 } } }
+    expect: { verdict: refused, message: "from 10.0.0.21, not from 10.0.0.1" }
+
+  - name: a machine does not join with an address that it lacks
+    set:
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false, members: {},
+        swarm_dir: empty, address: 10.0.0.2, site_address: 10.0.0.2,
+        machine: { addresses: [10.0.0.22], routes: {} } }
+    attest: [node3]
+    expect: { verdict: refused, message: "write `address: 10.0.0.22` for node2" }

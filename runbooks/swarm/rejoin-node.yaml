@@ -24,7 +24,10 @@ steps:
     note: ${{ swarm.task_loss(state.swarm, inputs.record.name) }}
     if: swarm.must_leave(state.swarm, inputs.record, inputs.answered)
     uses: swarm.leave
-    with: { node: "${{ inputs.record.name }}", node_id: "${{ inputs.record.node_id }}" }
+    with:
+      node: ${{ inputs.record.name }}
+      node_id: ${{ inputs.record.node_id }}
+      locked: ${{ contains(swarm.locked_engines(state.swarm), inputs.record.name) or nil }}
 
   - id: down
     uses: swarm.until_node_down

@@ -267,3 +267,24 @@ cases:
   - name: an even number of managers is refused
     inputs: { file: /backups/swarm.tgz, managers: 2 }
     expect: { verdict: refused, message: Choose an odd number }
+
+  - name: with the unlock key, the backup of one of several autolocked managers is enough
+    set: { backup.unlock_key: true }
+    inputs: { file: /backups/swarm.tgz, managers: 1, key_file: unlock-key }
+    expect:
+      verdict: safe
+      order: [start, recover.autolocked.decrypt, recover.autolocked.rebuild]
+      never: [unlock]
+      state: swarm.is_leader(state.swarm, "node1")
+
+  - name: a machine that has the old address only as its second address is refused
+    set:
+      swarm.engines.node1.machine:
+        addresses: [10.0.0.21, 10.0.0.1]
+        routes: { 10.0.0.4: { source: 10.0.0.21, route: 10.0.0.0/24 dev eth0 } }
+      swarm.engines.node4: { answers: true, local_state: pending, control: false, members: {},
+        address: 10.0.0.4 }
+    expect:
+      verdict: refused
+      check: own-address
+      message: ip route replace 10.0.0.0/24 dev eth0 src 10.0.0.1

@@ -10,7 +10,8 @@ description: |
   address and the same engine version as in the backup. With another address, the swarm seems to
   work, but it loses its quorum as soon as another manager joins (seen on Docker Engine 20.10.24).
   If another old manager does not answer, it needs an attestation (--attest NODE). You confirm that
-  the machine can never start again with its old state.
+  the machine can never start again with its old state. The backup of an autolocked swarm needs the
+  unlock key that was valid when the backup was made (--input key_file=FILE).
 source: { document: disaster-recovery, section: Recover from losing the quorum }
 
 inputs:
@@ -36,12 +37,13 @@ inputs:
     description: >-
       The number of managers at the end, which must be odd. The default is the number of managers
       in the backup
+  key_file: { type: path, description: A file with the unlock key of an autolocked swarm }
   only_manager:
     type: boolean
     default: false
     description: >-
-      Whether the backed-up machine was the only manager when the backup was made. Only needed if
-      the swarm was autolocked
+      Whether the backed-up machine was the only manager when the backup was made. Only needed to
+      unlock an autolocked swarm by hand, without key_file
   replacements:
     type: duration
     default: 1m
@@ -130,6 +132,13 @@ preconditions:
       ${{ swarm.describe_site_address(site.nodes[inputs.node]) }}. With another address, other
       managers could not join, and the swarm would lose its quorum. Give the machine the old
       address, and write this address into the site file.
+  - id: own-address
+    check: >-
+      swarm.obstacle_to_address(state.swarm, inputs.node, inputs.address,
+      inputs.data_path_addr[inputs.node] or state.backup.data_path_addr) == ""
+    message: >-
+      ${{ swarm.obstacle_to_address(state.swarm, inputs.node, inputs.address,
+      inputs.data_path_addr[inputs.node] or state.backup.data_path_addr) }}
   - id: same-engine
     check: inputs.engine == state.swarm.engines[inputs.node].version
     message: >-
@@ -137,16 +146,14 @@ preconditions:
       ${{ state.swarm.engines[inputs.node].version }}. Install engine ${{ inputs.engine }} on
       ${{ inputs.node }}.
   - id: autolock
-    check: not state.backup.unlock_key or inputs.only_manager
+    check: not state.backup.unlock_key or inputs.only_manager or inputs.key_file ~= nil
     message: >-
-      The swarm was autolocked, so one backup is not enough if the swarm had several managers. A
-      single manager cannot be unlocked without a leader. Forcing a new cluster would make its
-      locked engine inactive. Restore the backups of a majority of the managers by hand, each on its
-      own machine. Then start their engines and run docker swarm unlock on each.
+      The swarm was autolocked, so the restore needs the unlock key that was valid when the backup
+      was made. To unlock a manager by hand, a majority of the managers would have to run.
     fix:
-      advice: If this was the only manager
+      advice: Write the unlock key into a file, and name that file
       runbook: swarm/restore
-      inputs: { only_manager: true }
+      inputs: { key_file: FILE }
   - id: odd-input
     check: (inputs.managers or 1) % 2 == 1
     message: ${{ swarm.describe_even_number(inputs.managers) }}
@@ -162,6 +169,7 @@ steps:
     with:
       node: ${{ inputs.node }}
       file: ${{ inputs.file }}
+      key_file: ${{ inputs.key_file }}
       root: ${{ state.swarm.engines[inputs.node].root_dir }}
 
   - id: stop
@@ -197,6 +205,7 @@ steps:
   - id: unlock
     title: Wait until a new cluster can be forced on the restored manager
     note: ${{ swarm.describe_unlocking(state.backup, inputs.node) }}
+    if: not state.backup.unlock_key or inputs.key_file == nil
     wait_for: >-
       state.swarm.engines[inputs.node].local_state ~= "locked"
       and state.swarm.engines[inputs.node].control
@@ -208,13 +217,16 @@ steps:
 
   - id: recover
     title: Force a new cluster on ${{ inputs.node }}, and add managers
-    if: not state.swarm.quorum.held
+    if: swarm.needs_unlock_key(state.swarm) or not state.swarm.quorum.held
     uses: runbook:swarm/recover-quorum
     with:
       survivor: ${{ inputs.node }}
       managers: ${{ inputs.managers }}
       grace: 1s
       copy_aside: false
+      key_file: ${{ inputs.key_file }}
+      stop_engine: ${{ inputs.stop_engine }}
+      start_engine: ${{ inputs.start_engine }}
       replacements: ${{ inputs.replacements }}
       join: ${{ inputs.join }}
       data_path_addr: ${{ inputs.data_path_addr }}

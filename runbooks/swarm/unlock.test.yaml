@@ -41,7 +41,8 @@ cases:
     fail: { "majority[node1]": failed }
     expect: { exit: 1, never: ["majority[node2]"] }
 
-  - name: if no engine knows the managers, all locked engines are unlocked
+  - name: if no engine knows the managers, all locked engines are unlocked, and the plan promises
+      no quorum
     set:
       swarm.quorum.voters: { $unobserved: "no manager answers" }
       swarm.quorum.needed: { $unobserved: "no manager answers" }
@@ -50,7 +51,8 @@ cases:
         address: 10.0.0.4, members: {} }
     expect:
       order: ["majority[node1]", "majority[node2]", "majority[node3]"]
-      state: state.swarm.quorum.held and state.swarm.quorum.voters == 3
+      exit: 11
+      state: count(state.swarm.managers) == 0
 
   - name: if one manager is not locked, another one is enough for the quorum
     world: worlds/lost-quorum.yaml
@@ -95,3 +97,20 @@ cases:
       services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } }
     fail: { services: timeout }
     expect: { exit: 0, order: [services] }
+
+  - name: with one of three managers dead, the run ends when the quorum is back
+    set:
+      swarm.engines.node3: { answers: false, control: false, why: connection refused,
+        address: 10.0.0.3, members: {} }
+    expect: { verdict: safe, exit: 0, order: ["majority[node2]", quorum], never: [agreed, nodes] }
+
+  - name: managers that do not agree do not stop the run
+    happen: { agreed: { swarm.engines.node3.local_state: pending } }
+    fail: { agreed: timeout }
+    expect: { exit: 0 }
+
+  - name: a node that is not ready does not stop the run
+    happen:
+      nodes: { swarm.nodes.dddd4node4ddddddddddddddd: { name: node4, role: worker, state: down } }
+    fail: { nodes: timeout }
+    expect: { exit: 0 }

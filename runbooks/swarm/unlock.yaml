@@ -31,6 +31,10 @@ preconditions:
   - id: can-unlock
     check: swarm.obstacle_to_unlocking(state.swarm) == ""
     message: ${{ swarm.obstacle_to_unlocking(state.swarm) }}.
+    fix:
+      advice: If the other managers are lost
+      runbook: swarm/recover-quorum
+      inputs: { key_file: "${{ inputs.key_file or 'FILE' }}" }
   - id: key-available
     check: inputs.key_file ~= nil or swarm.has_quorum(state.swarm)
     message: >-
@@ -50,7 +54,7 @@ steps:
 
   - id: quorum
     title: Wait until the swarm has its quorum
-    wait_for: swarm.has_quorum(state.swarm)
+    wait_for: swarm.has_quorum(state.swarm) or swarm.site_lacks_quorum(state.swarm)
     every: 2s
     timeout: 1m
     message: Waiting until the unlocked managers have elected a leader.
@@ -62,9 +66,13 @@ steps:
     uses: swarm.unlock
     with: { node: "${{ item }}", key_file: "${{ inputs.key_file }}" }
 
-  - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
-  - { id: nodes, uses: swarm.until_workers_ready, on_failure: continue }
-  - { id: services, uses: swarm.until_services_run, on_failure: continue }
+  # While a manager is missing, these waits would only end with their timeouts.
+  - id: agreed
+    if: &complete swarm.is_complete(state.swarm)
+    uses: swarm.until_managers_agree
+    on_failure: continue
+  - { id: nodes, if: *complete, uses: swarm.until_workers_ready, on_failure: continue }
+  - { id: services, if: *complete, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
   - id: result-swarm-quorum

@@ -241,9 +241,13 @@ local function lacks_swarm_key(a)
 end
 
 -- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has this
--- file at one of the paths in `state_files`. Raft data without its key counts as unreadable.
+-- file at one of the paths in `state_files`. Raft data without its key counts as unreadable. `swarm_key` is the text of this key.
 function lib.read_archive(ctx, file)
-  local a = ctx.archive(file, { members = state_files })
+  local key_files = map(state_files, function(name)
+    return (string.gsub(name, "docker%-state%.json$", "certificates/swarm-node.key"))
+  end)
+  local a = ctx.archive(file, { members = list(table.move(key_files, 1, #key_files, #state_files + 1, copy(state_files))) })
+  for _, name in ipairs(key_files) do a.swarm_key, a.members[name] = a.swarm_key or a.members[name], nil end
   local prefix = string.match(tostring(a.first), "^%./") or ""
   local lacks_key = a.ok and lacks_swarm_key(a)
   for name in pairs(a.members) do a.names[#a.names + 1] = prefix .. name end

@@ -3,7 +3,7 @@
 -- The advertised address of a manager cannot be changed. Neither a restart nor a forced new cluster with another AdvertiseAddr changes the address in its
 -- record (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again. Until then, its old address has to work.
 
-local address = library "common/address"
+local address, own_addresses = library "common/address", library "swarm/own_addresses"
 
 local function new_item(s, name, id, old, new) return lib.node_item(s, name, id, { old = old, address = address.host(new) }) end
 
@@ -20,14 +20,38 @@ local function find_managers(s, addresses)
   return sorted(r, function(x) return (x.node_id == s.leader and "1 " or "0 ") .. x.name end)
 end
 
+-- The new address of a worker, or nil if it keeps its address.
+local function worker_address(e, named)
+  local new = address.host(named) or own_addresses.new_address(e)
+  return not address.same_host(new, e.address) and new or nil
+end
+
+-- The new addresses of the workers that answer: { [name] = address }
+local function find_workers(s, addresses)
+  local workers = filter(s.engines, function(e) return e.answers and e.node_id and not s.managers[e.node_id] end)
+  return map(workers, function(e, name) return worker_address(e, addresses[name]) end)
+end
+
+-- The managers that the runbook demotes first, as a list. With their votes, no other manager could leave.
+local function find_lost(s)
+  local r = list{}
+  for id, m in pairs(s.managers) do
+    local is_silent = not (s.engines[m.name or ""] or {}).answers
+    if not m.answers and m.reachability ~= "reachable" and (is_silent or lib.is_replaced(s, id, m)) then
+      r[#r + 1] = { name = lib.label(m, id), node_id = id, may_return = is_silent, last_seen = lib.last_seen(s, m) }
+    end
+  end
+  return sorted(r, "name")
+end
+
 -- Finds a substitute: a worker that serves as a manager while the only manager leaves and joins again. Returns nil if no worker is suitable. The substitute
 -- leaves and joins again as a manager, because a promotion could fail. A promoted worker connects to the address through which it once joined, and this address
 -- can be out of date (seen on Docker Engine 20.10.24).
 -- quorate assumes that a restarted worker is `pending` while it cannot reach the managers, so the function also accepts this state.
-local function find_substitute(s)
+local function find_substitute(s, addresses)
   for name, e in pairs(s.engines) do
     local n = (e.local_state == "active" or e.local_state == "pending") and e.answers and not e.control and e.node_id and s.nodes[e.node_id]
-    local its = n and address.host(e.site_address or e.address)
+    local its = n and (worker_address(e, addresses[name]) or address.host(e.site_address or e.address))
     if its then return new_item(s, name, e.node_id, its, its) end
   end
   return nil
@@ -49,32 +73,37 @@ local function commands(managers, substitute, verb, prefix)
 end
 
 -- The names of the machines that must reach the managers, but cannot.
-local function find_cut_off(s, substitute)
+local function find_cut_off(s, substitute, lost)
   local r = list{}
   for id, m in pairs(s.managers) do
-    if not seen(s.quorum, "held") or m.reachability ~= "reachable" then r[#r + 1] = lib.label(m, id) end
+    local is_lost = any(lost, function(x) return x.node_id == id end)
+    if not is_lost and (not seen(s.quorum, "held") or m.reachability ~= "reachable") then r[#r + 1] = lib.label(m, id) end
   end
   if substitute and s.nodes[substitute.node_id].state ~= "ready" then r[#r + 1] = substitute.name end
   return sorted(r)
 end
 
-local function find_obstacle(s, managers, addresses, substitute)
+local function find_obstacle(s, changes, managers, addresses, substitute)
   for name, new in pairs(addresses) do
     local e = s.engines[name]
-    if not e or not e.answers or not e.node_id or not s.managers[e.node_id] then
-      return name .. " is not a manager that answers. Start its engine, or remove its name from the input `addresses`"
+    if not e or not e.answers or not e.node_id then
+      return name .. " is not a manager that answers, nor a worker. " .. (e and e.answers and "Remove" or
+        "Start its engine, or remove") .. " its name from the input `addresses`"
     end
     if not address.host(new) then return "Other machines cannot use the new address of " .. name .. ": " .. tostring(new) end
   end
-  if #managers == 0 then
+  if #managers == 0 and next(changes.workers) == nil then
     return "The swarm already advertises the new addresses of all managers that answer. The new addresses come from the site file. If they are wrong there, " ..
       "correct the file, or run: " ..
       suggest{ runbook = "swarm/change-address", inputs = { addresses = "{ NODE: ADDRESS }" } }
   end
   for id, m in pairs(s.managers) do
-    if not m.answers and m.reachability ~= "reachable" then
-      return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". Start it first. If it is lost, give the other managers their old " ..
-        "addresses, and run: " .. suggest{ runbook = "swarm/replace-manager" }
+    local is_lost = any(changes.lost, function(x) return x.node_id == id end)
+    if is_lost and count(s.managers) - #changes.lost < quorum(count(s.managers)) then
+      return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". The other managers are too few for a " ..
+        "quorum. If you cannot start it, use swarm/recover-quorum first"
+    elseif not is_lost and not m.answers and m.reachability ~= "reachable" then
+      return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". Repair it first: " .. suggest("diagnose")
     end
   end
   for _, x in ipairs(managers) do
@@ -84,7 +113,7 @@ local function find_obstacle(s, managers, addresses, substitute)
       end
     end
   end
-  if count(s.managers) == 1 and not substitute then
+  if #managers > 0 and count(s.managers) == 1 and not substitute then
     return managers[1].name .. " is the only manager, and no worker answers. The swarm needs a temporary manager while " .. managers[1].name .. " leaves and joins again. " ..
       "Start a worker, or keep the address " .. managers[1].old .. " on " .. managers[1].name
   end
@@ -92,14 +121,22 @@ local function find_obstacle(s, managers, addresses, substitute)
 end
 
 return func {
-  summary = "address_changes(swarm[, addresses[, prefix]]) → {nodes, obstacle, add, remove, cut_off, substitute}. nodes: the nodes that join again as managers, as a list of {name, node_id, labels, availability, old, address}. add, remove: the commands for the old addresses. cut_off: names of machines that do not reach the managers. addresses: the new addresses by name. The default is the addresses in the site",
+  summary = "address_changes(swarm[, addresses[, prefix]]) → {nodes, workers, lost, obstacle, add, remove, cut_off, " ..
+    "substitute}. nodes: the nodes that join again as managers, as a list of {name, node_id, labels, availability, old, " ..
+    "address}. workers: the new addresses of workers, by name. lost: the managers that do not answer, as a list of {name, " ..
+    "node_id, may_return, last_seen}. " ..
+    "add, remove: the commands for the old addresses. cut_off: names of machines that do not reach the managers. " ..
+    "addresses: the new addresses by name. The default is the addresses in the site",
   call = function(s, addresses, prefix)
     addresses = addresses or {}
     local managers = find_managers(s, addresses)
-    local substitute = #managers > 0 and count(s.managers) == 1 and find_substitute(s) or nil
+    local substitute = #managers > 0 and count(s.managers) == 1 and find_substitute(s, addresses) or nil
     local nodes = list{ substitute }
     for _, x in ipairs(managers) do nodes[#nodes + 1] = x end
-    return { nodes = nodes, obstacle = find_obstacle(s, managers, addresses, substitute), add = commands(managers, substitute, "add", prefix),
-             remove = commands(managers, substitute, "del", prefix), cut_off = find_cut_off(s, substitute), substitute = substitute and substitute.name or "" }
+    local r = { nodes = nodes, workers = find_workers(s, addresses), lost = find_lost(s),
+                add = commands(managers, substitute, "add", prefix), remove = commands(managers, substitute, "del", prefix),
+                substitute = substitute and substitute.name or "" }
+    r.obstacle, r.cut_off = find_obstacle(s, r, managers, addresses, substitute), find_cut_off(s, substitute, r.lost)
+    return r
   end,
 }

@@ -138,7 +138,7 @@ events.managers_return = event {
 -- Most workers of a swarm are equivalent, so it is enough to explore the loss of a few of them (see `when` in `quorate doc event`). Two workers are equivalent
 -- if their engines, records and tasks are equal. The comparison ignores the keys in the tables `names` and `told`.
 
-local names = { node_id = true, host = true, address = true, addr = true, name = true }
+local names = { node_id = true, host = true, address = true, addr = true, name = true, url_address = true, machine = true }
 local told = { disk_free_percent = true, clock_offset_ms = true, cert_expires = true } -- only used in texts, and to choose a manager
 
 local function describe(record, parts)

@@ -11,7 +11,7 @@ local function has_quorum(s) return seen(s.quorum, "held") == true and not s.spl
 local is_broken = library "swarm/identity".is_broken
 
 local moves, repairs = library "swarm/moves", library "swarm/repairs"
-local reset = repairs.reset
+local reset, settling = repairs.reset, library "swarm/settling"
 
 -- Gives a finding the way forward for a swarm without an intact manager.
 local function with_restore(found, state, now)
@@ -56,23 +56,39 @@ findings.clones = finding {
   end,
 }
 
-local function silent_managers(s)
-  local r = list{}
-  for id, m in pairs(s.managers) do
-    local e = m.name and s.engines[m.name]
-    if not (e and e.answers) then r[#r + 1] = lib.label(m, id) end -- an engine that answers has left, is broken or locked, or is cut off
+-- Gives a finding the way forward for a swarm whose managers are too few for a quorum.
+local function with_recovery(found, s)
+  local off = count(s.managers, function(m) return not (s.engines[m.name or ""] or {}).answers end)
+  local is_enough = s.quorum.answering + #swarm.locked_engines(s) + off >= s.quorum.needed
+  local missing = is_enough and leaderless.missing_advice(s, "If you can, start ")
+  local fix, name, move = repairs.recovery(s)
+  found.fix, found.advice = fix, missing and missing .. ". Then the quorum returns without a repair" or nil
+  if (fix.inputs or {}).key_file then
+    found.evidence[#found.evidence + 1] = "The swarm is autolocked, so a recovery needs a file with the unlock key (SWMKEY-1-…)"
+    found.advice = missing and missing .. ". Then run quorate diagnose again" or nil
   end
-  return r
+  if move then
+    found.evidence[#found.evidence + 1] = moves.describe(name, move) .. ". No machine can join until this is corrected. " ..
+      "So the recovery keeps only this manager. Run quorate diagnose again afterwards"
+    found.advice = found.advice or "If you can, give " .. name .. " the address " .. move.old ..
+      " again, also in the site file. Then run quorate diagnose again"
+  end
+  return found
 end
 
--- An autolocked swarm needs a majority of its old managers, because forcing a new cluster makes the engine inactive
--- (https://github.com/moby/moby/issues/36852).
-local function autolock_advice(off)
-  return "The swarm is autolocked, so quorate cannot force a new cluster. " ..
-    (#off > 0 and "Start " .. names_text(off) or "Repair the other managers") ..
-    ", and run quorate diagnose again. If they are lost, put their swarm folders from backups on machines with their old " ..
-    "addresses, and start these " ..
-    "engines. Without backups, create a new swarm on an empty machine (docker swarm init), and run quorate diagnose again"
+-- Gives a finding the way forward for locked managers in a swarm without a known quorum.
+local function with_unlocking(found, s)
+  local names = swarm.locked_engines(s)
+  if swarm.too_few_to_unlock(s) then return with_recovery(found, s) end
+  found.evidence[#found.evidence + 1] = "Locked: " .. names_text(map(names, function(name)
+    return name .. (s.engines[name].address and " (" .. s.engines[name].address .. ")" or "")
+  end)) .. ". Write the unlock key (SWMKEY-1-…) into a file"
+  if next(s.managers) == nil then
+    found.evidence[#found.evidence + 1] = "A locked engine does not name the other managers. If the site file lacks some, " ..
+      "add them after unlocking: " .. leaderless.update_command()
+  end
+  found.fix = { runbook = "swarm/unlock", inputs = { key_file = "FILE" } }
+  return found
 end
 
 findings.no_quorum = finding {
@@ -82,7 +98,7 @@ findings.no_quorum = finding {
   when = function(state, now)
     local s = state.swarm
     if s.split or seen(s.quorum, "held") ~= false then return nil end
-    local q, off, obstacle = s.quorum, silent_managers(s), swarm.obstacle_to_forcing(s)
+    local q, obstacle = s.quorum, swarm.obstacle_to_forcing(s)
     local available = q.answering .. " of " .. q.voters .. plural(q.voters, " manager", " managers") .. plural(q.answering, " is", " are") .. " available"
     local found = { what = q.answering >= q.needed and "The managers run, but do not reach each other, so the swarm has no quorum" or
                            "The swarm has no quorum: " .. available .. ", " .. q.needed .. plural(q.needed, " is", " are") .. " needed",
@@ -90,28 +106,18 @@ findings.no_quorum = finding {
                                      "Running services continue, but nothing can be started, moved or changed" } }
     if next(s.clones or {}) ~= nil then return list{ found } end -- the finding swarm.clones gives the advice
     if leaderless.has_no_manager(s) then return with_restore(found, state, now) end
-    local locked, majority = #swarm.locked_engines(s) > 0, leaderless.majority(s)
-    if locked and swarm.obstacle_to_unlocking(s) == "" then
-      found.advice, found.fix = obstacle, { runbook = "swarm/unlock" }
-    elseif majority and not locked then
+    local majority = leaderless.majority(s)
+    if #swarm.locked_engines(s) > 0 then
+      with_unlocking(found, s)
+    elseif majority then
       found.advice = leaderless.majority_advice(s, majority)
       -- swarm.wrong_address has the fix for new addresses
-      found.fix = not leaderless.have_moved(s, majority) and { runbook = "swarm/rebuild" } or nil
-    elseif obstacle ~= "" and not locked then
+      local has_moved = leaderless.have_moved(s, majority) or leaderless.may_have_moved(s, majority)
+      found.fix = not has_moved and { runbook = "swarm/rebuild" } or nil
+    elseif obstacle ~= "" then
       found.advice = obstacle
-    elseif locked or s.cluster.autolock == "on" then
-      found.advice = autolock_advice(off)
     else
-      local enough = #off > 0 and q.answering + #off >= q.needed
-      found.advice = enough and "If you can, start " .. names_text(off) .. ". Then the quorum returns without a repair" or nil
-      local fix, name, move = repairs.recovery(s)
-      found.fix = fix
-      if move then
-        found.evidence[#found.evidence + 1] = moves.describe(name, move) .. ". No machine can join until this is corrected. " ..
-          "So the recovery keeps only this manager. Run quorate diagnose again afterwards"
-        found.advice = found.advice or "If you can, give " .. name .. " the address " .. move.old ..
-          " again, also in the site file. Then run quorate diagnose again"
-      end
+      with_recovery(found, s)
     end
     return list{ found }
   end,
@@ -152,7 +158,7 @@ findings.even_managers = finding {
   needs = { "swarm" },
   when = function(state)
     local s = state.swarm
-    local n = has_quorum(s) and s.quorum.voters or 3
+    local n = has_quorum(s) and not settling.hides_symptoms(s) and s.quorum.voters or 3
     if n > 1 and n % 2 == 1 then return nil end
     local wanted = swarm.next_manager_count(s)
     local found = { what = "The swarm has " .. n .. " managers. It tolerates no more failures than a swarm with " .. n - 1 .. plural(n - 1, " manager", " managers"),
@@ -172,12 +178,28 @@ findings.even_managers = finding {
 
 -- ---- managers and workers --------------------------------------------------------------------------------------------
 
+local function manager_port(s) return string.match((s.managers[s.leader or ""] or {}).addr or "", ":(%d+)$") or "2377" end
+
+-- A restart keeps the node's identity, and repairs most engines that have lost their connection.
+local function restart_advice(names)
+  return "If the network works, restart " .. plural(#names, "the engine of ", "the engines of ") .. names_text(names) ..
+    plural(#names, "", ", one at a time")
+end
+
 -- The advice for a node whose engine reports a swarm error.
-local function advice_for_error(name, e)
+local function advice_for_error(s, name, e)
   local missing = swarm.missing_address(e.error)
   if missing then return "Give " .. name .. " the address " .. missing .. " again, and restart its engine" end
   if not e.error then return "Restart the engine of " .. name .. ". This stops its tasks" end -- see lib.error_text
-  return "If you can, repair the cause that the engine of " .. name .. " reports"
+  local is_unreached, closed = swarm.closed_port(e.error)
+  if is_unreached then
+    return "The managers cannot connect to " .. name .. ". Open TCP port " .. manager_port(s) .. " of " .. name ..
+      " in each firewall, and restart its engine"
+  elseif closed then
+    return name .. " cannot connect to the manager at " .. closed .. ". If this manager runs, open this TCP port in each " ..
+      "firewall, and restart the engine of " .. name
+  end
+  return "If you can, repair the cause that the engine of " .. name .. " reports, and restart this engine"
 end
 
 local in_doubt = "So it is not known whether the swarm has its quorum"
@@ -191,17 +213,20 @@ findings.engine_error = finding {
     local held, expired, managers = seen(s.quorum, "held"), swarm.expired_nodes(s), has_quorum(s) and swarm.broken_managers(s) or list{}
     local waits_for_quorum, outside = held == false or held == nil and #swarm.locked_engines(s) > 0, swarm.outside_engines(s)
     local last_copies = library "swarm/raft_log".last_copies(s) -- swarm.unreadable_log reports them, and the way forward
+    local is_symptom = settling.hides_symptoms(s)
     for name, e in pairs(s.engines) do
       local found = { evidence = list{ lib.error_text(e), held == nil and in_doubt or nil },
                       fix = has_quorum(s) and reset(list{ name }) or nil }
       if e.answers and e.local_state == "error" and not contains(expired, name) then -- swarm.certificate reports expired certificates
-        found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(name, e)
+        found.what, found.advice = name .. " cannot take part in the swarm", advice_for_error(s, name, e)
         if contains(managers, name) and #swarm.with_foreign_state(s, list{ name }) == 0 then
           repairs.with_replacement(s, found)
         end
-      elseif e.answers and e.local_state == "pending" and not waits_for_quorum and e.node_id ~= s.leader and not contains(outside, name) then
+      elseif e.answers and e.local_state == "pending" and not waits_for_quorum and not is_symptom and
+          e.node_id ~= s.leader and not contains(outside, name) then
         found.what = name .. " is not connected to the swarm yet"
-        found.advice = "If this lasts longer than a minute, check the network between " .. name .. " and the managers"
+        found.advice = "If this lasts longer than a minute, check that " .. name .. " reaches TCP port " .. manager_port(s) ..
+          " of the managers. " .. restart_advice(list{ name })
       end
       if found.what and #last_copies == 0 and held == nil and leaderless.has_no_manager(s) and
         not swarm.missing_address(e.error) then with_restore(found, state, now) end
@@ -221,14 +246,13 @@ findings.locked = finding {
     local s = state.swarm
     local held, names = seen(s.quorum, "held"), keys(filter(state.swarm.engines, function(e) return e.answers and e.local_state == "locked" end))
     if #names == 0 or held == false then return nil end -- swarm.no_quorum gives the same advice
-    local found = { what = names_text(names) .. plural(#names, " is", " are") .. " locked",
-                    evidence = held == nil and list{ in_doubt } or nil }
-    if swarm.obstacle_to_unlocking(s) == "" then
-      found.advice, found.fix = not has_quorum(s) and lib.unlock_advice(names) or nil, { runbook = "swarm/unlock" }
-    else
-      found.advice = autolock_advice(silent_managers(s))
+    local found = { what = names_text(names) .. plural(#names, " is", " are") .. " locked" }
+    if held then
+      found.fix = { runbook = "swarm/unlock" }
+      return list{ found }
     end
-    return list{ found }
+    found.evidence = list{ in_doubt, next(s.managers) and swarm.describe_managers(s) }
+    return list{ with_unlocking(found, s) }
   end,
 }
 
@@ -242,15 +266,16 @@ findings.manager_unavailable = finding {
     local counts = list{ "The swarm has " .. s.quorum.answering .. " of " .. s.quorum.voters .. " managers, and its quorum needs " .. s.quorum.needed }
     for id, m in pairs(s.managers) do
       local e, name, n = m.name and s.engines[m.name], lib.label(m, id), s.nodes[id]
-      if id == s.leader and n and n.state == "down" then
+      if id == s.leader and n and n.state == "down" and not settling.hides_symptoms(s) then
         r[#r + 1] = { what = name .. " leads the swarm, but its own record says that it is down", evidence = list{ n.message },
-                      advice = "Look at the log of the engine on " .. name }
+                      advice = "Look at the log of the engine on " .. name .. ", and restart this engine" }
       elseif id ~= s.leader and e and e.answers and e.node_id == id and m.reachability == "unreachable" and not is_broken(e) then
         local leader = s.leader and s.managers[s.leader]
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its engine answers quorate", evidence = counts,
                       advice = "Repair the network between " .. (leader and lib.label(leader, s.leader) or "the leader") .. " and " .. name ..
                         " (" .. tostring(m.addr) ..
-                          "). If the network works, look at the logs of both engines. A new manager also stays " ..
+                        "), and check that no firewall closes this port. " .. restart_advice(list{ name }) ..
+                        ", and look at the logs of both engines. A new manager also stays " ..
                         "unreachable if the leader's snapshot is too large to send", fix = reset(list{ name }) }
       elseif id ~= s.leader and not lib.is_available(m) and e and e.refuses then
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its machine runs",
@@ -278,7 +303,7 @@ findings.worker_unavailable = finding {
   when = function(state)
     local s, outside = state.swarm, swarm.outside_engines(state.swarm)
     local silent, cut, refusing, places, r = list{}, list{}, list{}, list{}, list{}
-    for id, n in pairs(has_quorum(s) and s.nodes or {}) do
+    for id, n in pairs(has_quorum(s) and not settling.is_stuck(s) and s.nodes or {}) do
       local e = n.name and s.engines[n.name]
       if n.role ~= "manager" and not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
         local names = e and (e.answers and e.node_id == id and cut or e.refuses and refusing) or silent
@@ -295,7 +320,9 @@ findings.worker_unavailable = finding {
     end
     if #cut > 0 then
       r[#r + 1] = { what = "The leader cannot reach " .. names_text(cut) .. ", although " .. plural(#cut, "its engine answers", "their engines answer") ..
-                      " quorate", evidence = #places > 0 and take(places, 5) or nil, advice = "Repair the network between the managers and " .. names_text(cut),
+                      " quorate", evidence = #places > 0 and take(places, 5) or nil,
+                    advice = "Repair the network between the managers (TCP port " .. manager_port(s) .. ") and " ..
+                      names_text(cut) .. ". " .. restart_advice(cut),
                     fix = reset(cut) }
     end
     if #refusing > 0 then
@@ -305,40 +332,6 @@ findings.worker_unavailable = finding {
                     advice = leaderless.access_advice(refusing) }
     end
     return r
-  end,
-}
-
-findings.wrong_address = finding {
-  summary = "The swarm advertises a manager at a wrong address",
-  description = "Other machines do not find this manager. This happens if its machine has a new address, or after a backup was restored on another machine.",
-  see = { "https://github.com/moby/moby/issues/34306" },
-  severity = "fault",
-  is_cause = true,
-  needs = { "swarm" },
-  when = function(state)
-    local s, names, places = state.swarm, list{}, list{}
-    if not has_quorum(s) and (s.split or seen(s.quorum, "held") ~= false or not leaderless.majority(s)) then return nil end
-    local addresses, is_certain, site_differs = {}, has_quorum(s), false
-    for id, m in pairs(s.managers) do
-      local move = moves.likely(s, id)
-      if move then
-        local e, name = lib.engine_of(s, id)
-        names[#names + 1], places[#places + 1] = lib.label(m, id), moves.describe(lib.label(m, id), move)
-        addresses[name], is_certain = move.new, is_certain or move.is_certain
-        site_differs = site_differs or not address.same_host(move.new, e.site_address)
-      end
-    end
-    if #names == 0 then return nil end
-    addresses = site_differs and addresses or nil -- the runbook's default is the addresses of the site
-    local found = { what = #names == 1 and places[1] or "The swarm advertises " .. names_text(names) .. " at wrong addresses",
-                    evidence = #names > 1 and places or nil,
-                    fix = { runbook = "swarm/change-address", inputs = addresses and { addresses = addresses } } }
-    if swarm.address_changes(s, addresses).obstacle ~= "" then
-      found.advice = "Give " .. names_text(names) .. plural(#names, " its old address", " their old addresses") ..
-        ". Until then, no machine can join through " .. plural(#names, "this manager", "these managers")
-    end
-    if not is_certain then found.advice = lib.sentences{ moves.other_network_advice, found.advice } end
-    return list{ found }
   end,
 }
 

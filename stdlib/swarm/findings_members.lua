@@ -5,7 +5,7 @@ local names_text, plural = text.few_names, text.plural
 local findings = {}
 
 local repairs = library "swarm/repairs"
-local reset = repairs.reset
+local reset, settling = repairs.reset, library "swarm/settling"
 
 local function manager_addresses(e) return names_text(sorted(values(e.members))) end
 
@@ -115,6 +115,10 @@ findings.other_swarm = finding {
     local s = state.swarm
     if not swarm.has_quorum(s) or s.split then return nil end
     local groups = sort_engines(s)
+    if settling.hides_symptoms(s) then -- a former manager that has a record becomes a worker by itself
+      groups.confused = list{}
+      groups.dropped = filter(groups.dropped, function(name) return not s.nodes[s.engines[name].node_id] end)
+    end
     local r = map(groups.led, function(name) return describe_led(s, name) end)
     if #groups.foreign > 0 then r[#r + 1] = describe_foreign(s, groups.foreign, groups.followers) end
     if #groups.dropped > 0 then r[#r + 1] = describe_dropped(s, groups.dropped) end
@@ -128,6 +132,17 @@ findings.other_swarm = finding {
   end,
 }
 
+local function describe_waiting(s, names)
+  local evidence = list{}
+  for _, x in ipairs(swarm.old_records(s)) do
+    evidence[#evidence + 1] = contains(names, x.name) and "The old record of " .. x.name .. " is left" .. x.contents or nil
+  end
+  evidence = take(evidence, 10)
+  evidence[#evidence + 1] = "If a machine must not join, remove it from the site file"
+  return { what = names_text(names) .. plural(#names, " is", " are") .. " in no swarm, and can take the place of " ..
+           plural(#names, "a lost node", "lost nodes"), evidence = evidence, fix = reset(names) }
+end
+
 findings.stale_record = finding {
   summary = "The swarm has a record of a node that does not exist any more",
   severity = "fault",
@@ -136,9 +151,11 @@ findings.stale_record = finding {
     local s, r, old = state.swarm, list{}, {}
     if not swarm.has_quorum(s) or s.split then return nil end
     for _, x in ipairs(swarm.old_records(s)) do old[x.node_id] = x end
-    local outside = swarm.outside_engines(s)
+    local outside, waiting, is_settling = swarm.outside_engines(s), repairs.waiting_machines(s), settling.is_settling(s)
+    if #waiting > 0 and not is_settling then r[1] = describe_waiting(s, waiting) end
     for id, n in pairs(s.nodes) do
       local x, e, name = old[id], n.name and s.engines[n.name], lib.label(n, id)
+      local is_covered = is_settling or x and contains(waiting, name)
       local clean = x and { runbook = "swarm/clean-nodes", inputs = not x.certain and { nodes = list{ x.name } } or nil }
       local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in " ..
                       "a minute"
@@ -146,12 +163,14 @@ findings.stale_record = finding {
         r[#r + 1] = repairs.with_replacement(s, {
           what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
           evidence = list{ tostring(n.why), "node ID " .. id } })
-      elseif n.ghost then
+      elseif n.ghost and not is_covered then
         r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
                       advice = not clean and not_yet or nil }
-      elseif n.role == "manager" and not n.in_raft and not (e and library "swarm/identity".is_broken(e)) and not contains(outside, name) then
+      elseif n.role == "manager" and not n.in_raft and not is_covered and
+          not (e and library "swarm/identity".is_broken(e)) and not contains(outside, name) then
         local runs = lib.engine_of(s, id) ~= nil
-        local advice = runs and "A promotion can take a minute. Wait, and run quorate diagnose again" or
+        local advice = runs and "A promotion can take a minute. If this lasts longer, restart the engine of " .. name ..
+          ", and run quorate diagnose again" or
           e and e.refuses and library "swarm/leaderless".access_advice(list{ name }) or
           n.state == "ready" and "The node runs, but quorate cannot reach its engine. Add or correct its URL in the site file" or
             not_yet

@@ -6,7 +6,10 @@ local findings = {}
 
 local most = 10 -- findings of one kind. A broken registry can affect hundreds of services, each with another image
 
-local function has_services(s) return swarm.has_quorum(s) and not s.split and seen(s, "services") ~= nil end
+-- While the leader does not know its nodes, their tasks seem to be missing.
+local function is_judged(s) return swarm.has_quorum(s) and not s.split and not library "swarm/settling".hides_symptoms(s) end
+
+local function has_services(s) return is_judged(s) and seen(s, "services") ~= nil end
 
 local function age_text(since, now)
   local from, to = swarm.parse_time(since), swarm.parse_time(now)
@@ -90,7 +93,7 @@ findings.tasks_missing = finding {
   needs = { "swarm" },
   when = function(state, now)
     local s = state.swarm
-    if not swarm.has_quorum(s) or s.split then return nil end
+    if not is_judged(s) then return nil end
     local services, why = seen(s, "services")
     if not services then return nil, list{ "the services (" .. tostring(why) .. ")" } end
     local r = describe_all(s, group_by_cause(s, health.survey(s).faulty, fault_heading), now, function(found, names)

@@ -2,6 +2,7 @@
 
 local text = library "common/text"
 local names_text, plural = text.few_names, text.plural
+local settling = library "swarm/settling"
 local findings = {}
 
 local flapping_advice = "Look for the cause in the logs of the managers' engines. Common causes are a slow or full disk, an " ..
@@ -13,8 +14,6 @@ local flapping_advice = "Look for the cause in the logs of the managers' engines
 -- short time.
 local most_elections = 2
 
--- A new leader sets each node to `unknown` until the node has registered again (markNodesUnknown in
--- https://github.com/moby/swarmkit/blob/master/manager/dispatcher/dispatcher.go). After about 30 s, the other nodes are `down`.
 local function instability(s)
   if not swarm.has_quorum(s) or s.split then return nil end
   -- An only manager cannot lose the lead. Its elections are from the time of other managers, as after swarm/change-address.
@@ -23,8 +22,21 @@ local function instability(s)
              evidence = list{ "The managers have elected a new leader " .. s.quorum.elections ..
                               " times in the last two minutes" } }
   end
-  local unknown = filter(s.nodes, function(n) return n.state == "unknown" and not n.ghost end)
+  local is_settling, leader = settling.is_settling(s), swarm.leader_name(s)
+  local unknown = filter(s.nodes, function(n) return n.state == "unknown" and (is_settling or not n.ghost) end)
+  if settling.is_stuck(s) then
+    return { what = "The swarm has a leader, but no node is ready, so no task can start",
+             evidence = list{ leader .. " leads the swarm, but its own record says that it is down", s.nodes[s.leader].message },
+             advice = "Restart the engine of " .. leader .. ", and run quorate diagnose again after a minute. If no node is " ..
+               "ready then, look at the logs of the managers' engines, and restart the other engines, one at a time" }
+  end
   if next(unknown) == nil then return nil end
+  if is_settling then
+    return { what = "The swarm is settling after an election or a forced cluster",
+             evidence = list{ "The leader does not know the state of " .. names_text(sorted(map(unknown, lib.label))) ..
+                              " yet. Until then, nodes and tasks can seem to be missing" },
+             advice = "Wait a minute, and run quorate diagnose again. If the swarm is settling again, the leader keeps changing" }
+  end
   return { what = "The leader does not know the state of " .. names_text(sorted(map(unknown, lib.label))),
            evidence = list{ (find(unknown, "message") or {}).message or
                             "After each election, nodes are unknown until they report to the new leader" },
@@ -38,7 +50,7 @@ findings.instability = func {
 }
 
 findings.unstable = finding {
-  summary = "The leader keeps changing, or does not know the state of nodes",
+  summary = "The swarm is settling, its leader keeps changing, or the leader does not know the state of nodes",
   see = { "https://github.com/moby/moby/issues/35109" },
   severity = "fault",
   needs = { "swarm" },
@@ -47,11 +59,11 @@ findings.unstable = finding {
 
 -- The names of the silent machines that other findings report as down or as missing managers.
 local function reported_names(s)
-  local r = {}
+  local r, is_judged = {}, seen(s.quorum, "held") ~= nil or swarm.needs_unlock_key(s)
   for _, n in pairs(swarm.has_quorum(s) and not s.split and s.nodes or {}) do
     if n.name and not n.ghost and (n.state == "down" or n.state == "disconnected") then r[n.name] = true end
   end
-  for _, m in pairs(not s.split and seen(s.quorum, "held") ~= nil and s.managers or {}) do
+  for _, m in pairs(not s.split and is_judged and s.managers or {}) do
     if m.name and not lib.is_available(m) then r[m.name] = true end
   end
   return r

@@ -61,7 +61,7 @@ local function rank(s, e, by_address)
   local disk, clock, locked = seen(e, "disk_free_percent"), seen(e, "clock_offset_ms") or 0, seen(e, "key_locked")
   if clock < 0 then clock = -clock end
   return {
-    e.control and e.node_id and 0 or 1,
+    e.control and e.node_id and 0 or e.local_state == "locked" and 1 or 2,
     is_dropped(s, e) and 1 or 0,
     e.local_state == "active" and 0 or 1,
     locked == nil and 1 or locked and 2 or 0,
@@ -191,7 +191,8 @@ functions.has_old_state = func {
   summary = "has_old_state(swarm, name, node_id) → whether that engine answers and still has the state of this node",
   call = function(s, name, id)
     local e = s.engines[name]
-    return e ~= nil and e.answers and (e.node_id == id or e.local_state == "error" and identity.may_be(s, e, id))
+    return e ~= nil and e.answers and (e.node_id == id or e.local_state == "locked" and e.stored_id == id or
+      e.local_state == "error" and identity.may_be(s, e, id))
   end,
 }
 

@@ -22,6 +22,9 @@ internal.ask_engine = func {
   call = function(ctx, name)
     local node, d = ctx.nodes[name], ctx.docker(name)
     local e = { answers = false, control = false, members = {}, address = node.address, site_address = node.address }
+    e.url_address = find(node.hosts or {}, function(host)
+      return address.is_ip(host) and not address.same_host(host, node.address)
+    end)
     local answer = d:get("/version", { timeout = 6 })
     local there = answer.refused or answer.failure == "tls" or (answer.status ~= nil and not of_proxy[answer.status])
     if answer.ok and is_podman(answer.body) then
@@ -49,6 +52,15 @@ internal.ask_engine = func {
     e.clock_offset_ms = theirs and took <= 2000 and theirs - (sent + answered) // 2 or
       unobserved(name .. ": " .. (theirs and "GET /info took " .. took .. " ms, so quorate cannot compare the clocks" or "GET /info has no time that quorate can read"))
     return e, info
+  end,
+}
+
+internal.read_engine = func {
+  summary = "read_engine(ctx, name) → the result of ask_engine, with the facts from the engine's files; for probes and runs",
+  call = function(ctx, name)
+    local e, info = swarm.ask_engine(ctx, name)
+    for key, value in pairs(info and swarm.read_engine_files(ctx, name, info) or {}) do e[key] = value end
+    return e
   end,
 }
 
@@ -348,77 +360,6 @@ internal.parse_time = func {
     if mo <= 2 then y, mo = y - 1, mo + 12 end
     local days = 365 * y + y // 4 - y // 100 + y // 400 + (153 * (mo - 3) + 2) // 5 + d - 719469
     return ((days * 24 + tonumber(h)) * 60 + tonumber(mi) - ahead) * 60000 + tonumber(s) * 1000 + tonumber(string.sub(f .. "000", 1, 3))
-  end,
-}
-
-local function der(pem)
-  local body = string.match(pem, "BEGIN CERTIFICATE%-%-%-%-%-(.-)%-%-%-%-%-END")
-  return body and base64.decode((string.gsub(body, "%s", ""))) or ""
-end
-
-local function has(text, words) return text ~= nil and words ~= nil and words ~= "" and string.find(text, words, 1, true) ~= nil end
-
--- Whether the data folder on the node belongs to the engine that has returned `info`. `pem`: the certificate in this folder. The subject of this certificate
--- has the node ID (https://docs.docker.com/engine/swarm/how-swarm-mode-works/pki/).
-local function is_own(ctx, node, info, pem)
-  local id, root = info.Swarm and info.Swarm.NodeID or "", info.DockerRootDir
-  if id ~= "" then return pem ~= nil and has(der(pem), id) end
-  if has(ctx.read(node, root .. "/engine-id", 4096), info.ID) then return true end -- file seen on Docker Engine 26.1.5 and 28.5.2
-  -- Each start of an engine creates the network `bridge` again, and writes the network's ID into this file (seen on Docker Engine 20.10.24).
-  local bridge = ctx.docker(node):get("/networks/bridge", { timeout = 10 })
-  return bridge.ok and has(ctx.read(node, root .. "/network/files/local-kv.db", 16 << 20), bridge.body.Id)
-end
-
--- Reads the addresses that were given to `docker swarm join` (nodeStartConfig in https://github.com/moby/moby/blob/master/daemon/cluster/noderunner.go).
--- → the address of the manager; { listen_addr, data_path_addr }. The result omits a data path address that equals the advertised address, because this is the
--- default (https://docs.docker.com/reference/api/engine/).
-local function read_join_options(ctx, node, root)
-  local text = ctx.read(node, root .. "/swarm/docker-state.json", 65536)
-  if not text then return nil end
-  local function field(name) return string.match(text, '"' .. name .. '"%s*:%s*"([^"]+)"') end
-  local data = field("DataPathAddr")
-  return field("RemoteAddr"), { listen_addr = field("ListenAddr"), data_path_addr = not address.same_host(data, field("AdvertiseAddr")) and data or nil }
-end
-
--- Reads facts from the files of an engine: whether it has a swarm folder, whether the key of its node is encrypted (autolock), when its certificate expires,
--- and the free disk space.
---
--- quorate reads the files on this machine if the engine's URL is unix://…, and over ssh if it is ssh://…. But the socket may belong to another machine. For
--- example, ssh -L can forward a socket (ssh(1)), and quorate can run in a container with the socket of the host. So quorate uses a folder only if the content
--- proves that the folder belongs to the engine.
-internal.read_engine_files = func {
-  summary = "read_engine_files(ctx, node, info) → {swarm_dir, key_locked, cert_expires, disk_free_percent, joined_through, addresses} of an engine, from its GET /info; for probes and runs",
-  call = function(ctx, node, info)
-    local root, r = info.DockerRootDir, { swarm_dir = "unknown" }
-    local function unseen(why)
-      local no = unobserved(node .. ": " .. why)
-      r.key_locked, r.cert_expires, r.disk_free_percent = no, no, no
-      return r
-    end
-    if not lib.is_path(root) then return unseen("the engine reports no root folder that quorate can read") end
-    local names, why = ctx.list(node, root)
-    if not names then return unseen(tostring(why)) end
-    local pem, pem_why = ctx.read(node, root .. "/swarm/certificates/swarm-node.crt", 65536)
-    if not is_own(ctx, node, info, pem) then return unseen(root .. " may belong to another engine") end
-    local disk, disk_why = ctx.disk(node, root)
-    r.disk_free_percent = disk and disk.total > 0 and math.floor(100 * disk.free / disk.total) or unobserved(node .. ": " .. tostring(disk_why or "the size of its disk is not known"))
-    local inside, inside_why = list{}, nil
-    if contains(names, "swarm") then inside, inside_why = ctx.list(node, root .. "/swarm") end
-    if not inside then
-      r.key_locked = unobserved(node .. ": " .. tostring(inside_why))
-      r.cert_expires = r.key_locked
-      return r
-    end
-    if #inside == 0 then
-      r.swarm_dir, r.key_locked, r.cert_expires = "empty", false, unobserved(node .. ": it has no swarm certificate")
-      return r
-    end
-    local locked, locked_why = lib.key_locked(ctx, node, root)
-    if locked == nil then locked = unobserved(node .. ": " .. tostring(locked_why)) end
-    r.swarm_dir, r.key_locked = "present", locked
-    r.joined_through, r.addresses = read_join_options(ctx, node, root)
-    r.cert_expires = pem and swarm.certificate_expiry(pem) or unobserved(node .. ": " .. tostring(pem_why or "swarm-node.crt is not a PEM certificate"))
-    return r
   end,
 }
 

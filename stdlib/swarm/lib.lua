@@ -190,7 +190,9 @@ end
 function lib.absent(s, keep)
   local r = {}
   for id, m in pairs(s.managers) do
-    if id ~= keep and not m.answers and not lib.is_replaced(s, id, m) then
+    local e = m.name and s.engines[m.name] or {}
+    local is_locked = e.local_state == "locked" and e.stored_id == id -- it cannot start its old swarm by itself
+    if id ~= keep and not m.answers and not is_locked and not lib.is_replaced(s, id, m) then
       r[lib.label(m, id)] = lib.attest_reason(s, m, "a manager")
     end
   end
@@ -483,14 +485,15 @@ end
 function lib.is_path(root) return type(root) == "string" and string.sub(root, 1, 1) == "/" end
 
 -- Whether the key file of a node is encrypted. Autolock encrypts this key on managers (https://docs.docker.com/engine/swarm/swarm_manager_locking/). → true,
--- false, or nil and the reason
+-- false, or nil and the reason. The third result is true while the engine uses a key that quorate has decrypted.
 function lib.key_locked(ctx, node, root)
   if not lib.is_path(root) then return nil, "the engine reports no root folder that quorate can read" end
-  local text, why = ctx.read(node, root .. "/swarm/certificates/swarm-node.key", 65536)
+  local node_key = library "swarm/node_key"
+  local text, why = ctx.read(node, root .. node_key.path, 65536)
   if not text then return nil, why end
-  if string.find(text, "ENCRYPTED", 1, true) then return true end
-  if string.find(text, "PRIVATE KEY", 1, true) then return false end
-  return nil, "swarm-node.key is not a PEM key"
+  if node_key.is_decrypted(text) then return true, nil, true end
+  local is_encrypted = node_key.is_encrypted(text)
+  return is_encrypted, is_encrypted == nil and "swarm-node.key is not a PEM key" or nil
 end
 
 return lib

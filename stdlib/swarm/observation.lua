@@ -43,13 +43,13 @@ observation.obstacle_to_forcing = func {
       return text.names(copies) .. " seem to be clones, because they have the same node ID " .. shared_id ..
         ". Switch off the copies, and leave the original on"
     end
-    local locked = keys(filter(s.engines, function(e) return e.answers and e.local_state == "locked" end))
-    if #locked > 0 then return lib.unlock_advice(locked) end
+    local locked = swarm.locked_engines(s)
+    if #locked > 0 and not swarm.needs_unlock_key(s) then return lib.unlock_advice(locked) end
     if swarm.has_quorum(s) then return "" end
     local majority, refusing = leaderless.majority(s), leaderless.refusing(s)
     if majority then
       return leaderless.majority_advice(s, majority) ..
-        (leaderless.have_moved(s, majority) and "" or ". The last resort is swarm/rebuild")
+        ((leaderless.have_moved(s, majority) or leaderless.may_have_moved(s, majority)) and "" or ". The last resort is swarm/rebuild")
     end
     if #refusing > 0 then return refusing[1] .. " " .. lib.no_report(s.engines[refusing[1]]) .. ". " ..
       leaderless.access_advice(refusing) end
@@ -110,6 +110,17 @@ observation.missing_address = func {
   call = function(message) return address.host(string.match(message or "", "listen tcp (%S+): bind: cannot assign requested address")) end,
 }
 
+-- The leader connects to each new manager (checkHealth in https://github.com/moby/swarmkit/blob/master/manager/state/raft/raft.go;
+-- https://github.com/docker/for-linux/issues/1450).
+observation.closed_port = func {
+  summary = "closed_port(error) → whether this error of an engine says that the managers cannot connect to it; and the address " ..
+    "of a manager to which the engine cannot connect, or nil",
+  call = function(message)
+    return lib.says({ message = message }, "could not connect to prospective new cluster member"),
+      string.match(message or "", "dial tcp (%S+:%d+):")
+  end,
+}
+
 -- quorate can only be sure about the address in a backup after an engine has started with this backup. It assumes that a locked engine reports no address.
 observation.restored_address_problem = func {
   summary = "restored_address_problem(swarm, name) → what to do if the address in the backup differs from the address of the machine, or \"\"",
@@ -122,6 +133,20 @@ observation.restored_address_problem = func {
     return "The backup was made at the address " .. wanted .. ". Give " .. name .. " this address" .. (in_site and "" or ", also in the site file") ..
       (missing and ", and restart its engine" or "") .. ". Then continue the run: " ..
       suggest("resume", "last", "--retry")
+  end,
+}
+
+observation.new_address = func {
+  summary = "new_address(swarm, name) → the address of this machine if it has lost its address in the swarm, otherwise nil",
+  call = function(s, name) return library "swarm/own_addresses".new_address(s.engines[name] or {}) end,
+}
+
+observation.obstacle_to_address = func {
+  summary = "obstacle_to_address(swarm, name, address, data_path_addr) → why a manager with these addresses cannot work on " ..
+    "this machine, and what to do; or \"\"",
+  call = function(s, name, addr, data)
+    local place = { address = addr, data_path_addr = data, before_force = true }
+    return s.engines[name] and library "swarm/own_addresses".find_problem(s.engines, name, place) or ""
   end,
 }
 
@@ -211,6 +236,9 @@ observation.quorum_problem = func {
     end
     local text, obstacle = "The swarm has no quorum (" .. tostring(s.quorum.why) .. "). ", swarm.obstacle_to_forcing(s)
     if obstacle ~= "" then return text .. obstacle end
+    if any(s.managers, function(m) return not m.name end) then
+      return text .. leaderless.missing_advice(s, "If you can, start ") .. ". Then run " .. suggest("diagnose")
+    end
     if #swarm.survivors(s) > 0 then return text .. "Use swarm/recover-quorum" end
     return text .. "Start the engine of one of its managers, or use swarm/restore with a backup"
   end,
@@ -223,7 +251,9 @@ end
 observation.instead_of_forcing = func {
   summary = "instead_of_forcing(swarm) → { text, fix }: why quorate does not force a new cluster, and what to do instead",
   call = function(s)
-    if not swarm.has_quorum(s) then return remedy(swarm.quorum_problem(s) .. ".") end
+    if not swarm.has_quorum(s) then
+      return remedy(swarm.quorum_problem(s) .. ".", #swarm.locked_engines(s) > 0 and "To unlock the managers", "swarm/unlock")
+    end
     local q, lost, broken = s.quorum, swarm.lost_managers(s), swarm.broken_links(s)
     local held = "The swarm has its quorum (" .. q.answering .. " of " .. q.voters ..
                  (q.voters == 1 and " manager is available)" or " managers are available, " .. q.needed .. " are needed)")

@@ -82,6 +82,12 @@ predictions.after_old_addresses_added = func {
       end
       if id and (m or name == ready) then s.nodes[id].state = "ready" end
     end
+    for id, m in pairs(s.managers) do
+      if not s.nodes[id] then
+        s.nodes[id] = lib.new_record(m.name, m, "manager", true, "down")
+        s.nodes[id].availability, s.nodes[id].labels, s.nodes[id].ghost = "active", {}, lib.is_replaced(s, id, m)
+      end
+    end
     lib.settle(s)
     return s
   end,

@@ -68,7 +68,8 @@ local function is_ready_worker(n) return n ~= nil and n.state == "ready" and n.r
 local function candidate(s, name, tasks)
   local e = s.engines[name]
   if swarm.can_join(s, name) then
-    return lib.node_item(s, name, "", { way = "join", stops = 0,
+    local _, old = find(s.nodes, function(n) return n.name == name and n.ghost end) -- its record has the labels
+    return lib.node_item(s, name, old, { way = "join", stops = 0,
       effort = e.swarm_dir == "empty" and effort.join or effort.join_unseen })
   end
   local id = e.node_id

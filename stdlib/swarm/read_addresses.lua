@@ -1,6 +1,6 @@
 -- An engine that forces a new cluster or joins a swarm uses only the addresses in the request, not its old ones (Init and Join in
 -- https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). The API does not return the listen address or the data path address
--- (https://docs.docker.com/reference/api/engine/). Both addresses are in docker-state.json (see read_join_options in internal.lua). If quorate cannot read this
+-- (https://docs.docker.com/reference/api/engine/). Both addresses are in docker-state.json (see read_engine_files.lua). If quorate cannot read this
 -- file, it takes the port from the engine's own entry in RemoteManagers. It then takes the data path address from the engine's endpoint in the network
 -- `ingress`. Docker Engine 20.10.24 returns this address as "Host IP", even without a quorum. Docker Engine 28.5.2 does not return it. The data path port is
 -- part of the swarm's state and survives a forced new cluster (seen on both versions).

@@ -24,13 +24,13 @@ records.node_records = func {
 -- quorate assumes that a worker looks for the managers only at the addresses that it knows. If all managers change their addresses while the worker is
 -- disconnected, the worker cannot find them and has to join again.
 records.stranded_workers = func {
-  summary = "stranded_workers(swarm[, names]) → the workers that answer quorate but are not connected to the swarm, as a list of {name, node_id, labels, availability}. The workers in `names` are included, too",
-  call = function(s, names)
+  summary = "stranded_workers(swarm[, names[, moved]]) → the workers that answer quorate but are not connected to the swarm, as a list of {name, node_id, labels, availability}. The workers in `names` are included, too, and the keys of the map `moved`",
+  call = function(s, names, moved)
     local r = list{}
     for name, e in pairs(s.engines) do
       local n = e.answers and e.node_id and s.nodes[e.node_id]
-      if n and not n.in_raft and n.role == "worker" and (n.state ~= "ready" or contains(names or {}, name)) then
-        r[#r + 1] = lib.node_item(s, name, e.node_id)
+      if n and not n.in_raft and n.role == "worker" and (n.state ~= "ready" or contains(names or {}, name) or (moved or {})[name]) then
+        r[#r + 1] = lib.node_item(s, name, e.node_id, { address = (moved or {})[name] })
       end
     end
     return r

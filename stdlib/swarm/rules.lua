@@ -9,7 +9,8 @@ rules.held_quorum = rule {
   needs = { "swarm" },
   why = "without a majority of its managers, a swarm starts no tasks and accepts no changes until managers return or a new cluster is forced",
   never = function(state, before, by)
-    if by == "event" or state.swarm.quorum.held or not before or not before.swarm or not before.swarm.quorum.held then return nil end
+    if by == "event" or not before or not before.swarm or not seen(before.swarm.quorum, "held") then return nil end
+    if state.swarm.quorum.held then return nil end
     return "the swarm loses its quorum (" .. swarm.picture(state.swarm) .. ")"
   end,
 }
@@ -99,13 +100,25 @@ rules.local_volume = rule {
   end,
 }
 
+-- Only the effects of swarm.force_new_cluster and swarm.join know the addresses of their step, so they make the comparison.
+rules.own_address = rule {
+  summary = "A node takes part in the swarm only with an address that its machine has, and sends from",
+  needs = { "swarm" },
+  why = "other nodes cannot join through a missing address, and overlay networks silently drop packets from a second address",
+  never = function(state, before)
+    local problem = state.swarm.address_problem
+    return problem and before and before.swarm and before.swarm.address_problem ~= problem and problem or nil
+  end,
+}
+
 -- Both 3 and 4 managers tolerate the loss of one manager.
 rules.odd_voters = rule {
   summary = "At the end the number of managers is odd",
   needs = { "swarm" },
   why = "an even number of managers tolerates no more failures than the odd number below it, and a network cut between two halves stops both halves",
   finally = function(state)
-    local n = state.swarm.quorum.voters
+    local n = seen(state.swarm.quorum, "voters")
+    if not n then return "the number of managers is not known" end
     if n % 2 == 1 then return nil end
     return "the swarm has " .. n .. " managers, an even number. It tolerates the loss of " .. math.max(0, (n - 1) // 2) .. " of them" ..
       (n > 0 and ", like a swarm with " .. n - 1 .. (n == 2 and " manager" or " managers") or "")
@@ -117,7 +130,7 @@ rules.quorum_at_end = rule {
   needs = { "swarm" },
   why = "without a majority of its managers, a swarm starts no tasks and accepts no changes",
   finally = function(state)
-    if state.swarm.quorum.held then return nil end
+    if seen(state.swarm.quorum, "held") then return nil end
     return "the swarm has no quorum (" .. swarm.picture(state.swarm) .. ")"
   end,
 }

@@ -89,13 +89,12 @@ sentences.describe_autolock = func {
     "\"unknown\", and what to do instead",
   call = function(survivor, state)
     if state == "on" then
-      return "The swarm is autolocked, so forcing a new cluster would make the engine of " .. survivor .. " inactive. " ..
-        "Unlock a majority of the old managers instead (run docker swarm unlock on each). The swarm then has its quorum " ..
-        "again. If their machines are lost, start their disks or backups on machines with the old addresses first."
+      return "The swarm is autolocked, so a new cluster can be forced on " .. survivor .. " only with the unlock key. The key " ..
+        "begins with SWMKEY-1-. Unlock a majority of the old managers instead, if you can start them."
     end
     return "quorate cannot find out on " .. survivor .. " whether the swarm is autolocked. Forcing a new cluster would make " ..
-      "the engine of an autolocked swarm inactive. If the swarm is autolocked, unlock a majority of the old managers " ..
-      "instead (run docker swarm unlock on each)."
+      "the engine of an autolocked swarm inactive. If the swarm is autolocked, quorate needs the unlock key, and " ..
+      "an ssh:// URL for root on " .. survivor .. " in the site file."
   end,
 }
 
@@ -113,6 +112,17 @@ sentences.describe_old_addresses = func {
   call = function(s, addresses)
     local moved = filter(swarm.address_changes(s, addresses).nodes, function(x) return x.old ~= x.address end)
     return table.concat(map(moved, function(x) return x.old .. " on " .. x.name end), ", ")
+  end,
+}
+
+sentences.unattested_managers = func {
+  summary = "unattested_managers(lost, attested) → { names, text } for the managers in `lost` of address_changes that could " ..
+    "return, and have no attestation",
+  call = function(lost, attested)
+    local open = filter(lost, function(x) return x.may_return and not contains(attested, x.name) end)
+    local places = map(open, function(x) return "The manager " .. x.name .. " is " .. x.last_seen .. ". " end)
+    return { names = map(open, "name"),
+             text = table.concat(places) .. "Start it first, and write its new URL into the site file." }
   end,
 }
 

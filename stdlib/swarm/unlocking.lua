@@ -1,5 +1,6 @@
--- Functions for the runbook swarm/unlock.
+-- Functions for locked managers: whether unlocking them is enough for a quorum, or a recovery needs the unlock key.
 
+local leaderless = library "swarm/leaderless"
 local unlocking = {}
 
 unlocking.locked_engines = func {
@@ -24,22 +25,45 @@ unlocking.engines_to_unlock = func {
   end,
 }
 
+local function count_available(s) return s.quorum.answering + #swarm.locked_engines(s) end
+
+unlocking.too_few_to_unlock = func {
+  summary = "too_few_to_unlock(swarm) → whether the managers that answer, locked or not, are known to be too few for a quorum",
+  call = function(s)
+    local needed = seen(s.quorum, "needed")
+    return not swarm.has_quorum(s) and needed ~= nil and s.quorum.voters > 0 and count_available(s) < needed
+  end,
+}
+
 -- An unlocked engine stays pending while the swarm has no quorum. In this state, it can neither leave the swarm nor force a new cluster (seen on Docker Engine
 -- 20.10.24).
 unlocking.obstacle_to_unlocking = func {
   summary = "obstacle_to_unlocking(swarm) → why the unlocked managers would have no quorum, and what to do; \"\" if quorate knows no reason",
   call = function(s)
-    local needed, off = seen(s.quorum, "needed"), list{}
-    if seen(s.quorum, "held") or not needed or s.quorum.voters == 0 then return "" end
-    local available = s.quorum.answering + #swarm.locked_engines(s)
-    if available >= needed then return "" end
-    for id, m in pairs(s.managers) do
-      local e = m.name and s.engines[m.name]
-      if not (e and e.answers) then off[#off + 1] = lib.label(m, id) end
-    end
-    return "Only " .. available .. " of " .. s.quorum.voters .. (available == 1 and " managers answers, and " or " managers answer, and ") .. needed .. " are needed for a quorum. " ..
-      (#off > 0 and "First start " .. table.concat(sorted(off), ", ") or "First repair the other managers")
+    if not swarm.too_few_to_unlock(s) then return "" end
+    local available = count_available(s)
+    return "Only " .. available .. " of " .. s.quorum.voters ..
+      (available == 1 and " managers answers, and " or " managers answer, and ") .. s.quorum.needed ..
+      " are needed for a quorum. " .. (leaderless.missing_advice(s, "First start ") or "First repair the other managers")
   end,
+}
+
+unlocking.needs_unlock_key = func {
+  summary = "needs_unlock_key(swarm) → whether managers are locked, and only a forced cluster or an only manager can lead",
+  call = function(s)
+    if swarm.has_quorum(s) or #swarm.locked_engines(s) == 0 then return false end
+    return swarm.too_few_to_unlock(s) or count(s.managers) == 1
+  end,
+}
+
+unlocking.site_lacks_quorum = func {
+  summary = "site_lacks_quorum(swarm) → whether the managers that answer are too few, and the site file lacks other managers",
+  call = function(s) return swarm.too_few_to_unlock(s) and any(s.managers, function(m) return not m.name end) end,
+}
+
+unlocking.is_complete = func {
+  summary = "is_complete(swarm) → whether the swarm has its quorum, and each manager is available",
+  call = function(s) return swarm.has_quorum(s) and #swarm.lost_managers(s) == 0 end,
 }
 
 return unlocking

@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # If a new cluster is forced on an autolocked survivor, its engine becomes "inactive", although its state is still on disk
-# (https://github.com/moby/moby/issues/36852, seen on Docker Engine 20.10.24). So quorate must never force a new cluster on an autolocked manager.
+# (https://github.com/moby/moby/issues/36852, seen on Docker Engine 20.10.24). So quorate must never force a new
+# cluster on a manager whose key is encrypted. unlock-key.bats has the recovery with the unlock key.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -11,7 +12,7 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-@test "the recovery of an autolocked swarm is refused before any change, and the survivor keeps its state" {
+@test "without the unlock key, the recovery of an autolocked swarm is refused before any change, and the survivor keeps its state" {
 	local node1
 	lab_up 3 --autolock
 	"$lab" kill node2 node3

@@ -79,23 +79,40 @@ new_desk() {
 	typed=0
 }
 
+# Runs each command of the last screen that has the form "on NODE, run: ip … VERB …".
+run_on_machines() {
+	local command node
+	said "$screen" | tr -s ' \n' ' ' | grep -oE "on node[0-9], run: ip (address|route) $1 [^)]*\)" | sort -u >"$desk/commands"
+	[[ -s $desk/commands ]] || return
+	while IFS= read -r command; do
+		node=${command#on } node=${node%%,*}
+		echo "# on $node: ${command#*run: }" >&3
+		nsenter --net="/run/netns/qlab$QUORATE_LAB_NET-$node" sh -c "${command#*run: }"
+	done <"$desk/commands"
+}
+
 # type_in COMMAND: runs a command line in a shell. Sets `screen` to the name of its output, and `began` to its start time. There
-# is no terminal, so --yes stands for the operator's answers. --yes never attests a machine.
+# is no terminal, so --yes stands for the operator's answers. --yes never attests a machine. The operator
+# fills in the file with the unlock key, and adds and removes old addresses when a run asks for it.
 type_in() {
-	local line=$1 status=0
+	local line=${1/key_file=FILE/key_file=$QUORATE_LAB/unlock-key} status=0 pid has_added=
 	[[ $line != 'quorate run '* ]] || line+=' --yes'
 	typed=$((typed + 1)) began=$EPOCHSECONDS
 	printf -v screen 'command-%02d' "$typed"
 	echo "# $line" >&3
 	(cd "$desk" && HOME=$desk XDG_STATE_HOME=$desk NO_COLOR=1 PATH=$desk/bin:$PATH timeout --kill-after=10 900 bash -c "$line") \
-		>"$BATS_FILE_TMPDIR/$screen.out" 2>&1 </dev/null 3>&- || status=$?
+		>"$BATS_FILE_TMPDIR/$screen.out" 2>&1 </dev/null 3>&- &
+	pid=$!
+	while sleep 0.3 && kill -0 "$pid" 2>/dev/null; do [[ $has_added ]] || ! run_on_machines add || has_added=yes; done
+	wait "$pid" || status=$?
+	[[ ! $has_added ]] || run_on_machines del
 	echo "$status" >"$BATS_FILE_TMPDIR/$screen.rc"
 }
 
 # Prints the commands that the last screen suggests. The log of a run, which has a time on each line, does not count.
 suggested() {
 	said "$screen" | sed -E '/^[0-9:]{8}  /d' | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
-		grep -oE 'quorate (diagnose|plan|run) [^()]*$' | tr -s ' ' || true
+		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -v '^quorate diagnose again' | tr -s ' ' || true
 }
 
 # follow [REGEX]: types the first suggested command, until a run or a diagnosis ends with status 0. If several commands are
@@ -110,12 +127,12 @@ follow() {
 		[[ $line ]] || { echo "$screen suggests no command"; return 1; }
 		((typed < 16)) || { echo "too many commands"; return 1; }
 		type_in "$line"
-		forced_at=$(said "$screen" | awk '$2 == "ok" && $3 == "force" { print $1 }')
+		forced_at=$(said "$screen" | awk '$2 == "ok" && ($3 == "force" || $3 == "autolocked.rebuild") { print $1 }')
 		# shellcheck disable=SC2034
 		[[ ! $forced_at ]] || quorum_after=$((($(date -ud "$forced_at" +%s) - began + 86400) % 86400))
 		case $(cut -d' ' -f2 <<<"$line"):$(status_of "$screen") in
 		run:0 | diagnose:0) [[ $later ]] || return 0; next=$later later='' ;;
-		plan:0 | diagnose:1 | run:11) ;;
+		new:0 | plan:0 | diagnose:1 | run:11) ;;
 		*) echo "'$line' ended with status $(status_of "$screen")"; return 1 ;;
 		esac
 	done

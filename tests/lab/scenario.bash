@@ -304,3 +304,24 @@ install_systemctl() {
 	chmod +x "$QUORATE_LAB/bin/systemctl"
 	"$lab" ssh "$1" mount --bind "$QUORATE_LAB/bin" /usr/local/bin
 }
+
+# move_machine NODE ADDRESS: replaces the address of a machine that is off. An engine of the lab listens on the node's old
+# address, so it can start only with ip_nonlocal_bind (ip(7)).
+move_machine() {
+	local ns=qlab$QUORATE_LAB_NET-$1
+	ip netns exec "$ns" sysctl -qw net.ipv4.ip_nonlocal_bind=1
+	ip -n "$ns" address flush dev eth0 scope global
+	ip -n "$ns" address add "$2/24" dev eth0
+	ip -n "$ns" route add default via "10.99.$QUORATE_LAB_NET.254"
+	echo "$2 $(<"$QUORATE_LAB/ssh/host_$1.pub")" >>"$QUORATE_LAB/ssh/known_hosts"
+}
+
+# has_no_plain_key MANAGER...: fails if a disk has a private key of the swarm without encryption. The mounts of a node are not
+# visible here, so this function sees the disk.
+has_no_plain_key() {
+	local node
+	for node; do
+		grep -qs 'BEGIN ENCRYPTED' "$QUORATE_LAB/$node"/data/swarm/certificates/swarm-node.key || return
+		same "" eval 'grep -rls "BEGIN PRIVATE KEY" "$QUORATE_LAB/$node"/data{/swarm*/certificates,.*} || true' || return
+	done
+}

@@ -63,7 +63,8 @@ end)
 
 test("wrong names and addresses are refused", function()
   refused("node9 is not a manager that answers", nil, { node9 = "10.0.1.9" })
-  refused("node4 is not a manager that answers", nil, { node4 = "10.0.1.9" })
+  refused("Remove its name", function(s) s.engines.node4.node_id = nil end, { node4 = "10.0.1.9" })
+  same("10.0.1.9", swarm.address_changes(state(), { node4 = "10.0.1.9" }).workers.node4)
   refused("cannot use the new address of node1: 127.0.0.1", nil, { node1 = "127.0.0.1" })
 end)
 

@@ -298,4 +298,71 @@ test("the CA is not rotated under UCP, or if it is a custom CA", function()
   assert(obstacle(function(s) s.cluster.custom_ca = true end):find("custom CA", 1, true))
 end)
 
+local function all_findings(change)
+  local r = {}
+  for _, code in ipairs(all) do
+    for _, f in ipairs(swarm[code].when(state(change), now) or {}) do r[#r + 1] = f end
+  end
+  return r
+end
+
+test("directly after a force, one finding says that the swarm is settling", function()
+  local r = all_findings(function(s)
+    s.quorum = { held = true, voters = 1, needed = 1, answering = 1, unknown_for = 5 }
+    s.services.web = { mode = "replicated", desired = 3, running = 1, spread = {} }
+    for i = 2, 3 do
+      s.managers["id" .. i], s.nodes["id" .. i].in_raft, s.nodes["id" .. i].state = nil, false, "unknown"
+      s.engines["node" .. i].local_state, s.engines["node" .. i].leader = "pending", nil
+    end
+  end)
+  same(1, #r)
+  same("The swarm is settling after an election or a forced cluster", r[1].what)
+end)
+
+test("a node that has been unknown for long hides no other fault", function()
+  local r = all_findings(function(s)
+    s.quorum.unknown_for, s.nodes.id3.state = 600, "unknown"
+    s.services.web = { mode = "replicated", desired = 3, running = 1, spread = {} }
+  end)
+  same(2, #r)
+end)
+
+test("a leader that registers no node needs a restart, and no reset", function()
+  local r = all_findings(function(s)
+    for i = 1, 3 do s.nodes["id" .. i].state, s.engines["node" .. i].local_state = i == 1 and "down" or "unknown", "pending" end
+    s.services.web = { mode = "replicated", desired = 3, running = 0, spread = {} }
+  end)
+  same(1, #r)
+  same(nil, r[1].fix)
+  same(1, r[1].advice:find("Restart the engine of node1", 1, true))
+end)
+
+test("an error about the port of the managers names the port", function()
+  local function advice(error)
+    return swarm.engine_error.when(state(function(s)
+      s.engines.node3.local_state, s.engines.node3.error = "error", error
+    end), now)[1].advice
+  end
+  assert(advice("could not connect to prospective new cluster member using its advertised address"):find("Open TCP port 2377"))
+  assert(advice("Error while dialing: dial tcp 10.0.0.1:2400: i/o timeout"):find("manager at 10.0.0.1:2400", 1, true))
+end)
+
+test("empty machines take the place of lost nodes, if their records have labels", function()
+  local function fixes(labels)
+    local r = swarm.stale_record.when(state(function(s)
+      s.quorum = { held = true, voters = 1, needed = 1, answering = 1 }
+      for i = 2, 3 do
+        local name = "node" .. i
+        s.managers["id" .. i] = nil
+        s.nodes["id" .. i] = { name = name, host = name, role = "manager", state = "down", ghost = true, why = "it has left" }
+        s.engines[name] = { answers = true, local_state = "inactive", swarm_dir = "empty", host = name, members = {} }
+      end
+      s.nodes.id2.labels = labels
+    end), now)
+    return r[1].fix.runbook .. " " .. table.concat((r[1].fix.inputs or {}).nodes or {}, ",") .. " " .. #r
+  end
+  same("swarm/reset-node node2,node3 1", fixes{ zone = "a" })
+  same("swarm/clean-nodes  2", fixes{})
+end)
+
 H.run()

@@ -22,6 +22,8 @@ int site_update(struct app *c);
 struct machine {
     const char *id;             /* ID of the node, or "" if the engine reports no ID */
     const char *host, *address; /* NULL if unknown. `address` is also NULL if other machines cannot use it, as with 127.0.0.1 */
+    const char *new_address;    /* the address of the machine, if it has lost `address`; otherwise NULL */
+    const char *note;           /* a sentence about these addresses, or NULL */
     bool manager;
     const struct val *labels;   /* can be NULL */
     const char *name;           /* the name in the site file, which machines_name sets */
@@ -42,6 +44,9 @@ struct machines {
     struct machine **items; /* items[0] is the machine whose engine quorate asked first */
     size_t n, cap;
 };
+
+/* Whether other machines can use the address or host name. Returns false for loopback, link-local and unspecified addresses. */
+bool machine_is_useful_address(const char *address);
 
 /* Reads an engine's answer to GET /info. Adds the machine of the engine, and the managers that the answer lists. Returns the machine of the engine. */
 struct machine *machines_add_info(struct machines *all, const struct val *info);

@@ -13,8 +13,7 @@ static bool is_host_name(const char *host) {
     return host && *host && *host != '-' && *host != '.' && !host[strspn(host, letters)] && strcasecmp(host, "localhost") != 0;
 }
 
-/* Whether other machines can use the address or host name. Returns false for loopback, link-local and unspecified addresses. */
-static bool is_useful(const char *address) {
+bool machine_is_useful_address(const char *address) {
     struct in_addr v4;
     struct in6_addr v6;
     if (!address)
@@ -35,7 +34,7 @@ static const char *address_in(struct arena *a, const char *text) {
         host = arena_strndup(a, text + 1, strcspn(text + 1, "]"));
     else if (colon && strchr(text, ':') == colon)
         host = arena_strndup(a, text, (size_t)(colon - text));
-    return is_useful(host) ? host : NULL;
+    return machine_is_useful_address(host) ? host : NULL;
 }
 
 static struct machine *machine_of(struct machines *all, const char *id) {
@@ -244,7 +243,7 @@ const struct val *machine_val(struct arena *a, const struct machine *m, const st
     if (way)
         val_map_set(a, v, "engine", val_str(a, way));
     if (m->address)
-        val_map_set(a, v, "address", val_str(a, m->address));
+        val_map_set(a, v, "address", val_str(a, m->new_address ? m->new_address : m->address));
     if (way && tls->is_on && !strncmp(way, "tcp://", 6)) {
         struct val *files = val_map_new(a);
         if (tls->ca)
@@ -283,6 +282,8 @@ void machines_print(const struct machines *all, const char *site, const char *mi
         struct buf text = BUF_INIT;
         for (size_t k = 0; !m->way && k < m->nways; k++)
             add_comment(out, "  ", arena_printf(a, "no answer: %s", m->whys[k]));
+        if (m->note)
+            add_comment(out, "  ", m->note);
         if (!m->nways)
             add_comment(out, "  ", "no answer: the address of this machine is not known");
         yaml_print(val_map_with(a, val_map_new(a), m->name, machine_val(a, m, tls)), &text);

@@ -2,9 +2,11 @@
 
 #include "base/redact.h"
 #include "docker/engine_choice.h"
+#include "docker/site/machine_facts.h"
 #include "ui/out.h"
 #include "value/json.h"
 
+#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -107,14 +109,40 @@ static void list_others(struct search *s, const char *engine, const struct val *
         else if (!s->nodes_why)
             s->nodes_why = error;
     }
+    if (!s->nodes_why && !strcmp(val_get_str(swarm, "LocalNodeState", ""), "locked"))
+        s->nodes_why = "the swarm is locked";
     if (!s->first_member && *val_get_str(swarm, "NodeID", ""))
         s->first_member = engine;
+}
+
+static bool is_ip_address(const char *host) {
+    struct in6_addr any;
+    return inet_pton(AF_INET, host, &any) == 1 || inet_pton(AF_INET6, host, &any) == 1;
+}
+
+/* The swarm keeps the address of a node for ever, but the machine can get another one. Call this when m->way has answered. */
+static void compare_addresses(struct search *s, struct machine *m, const char *engine, const struct val *info) {
+    struct arena *a = s->c->arena;
+    struct endpoint url;
+    const char *why;
+    if (!m->address || !endpoint_parse(a, m->way, &url, &why) || (url.kind != ENDPOINT_UNIX && !strcmp(url.host, m->address)))
+        return;
+    const char *present = machine_present_address(s->c, engine, info, m->address);
+    if (present && strcmp(present, m->address) != 0) {
+        m->new_address = present;
+        m->note = arena_printf(a, "The swarm knows this machine at %s, but it has the address %s now", m->address, present);
+    } else if (!present && url.kind != ENDPOINT_UNIX && is_ip_address(url.host) && machine_is_useful_address(url.host)) {
+        m->note = arena_printf(a, "The swarm knows this machine at %s. If it has only %s now, correct its `address`", m->address,
+                               url.host);
+    }
 }
 
 /* Checks the answer from one URL of a machine, because another machine could be using the URL now. */
 static void judge(struct search *s, struct machine *m, size_t way, const struct answer *an) {
     struct arena *a = s->c->arena;
-    const char *id = val_get_str(val_get(an->body, "Swarm"), "NodeID", "");
+    const char *engine = engine_of(s, m, way);
+    const struct val *info = machine_complete_info(s->c, engine, an->body);
+    const char *id = val_get_str(val_get(info, "Swarm"), "NodeID", "");
     if (*id && m->is_peer)
         machine_identify(&s->all, m, id);
     if (m->is_duplicate)
@@ -127,10 +155,11 @@ static void judge(struct search *s, struct machine *m, size_t way, const struct 
     } else if (!m->way) {
         m->way = m->ways[way];
         if (*id)
-            machines_add_info(&s->all, an->body);
+            machines_add_info(&s->all, info);
         else
-            m->host = val_get_str(an->body, "Name", m->host);
-        list_others(s, engine_of(s, m, way), an->body);
+            m->host = val_get_str(info, "Name", m->host);
+        compare_addresses(s, m, engine, info);
+        list_others(s, engine, info);
     }
 }
 
@@ -223,13 +252,15 @@ bool search_first(struct search *s) {
         diag_hint(c->err, d, "choose another engine of the swarm with --from");
         return false;
     }
-    struct machine *self = machines_add_info(&s->all, an->body);
+    const struct val *info = machine_complete_info(c, c->choice.name, an->body);
+    struct machine *self = machines_add_info(&s->all, info);
     self->asked = true;
     self->way = self->ways[self->nways++] = s->from.url;
     if (!self->address && s->from.kind != ENDPOINT_UNIX && strcmp(s->from.host, "localhost") && strncmp(s->from.host, "127.", 4) && strcmp(s->from.host, "::1"))
         self->address = s->from.host;
     s->state = val_get_str(val_get(an->body, "Swarm"), "LocalNodeState", "inactive");
-    list_others(s, c->choice.name, an->body);
+    compare_addresses(s, self, c->choice.name, info);
+    list_others(s, c->choice.name, info);
     return true;
 }
 
@@ -260,7 +291,8 @@ size_t search_site(struct search *s) {
             wait_all(s);
     }
     for (size_t i = 0; i < site->nnodes; i++) {
-        const struct val *info = answers[i] ? answers[i]->body : NULL, *swarm = val_get(info, "Swarm");
+        const struct val *info = answers[i] ? machine_complete_info(s->c, site->nodes[i].name, answers[i]->body) : NULL;
+        const struct val *swarm = val_get(info, "Swarm");
         if (!info)
             continue;
         answered++;
@@ -296,7 +328,7 @@ const char *search_gap_text(const struct search *s) {
         return NULL;
     if (!strcmp(s->state, "inactive"))
         return "The engine is not in a swarm, so it knows no other machines.";
-    if (!strcmp(s->state, "locked"))
+    if (!strcmp(s->state, "locked") && !s->first_member)
         return "The swarm is locked, so the engine does not name the other machines. Add these machines by hand, or unlock "
                "the swarm (docker swarm unlock) and run: quorate new site --update";
     const char *why = s->nodes_why ? s->nodes_why : "no manager answers";
@@ -326,6 +358,8 @@ void search_print_table(const struct machines *all, struct buf *out) {
         const struct machine *m = all->items[i];
         buf_printf(out, "  %-*s  %s%s\n", (int)width, m->name, m->way ? "answers    " : m->nways ? "NO ANSWER" : "NO ANSWER  the address is not known",
                    m->way ? m->way : "");
+        if (m->note)
+            buf_printf(out, "%*s%s\n", (int)width + 4, "", m->note);
         for (size_t k = 0; !m->way && k < m->nways; k++) {
             buf_addrep(out, ' ', width + 4);
             buf_add_visible(out, m->whys[k], strlen(m->whys[k]));

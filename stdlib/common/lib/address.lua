@@ -58,6 +58,20 @@ function lib.host_key(addr)
   return host and spelled_out(host)
 end
 
+-- Whether the host of an address is an IP address, and not a name.
+function lib.is_ip(addr)
+  local host = lib.host_key(addr) or ""
+  return string.find(host, "^%d+%.%d+%.%d+%.%d+$") ~= nil or string.find(host, "^[%x:]+:%x+$") ~= nil
+end
+
+-- Whether the host of an address is an IPv4 address outside the private and link-local networks (RFC 1918, 3927 and 6598).
+function lib.is_public(addr)
+  local a, b = string.match(lib.host_key(addr) or "", "^(%d+)%.(%d+)%.%d+%.%d+$")
+  a, b = tonumber(a or ""), tonumber(b or "")
+  if not a or a == 10 or a == 192 and b == 168 or a == 169 and b == 254 then return false end
+  return not (a == 172 and b >= 16 and b < 32 or a == 100 and b >= 64 and b < 128)
+end
+
 -- Whether two addresses have the same host. false if lib.host returns nil for one of them.
 function lib.same_host(a, b)
   a = lib.host_key(a)

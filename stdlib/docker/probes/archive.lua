@@ -27,6 +27,7 @@ return probe {
     format = text("tar, tar.gz, zip, openpgp or unknown"), encrypted = flag("the file is an OpenPGP message"),
     version = text("version of the product"), cluster_id = text("ID of the swarm that was backed up"), node = text("node that the backup was made on"),
     address = text("address of the node when the backup was made"), engine = text("version of the node's engine when the backup was made"),
+    data_path_addr = text("the node's separate address for container traffic, if it had one"),
     replica = text("ID of the replica of DTR that was backed up"),
     http_port = { type = "integer", description = "published HTTP port of this replica" },
     https_port = { type = "integer", description = "published HTTPS port of this replica" },
@@ -57,6 +58,8 @@ return probe {
       r.replica, r.http_port, r.https_port = m.replica, m.http_port, m.https_port
       if type(m.created) == "number" then r.age = math.max(0, (ctx.now() - m.created) / 1000) end
     end
+    r.data_path_addr = string.match(values(a.members)[1] or "", '"DataPathAddr"%s*:%s*"([^"]+)"')
+    if a.swarm_key then r.unlock_key = library "swarm/node_key".is_encrypted(a.swarm_key) == true end
     r.why = with.file .. ": " .. (r.encrypted and "encrypted" or a.format .. ", " .. a.entries .. " entries") .. ", " ..
       (r.kind == "unknown" and "a backup of an unknown kind" or "a backup of " .. r.kind .. (r.version and " " .. r.version or ""))
     return r

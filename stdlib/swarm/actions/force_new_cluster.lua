@@ -6,9 +6,9 @@
 -- (https://github.com/moby/moby/issues/36852). On a worker, the engine may hang (https://github.com/moby/moby/pull/34881).
 -- The engine removes the containers of its own tasks, and the swarm then starts new tasks (seen on Docker Engine 20.10.24).
 
-local address = library "common/address"
+local address, own_addresses = library "common/address", library "swarm/own_addresses"
 
-local unlock = "Unlock a majority of the old managers (docker swarm unlock). The swarm then has its quorum again."
+local unlock = "Unlock a majority of the old managers (docker swarm unlock), or give swarm/recover-quorum the input key_file."
 
 -- The effect of forcing a new cluster. → false if the engine refuses it
 local function forced(state, with)
@@ -16,12 +16,15 @@ local function forced(state, with)
   local e = s.engines[with.node]
   if not e or not e.answers or not e.control then return false end
   local id = e.node_id or lib.future_id(with.node)
+  s.address_problem = own_addresses.find_problem(s.engines, with.node, { address = with.advertise_addr or e.address,
+    data_path_addr = with.data_path_addr or (e.addresses or {}).data_path_addr, before_force = true })
+  e.address = address.host(with.advertise_addr) or e.address
   local old, nodes = keys(s.managers), {}
   for other, m in pairs(s.managers) do
     nodes[other] = lib.new_record(m.name, m, "manager", other == id, "unknown")
     nodes[other].addr = address.host(m.addr)
     local engine = m.name and s.engines[m.name]
-    if engine and engine.answers and engine.node_id ~= other then
+    if engine and engine.answers and engine.node_id ~= other and engine.local_state ~= "locked" then
       nodes[other].ghost, nodes[other].why = true, m.name .. " has another node ID now"
     end
     if other ~= id then lib.leave_behind(state, other, m, copy(old)) end
@@ -116,6 +119,7 @@ return action {
       local s = state.swarm
       local e = s.engines[with.node]
       if not e or not e.answers or not e.control or s.cluster.autolock == "off" or seen(e, "key_locked") == false then return false end
+      if e.key_decrypted then return false end
       local m = e.node_id and s.managers[e.node_id]
       if m then m.answers, m.members = false, list{} end
       e.local_state, e.control, e.node_id, e.leader, e.error, e.members, e.swarm_dir = "inactive", false, nil, nil, nil, {}, "present"
@@ -130,8 +134,10 @@ return action {
     local s = state.swarm
     local e = s.engines[with.node]
     if not e or not e.answers then return "pending" end
+    if e.local_state == "locked" then return false end -- after swarm.decrypt_key, a forced cluster has its quorum again
     if s.quorum.held and s.leader == e.node_id and s.quorum.voters == 1 then return { node_id = e.node_id } end
-    if e.local_state == "pending" then return "pending" end
+    -- An engine that has started without a quorum is pending, too. It still lists the other managers.
+    if e.local_state == "pending" and not (e.control and count(e.members) > 1) then return "pending" end
     return false
   end,
 
@@ -140,19 +146,27 @@ return action {
     local answer, its = lib.info(ctx, node, 30)
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     local state = its.LocalNodeState or "inactive"
-    if state == "locked" then return ctx.fail(node .. ": its engine is locked, so quorate cannot force a new cluster. " .. unlock) end
+    if state == "locked" then
+      return ctx.fail(node .. ": its engine is locked, perhaps after a restart, so quorate cannot force a new cluster. " ..
+        (with.autolock == "on" and "A retry of the run decrypts its key again." or unlock))
+    end
     if state ~= "active" and state ~= "pending" then
       return ctx.fail(node .. ": the state of its engine is '" .. state .. "', not 'active' or 'pending', so forcing could create a new, empty swarm")
     end
     if not its.ControlAvailable then return ctx.fail(node .. ": its engine does not report that it is a manager, so quorate does not force a new cluster there") end
     local files = swarm.read_engine_files(ctx, node, answer.body)
     local locked = seen(files, "key_locked")
-    if locked then return ctx.fail(node .. ": its swarm key is encrypted (autolock), so forcing would make the engine inactive. " .. unlock) end
+    if locked and not files.key_decrypted then
+      return ctx.fail(node .. ": its swarm key is encrypted (autolock), so forcing would make the engine inactive. " .. unlock)
+    end
     if locked == nil and with.autolock ~= "off" then
       return ctx.fail(node .. ": quorate cannot see whether the swarm is autolocked. Forcing would make the engine of an autolocked swarm inactive. If you know that autolock is off, set autolock: \"off\"")
     end
     local place = addresses(ctx, node, answer.body, files, with)
     if not place.AdvertiseAddr then return ctx.fail(node .. ": its address in the swarm is not known. Set the input `advertise_addr`") end
+    if files.key_decrypted then -- without these fields, the request switches autolock off
+      place.AutoLockManagers, place.Spec = true, { EncryptionConfig = { AutoLockManagers = true } }
+    end
     swarm.confirm_quorum_loss(ctx, node)
     ctx.progress("forcing")
     local engine = ctx.docker(node)

@@ -3,6 +3,7 @@
 -- (swarmConnectTimeout in https://github.com/moby/moby/blob/master/daemon/cluster/cluster.go).
 
 local address, merge, moves = library "common/address", library "merge", library "swarm/moves"
+local own_addresses = library "swarm/own_addresses"
 
 -- Members of Raft, by ID.
 local function voters(s)
@@ -20,11 +21,29 @@ local function elsewhere(s) return moves.certain(s, s.leader) ~= nil end
 -- reads.
 local function was(state, before) return (before or state).swarm end
 
+-- Why the node must not join with its addresses, or nil. While the managers also have their old addresses, a machine can have
+-- two source addresses.
+local function find_address_problem(engines, with)
+  return own_addresses.find_problem(engines, with.node, { address = with.advertise_addr or engines[with.node].site_address,
+                                                          data_path_addr = with.data_path_addr,
+                                                          ignore_source = with.old_addresses })
+end
+
+-- The same for a machine that has appeared after planning. The manager `via` stands for the other nodes.
+local function check_addresses(ctx, with, via)
+  if not ctx.nodes[with.node].shell or contains(ctx.run.accepted or {}, "swarm.own_address") then return end
+  local engines = {}
+  for _, name in ipairs{ with.node, via } do engines[name] = swarm.read_engine(ctx, name) end
+  own_addresses.read(ctx, engines)
+  local problem = find_address_problem(engines, with)
+  if problem then ctx.fail(problem) end
+end
+
 local function member(s, e, with, id, state)
   local role = with.role or "manager"
   local n = lib.new_record(with.node, e, role, role == "manager", state)
   n.availability, n.labels, n.ghost = with.availability or "active", copy(with.labels or {}), false
-  if role == "manager" then n.addr = with.advertise_addr or n.addr end
+  n.addr = with.advertise_addr or n.addr
   s.nodes[id] = n
 end
 
@@ -121,8 +140,12 @@ return action {
     if not possible(old, old.engines[with.node]) or old.split or (manager and not with.old_addresses and elsewhere(old)) then return false end
     local s = state.swarm
     local id, e = lib.future_id(with.node), s.engines[with.node]
+    s.address_problem = e.machine and find_address_problem(old.engines, with) or nil
     member(s, e, with, id, "ready")
     e.answers, e.local_state, e.node_id, e.control, e.error = true, "active", id, manager, nil
+    if e.machine then -- quorate will read both facts
+      e.address, e.joined_through = address.host(with.advertise_addr) or e.address, s.managers[s.leader].addr
+    end
     e.cluster_id = manager and s.cluster.id or nil -- in the probe's state, only managers have a cluster ID
     if e.swarm_dir ~= "unknown" then e.swarm_dir = "present" end -- if quorate cannot read the folder now, it cannot read it after the join
     e.members = map(voters(s), function(m) return m.addr end)
@@ -247,6 +270,7 @@ return action {
           ". The manager's address has changed, or its state was restored from another machine. The join would time out, and the swarm could lose its quorum. Give " .. via .. " the address " .. told)
       end
     end
+    check_addresses(ctx, with, via)
     library "swarm/old_networks".wait_for_removal(ctx, node, engine)
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end

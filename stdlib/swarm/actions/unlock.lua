@@ -11,28 +11,14 @@ local function find_record(records, name)
   end
 end
 
--- If no engine reports the managers, each locked engine counts as a manager, because only managers can be locked
--- (https://docs.docker.com/engine/swarm/swarm_manager_locking/).
-local function assume_managers(s)
-  for name, e in pairs(s.engines) do
-    if e.answers and e.local_state == "locked" then
-      s.managers[lib.future_id(name)] = { name = name, host = e.host, addr = library "common/address".with_port(e.address, 2377), answers = false, in_raft = true,
-                                          reachability = "unknown", members = list{} }
-    end
-  end
-end
-
 -- The keys to try, as functions that return a key, or nil and the reason. The swarm's current key does not unlock an engine that was off when the key was
 -- changed (https://docs.docker.com/engine/swarm/swarm_manager_locking/#rotate-the-unlock-key).
 local function find_keys(ctx, with)
   return {
     function()
       if not with.key_file then return nil, "the input key_file is not set" end
-      local text, why = ctx.text(with.key_file, 4096)
-      local key = text and string.match(text, "%S+")
-      if text and not key then why = with.key_file .. " is empty" end
-      if not key then return nil, why end
-      return ctx.secret(key)
+      local key, why = library "swarm/node_key".read_unlock_key(ctx, with.key_file)
+      return key, not key and why or nil
     end,
     function()
       local via, engine = lib.spokesman(ctx, with.node, true)
@@ -62,8 +48,11 @@ return action {
     local e = s.engines[with.node]
     if not e or not e.answers then return false, "its engine does not answer" end
     if e.local_state ~= "locked" then return { node_id = e.node_id or "" } end
-    if next(s.managers) == nil then assume_managers(s) end
-    local id, m = find_record(s.managers, with.node)
+    if next(s.managers) == nil then -- only the unlocked engine can name the other managers
+      e.local_state, e.control, e.node_id = "pending", true, lib.future_id(with.node)
+      return { node_id = e.node_id }
+    end
+    local m, id = library "swarm/identity".member_of(s, with.node)
     id = id or find_record(s.nodes, with.node) or lib.future_id(with.node)
     e.local_state, e.control, e.node_id, e.error = "active", m ~= nil, id, nil
     e.members = map(s.managers, function(o) return o.addr end)

@@ -2,7 +2,16 @@
 -- has to rename two folders.
 -- This step also requires the approval and the attestations of a restore, so that quorate requests them before it stops the engine.
 
-local control = library "swarm/engine_control"
+local control, node_key = library "swarm/engine_control", library "swarm/node_key"
+
+-- → why the unlock key does not fit the backup, or nil
+local function check_unlock_key(ctx, with)
+  local key = with.key_file and library "docker".read_archive(ctx, with.file).swarm_key
+  if not with.key_file or key and not node_key.is_encrypted(key) then return nil end
+  if not key then return "quorate found no swarm/certificates/swarm-node.key in " .. with.file end
+  local _, why = node_key.decrypt(ctx, key, "the backup " .. with.file, with.key_file)
+  return why
+end
 
 return action {
   summary  = "Unpack the swarm folder of a backup on its node, beside the folder in use",
@@ -10,6 +19,7 @@ return action {
   timeout  = "35m",
   inputs   = { node = { type = "node", required = true, description = "the node that the backup was made on" },
                file = { type = "path", required = true, description = "tar.gz or tar of a swarm folder, on this machine" },
+               key_file = { type = "path", exists = true, description = "file with the unlock key, which must fit the backup" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" } },
   changes  = list{},
   needs    = { "swarm" },
@@ -20,8 +30,10 @@ return action {
   attests = function(state, with) return control.attests(state, with) end,
   effect = function() end,
 
+  preview = function(ctx, with) return { missing = check_unlock_key(ctx, with) } end,
+
   run = function(ctx, with)
-    local why = control.unpack(ctx, with.node, with.file, with.root)
+    local why = check_unlock_key(ctx, with) or control.unpack(ctx, with.node, with.file, with.root)
     return why and ctx.fail(why) or {}
   end,
 }

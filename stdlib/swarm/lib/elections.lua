@@ -45,4 +45,15 @@ function lib.count(ctx, engines, leader)
   return most > 0 and most or nil
 end
 
+-- The seconds since the last change of a record whose state is `unknown`, or nil if no record has this state. An election
+-- changes all records that are not `down`.
+function lib.unknown_for(ctx, engines, leader)
+  local newest
+  for _, n in ipairs(leader.nodes) do
+    local at = (n.Status or {}).State == "unknown" and swarm.parse_time(n.UpdatedAt)
+    if at then newest = math.max(newest or at, at) end
+  end
+  return newest and math.max(0, engine_time(ctx, engines[leader.named_by[1]]) - newest // 1000)
+end
+
 return lib

@@ -5,7 +5,15 @@ local lib = {}
 -- The node ID of an engine, or nil if it is not known. `e`: an engine of the state. An engine with an expired certificate reports
 -- its node ID only in its error: "certificate (1 - ID) not valid after" (seen on Docker Engine 20.10.24).
 function lib.node_id(e)
+  if e.local_state == "locked" then return e.stored_id end
   return e.node_id or string.match(tostring(e.error), "certificate %(1 %- (%w+)%)")
+end
+
+-- The record in s.managers and the node ID of the engine `name`, or nil.
+function lib.member_of(s, name)
+  local own = lib.node_id(s.engines[name])
+  if own then return s.managers[own], own end
+  return find(s.managers, function(m) return m.name == name end)
 end
 
 -- Whether the engine `e` may have the state of the node `id`, although it reports no node ID. An engine that is locked or has an

@@ -38,6 +38,26 @@ function lib.access_advice(names)
     text.plural(#names, "it", "them") .. " off"
 end
 
+-- What to do about the managers that do not answer, or nil if all answer. `start`: the words before the names of the machines.
+function lib.missing_advice(s, start)
+  local off, unlisted, r = list{}, list{}, list{}
+  for _, m in pairs(s.managers) do
+    if not m.name then
+      unlisted[#unlisted + 1] = address.host(m.addr) or "an unknown address"
+    elseif not (s.engines[m.name] or {}).answers then
+      off[#off + 1] = m.name
+    end
+  end
+  if #off > 0 then r[1] = start .. table.concat(sorted(off), ", ") end
+  if #unlisted > 0 then
+    r[#r + 1] = "The site file lacks " .. text.plural(#unlisted, "the manager at ", "the managers at ") ..
+      text.few_names(sorted(unlisted)) .. ". To add " .. text.plural(#unlisted, "it", "them") .. ", run " .. lib.update_command()
+  end
+  return #r > 0 and table.concat(r, ". ") or nil
+end
+
+function lib.update_command() return suggest("new", "site", "--update") end
+
 -- ---- a majority that elects no leader --------------------------------------------------------------------------------
 
 -- Returns a text for each manager that has moved, and whether an engine confirms one of these moves.
@@ -84,13 +104,18 @@ function lib.majority_advice(s, names)
       "Give the machines their old addresses" .. (is_certain and "" or ". " .. moves.other_network_advice)
   end
   local places = map(names, function(name) return name .. " (" .. tostring((s.managers[s.engines[name].node_id] or {}).addr) .. ")" end)
-  local causes = other_causes(s, names)
+  local causes, urls = other_causes(s, names), moves.describe_urls(s, names)
   return text.names(names) .. " answer quorate, but have no leader, so they probably cannot reach each other. " .. enough ..
+    (#urls > 0 and table.concat(urls, ". ") .. ". If the machines have new addresses, write each as `address` into the site " ..
+     "file, and run quorate diagnose again. " or "") ..
     "Repair the network between " .. text.names(places) ..
-      ". If the network works, look for another cause in the logs of their engines: " ..
+      ", and check that no firewall closes these ports. If the network works, look for another cause in the logs of their engines: " ..
     "different lists of members, a full or slow disk, or certificates that the managers refuse. " ..
     (#causes > 0 and table.concat(causes, ". ") .. ". " or "") .. "Then restart the engines, one at a time"
 end
+
+-- Whether the URLs of these managers suggest new addresses that quorate can neither prove nor rule out.
+function lib.may_have_moved(s, names) return #moves.describe_urls(s, names) > 0 end
 
 -- Whether these managers only look for each other at old addresses.
 function lib.have_moved(s, names) return #moved(s, names) > 0 end
@@ -135,7 +160,7 @@ function lib.restore_advice(state, now)
     first[#first + 1] = "Restart the engine of " .. text.few_names(broken)
   end
   if any(known, function(m) return not m.name end) then
-    first[#first + 1] = "Add the managers to the site file, if they still exist"
+    first[#first + 1] = "Add the managers to the site file, if they still exist (" .. lib.update_command() .. ")"
   end
   if not backup then
     first[#first + 1] = "If no manager can start and you have no backup, you need a new swarm (docker swarm init)."

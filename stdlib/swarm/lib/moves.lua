@@ -3,6 +3,7 @@
 -- `s` is state.swarm, and `id` is the node ID of a manager.
 
 local address, swarm_lib = library "common/address", library "swarm"
+local own_addresses = library "swarm/own_addresses"
 local lib = {}
 
 -- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
@@ -17,12 +18,18 @@ local function is_reached(s, id)
   return not missed and nil
 end
 
--- The engine and the advertised address of a manager that answers. nil if the site confirms this address, because an engine can
--- also report a second address of its machine.
-local function in_doubt(s, id)
+-- The engine and the advertised address of a manager that answers.
+local function find_manager(s, id)
   local m = id and s.managers[id]
   local e, old = m and swarm_lib.engine_of(s, id), m and address.host(m.addr)
-  if e and e.control and old and not address.same_host(old, e.site_address) then return e, old end
+  if e and e.control and old then return e, old end
+  return nil
+end
+
+-- The same, but nil if the machine or the site confirms this address. An engine can also report a second address of its machine.
+local function in_doubt(s, id)
+  local e, old = find_manager(s, id)
+  if e and not own_addresses.has(e, old) and not address.same_host(old, e.site_address) then return e, old end
   return nil
 end
 
@@ -34,10 +41,13 @@ local function site_has_other_network(s)
   end)
 end
 
--- { old, new, is_certain = true } if the manager's own engine reports another address, otherwise nil. If the leader reaches the
--- manager, the advertised address is right all the same, for example behind NAT.
+-- { old, new, is_certain = true } if the manager's machine lacks the address, or its engine reports another one; otherwise nil.
+-- If other nodes reach the manager, the advertised address is right all the same, for example behind NAT.
 function lib.certain(s, id)
-  local e, old = in_doubt(s, id)
+  local e, old = find_manager(s, id)
+  local instead = e and own_addresses.has(e, old) == false and own_addresses.instead_of(e, old)
+  if instead and not is_reached(s, id) then return { old = old, new = instead, is_certain = true } end
+  e, old = in_doubt(s, id)
   local new = e and address.host(e.address)
   if not new or address.same_host(old, new) or id ~= s.leader and is_reached(s, id) then return nil end
   return { old = old, new = new, is_certain = true }
@@ -51,6 +61,19 @@ function lib.likely(s, id)
   local e, old = in_doubt(s, id)
   local new = e and address.host(e.site_address)
   return new and is_reached(s, id) == false and not site_has_other_network(s) and { old = old, new = new } or nil
+end
+
+-- Sentences about the managers that answer only at another address, according to their URLs. The URLs can also belong to a
+-- network for administration. `names`: a list
+function lib.describe_urls(s, names)
+  local r = list{}
+  for _, name in ipairs(names) do
+    local e, old = find_manager(s, s.engines[name].node_id)
+    if e and e.url_address and own_addresses.has(e, old) == nil and not address.same_host(old, e.url_address) then
+      r[#r + 1] = name .. " answers at " .. e.url_address .. ", but the swarm looks for it at " .. old
+    end
+  end
+  return r
 end
 
 function lib.describe(name, move) return name .. " is at " .. move.new .. ", but the swarm advertises it at " .. move.old end

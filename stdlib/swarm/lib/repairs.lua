@@ -12,8 +12,23 @@ function lib.recovery(s)
   local name = swarm.best_survivor(s, true)
   local move = moves.certain(s, (s.engines[name] or {}).node_id)
   local inputs = move and { managers = 1, rejoin_as_workers = false } or {}
+  inputs.key_file = (s.cluster.autolock == "on" or #swarm.locked_engines(s) > 0) and "FILE" or nil
   inputs.survivor = name ~= swarm.best_survivor(s) and name or nil
   return { runbook = "swarm/recover-quorum", inputs = next(inputs) and inputs or nil }, name, move
+end
+
+-- The sorted names of the empty machines that wait in place of lost nodes, if one of the old records has settings that
+-- swarm/clean-nodes would delete. swarm/reset-node joins all these machines with their settings.
+function lib.waiting_machines(s)
+  local names, has_settings = {}, false
+  for _, x in ipairs(swarm.old_records(s)) do
+    local n = s.nodes[x.node_id]
+    if n.name and swarm.can_join(s, n.name) then
+      names[n.name] = true
+      has_settings = has_settings or next(n.labels or {}) ~= nil or (n.availability or "active") ~= "active"
+    end
+  end
+  return has_settings and keys(names) or list{}
 end
 
 -- Gives a finding the fix that replaces a manager, or the advice that must come first. If UCP is installed, UCP's runbook is

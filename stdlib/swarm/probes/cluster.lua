@@ -7,12 +7,6 @@ local service_state = library "swarm/service_state"
 
 -- ---- engines ------------------------------------------------------------------------------------------------------
 
-local function read_engine(ctx, name)
-  local e, info = swarm.ask_engine(ctx, name)
-  for key, value in pairs(info and swarm.read_engine_files(ctx, name, info) or {}) do e[key] = value end
-  return e
-end
-
 -- The size of a manager's newest Raft snapshot; 0 before the first snapshot. A file name consists of the Raft term and index, both with a fixed width. So the
 -- last name belongs to the newest snapshot (https://github.com/moby/swarmkit/issues/3113).
 local function read_snapshot_size(ctx, name, e)
@@ -65,10 +59,13 @@ end
 -- - ids: by the node ID that its engine reports
 -- - hosts: by its address in the site and by the hosts in its engine's URLs; false if several nodes share the address
 local function read_names(ctx, engines)
-  local r = { ids = lib.engine_names{ engines = engines }, hosts = {} }
+  local r = { ids = copy(lib.engine_names{ engines = engines }), hosts = {} }
   local function add(addr, name)
     local host = address.host_key(addr)
     if host then r.hosts[host] = (r.hosts[host] == nil or r.hosts[host] == name) and name end
+  end
+  for name, e in pairs(engines) do
+    if e.stored_id then r.ids[e.stored_id] = r.ids[e.stored_id] or name end
   end
   for name, node in pairs(ctx.nodes) do
     add(node.address, name)
@@ -222,8 +219,9 @@ end
 
 local function run(ctx)
   local engines = ctx.all(map(with_engine(ctx.nodes), function(_, name)
-    return function() return read_engine(ctx, name) end
+    return function() return swarm.read_engine(ctx, name) end
   end))
+  library "swarm/own_addresses".read(ctx, engines)
   local found = swarm.observe_leadership(ctx, engines)
   for name, v in pairs(found.views) do
     engines[name].leader = v.leader
@@ -247,7 +245,10 @@ local function run(ctx)
   end
   lib.recount(s, found.why or main and votes(main))
   s.leader, s.quorum.held, s.quorum.watched = leader, found.held, found.watched
-  if main then s.quorum.elections = library "swarm/elections".count(ctx, engines, main) end
+  if main then
+    local elections = library "swarm/elections"
+    s.quorum.elections, s.quorum.unknown_for = elections.count(ctx, engines, main), elections.unknown_for(ctx, engines, main)
+  end
   if found.held == nil then
     s.quorum.held = unobserved(found.why)
     if s.quorum.voters == 0 then s.quorum.voters, s.quorum.needed = s.quorum.held, s.quorum.held end
@@ -276,6 +277,7 @@ local one_swarm = {
     answering = number("number of members that the leader reaches; without a leader, number of members that answer"),
     watched = evidence(number("for how many seconds this process has seen the loss of the quorum; absent in the first probe")),
     elections = evidence(number("number of elections in the last two minutes; absent if the records of the nodes show none")),
+    unknown_for = evidence(number("for how many seconds the leader has not known the state of some nodes")),
     why = evidence(text("the reason for the value of `held`, in one line")) } },
   managers = map_of({
     name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),
@@ -345,10 +347,18 @@ return probe {
       snapshot_bytes = evidence(number("size of the newest Raft snapshot; only set for the leader")),
       cert_expires = evidence(text("time when the node certificate expires")),
       key_locked = flag("the key of the node is encrypted, because the swarm is autolocked"),
+      key_decrypted = evidence(flag("the engine uses a key that quorate has decrypted for a recovery")),
+      stored_id = evidence(text("node ID of a locked engine, from its files. `members` is then from its files, too")),
+      url_address = evidence(text("IP address in the engine's URL, if it differs from the address in the site")),
+      machine = evidence{ type = "map", description = "the network of the machine, if quorate has a shell there", keys = {
+        addresses = { type = "list", of = text("address"), description = "its IP addresses" },
+        routes = map_of({ source = text("source address"), route = text("the route, as words for ip route replace") },
+          "by the addresses of some other nodes") } },
       joined_through = evidence(text("address of the manager through which the engine joined the swarm")),
       addresses = evidence{ type = "map", of = text("address"), description = "listen_addr and data_path_addr of the engine, if quorate can read its files" },
       leader = text("ID of the leader that the engine names"),
       members = { type = "map", of = text("address"), description = "the managers that the engine knows, by ID" } }, "by name in the site"),
+    address_problem = evidence(text("why the addresses of the last node that has joined do not work. Only in predictions")),
     gone = evidence(map_of({
       name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),
       members = { type = "list", of = text("node ID"), description = "the members that the manager knew" } },

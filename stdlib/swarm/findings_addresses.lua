@@ -1,0 +1,109 @@
+-- The findings about nodes whose addresses in the swarm do not fit their machines.
+
+local address, text = library "common/address", library "common/text"
+local leaderless, moves, own_addresses = library "swarm/leaderless", library "swarm/moves", library "swarm/own_addresses"
+local names_text, plural = text.few_names, text.plural
+local findings = {}
+
+local function has_quorum(s) return swarm.has_quorum(s) and not s.split end
+
+-- The workers whose machines have lost their address in the swarm: { [name] = new address }
+local function find_moved_workers(s)
+  return map(filter(s.engines, function(e) return e.machine and e.node_id and not e.control end), own_addresses.new_address)
+end
+
+-- The fix for these managers. The runbook's default is the addresses of the site, and it finds moved workers by itself.
+local function change_address(s, addresses)
+  local site_differs = any(addresses, function(new, name) return not address.same_host(new, s.engines[name].site_address) end)
+  return { runbook = "swarm/change-address", inputs = site_differs and { addresses = addresses } or nil }
+end
+
+findings.wrong_address = finding {
+  summary = "The swarm advertises a node at a wrong address",
+  description = "Other machines do not find this node. This happens if its machine has a new address, or after a backup was " ..
+    "restored on another machine.",
+  see = { "https://github.com/moby/moby/issues/34306" },
+  severity = "fault",
+  is_cause = true,
+  needs = { "swarm" },
+  when = function(state)
+    local s, names, places = state.swarm, list{}, list{}
+    if not has_quorum(s) and (s.split or seen(s.quorum, "held") ~= false or not leaderless.majority(s)) then return nil end
+    local addresses, is_certain = {}, has_quorum(s)
+    for id, m in pairs(s.managers) do
+      local move = moves.likely(s, id)
+      if move then
+        local _, name = lib.engine_of(s, id)
+        names[#names + 1], places[#places + 1] = lib.label(m, id), moves.describe(lib.label(m, id), move)
+        addresses[name], is_certain = move.new, is_certain or move.is_certain
+      end
+    end
+    local managers, fix = copy(names), change_address(s, addresses)
+    for name, new in pairs((#managers > 0 or has_quorum(s)) and find_moved_workers(s) or {}) do
+      names[#names + 1], places[#places + 1] = name, moves.describe(name, { old = s.engines[name].address, new = new })
+    end
+    if #names == 0 then return nil end
+    local found = { what = #names == 1 and places[1] or "The swarm advertises " .. names_text(names) .. " at wrong addresses",
+                    evidence = #names > 1 and take(sorted(places), 10) or list{}, fix = fix }
+    local changes = swarm.address_changes(s, (fix.inputs or {}).addresses)
+    local lost = swarm.unattested_managers(changes.lost, {}).names
+    if #lost > 0 and changes.obstacle == "" then
+      fix.attest = lost
+      found.advice = "If you can, start " .. names_text(lost) .. ", write " .. plural(#lost, "its new URL", "their new URLs") ..
+        " into the site file, and run quorate diagnose again. The other command attests that " ..
+        plural(#lost, "this manager", "these managers") .. " can never start again with the old data"
+    end
+    if #managers == 0 then
+      found.evidence[#found.evidence + 1] = "Containers there cannot reach containers on other machines"
+    elseif changes.obstacle ~= "" then
+      found.advice = "Give " .. names_text(managers) .. plural(#managers, " its old address", " their old addresses") ..
+        ". Until then, no machine can join through " .. plural(#managers, "this manager", "these managers")
+    end
+    if not is_certain then found.advice = lib.sentences{ moves.other_network_advice, found.advice } end
+    found.evidence = #found.evidence > 0 and found.evidence or nil
+    return list{ found }
+  end,
+}
+
+findings.wrong_source = finding {
+  summary = "A machine sends its overlay traffic from a wrong address",
+  description = "The machine has its address in the swarm only as a second address. Other nodes drop its overlay packets.",
+  severity = "fault",
+  needs = { "swarm" },
+  when = function(state)
+    local s, evidence, names, addresses, advice = state.swarm, list{}, list{}, {}, nil
+    for name, e in pairs(has_quorum(s) and s.engines or {}) do
+      local wrong, addr
+      if e.machine and e.node_id then wrong, addr = own_addresses.wrong_traffic_source(s.engines, name) end
+      if wrong then
+        names[#names + 1], evidence[#evidence + 1] = name, own_addresses.describe_source(name, addr, wrong)
+        addresses[name] = addr == e.address and wrong.source or nil
+        advice = advice or own_addresses.source_advice(name, addr, wrong)
+      end
+    end
+    if #names == 0 then return nil end
+    local services = seen(s, "services")
+    return list{ { what = "Containers on " .. names_text(names) .. " cannot reach containers on other machines",
+                   severity = services and not any(services, "overlay") and "warning" or "fault", evidence = take(evidence, 5),
+                   advice = advice, fix = next(addresses) and change_address(s, addresses) } }
+  end,
+}
+
+findings.site_address = finding {
+  summary = "The site file has an address that the machine does not have",
+  description = "A machine joins a swarm with its address in the site file.",
+  severity = "warning",
+  needs = { "swarm" },
+  when = function(state)
+    local lines = list{}
+    for name, e in pairs(state.swarm.engines) do
+      local new = own_addresses.has(e, e.site_address) == false and own_addresses.instead_of(e, e.site_address)
+      lines[#lines + 1] = new and name .. " has the address " .. new .. ", not " .. e.site_address or nil
+    end
+    if #lines == 0 then return nil end
+    return list{ { what = "The site file has addresses that the machines do not have", evidence = take(lines, 10),
+                   advice = "Correct the key `address` of these nodes in the site file" } }
+  end,
+}
+
+return findings

@@ -1,0 +1,102 @@
+-- The key file of a manager in an autolocked swarm (https://docs.docker.com/engine/swarm/swarm_manager_locking/).
+--
+-- The file is a PEM block with the node's private key. Its header `raft-dek` has the key of the Raft log. The unlock key encrypts
+-- both. Sources: ca/keyreadwriter.go, manager/deks.go and manager/encryption in https://github.com/moby/swarmkit; seen on Docker
+-- Engine 20.10.24 and 28.5.2.
+
+local lib = {}
+
+lib.path = "/swarm/certificates/swarm-node.key" -- below the root folder of the engine
+
+-- The engine ignores this header, and drops it when it encrypts the key again.
+local mark = "quorate: decrypted"
+
+local secretbox = 1 -- MaybeEncryptedRecord.Algorithm in swarmkit's api/types.proto
+
+-- Whether quorate has decrypted this text of a key file.
+function lib.is_decrypted(text) return string.find(text, mark, 1, true) ~= nil end
+
+-- Whether the text of a key file is encrypted; nil if it is not a key.
+function lib.is_encrypted(text)
+  if string.find(text, "ENCRYPTED", 1, true) then return true end
+  if string.find(text, "PRIVATE KEY", 1, true) then return false end
+  return nil
+end
+
+-- Reads the unlock key from a file on this machine, and masks it. The file can also have the whole output of `docker swarm
+-- unlock-key`, a byte order mark, or UTF-16 from PowerShell. → the key as a secret, and its bytes; or nil and the reason
+function lib.read_unlock_key(ctx, file)
+  local text, why = ctx.text(file, 4096)
+  if not text then return nil, why end
+  local key, digits = string.match(string.gsub(text, "\0", ""), "(SWMKEY%-1%-([%w+/]+))")
+  if not key then return nil, file .. " has no unlock key. An unlock key begins with SWMKEY-1-" end
+  local secret, secret_why = ctx.secret(key)
+  if not secret then return nil, secret_why end
+  return secret, base64.decode(digits)
+end
+
+-- Splits a protobuf record whose numbers and lengths have one byte (https://protobuf.dev/programming-guides/encoding/).
+-- → { [field] = value }, or nil
+local function decode_record(bytes)
+  local fields, at = {}, 1
+  while at <= #bytes do
+    local tag, n = string.byte(bytes, at, at + 1)
+    if not n or n > 127 or tag & 7 ~= 0 and (tag & 7 ~= 2 or at + 1 + n > #bytes) then return nil end
+    if tag & 7 == 0 then
+      fields[tag >> 3], at = n, at + 2
+    else
+      fields[tag >> 3], at = string.sub(bytes, at + 2, at + 1 + n), at + 2 + n
+    end
+  end
+  return fields
+end
+
+-- → { der, box, nonce }, or nil and why quorate does not know the format
+local function parse(text)
+  local kind, body = string.match(text, "^%-%-%-%-%-BEGIN ([%u ]+)%-%-%-%-%-\n(.-)%-%-%-%-%-END ")
+  if kind ~= "ENCRYPTED PRIVATE KEY" then return nil, "it is not an encrypted PKCS #8 key" end
+  local head, digits = string.match(body, "^(.-\n)\n([%w+/=\n]+)$")
+  local record
+  for name, value in string.gmatch(head or "", "([^:\n]*):? *([^\n]*)\n") do
+    if name == "raft-dek" then
+      record = string.find(value, "^[%w+/=]+$") and decode_record(base64.decode(value))
+    elseif name == "raft-dek-pending" or name == "raft-dek-needs-rotation" then
+      -- The engine would finish the rotation, and write the new key to its disk without encryption.
+      return nil, "the engine has not finished the rotation of the key of its Raft log"
+    elseif name ~= "kek-version" then
+      return nil, "it has the unknown header " .. name
+    end
+  end
+  if not record then return nil, "it has no key for a Raft log" end
+  if record[1] ~= secretbox or type(record[2]) ~= "string" or type(record[3]) ~= "string" then
+    return nil, "the key of its Raft log is not in a secretbox, as in FIPS mode"
+  end
+  return { der = base64.decode(digits), box = record[2], nonce = record[3] }
+end
+
+-- Decrypts the text of a key file. `owner` names this file in messages. → the text of the plain file, or nil and the reason
+--
+-- With `kek-version: 0`, the unlock key in the Raft log counts as newer. So the engine encrypts the file again as soon as it has
+-- a leader (compareKEKs in manager/deks.go).
+function lib.decrypt(ctx, text, owner, key_file)
+  local secret, unlock_key = lib.read_unlock_key(ctx, key_file)
+  if not secret then return nil, unlock_key end
+  local parts, why = parse(text)
+  if not parts then
+    return nil, "quorate cannot decrypt the key of " .. owner .. ", because " .. why .. ". Use another manager or a backup"
+  end
+  local der, dek, is_wrong
+  der, why, is_wrong = ctx.decrypt_pkcs8(parts.der, unlock_key)
+  if der then dek, why = ctx.open_secretbox(parts.box, parts.nonce, unlock_key) end
+  if is_wrong then
+    return nil, "the key in " .. key_file .. " does not unlock " .. owner ..
+      ". If the unlock key was rotated, try the earlier key"
+  end
+  if not dek then return nil, "quorate cannot decrypt the key of " .. owner .. ": " .. why end
+  local lines = ""
+  for at = 1, #der, 48 do lines = lines .. base64.encode(string.sub(der, at, at + 47)) .. "\n" end
+  return "-----BEGIN PRIVATE KEY-----\nkek-version: 0\n" .. mark .. "\nraft-dek: " ..
+    base64.encode("\x12" .. string.char(#dek) .. dek) .. "\n\n" .. lines .. "-----END PRIVATE KEY-----\n"
+end
+
+return lib
