@@ -182,7 +182,9 @@ steps:
           stop_command: ${{ inputs.stop_engine }}
           start_command: ${{ inputs.start_engine }}
   - { id: survivor, uses: swarm.until_survivor_ready, with: { node: "${{ inputs.survivor }}" } }
-  - { <<: *force, id: force, if: not state.swarm.quorum.held }
+  - id: force
+    <<: *force
+    if: not state.swarm.quorum.held
   - { id: found, uses: swarm.until_workers_ready, on_failure: continue }
 
   # 3. Old managers that answer leave and join again, before they can form a second swarm.

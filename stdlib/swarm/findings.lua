@@ -60,7 +60,7 @@ findings.clones = finding {
 local function with_recovery(found, s)
   local off = count(s.managers, function(m) return not (s.engines[m.name or ""] or {}).answers end)
   local is_enough = s.quorum.answering + #swarm.locked_engines(s) + off >= s.quorum.needed
-  local missing = is_enough and leaderless.missing_advice(s, "If you can, start ")
+  local missing = is_enough and leaderless.missing_advice(s)
   local fix, name, move = repairs.recovery(s)
   found.fix, found.advice = fix, missing and missing .. ". Then the quorum returns without a repair" or nil
   if (fix.inputs or {}).key_file then
@@ -251,7 +251,7 @@ findings.locked = finding {
       found.fix = { runbook = "swarm/unlock" }
       return list{ found }
     end
-    found.evidence = list{ in_doubt, next(s.managers) and swarm.describe_managers(s) }
+    found.evidence = list{ in_doubt, swarm.too_few_to_unlock(s) and swarm.describe_managers(s) or nil }
     return list{ with_unlocking(found, s) }
   end,
 }

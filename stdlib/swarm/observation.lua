@@ -237,7 +237,7 @@ observation.quorum_problem = func {
     local text, obstacle = "The swarm has no quorum (" .. tostring(s.quorum.why) .. "). ", swarm.obstacle_to_forcing(s)
     if obstacle ~= "" then return text .. obstacle end
     if any(s.managers, function(m) return not m.name end) then
-      return text .. leaderless.missing_advice(s, "If you can, start ") .. ". Then run " .. suggest("diagnose")
+      return text .. leaderless.missing_advice(s) .. ". Then run " .. suggest("diagnose")
     end
     if #swarm.survivors(s) > 0 then return text .. "Use swarm/recover-quorum" end
     return text .. "Start the engine of one of its managers, or use swarm/restore with a backup"

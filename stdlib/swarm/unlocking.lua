@@ -42,9 +42,10 @@ unlocking.obstacle_to_unlocking = func {
   call = function(s)
     if not swarm.too_few_to_unlock(s) then return "" end
     local available = count_available(s)
+    local advice = leaderless.missing_advice(s, function(names) return "First start " .. table.concat(names, ", ") end)
     return "Only " .. available .. " of " .. s.quorum.voters ..
       (available == 1 and " managers answers, and " or " managers answer, and ") .. s.quorum.needed ..
-      " are needed for a quorum. " .. (leaderless.missing_advice(s, "First start ") or "First repair the other managers")
+      " are needed for a quorum. " .. (advice or "First repair the other managers")
   end,
 }
 

@@ -297,7 +297,7 @@ install_systemctl() {
 		#!/bin/sh
 		case $* in
 		'stop docker.socket docker') kill "$(pidof dockerd)" && while pidof dockerd >/dev/null; do sleep 0.2; done ;;
-		'start docker') kill -USR1 1 ;;
+		'start docker') pidof dockerd >/dev/null || kill -USR1 1 ;;
 		*) exit 1 ;;
 		esac
 	SH

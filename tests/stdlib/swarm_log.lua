@@ -72,7 +72,7 @@ test("each damaged manager is copied, and the cut names the manager that it can 
                    w = broken("x") }
   for _, words in ipairs{ "On m1, run", "On m2, run", "start m3" } do has(find(s).advice.text, words) end
   same("m2", find(s).advice.fix[1].inputs.node)
-  same("If you can, repair the cause that the engine of w reports", swarm.engine_error.when(s)[1].advice)
+  same("If you can, repair the cause that the engine of w reports, and restart this engine", swarm.engine_error.when(s)[1].advice)
 end)
 
 test("the newest backup is the alternative", function()

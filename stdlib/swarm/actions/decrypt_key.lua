@@ -65,7 +65,11 @@ return action {
     local plain, why = prepare(ctx, with)
     if not plain then return ctx.fail(why) end
     local now = swarm.read_engine(ctx, with.node)
-    if now.control and now.key_decrypted then return {} end -- an earlier attempt has restarted the engine
+    if now.control and now.key_decrypted then -- an earlier attempt has restarted the engine
+      local timer = control.find_timer(ctx, with.node, with.start_command)
+      if timer then control.remove_timer(ctx, timer) end
+      return {}
+    end
     local run = key_link.runner(ctx, with)
     why = control.restart(ctx, with, function() return run("link", plain) end)
     if why then return ctx.fail(with.node .. ": " .. why) end

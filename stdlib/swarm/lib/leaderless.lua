@@ -38,7 +38,9 @@ function lib.access_advice(names)
     text.plural(#names, "it", "them") .. " off"
 end
 
--- What to do about the managers that do not answer, or nil if all answer. `start`: the words before the names of the machines.
+local function try_start(names) return "If you can, start " .. text.few_names(names) end
+
+-- What to do about the managers that do not answer, or nil if all answer. `start(names)` returns the advice to start machines.
 function lib.missing_advice(s, start)
   local off, unlisted, r = list{}, list{}, list{}
   for _, m in pairs(s.managers) do
@@ -48,7 +50,7 @@ function lib.missing_advice(s, start)
       off[#off + 1] = m.name
     end
   end
-  if #off > 0 then r[1] = start .. table.concat(sorted(off), ", ") end
+  if #off > 0 then r[1] = (start or try_start)(sorted(off)) end
   if #unlisted > 0 then
     r[#r + 1] = "The site file lacks " .. text.plural(#unlisted, "the manager at ", "the managers at ") ..
       text.few_names(sorted(unlisted)) .. ". To add " .. text.plural(#unlisted, "it", "them") .. ", run " .. lib.update_command()
