@@ -5,9 +5,6 @@
 
 local control, key_link, node_key = library "swarm/engine_control", library "swarm/key_link", library "swarm/node_key"
 
-local inputs = key_link.inputs()
-inputs.key_file = { type = "path", required = true, exists = true, description = "file with the unlock key" }
-
 -- Makes all checks, and changes nothing. → the text of the decrypted key, or nil and the reason
 local function prepare(ctx, with)
   local text, why = ctx.read(with.node, with.root .. node_key.path, 65536)
@@ -28,7 +25,13 @@ return action {
   summary  = "Restart an autolocked manager with a decrypted key, which stays in memory",
   describe = "restart the engine of ${node} with a decrypted key",
   timeout  = "8m",
-  inputs   = inputs,
+  inputs   = {
+    node = { type = "node", required = true, description = "the manager" },
+    root = { type = "string", required = true, description = "DockerRootDir of its engine" },
+    key_file = { type = "path", required = true, exists = true, description = "file with the unlock key" },
+    stop_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.stop_engine" },
+    start_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.start_engine" },
+  },
   changes  = { "swarm" },
   targets  = { "node" },
   destroys = "the running containers of the node",

@@ -21,7 +21,12 @@ return action {
   summary  = "Make sure that a manager has an encrypted key again, and delete the decrypted key",
   describe = "encrypt the key of ${node} again",
   timeout  = "8m",
-  inputs   = key_link.inputs(),
+  inputs   = {
+    node = { type = "node", required = true, description = "the manager" },
+    root = { type = "string", required = true, description = "DockerRootDir of its engine" },
+    stop_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.stop_engine" },
+    start_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.start_engine" },
+  },
   changes  = { "swarm" },
   targets  = { "node" },
   on_unknown = "again",

@@ -67,14 +67,4 @@ function lib.runner(ctx, with)
   end
 end
 
--- The inputs that swarm.decrypt_key and swarm.encrypt_key share.
-function lib.inputs()
-  return {
-    node = { type = "node", required = true, description = "the manager" },
-    root = { type = "string", required = true, description = "DockerRootDir of its engine" },
-    stop_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.stop_engine" },
-    start_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.start_engine" },
-  }
-end
-
 return lib
