@@ -162,7 +162,10 @@ int execute(struct app *c, struct execution *e) {
     if (!parallel_of(c, &parallel) || !answers_of(c, e->plan->rb, &answers) || !explore_options(c, &limits, &accepted))
         return EXIT_USAGE;
     struct screen *screens[2] = {screen_for(c, e), NULL};
-    c->task_world.run = c->run_val;
+    struct val *risks = val_list_new(c->arena);
+    for (const char *const *rule = accepted; *rule; rule++)
+        val_list_add(c->arena, risks, val_str(c->arena, *rule));
+    c->task_world.run = val_map_with(c->arena, c->run_val, "accepted", risks);
     char *folder = getcwd(NULL, 0);
     struct run_vetting vetting = {.app = c, .execution = e};
     const struct exec_spec spec = {.ld = &c->loader, .loop = c->loop, .store = e->store, .runner = c->runner, .asker = e->asker, .screens = screens,

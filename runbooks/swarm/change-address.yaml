@@ -202,8 +202,8 @@ steps:
         uses: swarm.remove_node
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
       - id: join
-        title: >-
-          Join ${{ item.name }} again as a worker${{ item.address and " at " .. item.address or "" }}
+        title: Join ${{ item.name }} again as a worker
+        note: ${{ item.address and "Its new address is " .. item.address }}
         uses: swarm.join
         with:
           node: ${{ item.name }}

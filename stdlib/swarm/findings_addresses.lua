@@ -3,6 +3,7 @@
 local address, text = library "common/address", library "common/text"
 local leaderless, moves, own_addresses = library "swarm/leaderless", library "swarm/moves", library "swarm/own_addresses"
 local names_text, plural = text.few_names, text.plural
+local change_address = library "swarm/repairs".change_address
 local findings = {}
 
 local function has_quorum(s) return swarm.has_quorum(s) and not s.split end
@@ -10,12 +11,6 @@ local function has_quorum(s) return swarm.has_quorum(s) and not s.split end
 -- The workers whose machines have lost their address in the swarm: { [name] = new address }
 local function find_moved_workers(s)
   return map(filter(s.engines, function(e) return e.machine and e.node_id and not e.control end), own_addresses.new_address)
-end
-
--- The fix for these managers. The runbook's default is the addresses of the site, and it finds moved workers by itself.
-local function change_address(s, addresses)
-  local site_differs = any(addresses, function(new, name) return not address.same_host(new, s.engines[name].site_address) end)
-  return { runbook = "swarm/change-address", inputs = site_differs and { addresses = addresses } or nil }
 end
 
 findings.wrong_address = finding {

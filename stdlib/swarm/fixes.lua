@@ -29,6 +29,12 @@ fixes.repair_fix = func {
   call = function(s)
     if s.split or s.others then return { advice = "To choose the swarm to keep", runbook = "swarm/merge" } end
     if not swarm.has_quorum(s) or #swarm.locked_engines(s) > 0 then return without_quorum(s) end
+    local move, leader = library "swarm/moves".certain(s, s.leader), swarm.leader_name(s)
+    if move then
+      local fix = repairs.change_address(s, { [leader] = move.new })
+      fix.advice = "To give " .. leader .. " its new address in the swarm"
+      return fix
+    end
     local broken, stray = swarm.broken_managers(s), keys(filter(s.engines, function(e) return needs_reset(s, e) end))
     local foreign = swarm.with_foreign_state(s, broken)
     if #foreign > 0 then
@@ -39,6 +45,11 @@ fixes.repair_fix = func {
     if #stray > 0 and swarm.obstacle_to_reset(s, stray) == "" then
       return { advice = "If this lasts, clear " .. text.names(stray) .. ", and join again",
         runbook = "swarm/reset-node", inputs = { nodes = stray } }
+    end
+    local waiting = repairs.waiting_machines(s)
+    if #waiting > 0 and swarm.obstacle_to_reset(s, waiting) == "" then
+      return { advice = "To join " .. text.names(waiting) .. " with the labels of the old records", runbook = "swarm/reset-node",
+               inputs = { nodes = waiting } }
     end
     if #swarm.old_records(s, {}) > 0 then return { advice = "To delete old records of nodes", runbook = "swarm/clean-nodes" } end
     return nil
@@ -98,6 +109,9 @@ fixes.advice_for_managers = func {
     "begins with a space; or \"\"",
   call = function(s, wanted)
     if #swarm.manager_fixes(s, wanted) > 0 then return "" end
+    if any(s.nodes, function(n) return n.state == "ready" and not n.name end) then
+      return " The swarm has workers that the site file lacks. Add them to the file, and use swarm/add-managers."
+    end
     return " The site has too few other machines. Start machines that are in no swarm, " ..
       "add them to the site file, and use swarm/add-managers."
   end,

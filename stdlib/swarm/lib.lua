@@ -423,7 +423,7 @@ function lib.spokesman(ctx, besides, soft, since)
         local other = v.cluster ~= "" and cluster ~= "" and v.cluster ~= cluster
         return ctx.fail((other and "the site has engines of two swarms. " or "there are two swarms with one ID. ") .. leader_name .. " names " .. leader .. " as the leader, but " ..
           name .. " names " .. v.leader .. (other and ". quorate changes neither swarm. Remove the engines of one swarm from the site." or
-          ". quorate changes neither swarm. To choose the swarm to keep: " .. suggest{ runbook = "swarm/merge" }))
+          ". quorate changes neither swarm. To choose the swarm to keep: " .. suggest("diagnose")))
       end
       leader, leader_name, cluster = v.leader, leader_name or name, v.cluster
       if not best or v.id == v.leader then best = name end

@@ -201,8 +201,8 @@ observation.problem_summary = func {
     if s.split then
       local parts = list{}
       for id, l in pairs(s.leaders) do parts[#parts + 1] = text.names(sorted(l.named_by)) .. (#l.named_by == 1 and " names " or " name ") .. (l.name or id) .. " as the leader" end
-      r[#r + 1] = "two swarms with one ID have two leaders. " .. table.concat(parts, ". ") .. ". Merge the swarms: " ..
-        suggest{ runbook = "swarm/merge" }
+      r[#r + 1] = "two swarms with one ID have two leaders. " .. table.concat(parts, ". ") .. ". Merge them with swarm/merge. " ..
+        suggest("diagnose") .. " shows the command"
     end
     if not held then r[#r + 1] = swarm.quorum_problem(s) end
     if held and not s.split then

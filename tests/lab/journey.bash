@@ -112,7 +112,7 @@ type_in() {
 # Prints the commands that the last screen suggests. The log of a run, which has a time on each line, does not count.
 suggested() {
 	said "$screen" | sed -E '/^[0-9:]{8}  /d' | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
-		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -v '^quorate diagnose again' | tr -s ' ' || true
+		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -vE '^quorate diagnose again|--site$' | tr -s ' ' || true
 }
 
 # follow [REGEX]: types the first suggested command, until a run or a diagnosis ends with status 0. If several commands are

@@ -95,8 +95,8 @@ is_recovered() {
 @test "the recovery survives kill -9 at five random points" {
 	local i=0 point command=(run swarm/recover-quorum "${alone[@]}" "${key[@]}") how=(alone all)
 	lose_quorum
-	for point in 'restarting the engine:9000' 'start +autolocked.decrypt:9000' 'making sure for:9000' ' forcing$:600' \
-		'the cleanup begins|start +calm:300'; do
+	for point in 'restarting the engine:9000' 'start +autolocked.decrypt:9000' 'not confirmed yet|making sure for:9000' \
+		' forcing$:600' 'the cleanup begins|start +calm:300'; do
 		quorate_start "part$((++i))" "${command[@]}" --yes
 		once "part$i" 300 says "part$i" "${point%:*}"
 		until_ 20 past $((${EPOCHREALTIME/./} + 1000 * $(roll "delay $i" "${point##*:}")))

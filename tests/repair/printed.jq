@@ -8,11 +8,8 @@ def command:
     (.accept // [] | .[] | "--accept-risk \(.)"), (.attest // [] | .[] | "--attest \(word)"), $place
   ] | join(" "));
 
-# These sentences have a command for a later state, or a command whose refusal lists the choices.
-def without_exceptions: gsub("addresses, and run: quorate|quorate(?= plan swarm/merge --(site|world))"; "");
-
 # The postconditions and the lines of a plan describe later states. The state itself has no commands.
 [inputs | if .type == "plan" then .preconditions[] elif .type == "run.ended" or .type == "note" or .type == "finding" or .type == "runbook" then . else empty end]
 | [.. | objects | .fix? | arrays[]] as $fixes
-| [.. | strings | without_exceptions | scan("quorate plan [^ ]+/[^ ]+(?: --[a-z-]+ (?:'[^']*'|[^ )'])+)*") | sub("[.,]$"; "")] + ($fixes | map(command))
+| [.. | strings | scan("quorate plan [^ ]+/[^ ]+(?: --[a-z-]+ (?:'[^']*'|[^ )'])+)*") | sub("[.,]$"; "")] + ($fixes | map(command))
 | unique - ($fixes | map(select(.later) | command)) | .[]

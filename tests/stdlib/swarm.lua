@@ -185,7 +185,7 @@ test("no fix replaces a manager while no machine can join", function()
   local s = whole(m3, { 1, 2 })
   same("swarm/replace-manager", swarm.repair_fix(s).runbook)
   s.engines.node1.address, s.engines.node1.site_address = "10.9.9.9", "10.9.9.9"
-  same(nil, swarm.repair_fix(s))
+  same("swarm/change-address", swarm.repair_fix(s).runbook)
 end)
 
 test("without a leader, only engines with an error show an unhealthy node", function()

@@ -1,9 +1,16 @@
 -- The repairs that several findings and fixes suggest.
 
-local moves = library "swarm/moves"
+local address, moves = library "common/address", library "swarm/moves"
 local lib = {}
 
 function lib.reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
+
+-- The fix for nodes with new addresses: { [name] = address }. The runbook's default is the addresses of the site, and it finds
+-- moved workers by itself.
+function lib.change_address(s, addresses)
+  local site_differs = any(addresses, function(new, name) return not address.same_host(new, s.engines[name].site_address) end)
+  return { runbook = "swarm/change-address", inputs = site_differs and { addresses = addresses } or nil }
+end
 
 -- The fix for a lost quorum, the survivor, and its move or nil. No machine can join a survivor with a new address until
 -- swarm/change-address has run, and that runbook needs the quorum. The runbook's default for `survivor` ignores addresses,
