@@ -212,7 +212,7 @@ steps:
   - { id: one_swarm, uses: swarm.until_one_swarm }
   - id: replace
     title: Delete the old record of ${{ item.name }}, and join its new machine if there is one
-    for_each: ${{ swarm.leftover_nodes(state.swarm) }}
+    for_each: ${{ swarm.replaceable_nodes(state.swarm) }}
     unplanned: ${{ swarm.record_fixes(state.swarm, item) }}
     uses: runbook:swarm/rejoin-node
     with:

@@ -36,7 +36,8 @@ end
 local function find_lost(s)
   local r = list{}
   for id, m in pairs(s.managers) do
-    local is_silent = not (s.engines[m.name or ""] or {}).answers
+    local e = s.engines[m.name or ""] or {}
+    local is_silent = not e.answers and not e.refuses
     if not m.answers and m.reachability ~= "reachable" and (is_silent or lib.is_replaced(s, id, m)) then
       r[#r + 1] = { name = lib.label(m, id), node_id = id, may_return = is_silent, last_seen = lib.last_seen(s, m) }
     end
@@ -91,6 +92,21 @@ local function find_obstacle(s, changes, managers, addresses, substitute)
         "Start its engine, or remove") .. " its name from the input `addresses`"
     end
     if not address.host(new) then return "Other machines cannot use the new address of " .. name .. ": " .. tostring(new) end
+  end
+  for _, x in ipairs(managers) do
+    local twin = find(managers, function(other) return other ~= x and address.same_host(other.address, x.address) end)
+    if twin then
+      return x.name .. " and " .. twin.name .. " would both get the address " .. x.address ..
+        ". Write the new address of each machine into the site file"
+    end
+  end
+  for id, m in pairs(s.managers) do
+    local move = library "swarm/moves".certain(s, id)
+    local is_changed = any(managers, function(x) return x.node_id == id end)
+    if move and not is_changed and next(addresses) == nil then
+      return lib.label(m, id) .. " has the address " .. move.new .. " now. Write the new addresses of the managers into the " ..
+        "site file, or use the command that " .. suggest("diagnose") .. " prints"
+    end
   end
   if #managers == 0 and next(changes.workers) == nil then
     return "The swarm already advertises the new addresses of all managers that answer. The new addresses come from the site file. If they are wrong there, " ..

@@ -70,7 +70,7 @@ local function with_recovery(found, s)
   if move then
     found.evidence[#found.evidence + 1] = moves.describe(name, move) .. ". No machine can join until this is corrected. " ..
       "So the recovery keeps only this manager. Run quorate diagnose again afterwards"
-    found.advice = found.advice or "If you can, give " .. name .. " the address " .. move.old ..
+    found.advice = missing and missing .. ". Then run quorate diagnose again" or "If you can, give " .. name .. " the address " .. move.old ..
       " again, also in the site file. Then run quorate diagnose again"
   end
   return found
@@ -83,6 +83,11 @@ local function with_unlocking(found, s)
   found.evidence[#found.evidence + 1] = "Locked: " .. names_text(map(names, function(name)
     return name .. (s.engines[name].address and " (" .. s.engines[name].address .. ")" or "")
   end)) .. ". Write the unlock key (SWMKEY-1-…) into a file"
+  for _, name in ipairs(names) do
+    local new = library "swarm/own_addresses".new_address(s.engines[name])
+    found.evidence[#found.evidence + 1] = new and moves.describe(name, { old = s.engines[name].address, new = new }) ..
+      ". So run quorate diagnose again after unlocking" or nil
+  end
   if next(s.managers) == nil then
     found.evidence[#found.evidence + 1] = "A locked engine does not name the other managers. If the site file lacks some, " ..
       "add them after unlocking: " .. leaderless.update_command()
@@ -303,7 +308,7 @@ findings.worker_unavailable = finding {
   when = function(state)
     local s, outside = state.swarm, swarm.outside_engines(state.swarm)
     local silent, cut, refusing, places, r = list{}, list{}, list{}, list{}, list{}
-    for id, n in pairs(has_quorum(s) and not settling.is_stuck(s) and s.nodes or {}) do
+    for id, n in pairs(has_quorum(s) and not settling.hides_symptoms(s) and s.nodes or {}) do
       local e = n.name and s.engines[n.name]
       if n.role ~= "manager" and not n.in_raft and not n.ghost and (n.state == "down" or n.state == "disconnected") and not (e and is_broken(e)) then
         local names = e and (e.answers and e.node_id == id and cut or e.refuses and refusing) or silent

@@ -25,8 +25,9 @@ local function instability(s)
   local is_settling, leader = settling.is_settling(s), swarm.leader_name(s)
   local unknown = filter(s.nodes, function(n) return n.state == "unknown" and (is_settling or not n.ghost) end)
   if settling.is_stuck(s) then
-    return { what = "The swarm has a leader, but no node is ready for tasks",
-             evidence = list{ leader .. " leads the swarm, but its own record says that it is down", s.nodes[s.leader].message },
+    return { what = "The swarm has a leader, but no manager is ready for tasks",
+             evidence = list{ leader .. " leads the swarm, but its own record says that it is " .. s.nodes[s.leader].state,
+                              s.nodes[s.leader].message },
              advice = "Restart the engine of " .. leader .. ", and run quorate diagnose again after a minute. If no node is " ..
                "ready then, look at the logs of the managers' engines, and restart the other engines, one at a time" }
   end

@@ -12,6 +12,16 @@ rejoining.is_answering_manager = func {
   call = function(s, name) return (s.engines[name] or {}).answers == true and s.engines[name].control end,
 }
 
+-- No machine can join a leader that has lost its address. So the record of a waiting machine stays, with its labels.
+rejoining.replaceable_nodes = func {
+  summary = "replaceable_nodes(swarm) → leftover_nodes, without the records of waiting machines that cannot join yet",
+  call = function(s)
+    local e, r = s.leader and lib.engine_of(s, s.leader), swarm.leftover_nodes(s)
+    if not e or library "swarm/own_addresses".has(e, s.managers[s.leader].addr) ~= false then return r end
+    return filter(r, function(x) return not swarm.can_join(s, x.name) end)
+  end,
+}
+
 rejoining.is_down = func {
   public = true,
   summary = "is_down(swarm, node_id) → whether node_state is \"down\" or \"gone\"",

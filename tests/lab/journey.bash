@@ -110,8 +110,9 @@ type_in() {
 }
 
 # Prints the commands that the last screen suggests. The log of a run, which has a time on each line, does not count.
+# Neither does the end that a plan expects.
 suggested() {
-	said "$screen" | sed -E '/^[0-9:]{8}  /d' | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
+	said "$screen" | sed -E '/^[0-9:]{8}  /d; /^  Expected at the end/,/^$/d' | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
 		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -vE '^quorate diagnose again|--site$' | tr -s ' ' || true
 }
 

@@ -131,4 +131,29 @@ test("a separate address for container traffic is compared with the same address
   has(own.find_problem(engines, "node4", { address = "10.0.0.4", data_path_addr = "10.8.0.9" }), "for container traffic")
 end)
 
+test("with two interfaces, the address in the URL is the new one", function()
+  local e = { address = "10.0.0.1", url_address = "10.0.1.1", machine = machine("10.0.2.15", "10.0.1.1") }
+  same("10.0.1.1", own.new_address(e))
+end)
+
+test("change-address refuses one new address for two managers, and a site with the old addresses", function()
+  local s = state(function(s)
+    lose_leader(s)
+    for i = 1, 4 do s.engines["node" .. i].machine = machine("10.0.0.2" .. i) end
+  end).swarm
+  has(swarm.address_changes(s, { node1 = "10.0.2.15", node2 = "10.0.2.15" }).obstacle, "would both get the address")
+  has(swarm.address_changes(s).obstacle, "node1 has the address 10.0.0.21 now")
+end)
+
+test("the record of a waiting machine stays while the leader lacks its address", function()
+  local function names(addr)
+    return #swarm.replaceable_nodes(state(function(s)
+      s.engines.node1.machine, s.managers.id2, s.nodes.id2.in_raft = machine(addr), nil, false
+      s.engines.node2 = { answers = true, local_state = "inactive", swarm_dir = "empty" }
+    end).swarm)
+  end
+  same(1, names("10.0.0.1"))
+  same(0, names("10.0.0.21"))
+end)
+
 H.run()

@@ -129,6 +129,10 @@ static void compare_addresses(struct search *s, struct machine *m, const char *e
         return;
     const char *present = machine_present_address(s->c, engine, info, m->address);
     if (present && strcmp(present, m->address) != 0) {
+        /* the route to a former network can lead through another interface */
+        const bool has_ip = url.kind != ENDPOINT_UNIX && is_ip_address(url.host) && machine_is_useful_address(url.host);
+        const char *own = has_ip ? machine_present_address(s->c, engine, info, url.host) : NULL;
+        present = own && !strcmp(own, url.host) ? own : present;
         m->new_address = present;
         m->note = arena_printf(a, "The swarm knows this machine at %s, but it has the address %s now", m->address, present);
     } else if (!present && url.kind != ENDPOINT_UNIX && is_ip_address(url.host) && machine_is_useful_address(url.host)) {

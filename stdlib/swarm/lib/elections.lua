@@ -31,11 +31,16 @@ function lib.count(ctx, engines, leader)
   local since = engine_time(ctx, engines[leader.named_by[1]]) - window
   if any(leader.nodes, function(n) return (n.Status or {}).State == "ready" and
          (swarm.parse_time(n.UpdatedAt) or 0) < since * 1000 end) then return nil end
+  local span = window -- the elections before the newest manager has joined were among other managers
+  for _, n in pairs(leader.members) do
+    span = math.min(span, since + window - (swarm.parse_time(n.CreatedAt) or 0) // 1000)
+  end
+  if span < 1 then return nil end
   local counts = ctx.all(map(leader.named_by, function(name)
     return function()
       local now = engine_time(ctx, engines[name]) - 1 -- the engine would wait for a time in the future
       -- {"type":["node"]}
-      local path = "/events?since=" .. now - window .. "&until=" .. now .. "&filters=%7B%22type%22%3A%5B%22node%22%5D%7D"
+      local path = "/events?since=" .. now - span .. "&until=" .. now .. "&filters=%7B%22type%22%3A%5B%22node%22%5D%7D"
       local got = ctx.docker(name):get(path, { timeout = 3 })
       return got.ok and type(got.body) == "string" and count_changes(got.body) or 0
     end

@@ -42,15 +42,18 @@ local function try_start(names) return "If you can, start " .. text.few_names(na
 
 -- What to do about the managers that do not answer, or nil if all answer. `start(names)` returns the advice to start machines.
 function lib.missing_advice(s, start)
-  local off, unlisted, r = list{}, list{}, list{}
+  local off, unlisted, refusing, r = list{}, list{}, list{}, list{}
   for _, m in pairs(s.managers) do
     if not m.name then
       unlisted[#unlisted + 1] = address.host(m.addr) or "an unknown address"
+    elseif (s.engines[m.name] or {}).refuses then
+      refusing[#refusing + 1] = m.name
     elseif not (s.engines[m.name] or {}).answers then
       off[#off + 1] = m.name
     end
   end
   if #off > 0 then r[1] = (start or try_start)(sorted(off)) end
+  if #refusing > 0 then r[#r + 1] = lib.access_advice(sorted(refusing)) end
   if #unlisted > 0 then
     r[#r + 1] = "The site file lacks " .. text.plural(#unlisted, "the manager at ", "the managers at ") ..
       text.few_names(sorted(unlisted)) .. ". To add " .. text.plural(#unlisted, "it", "them") .. ", run " .. lib.update_command()

@@ -90,10 +90,11 @@ function lib.has(e, addr)
   return false
 end
 
--- The address that the machine has instead of `old`, or nil.
+-- The address that the machine has instead of `old`, or nil. The route to a former network can lead through another interface,
+-- so it is the weakest evidence.
 function lib.instead_of(e, old)
   local route = e.machine.routes[address.host(old)] or {}
-  for _, addr in ipairs(list{ e.site_address or false, route.source or false, e.url_address or false }) do
+  for _, addr in ipairs(list{ e.site_address or false, e.url_address or false, route.source or false }) do
     if addr and lib.has(e, addr) then return address.host(addr) end
   end
   return e.machine.addresses[1]

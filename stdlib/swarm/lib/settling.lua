@@ -15,8 +15,8 @@ function lib.is_settling(s) return has_leader(s) and (s.quorum.unknown_for or ma
 -- Raft works, but the leader registers no node, not even itself (https://github.com/moby/moby/issues/26038).
 function lib.is_stuck(s)
   local own = has_leader(s) and s.nodes[s.leader]
-  if not own or lib.is_settling(s) or any(s.nodes, function(n) return n.state == "ready" end) then return false end
-  return own.state == "down"
+  if not own or lib.is_settling(s) or any(s.nodes, function(n) return n.in_raft and n.state == "ready" end) then return false end
+  return own.state == "down" or s.quorum.unknown_for ~= nil and (s.engines[own.name or ""] or {}).local_state == "pending"
 end
 
 function lib.hides_symptoms(s) return lib.is_settling(s) or lib.is_stuck(s) end
