@@ -68,8 +68,8 @@ preconditions:
     check: seen(state.swarm.quorum, "held") ~= nil
     message: ${{ swarm.quorum_problem(state.swarm) }}.
   - id: obstacle
-    check: swarm.address_changes(state.swarm, inputs.addresses).obstacle == ""
-    message: ${{ swarm.address_changes(state.swarm, inputs.addresses).obstacle }}.
+    check: swarm.address_changes(state.swarm, inputs.addresses).blocker == ""
+    message: ${{ swarm.address_changes(state.swarm, inputs.addresses).blocker }}.
   - id: lost-managers
     check: >-
       count(swarm.unattested_managers(swarm.address_changes(state.swarm).lost, run.attested).names)

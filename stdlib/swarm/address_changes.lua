@@ -137,11 +137,12 @@ local function find_obstacle(s, changes, managers, addresses, substitute)
 end
 
 return func {
-  summary = "address_changes(swarm[, addresses[, prefix]]) → {nodes, workers, lost, obstacle, add, remove, cut_off, " ..
+  summary = "address_changes(swarm[, addresses[, prefix]]) → {nodes, workers, lost, blocker, obstacle, add, remove, cut_off, " ..
     "substitute}. nodes: the nodes that join again as managers, as a list of {name, node_id, labels, availability, old, " ..
     "address}. workers: the new addresses of workers, by name. lost: the managers that do not answer, as a list of {name, " ..
     "node_id, may_return, last_seen}. " ..
     "add, remove: the commands for the old addresses. cut_off: names of machines that do not reach the managers. " ..
+    "blocker: why the runbook cannot work, or \"\". obstacle: the same, or a lost manager. " ..
     "addresses: the new addresses by name. The default is the addresses in the site",
   call = function(s, addresses, prefix)
     addresses = addresses or {}
@@ -152,7 +153,10 @@ return func {
     local r = { nodes = nodes, workers = find_workers(s, addresses), lost = find_lost(s),
                 add = commands(managers, substitute, "add", prefix), remove = commands(managers, substitute, "del", prefix),
                 substitute = substitute and substitute.name or "" }
-    r.obstacle, r.cut_off = find_obstacle(s, r, managers, addresses, substitute), find_cut_off(s, substitute, r.lost)
+    r.blocker, r.cut_off = find_obstacle(s, r, managers, addresses, substitute), find_cut_off(s, substitute, r.lost)
+    -- Copies of the runbook of release 0.3.0 cannot demote a lost manager.
+    r.obstacle = r.blocker == "" and #r.lost > 0 and
+      "The manager " .. r.lost[1].name .. " is " .. r.lost[1].last_seen .. ". Start it first" or r.blocker
     return r
   end,
 }

@@ -42,7 +42,7 @@ findings.wrong_address = finding {
                     evidence = #names > 1 and take(sorted(places), 10) or list{}, fix = fix }
     local changes = swarm.address_changes(s, (fix.inputs or {}).addresses)
     local lost = swarm.unattested_managers(changes.lost, {}).names
-    if #lost > 0 and changes.obstacle == "" then
+    if #lost > 0 and changes.blocker == "" then
       fix.attest = lost
       found.advice = "If you can, start " .. names_text(lost) .. ", write " .. plural(#lost, "its new URL", "their new URLs") ..
         " into the site file, and run quorate diagnose again. The other command attests that " ..
@@ -50,7 +50,7 @@ findings.wrong_address = finding {
     end
     if #managers == 0 then
       found.evidence[#found.evidence + 1] = "Containers there cannot reach containers on other machines"
-    elseif changes.obstacle ~= "" then
+    elseif changes.blocker ~= "" then
       found.advice = "Give " .. names_text(managers) .. plural(#managers, " its old address", " their old addresses") ..
         ". Until then, no machine can join through " .. plural(#managers, "this manager", "these managers")
     end
