@@ -35,11 +35,11 @@ static void the_text_adds_the_address_and_the_engine_unless_the_reason_has_them(
     assert_true(val_equal(attest_reasons(k->a, members), kit_json(k, "{\"a\":\"lost\",\"b\":\"gone\"}")));
 }
 
-static void the_name_of_a_machine_that_was_never_tried_is_needed_twice(void **state) {
+static void a_machine_that_was_never_tried_is_marked(void **state) {
     struct kit *k = *state;
     struct site *s = site(k);
     const struct val *members = kit_json(k, "{\"node2\":\"\",\"bare\":\"\",\"other\":\"\"}");
-    assert_string_equal(attest_names(k->a, s, members), "node2,bare,bare,other,other");
+    assert_string_equal(attest_names(k->a, s, members), "node2,bare:untried,other:untried");
     s->is_world = true;
     assert_string_equal(attest_names(k->a, s, members), "node2,bare,other");
     assert_string_equal(attest_names(k->a, NULL, members), "node2,bare,other");
@@ -58,7 +58,7 @@ static void names_are_compared_in_all_their_spellings(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(the_text_adds_the_address_and_the_engine_unless_the_reason_has_them, kit_setup, kit_teardown),
-        cmocka_unit_test_setup_teardown(the_name_of_a_machine_that_was_never_tried_is_needed_twice, kit_setup, kit_teardown),
+        cmocka_unit_test_setup_teardown(a_machine_that_was_never_tried_is_marked, kit_setup, kit_teardown),
         cmocka_unit_test(names_are_compared_in_all_their_spellings),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
