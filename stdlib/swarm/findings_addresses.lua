@@ -1,6 +1,6 @@
 -- The findings about nodes whose addresses in the swarm do not fit their machines.
 
-local address, text = library "common/address", library "common/text"
+local text = library "common/text"
 local leaderless, moves, own_addresses = library "swarm/leaderless", library "swarm/moves", library "swarm/own_addresses"
 local names_text, plural = text.few_names, text.plural
 local change_address = library "swarm/repairs".change_address
