@@ -78,7 +78,7 @@ static const struct val *add_placeholders(struct arena *a, const struct runbook 
 
 /* ---- inputs and state ---- */
 
-/* The name of a file is no more than a text for the plan, so its placeholder can stand for it. */
+/* An input with a placeholder becomes unknown. A path keeps its placeholder, because the plan does not open the file. */
 static void take_inputs(struct attempt *t, const struct val *inputs) {
     struct app *c = t->vetter->app;
     const struct runbook *rb = t->spec.rb;

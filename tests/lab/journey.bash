@@ -91,9 +91,9 @@ run_on_machines() {
 	done <"$desk/commands"
 }
 
-# type_in COMMAND: runs a command line in a shell. Sets `screen` to the name of its output, and `began` to its start time. There
-# is no terminal, so --yes stands for the operator's answers. --yes never attests a machine. The operator
-# fills in the file with the unlock key, and adds and removes old addresses when a run asks for it.
+# type_in COMMAND: runs a command line in a shell. Sets `screen` to the name of its output, and `began` to its start time.
+# The test has no terminal, so it adds --yes to each run. --yes never attests a machine. Like an operator, the test fills in the
+# name of the key file. It also adds and removes old addresses when a run asks for it.
 type_in() {
 	local line=${1/key_file=FILE/key_file=$QUORATE_LAB/unlock-key} status=0 pid has_added=
 	[[ $line != 'quorate run '* ]] || line+=' --yes'

@@ -393,7 +393,7 @@ local function failures(state, err, o)
   return r
 end
 
-test("a container that cannot start is no crash loop, and has no log", function()
+test("if a container cannot start, the finding names the error and does not suggest the log", function()
   local err = "starting container failed: unable to find user shop: no matching entries in passwd file"
   same("failed fault", judged(failures("failed", err)))
   local text = told(failures("failed", err))

@@ -4,6 +4,7 @@
 -- (https://github.com/moby/moby/issues/36852). swarm.encrypt_key must follow, also after a failure.
 
 local control, key_link, node_key = library "swarm/engine_control", library "swarm/key_link", library "swarm/node_key"
+local restart = library "swarm/restart"
 
 -- Makes all checks, and changes nothing. → the text of the decrypted key, or nil and the reason
 local function prepare(ctx, with)
@@ -74,7 +75,7 @@ return action {
       return {}
     end
     local run = key_link.runner(ctx, with)
-    why = control.restart(ctx, with, function() return run("link", plain) end)
+    why = restart.around(ctx, with, function() return run("link", plain) end)
     if why then return ctx.fail(with.node .. ": " .. why) end
     local _, its = lib.info(ctx, with.node, 30)
     if its.LocalNodeState == "locked" or its.LocalNodeState == "error" or its.LocalNodeState == "inactive" then

@@ -1,7 +1,7 @@
 -- End what swarm.decrypt_key has begun. An engine that has a leader encrypts its key by itself. Any other engine gets its old key
 -- file back. It must restart, because it does not know the unlock key, and would write its next key without encryption.
 
-local control, key_link = library "swarm/engine_control", library "swarm/key_link"
+local key_link, restart = library "swarm/key_link", library "swarm/restart"
 
 local patience = 20 -- seconds for an engine with a leader. It needs less than one (seen on Docker Engine 20.10.24 and 28.5.2)
 
@@ -51,7 +51,7 @@ return action {
     if not is_encrypted() and has_leader(ctx, node) then lib.poll(ctx, patience, 0.5, is_encrypted) end
     if read_status(ctx, node, run) == "link" then
       ctx.log(node .. ": quorate puts its encrypted key back, and restarts its engine, which is then locked")
-      why = control.restart(ctx, with, function() return run("unlink") end)
+      why = restart.around(ctx, with, function() return run("unlink") end)
     end
     local unlinked = run("unlink")
     if not unlinked.ok then
