@@ -14,7 +14,6 @@ setup_file() {
 	lab_up 5 --workers 2
 	"$lab" service web 3
 	docker_on node1 import -c 'CMD ["echo", "hello"]' "$QUORATE_LAB/image.tar" lab/hello
-	install_systemctl node3
 }
 teardown_file() { lab_close; }
 setup() {

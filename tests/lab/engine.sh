@@ -31,7 +31,7 @@ engine_options() {
 	esac
 	# In debug mode, the engine logs every API call (seen on Docker Engine 20.10.24 and 28.5.2). `lab changes` reads these calls from the log.
 	echo "--debug --data-root $home/$1/data --cgroup-parent /$lab/$1 --exec-opt native.cgroupdriver=cgroupfs
-		-H unix://$(socket "$1") -H unix:///run/docker.sock $tcp"
+		--label quorate.disposable=lab -H unix://$(socket "$1") -H unix:///run/docker.sock $tcp"
 }
 
 engine_pid() {
@@ -91,10 +91,12 @@ image_create() (
 )
 
 image_load() {
-	engine_get "$1" /images/$image/json >/dev/null ||
-		# Without a handler, a PID 1 ignores TERM (pid_namespaces(7)). `docker stop` would then wait ten seconds before it kills the container
-		# (https://docs.docker.com/reference/cli/docker/container/stop/).
-		engine "$1" import -c 'CMD ["sh", "-c", "trap exit TERM; sleep infinity & wait"]' "$home/image.tar" $image >/dev/null
+	! engine_get "$1" /images/$image/json >/dev/null || return 0
+	# Without a handler, a PID 1 ignores TERM (pid_namespaces(7)). `docker stop` would then wait ten seconds before it kills the container
+	# (https://docs.docker.com/reference/cli/docker/container/stop/).
+	engine "$1" import -c 'CMD ["sh", "-c", "trap exit TERM; sleep infinity & wait"]' "$home/image.tar" $image >/dev/null
+	# The drills of Swarm use the image `busybox`.
+	curl -sf -m 30 -X POST --unix-socket "$(socket "$1")" "http://engine/images/$image/tag?repo=busybox"
 }
 
 # images_load NODE...: loads the image into every engine that does not have it.

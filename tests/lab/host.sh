@@ -7,23 +7,6 @@ host_limits=-sys_boot,-sys_time,-sys_module,-sys_rawio
 
 has_hosts() { [[ -e $home/.hosts ]]; }
 
-hosts_up() {
-	local count=$1 n all
-	: >"$home/.hosts"
-	for ((n = 1; n <= count; n++)); do
-		machine_create "node$n"
-		machine_boot "node$n"
-	done
-	mapfile -t all < <(nodes)
-	hosts_await "${all[@]}"
-	{
-		printf 'site: lab\nstore: "sqlite:journal.db"\nnodes:\n'
-		for n in "${all[@]}"; do echo "  $n: { ssh: -F ssh_config deploy@$n, address: $(address "$n") }"; done
-	} >"$home/site.yaml"
-	cmd_ls
-	printf '\nsite: %s\nnext: lab on node1 systemctl status; lab down\n' "$home/site.yaml"
-}
-
 # host_run NODE COMMAND...: runs a command as root on the node. This needs no network, so it also works on a node that is cut off.
 host_run() {
 	local pid

@@ -37,12 +37,10 @@ new_site() {
 	new_site node1
 	mkdir "$desk/backups"
 	echo 'backups: { folder: backups }' >>"$desk/site.yaml"
-	install_systemctl node1
 	type_in 'quorate run swarm/backup --input file=backups/swarm.tgz --input outage=true --accept-risk swarm.held_quorum'
 	exits "$screen" 0
 	"$lab" kill node1
 	replace node1
-	install_systemctl node1
 	follow_to_the_end
 	recovered 1
 }
@@ -84,7 +82,6 @@ new_site() {
 	deploy_stack node4
 	"$lab" kill node1 node2 node3 node4 node5
 	"$lab" start node3 node4 node5
-	install_systemctl node3
 	new_site node3
 	follow
 	follow # the only manager is a warning

@@ -40,10 +40,12 @@ net_create() {
 	ip link set "$lab" up
 }
 
-net_destroy() {
+net_destroy() { links_delete "$lab" "${lab}p" "${lab}n"{1..9}; }
+
+# The kernel deletes a link together with its namespace, but only some time later (cleanup_net in the kernel's net/core/net_namespace.c).
+links_delete() {
 	local link
-	# The kernel deletes a link together with its namespace, but only some time later (cleanup_net in the kernel's net/core/net_namespace.c).
-	for link in "$lab" "${lab}p" "${lab}n"{1..9}; do
+	for link; do
 		[[ ! -e /sys/class/net/$link ]] || ip link delete "$link" 2>/dev/null || true
 	done
 }
@@ -55,7 +57,6 @@ link_up() { [[ $(cat "/sys/class/net/$(veth "$1")/operstate" 2>/dev/null) = up ]
 machine_create() {
 	local ns link
 	ns=$(netns "$1") link=$(veth "$1")
-	mkdir -p "$home/$1"/{data,etc}
 	ip -batch - <<-END
 		netns add $ns
 		link add $link type veth peer name eth0 netns $ns

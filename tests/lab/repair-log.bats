@@ -97,7 +97,6 @@ kill_in_cut() {
 	deploy_stack node2
 	power_cut
 	tear_log
-	install_systemctl node1
 	type_in "quorate new site --from ssh://root@$(address_of node1)"
 	type_in 'quorate diagnose'
 	exits "$screen" 1

@@ -147,6 +147,19 @@ exits() { [[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(st
 says() { said "$1" | grep -qiE -- "$2" || { echo "$1: no line has '$2'"; return 1; }; }
 says_not() { ! said "$1" | grep -iE -- "$2"; }
 
+# drill ARGUMENT...: runs `quorate drill` under the name `drill`. Fails and prints the output, unless a case has passed and none has
+# failed. Without --crashes among the arguments, the drill gets CRASHES crashes (default: 3), which SEED selects.
+drill() {
+	local crashes=(--crashes "${CRASHES:-3}" --seed "${SEED:-$((EPOCHSECONDS % 1000000))}")
+	[[ ${CRASHES-} != 0 && " $* " != *' --crashes '* ]] || crashes=()
+	LIMIT=${LIMIT:-3000} quorate_as drill drill --yes "${crashes[@]}" "$@"
+	exits drill 0 && says drill '(^|[^0-9])[1-9][0-9]* passed' && return
+	echo "--- quorate drill ${crashes[*]} $*"
+	said drill
+	rm "$BATS_FILE_TMPDIR/drill.out"
+	return 1
+}
+
 # restart_if_asked NAME: follows the advice if the run NAME has stopped because an engine has kept a network (kept-network.bats).
 # An engine can do this if it leaves just after a demotion or a join. NAME gets the output and the status of the resumed run.
 restart_if_asked() {
@@ -289,21 +302,6 @@ damage_ucp() {
 version_of() { "$lab" tool "$1" | sed 's/.*://'; }
 
 replace() { "$lab" wipe "$@" && "$lab" start "$@"; }
-
-# install_systemctl NODE: lasts until the next power cut. The machines of the lab have no systemd.
-install_systemctl() {
-	mkdir -p "$QUORATE_LAB/bin"
-	cat >"$QUORATE_LAB/bin/systemctl" <<-'SH'
-		#!/bin/sh
-		case $* in
-		'stop docker.socket docker') kill "$(pidof dockerd)" && while pidof dockerd >/dev/null; do sleep 0.2; done ;;
-		'start docker') pidof dockerd >/dev/null || kill -USR1 1 ;;
-		*) exit 1 ;;
-		esac
-	SH
-	chmod +x "$QUORATE_LAB/bin/systemctl"
-	"$lab" ssh "$1" mount --bind "$QUORATE_LAB/bin" /usr/local/bin
-}
 
 # move_machine NODE ADDRESS: replaces the address of a machine that is off. An engine of the lab listens on the node's old
 # address, so it can start only with ip_nonlocal_bind (ip(7)).

@@ -30,7 +30,6 @@ lose_quorum() {
 	sleep 2
 	"$lab" kill node1 node2 node3
 	"$lab" start node3
-	install_systemctl node3
 }
 
 # The key is encrypted on the disk, and neither the memory nor quorate's output or journal has a key.
@@ -119,7 +118,6 @@ is_recovered() {
 	"$lab" kill node3
 	has_no_plain_key node3
 	"$lab" start node3
-	install_systemctl node3
 	is_locked
 	quorate_as resumed resume last --yes
 	exits resumed 1
@@ -134,12 +132,10 @@ is_recovered() {
 	local file=(--input file="$QUORATE_LAB/swarm.tgz")
 	lab_up 3 --autolock
 	echo one | docker_on node1 secret create kept -
-	install_systemctl node3
 	quorate_as backup run swarm/backup --yes "${file[@]}" --input node=node3
 	exits backup 0
 	"$lab" kill node1 node2 node3
 	replace node3
-	install_systemctl node3
 	echo SWMKEY-1-AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA >"$QUORATE_LAB/wrong"
 	quorate_as wrong run swarm/restore --yes "${file[@]}" "${alone[@]}" --input key_file="$QUORATE_LAB/wrong"
 	exits wrong 4
