@@ -1,6 +1,7 @@
 #include "cmd/cmd.h"
 
 #include "runbook/review.h"
+#include "runbook/system.h"
 #include "session/syntax.h"
 #include "ui/check_print.h"
 #include "ui/out.h"
@@ -24,7 +25,7 @@ static void found_since(struct app *c, const struct diag *last, struct checked *
 static const struct runbook *check_runbook(struct app *c, const char *name) {
     const size_t errors = c->err->nerrors;
     const struct runbook *rb;
-    if (!runbook_load(&c->loader, name, mark_none(), &rb, c->err))
+    if (!runbook_load_to_read(&c->loader, name, &rb, c->err))
         return NULL;
     runbook_review(&c->loader, rb, c->err);
     syntax_check_runbook(rb, c->err);

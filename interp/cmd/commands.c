@@ -9,7 +9,8 @@
  * them. */
 
 enum { LANGUAGE = OPT_SITE | OPT_LIBRARY, DECISIONS = OPT_ATTEST | OPT_DISCARD };
-enum { BINDING = LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_WORLD | OPT_EXPLORE | OPT_LIMIT };
+enum { SELECTION = OPT_LIMIT | OPT_CLUSTER };
+enum { BINDING = LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_WORLD | OPT_EXPLORE | SELECTION };
 
 /* The commands for an emergency come first. `quorate --help` lists only the first sentence of each text. */
 const struct command_info command_infos[] = {
@@ -34,7 +35,8 @@ const struct command_info command_infos[] = {
     {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the site's newest run.",
      LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
     {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
-    {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT, 1, -1, cmd_check},
+    {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER, 1, -1,
+     cmd_check},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
      BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
@@ -43,7 +45,7 @@ const struct command_info command_infos[] = {
     {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate "
                              "leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
-     LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT, 0, 1, cmd_capture},
+     LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT | OPT_CLUSTER, 0, 1, cmd_capture},
     {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines its cluster has, "
                                                 "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
@@ -72,6 +74,8 @@ const struct option_info option_infos[] = {
      "quorate has not tried to reach the machine"},
     {"discard", 0, "NODE,...", OPT_DISCARD, KIND_WORDS, offsetof(struct options, discard),
      "give up the data that only these members have (recorded in the journal). --yes does not give up data"},
+    {"cluster", 0, "NAME", OPT_CLUSTER, KIND_TEXT, offsetof(struct options, cluster),
+     "the cluster of the site for the runbook, if several fit"},
     {"limit", 0, "NODE,GROUP,...", OPT_LIMIT, KIND_WORDS, offsetof(struct options, limit),
      "loops over nodes skip all other nodes. A step that would change another node outside such a loop refuses the plan"},
     {"yes", 'y', NULL, OPT_YES, KIND_FLAG, offsetof(struct options, yes), "answer yes to every approval (recorded in the journal)"},

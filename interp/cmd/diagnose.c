@@ -70,7 +70,7 @@ static void vet_runbooks(struct app *c, struct vetter *v, struct diagnosis *d) {
         struct advice *a = &d->advice[i];
         if (a->kind != ADVICE_APPLIES)
             continue;
-        const struct vetted r = vet_fix(v, fix_for(c->arena, a->name), true);
+        const struct vetted r = vet_fix(v, advice_fix(c->arena, a), true);
         if (r.kind == VET_ACCEPTED && !d->run.is_midway)
             d->commands[i] = fix_command(c->arena, r.fix);
         if (r.kind == VET_REFUSED || r.kind == VET_UNTOLD) {

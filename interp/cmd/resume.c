@@ -2,6 +2,7 @@
 #include "cmd/cmd.h"
 
 #include "run/record.h"
+#include "runbook/clusters.h"
 #include "store/spool.h"
 #include "ui/out.h"
 #include "value/redacted.h"
@@ -90,6 +91,7 @@ static bool read_run(struct app *c, struct store *s, struct taken *t) {
     }
     t->first = t->events[0]->data;
     limit_set(c, val_get(t->first, "limit"));
+    c->loader.cluster = val_get_str(t->first, "cluster", NULL);
     words_from(c, &c->opt.accept_risk, known_rules(c, val_get(t->first, "risks")));
     return can_go_on(c, t);
 }
@@ -152,6 +154,12 @@ static bool same_runbook(struct app *c, struct taken *t) {
     if (!strcmp(asked, "-")) {
         struct diag *d = err_add(c->err, mark_none(), "no-runbook", "the runbook of the run %s came from standard input, so quorate cannot read it again", t->id);
         diag_hint(c->err, d, "make a new plan from a file");
+        return false;
+    }
+    if (c->loader.cluster && !site_cluster(c->site, c->loader.cluster)) {
+        struct diag *d = err_add(c->err, mark_none(), "no-cluster", "the run %s works on the cluster %s, which the site no longer has",
+                                 t->id, c->loader.cluster);
+        diag_hint(c->err, d, "restore this cluster in the site file");
         return false;
     }
     if (path_stem_len(asked))

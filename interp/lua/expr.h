@@ -15,6 +15,7 @@ struct expr_ref {
     size_t n;
     bool call;    /* a call follows, so the last name is a function */
     bool dynamic; /* an index such as [i] follows, so the names after the index are unknown */
+    size_t at;    /* where the chain began in the text when it was parsed, in bytes */
     struct mark mark;      /* position of the whole chain */
     struct mark *marks;    /* position of each name */
 };
@@ -26,6 +27,7 @@ struct expr {
     size_t nrefs;
     bool hides_names; /* a local name can hide `inputs`, `site` or `run`, so `refs` can lack references to them */
     bool is_path;     /* the expression only reads a value, like state.disk[item].value */
+    const struct cluster_alias *alias; /* see alias.h; or NULL */
     int ref; /* registry reference of the compiled function. 0: the expression was not evaluated yet */
 };
 

@@ -77,8 +77,8 @@ struct library;
 struct library *library_new(struct arena *a, struct sandbox *sandbox, const struct files *files);
 /* The template for the clusters of a site. Its rules, events and findings apply only through its copies. */
 #define CLUSTER_FAMILY "clusters"
-/* Adds a copy of CLUSTER_FAMILY with this name, which its files get as `...`. Call this before any other function. Returns false
- * if quorate ships a family with this name. */
+/* Adds a copy of CLUSTER_FAMILY with this name, which its files get as `...`. Returns false if
+ * quorate ships a family with this name. */
 bool library_add_cluster(struct library *lib, const char *name);
 /* Returns a definition, and loads it if necessary. `at` is the position of the name. If this position is in a shipped file, returns the definition
  * that shipped files use. Returns NULL and adds an error if the name is unknown, if the file cannot be loaded, or if the definition has another kind. */

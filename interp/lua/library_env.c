@@ -1,5 +1,6 @@
 #include "lua/library_priv.h"
 
+#include "lua/alias.h"
 #include "lua/lval.h"
 
 #include <string.h>
@@ -237,6 +238,11 @@ static bool push_scope_name(lua_State *L, const char *name) {
     const struct scope *s = b->scope;
     static const char *const names[] = {"state", "inputs", "site", "run", "item", "index", "steps"};
     size_t i = 0;
+    if (b->expr && b->expr->alias && !strcmp(name, CLUSTER_ALIAS) && !expr_reads_family(b->lib, b->expr, name)) {
+        lval_push(L, alias_value(b->scope_arena, b->expr->alias));
+        view_read(L);
+        return true;
+    }
     while (i < sizeof names / sizeof *names && strcmp(names[i], name) != 0)
         i++;
     if (i == sizeof names / sizeof *names) {
@@ -367,7 +373,7 @@ static int env_index(lua_State *L) {
         if (!b->lib || !library_family(b->lib, name))
             return unknown_name(L, name);
         push_family(L, name, reader);
-        if (!library && !strcmp(name, "vars")) /* the next expression can mean the variables */
+        if (!library && (!strcmp(name, "vars") || !strcmp(name, CLUSTER_ALIAS))) /* the next expression can mean its scope */
             return 1;
     }
     lua_pushvalue(L, 2);

@@ -211,11 +211,36 @@ static void list_copy(struct library *lib, const char *name) {
     }
 }
 
+static void sort_names(struct library *lib) {
+    lib->nnames = 0;
+    for (struct map_iter it = map_iter(lib->families); map_next(&it);) {
+        struct family *f = it.value;
+        f->names = NULL;
+        f->n = 0;
+    }
+    lib->names = arena_array(lib->arena, const char *, map_count(lib->entries) + 1);
+    for (struct map_iter it = map_iter(lib->entries); map_next(&it);)
+        lib->names[lib->nnames++] = it.key;
+    if (lib->nnames)
+        qsort(lib->names, lib->nnames, sizeof *lib->names, by_name);
+    for (size_t i = 0; i < lib->nnames; i++) {
+        const struct entry *e = map_get(lib->entries, lib->names[i]);
+        struct family *f = map_get(lib->families, e->family);
+        if (!f->names)
+            f->names = arena_array(lib->arena, const char *, lib->nnames);
+        f->names[f->n++] = lib->names[i];
+    }
+}
+
 bool library_add_cluster(struct library *lib, const char *name) {
     const char *const *files;
     for (size_t i = 0, n = files_of_family(lib, name, &files); i < n; i++)
         if (!files_is_own(lib->files, files[i]) || files_hidden(lib->files, files[i]))
             return false;
+    if (lib->listed && !map_get(lib->copies, name)) {
+        list_copy(lib, name);
+        sort_names(lib);
+    }
     map_put(lib->copies, name, lib);
     return true;
 }
@@ -238,18 +263,7 @@ void library_list(struct library *lib) {
     }
     for (struct map_iter it = map_iter(lib->copies); map_next(&it);)
         list_copy(lib, it.key);
-    lib->names = arena_array(lib->arena, const char *, map_count(lib->entries) + 1);
-    for (struct map_iter it = map_iter(lib->entries); map_next(&it);)
-        lib->names[lib->nnames++] = it.key;
-    if (lib->nnames)
-        qsort(lib->names, lib->nnames, sizeof *lib->names, by_name);
-    for (size_t i = 0; i < lib->nnames; i++) {
-        const struct entry *e = map_get(lib->entries, lib->names[i]);
-        struct family *f = map_get(lib->families, e->family);
-        if (!f->names)
-            f->names = arena_array(lib->arena, const char *, lib->nnames);
-        f->names[f->n++] = lib->names[i];
-    }
+    sort_names(lib);
     list_old_names(lib);
 }
 

@@ -140,6 +140,7 @@ static size_t chain(struct refs *r, size_t i) {
         ref.marks[k] = scan_mark(e->mark, e->text, links[k].at, links[k].len);
     }
     ref.mark = scan_mark(e->mark, e->text, links[0].at, r->t[last].at + r->t[last].len - links[0].at);
+    ref.at = links[0].at;
     ref.call = is(r, last + 1, "(") || is(r, last + 1, "{") || r->t[last + 1].kind == TOK_STRING;
     ref.dynamic = is(r, last + 1, "[");
     add_ref(r, ref);

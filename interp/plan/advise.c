@@ -2,12 +2,16 @@
 #include "plan/advise.h"
 
 #include "runbook/reading.h"
+#include "runbook/system.h"
+#include "value/suggest.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 struct entry {
     const char *name, *layer;
+    const char *cluster;      /* as for --cluster, or NULL */
+    bool is_ambiguous;        /* the runbook fits several clusters, so it needs `cluster` */
     const struct runbook *rb; /* NULL: the runbook has errors */
     const char *fault;        /* the first error, if rb is NULL */
     bool head; /* runbook_load_head has loaded rb, so rb is incomplete */
@@ -26,11 +30,18 @@ const char *advice_kind_name(enum advice_kind k) {
     return names[k];
 }
 
+const struct val *advice_fix(struct arena *a, const struct advice *advice) {
+    const struct val *fix = fix_for(a, advice->name);
+    return advice->rb && advice->rb->chosen_cluster ? val_map_with(a, fix, "cluster", val_str(a, advice->rb->chosen_cluster)) : fix;
+}
+
 /* ---- layers ---- */
 
 static const char *layer_of(struct library *lib, const struct runbook *rb) {
     const char *layer = NULL;
     const size_t family = strcspn(rb->name, "/");
+    if (rb->cluster)
+        return rb->cluster->name;
     for (size_t i = 0; i < rb->nparts; i++)
         if (strlen(rb->parts[i].name) == family && !strncmp(rb->parts[i].name, rb->name, family))
             return rb->parts[i].name;
@@ -63,7 +74,12 @@ static const char *first_fault(struct arena *a, const struct err *err) {
 static void entry_load(struct loader *ld, struct entry *e, bool head) {
     struct err *faults = err_new(ld->arena);
     e->head = head;
-    if ((head ? runbook_load_head : runbook_load)(ld, e->name, mark_none(), &e->rb, faults)) {
+    const char *outer = ld->cluster;
+    ld->cluster = e->cluster;
+    const bool ok = (head ? runbook_load_head : runbook_load)(ld, e->name, mark_none(), &e->rb, faults);
+    ld->cluster = outer;
+    e->is_ambiguous = cluster_is_ambiguous(faults);
+    if (ok) {
         e->layer = layer_of(ld->lib, e->rb);
         return;
     }
@@ -72,19 +88,36 @@ static void entry_load(struct loader *ld, struct entry *e, bool head) {
     e->fault = first_fault(ld->arena, faults);
 }
 
+static void add_entries(struct advisor *ad, const char *name, bool head) {
+    const struct site *site = ad->ld->site;
+    const struct system *system = system_of_runbook(ad->ld, name);
+    struct entry e = {.name = name};
+    if (system && !site_uses_system(site, system->name))
+        return;
+    entry_load(ad->ld, &e, head);
+    const size_t before = ad->n;
+    bool is_helper = e.rb && e.rb->helper;
+    for (size_t i = 0; e.is_ambiguous && i < site->nclusters; i++) {
+        struct entry own = {.name = name, .cluster = site->clusters[i].name};
+        entry_load(ad->ld, &own, head);
+        is_helper |= own.rb && own.rb->helper;
+        if (own.rb && !is_helper)
+            ad->entries[ad->n++] = own;
+    }
+    if (ad->n == before && !is_helper)
+        ad->entries[ad->n++] = e;
+}
+
 static struct advisor *load(struct loader *ld, bool head) {
     struct advisor *ad = arena_new_of(ld->arena, struct advisor);
     const char *const *names;
     ad->ld = ld;
     const size_t n = runbook_names(ld, &names);
-    ad->entries = arena_array(ld->arena, struct entry, n + 1);
-    ad->good = arena_array(ld->arena, const struct runbook *, n + 1);
-    for (size_t i = 0; i < n; i++) {
-        struct entry e = {.name = names[i]};
-        entry_load(ld, &e, head);
-        if (!e.rb || !e.rb->helper)
-            ad->entries[ad->n++] = e;
-    }
+    const size_t most = n * (ld->site && ld->site->nclusters ? ld->site->nclusters : 1);
+    ad->entries = arena_array(ld->arena, struct entry, most + 1);
+    ad->good = arena_array(ld->arena, const struct runbook *, most + 1);
+    for (size_t i = 0; i < n; i++)
+        add_entries(ad, names[i], head);
     qsort_r(ad->entries, ad->n, sizeof *ad->entries, by_layer, ld->lib);
     for (size_t i = 0; i < ad->n; i++)
         if (ad->entries[i].rb && !runbook_has_readings(ad->entries[i].rb, false)) /* a reading runs only for its own runbook */

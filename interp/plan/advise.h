@@ -29,6 +29,8 @@ struct advice {
     const struct val *fixes;  /* ADVICE_NOT: the fixes of the check, or NULL */
     const struct runbook *rb; /* NULL for ADVICE_BROKEN */
 };
+/* Returns the fix that names the runbook and its cluster. */
+const struct val *advice_fix(struct arena *a, const struct advice *advice);
 
 struct advisor;
 
@@ -47,7 +49,7 @@ struct advise_spec {
     size_t nparts;
 };
 
-/* Returns one advice for each runbook, sorted by layer, then by name. Only the list and its messages stay in the arena, so many calls need little
+/* Returns one advice for each runbook and each cluster that it fits, sorted by layer, then by name. Only the list and its messages stay in the arena, so many calls need little
  * memory. */
 struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n);
 /* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns the number of names. */

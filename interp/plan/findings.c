@@ -1,6 +1,7 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/findings.h"
 
+#include "runbook/system.h"
 #include "value/suggest.h"
 
 #include <stdlib.h>
@@ -99,7 +100,7 @@ static const struct val *take_offered_inputs(const struct look *k, const struct 
     const struct runbook *rb = NULL;
     if (!val_is(offered, VAL_MAP))
         return fix;
-    if (!runbook_load_head(k->ld, val_get_str(fix, "runbook", ""), mark_none(), &rb, err_new(k->arena)))
+    if (!runbook_load_for(k->ld, val_get_str(fix, "runbook", ""), val_get_str(fix, "cluster", NULL), &rb, err_new(k->arena)))
         rb = NULL;
     for (size_t i = 0; rb && i < rb->ninputs; i++)
         if (val_get(offered, rb->inputs[i].name))
@@ -113,18 +114,19 @@ static const struct val *take_offered_inputs(const struct look *k, const struct 
 }
 
 /* fix: a map, a list of maps or NULL. Returns false if a fix is malformed. */
-static bool take_fixes(const struct look *k, const struct val *fix, const char *code, const struct val **ret) {
+static bool take_fixes(const struct look *k, const struct val *fix, const struct def *d, const struct val **ret) {
     struct val *fixes = val_list_new(k->arena);
     for (size_t i = 0; i < (val_is(fix, VAL_LIST) ? val_len(fix) : fix != NULL); i++) {
-        const struct val *one = take_offered_inputs(k, val_is(fix, VAL_LIST) ? val_at(fix, i) : fix);
+        const struct val *one = val_is(fix, VAL_LIST) ? val_at(fix, i) : fix;
         if (!fix_is_valid(one))
             return false;
+        one = take_offered_inputs(k, fix_for_cluster(k->arena, k->ld, one, d->family));
         const char *name = val_get_str(one, "runbook", "");
         if (files_has(k->ld->files, arena_printf(k->arena, "runbooks/%s.yaml", name)))
             val_list_add(k->arena, fixes, one);
         else
             err_warn(k->err, mark_none(), "unknown-runbook", "the finding %s suggests the runbook '%s', which does not exist",
-                     code, name);
+                     d->name, name);
     }
     *ret = fixes;
     return true;
@@ -139,10 +141,10 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     const struct val *advice = val_get(v, "advice");
     if (val_is(advice, VAL_MAP)) {
         f.advice.text = val_get_str(advice, "text", "");
-        if (val_len(val_get(advice, "fix")) && !take_fixes(k, val_get(advice, "fix"), f.code, &f.advice.fixes))
+        if (val_len(val_get(advice, "fix")) && !take_fixes(k, val_get(advice, "fix"), d, &f.advice.fixes))
             return false;
     }
-    if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !take_fixes(k, val_get(v, "fix"), f.code, &f.fixes))
+    if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !take_fixes(k, val_get(v, "fix"), d, &f.fixes))
         return false;
     add(k, d, f);
     return true;
@@ -192,7 +194,7 @@ static const struct val *repairs_of(const struct look *k, const char *layer) {
     struct val *fixes = val_list_new(k->arena);
     for (size_t i = 0; i < k->nall; i++)
         if (k->all[i].kind == ADVICE_APPLIES && k->all[i].layer && !strcmp(k->all[i].layer, layer))
-            val_list_add(k->arena, fixes, fix_for(k->arena, k->all[i].name));
+            val_list_add(k->arena, fixes, advice_fix(k->arena, &k->all[i]));
     return fixes;
 }
 

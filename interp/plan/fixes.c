@@ -1,5 +1,6 @@
 #include "plan/fixes.h"
 
+#include "runbook/system.h"
 #include "value/suggest.h"
 
 #include <string.h>
@@ -33,6 +34,8 @@ void fixes_eval(struct arena *a, struct loader *ld, const struct check *c, const
         if (error)
             result->message = arena_printf(a, "%s (the fix of this check has an error: %s)", result->message, error);
     }
+    for (size_t i = 0; c->in && c->in->cluster && i < val_len(fixes); i++)
+        fixes->list.items[i] = fix_for_cluster(a, ld, val_at(fixes, i), c->in->cluster->name);
     result->fixes = fixes;
 }
 

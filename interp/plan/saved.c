@@ -70,6 +70,7 @@ static const struct field saved_in[] = {
     {"inputs", F_MAP, true, "name → {value}, or {from} for a secret", NULL, NULL},
     {"attested", F_LIST, true, "the members that the operator has attested", NULL, NULL},
     {"discarded", F_LIST, false, "the members whose data the operator has given up", NULL, NULL},
+    {"cluster", F_STRING, false, "the cluster of the runbook, as for --cluster", NULL, NULL},
     {"limit", F_LIST, false, "the nodes of --limit", NULL, NULL},
     {"scripts", F_MAP, false, "the files of the key `script`: RUNBOOK: FILE → SHA-256", NULL, NULL},
     {"files", F_MAP, false, "other files that steps copy or run, without a `digest`: path → SHA-256", NULL, NULL},

@@ -33,6 +33,7 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"folder", "the working directory, to which relative paths refer"},
                          {"planned", "the lines of the plan: {path: {will, with, why, arrival}}"},
                          {"shown", "the plan for the steps that destroy data: {path: {with, values, skipped, listed, items}}"},
+                         {"cluster", "the cluster of a system's runbook, or that of --cluster; otherwise absent"},
                          {"limit", "the nodes of --limit; absent without this option"},
                          {"named", "the names and IDs of the machines, records and services that the plan changes"},
                          {"steps", "hashes of the steps, to detect changes of the runbook: {\"RUNBOOK:ID\": 128 bits}"}}},

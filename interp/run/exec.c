@@ -8,6 +8,7 @@
 #include "run/contract.h"
 #include "run/receipts.h"
 #include "run/record.h"
+#include "runbook/system.h"
 #include "steps/guard.h"
 
 #include <assert.h>
@@ -371,6 +372,7 @@ static bool start(struct exec *x) {
     field_str(x, d, "digest", rb->digest);
     field_str(x, d, "library", library);
     field_str(x, d, "site", s->ld->site ? s->ld->site->name : NULL);
+    field_str(x, d, "cluster", runbook_recorded_cluster(rb));
     field_str(x, d, "asked", s->asked);
     field_str(x, d, "folder", s->folder);
     val_map_set(x->scratch, d, "planned", planned_record(x->scratch, s->plan));

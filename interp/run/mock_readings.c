@@ -255,24 +255,9 @@ static bool advance(struct reading_mocks *m, struct mocked *r, const char *path,
     return is_due;
 }
 
-/* A test reads no secrets, so the keys of a cluster see only the defaults of its inputs. */
-static const struct val *default_inputs(struct reading_mocks *m, const struct site_cluster *cluster) {
-    const struct scope scope = {.lib = cluster->ld->lib, .site = cluster->site_val};
-    struct val *inputs = val_map_new(m->arena);
-    for (size_t i = 0; i < cluster->asking->ninputs; i++) {
-        const struct input *in = &cluster->asking->inputs[i];
-        struct err *ignored = err_new(m->arena);
-        const struct val *v = NULL;
-        if (in->def && tmpl_eval(m->sandbox, in->def, &scope, false, m->arena, &v, NULL, ignored) == CALL_OK &&
-            input_adapt(m->arena, in, NULL, v, in->mark, &v, ignored))
-            val_map_set(m->arena, inputs, in->name, v);
-    }
-    return inputs;
-}
-
 static void add_members(struct reading_mocks *m, struct mocked *r) {
     struct arena *a = m->arena;
-    const struct val *with = val_map_with(a, NULL, "inputs", default_inputs(m, r->cluster));
+    const struct val *with = val_map_with(a, NULL, "inputs", r->cluster->alias.with);
     for (size_t i = 0; i < val_len(r->cluster->members); i++) {
         const struct val *member = val_at(r->cluster->members, i), *own = val_get(r->answers, val_cstr(member));
         if (!own && !val_get(r->answers, ""))

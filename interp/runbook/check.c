@@ -67,7 +67,7 @@ static void read_fixes(struct loading *ld, const struct val *v, struct check *ch
 struct check *unplanned_load(struct loading *ld, const struct val *v) {
     struct check *check = v ? arena_new_of(ld->arena, struct check) : NULL;
     if (check) {
-        *check = (struct check){.mark = v->mark};
+        *check = (struct check){.mark = v->mark, .in = ld->rb};
         read_fixes(ld, v, check);
     }
     return check;
@@ -82,7 +82,7 @@ void checks_load(struct loading *ld, const struct val *list, struct check **ret,
             err_add(ld->err, c->mark, "wrong-type", "a condition must be a map with 'check' and 'message', not %s", val_kind_name(c->kind));
             continue;
         }
-        struct check check = {.id = read_id(ld, val_get(c, "id")), .mark = condition ? condition->mark : c->mark};
+        struct check check = {.id = read_id(ld, val_get(c, "id")), .mark = condition ? condition->mark : c->mark, .in = ld->rb};
         read_fixes(ld, val_get(c, "fix"), &check);
         if (read_condition(ld, condition, &check.expr) &&
             (!message || tmpl_parse(ld->ld->sandbox, ld->arena, message, &check.message, ld->err)))

@@ -1,8 +1,10 @@
 #include "runbook/clusters.h"
 
 #include "base/clock.h"
+#include "runbook/bind.h"
 #include "runbook/load.h"
 #include "runbook/reading.h"
+#include "runbook/system.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,11 +24,14 @@ static const struct field fault_fields[] = {
 };
 
 const struct field cluster_fields[] = {
+    {"system", F_STRING, false, "a folder of runbooks whose system.yaml has the other keys. A key here replaces the system's key",
+     NULL, NULL},
+    {"with", F_MAP, false, "values for the system's `inputs`. For a secret, write NAME: { from: SOURCE }", NULL, NULL},
     {"kind", F_STRING, true, "primary: any member can lead. majority: a leader needs a majority of the members", NULL, kinds},
     {"members", F_LIST | F_TEMPLATE, true, "the nodes of the cluster. The other keys read each of them as `item`", NULL, NULL},
     {"command", F_LIST | F_TEMPLATE, false, "a program that prints the role of a member. It must not change anything", NULL, NULL},
     {"shell", F_STRING, false, "a script for sh -e instead of the program", NULL, NULL},
-    {"script", F_STRING, false, "a script in a file beside the site file instead of the program", NULL, NULL},
+    {"script", F_STRING, false, "a script in a file beside this file instead of the program", NULL, NULL},
     {"http", F_MAP, false, "a request instead of the program", NULL, NULL},
     {"on", F_STRING | F_TEMPLATE, false, "as in a step", NULL, NULL},
     {"become", F_BOOL | F_STRING | F_TEMPLATE, false, "as in a step", NULL, NULL},
@@ -106,7 +111,7 @@ static void read_members(struct loading *ld, struct site_cluster *c, const struc
             val_list_add(ld->arena, names, val_str(ld->arena, name));
         val_map_set(ld->arena, seen, name ? name : "", val_null());
     }
-    c->members = c->own_members = val_marked(ld->arena, names, written->mark);
+    c->members = c->alias.members = c->own_members = val_marked(ld->arena, names, written->mark);
     c->members_tmpl = t;
 }
 
@@ -120,7 +125,7 @@ void clusters_use_nodes(const struct site *site, const struct val *site_val, str
                   val_is(list, VAL_LIST) && val_len(list);
         for (size_t k = 0; ok && k < val_len(list); k++)
             ok = val_cstr(val_at(list, k)) != NULL;
-        c->members = ok ? list : c->own_members;
+        c->members = c->alias.members = ok ? list : c->own_members;
     }
 }
 
@@ -183,23 +188,83 @@ static bool read_asking(struct loading *ld, const struct site_cluster *c, const 
     return true;
 }
 
-static void read_cluster(struct loader *l, const struct val_pair *p, const struct val *site_val, struct site_cluster *c,
+bool cluster_assume_settings(struct site_cluster *c, const struct val *given, struct arena *a, struct err *err) {
+    struct runbook settings = *c->asking;
+    const size_t errors = err->nerrors;
+    settings.nparts = 0;
+    settings.inputs = memcpy(arena_array(a, struct input, settings.ninputs + 1), settings.inputs,
+                             settings.ninputs * sizeof *settings.inputs);
+    for (struct input *in = settings.inputs; in < settings.inputs + settings.ninputs; in++) {
+        const bool is_assumed = !in->def && (in->from || !c->system || c->ld->site->trial_system);
+        if (!is_assumed || val_get(given, in->name))
+            continue;
+        if (input_is_secret(in))
+            given = val_map_with(a, given, in->name, val_secret(a, val_str(a, "***")));
+        *in = (struct input){.name = in->name, .mark = in->mark, .type = "any"};
+    }
+    const struct bind_spec spec = {.ld = c->ld, .rb = &settings, .given = given, .state = model_new(c->ld->sandbox),
+                                   .site = c->site_val};
+    struct bind *b = bind_new(a, &spec);
+    const struct bind_want *wants;
+    size_t n;
+    (void)bind_step(b, &wants, &n, err);
+    model_free(spec.state);
+    c->alias.with = bind_inputs(b);
+    return err->nerrors == errors;
+}
+
+static void check_required_settings(struct loading *ld, const struct site_cluster *c, struct mark at) {
+    for (const struct input *in = ld->rb->inputs; in < ld->rb->inputs + ld->rb->ninputs; in++)
+        if (!in->def && !in->from && (in->required || input_is_secret(in)))
+            diag_hint(ld->err, err_add(ld->err, at, "missing-input", "the cluster %s needs the setting '%s'", c->name, in->name),
+                      "add with: { %s: %s }", in->name, input_is_secret(in) ? "{ from: \"env:NAME\" }" : "VALUE");
+}
+
+/* Returns the entry of the site with the keys of its system, or NULL after an error. */
+static const struct val *add_system(struct loading *ld, struct site_cluster *c, const struct val *written) {
+    const struct val *name = val_get(written, "system");
+    c->system = val_cstr(name) ? system_named(ld->ld, val_cstr(name)) : ld->ld->site->trial_system;
+    if (!name && val_pair(written, "with"))
+        err_add(ld->err, val_pair(written, "with")->mark, "misplaced-key", "'with' needs 'system'");
+    if (c->system && !val_get(written, "script"))
+        ld->rb->src = c->system->src;
+    if (c->system || !val_cstr(name))
+        return c->system ? system_merge(ld->ld, c->system, written, ld->err) : written;
+    const struct val *all = system_names(ld->ld);
+    const char **names = arena_array(ld->arena, const char *, val_len(all) + 1);
+    for (size_t i = 0; i < val_len(all); i++)
+        names[i] = val_cstr(val_at(all, i));
+    struct diag *d = err_add(ld->err, name->mark, "unknown-system", "there is no system '%s'", val_cstr(name));
+    diag_accepted(ld->err, d, val_cstr(name), names, val_len(all));
+    diag_note(ld->err, d, "your own system is a folder in 'library' whose system.yaml has keys such as 'leads' and 'follows'");
+    return NULL;
+}
+
+static void read_cluster(struct loader *l, const struct val_pair *entry, const struct val *site_val, struct site_cluster *c,
                          struct err *err) {
     static const char *const described[] = {"kind", "faults", NULL}, *const runbooks[] = {"repair", "rejoin", "resolve", NULL};
     struct arena *a = l->arena;
+    struct val_pair merged = *entry, *p = &merged;
     struct runbook *rb = arena_new_of(a, struct runbook);
-    struct loading ld = {.ld = l, .arena = a, .rb = rb, .err = err, .name = p->key, .ids = map_new(a), .advised = map_new(a)};
+    struct loading ld = {.ld = l, .arena = a, .rb = rb, .err = err, .name = p->key, .ids = map_new(a), .advised = map_new(a),
+                         .asked = c};
     const size_t errors = err->nerrors;
     *rb = (struct runbook){.name = arena_printf(a, "the cluster %s", p->key), .src = l->site->src, .doc = p->val};
     *c = (struct site_cluster){.name = p->key, .ld = l, .asking = rb, .site_val = site_val, .unreached = map_new(a)};
     name_check(&ld, p->mark, p->key, "the name of a cluster");
-    if (!schema_check(p->val, cluster_fields, NULL, rb->name, err))
+    c->alias.name = c->name;
+    rb->doc = p->val = add_system(&ld, c, p->val);
+    if (!p->val || !schema_check(p->val, cluster_fields, NULL, rb->name, err))
         return;
     read_members(&ld, c, val_get(p->val, "members"), site_val);
     if (err->nerrors != errors || !read_asking(&ld, c, p))
         return;
     check_evidence_keys(&ld, p->val);
     read_facts(&ld, c, p->val);
+    if (c->system && !l->site->trial_system)
+        check_required_settings(&ld, c, p->mark);
+    if (err->nerrors == errors)
+        (void)cluster_assume_settings(c, NULL, a, c->system ? err : err_new(a));
     c->confirm_ms = duration_or(val_get_str(p->val, "confirm", NULL), default_confirm_ms);
     c->description = val_map_with(a, only_keys(a, p->val, described), "runbooks", only_keys(a, p->val, runbooks));
     if (val_get(p->val, "history"))
@@ -223,7 +288,7 @@ bool clusters_load(struct loader *ld, struct site *site, const struct val *site_
 /* ---- queries ---- */
 
 struct site_cluster *site_cluster(const struct site *site, const char *name) {
-    for (size_t i = 0; site && i < site->nclusters; i++)
+    for (size_t i = 0; site && name && i < site->nclusters; i++)
         if (!strcmp(site->clusters[i].name, name))
             return &site->clusters[i];
     return NULL;

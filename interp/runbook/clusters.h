@@ -5,6 +5,7 @@
 #ifndef RUNBOOK_CLUSTERS_H
 #define RUNBOOK_CLUSTERS_H
 
+#include "lua/alias.h"
 #include "runbook/runbook.h"
 
 struct cluster_fact { /* an expression about the answer of one member */
@@ -14,6 +15,8 @@ struct cluster_fact { /* an expression about the answer of one member */
 
 struct site_cluster {
     const char *name;
+    const struct system *system;  /* or NULL */
+    struct cluster_alias alias;
     struct loader *ld;
     const struct runbook *asking; /* has the cluster's inputs, and the reading as its only part */
     const struct def *probe;      /* turns the answers into the state */
@@ -36,7 +39,7 @@ struct member_change {
     struct tmpl *with;            /* a map with some of member_change_keys, and the step's `on` */
 };
 
-extern const struct field cluster_fields[];
+extern const struct field cluster_fields[]; /* a system or the site must have the required keys */
 extern const char *const member_change_keys[]; /* in the order in which they take effect. Ended by NULL */
 
 /* Gives each cluster of an opened site its family. Call this before the first use of the library. */
@@ -46,6 +49,8 @@ bool clusters_load(struct loader *ld, struct site *site, const struct val *site_
 /* For tests: computes the members of each cluster from another value of `site`. A cluster keeps its own members if this gives
  * no list of names, or if site_val is NULL. Call it with NULL before the arena is freed. */
 void clusters_use_nodes(const struct site *site, const struct val *site_val, struct arena *a);
+/* Computes alias.with without reading a source: a required secret gets a placeholder. given: values of a test, or NULL. */
+bool cluster_assume_settings(struct site_cluster *c, const struct val *given, struct arena *a, struct err *err);
 /* Returns NULL if the site has no cluster with this name. site can be NULL. */
 struct site_cluster *site_cluster(const struct site *site, const char *name);
 /* Calls a function of the cluster's family. Returns NULL if the result is nil, or with an error in err. b can be NULL. */

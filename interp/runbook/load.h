@@ -19,6 +19,11 @@ struct loading {
     struct map *ids;               /* "PARENT:ID" → step. For a step that could not be read, the entry is a pointer to this map */
     uint32_t *seen, stamp;         /* seen[i] == stamp: the current search has visited the step with the index i */
     const struct step **stack;     /* for the current search, with room for all steps */
+    const char *wanted;            /* the cluster that the user or the using runbook wants, or NULL */
+    bool is_cluster_named;         /* `wanted` was named for this runbook, and not inherited */
+    bool has_chosen;               /* rb->cluster is final. If it is NULL, quorate has reported why */
+    bool is_in_system;             /* the file is in the folder of a system */
+    const struct site_cluster *asked; /* the cluster whose own keys are being read, or NULL */
     bool too_many;                 /* quorate has reported that the runbook has too many steps */
     bool in_undo;                  /* quorate is reading undo steps */
     const struct val *declared_undo; /* quorate is reading this result of step_declared_undo; or NULL */
@@ -75,6 +80,24 @@ void step_change_load(struct loading *ld, const struct val *v, struct step *st);
 const struct part *cluster_part_add(struct loading *ld, const char *name, struct mark at);
 /* Returns the name of a capability. clusters.NAME means that of the site's only cluster. Returns NULL after an error. */
 const char *cluster_capability(struct loading *ld, const struct val *name);
+
+/* ---- system.c ---- */
+/* Returns the system of the library that has the name of the file's folder, or NULL. The file can be outside this system. */
+const struct system *system_near_file(struct loader *ld, const struct source *src);
+
+/* ---- cluster_choice.c ---- */
+/* Chooses the cluster of a runbook in the folder of a system. Returns false after an error. */
+bool cluster_begin(struct loading *ld, struct mark at);
+/* Returns the cluster of the runbook, and chooses it if necessary. Returns NULL after an error. */
+const struct site_cluster *loading_cluster(struct loading *ld, struct mark at);
+/* A runbook without its own choice gets the cluster of a runbook that it uses. */
+void cluster_inherit(struct loading *ld, const struct runbook *used);
+
+/* ---- refs_cluster.c ---- */
+/* Binds `cluster` in the expression, and checks the references to its settings. Returns false if there is no cluster. */
+bool refs_bind_cluster(struct loading *ld, const struct expr *e);
+/* Returns the secret setting that the reference reads, or NULL. */
+const struct input *refs_secret_setting(const struct loading *ld, const struct expr_ref *r);
 
 /* ---- step_forms.c ---- */
 /* Returns a step with a short form such as `http` as a step with `uses` and `with`. Returns other steps unchanged. */
@@ -178,8 +201,8 @@ bool runbook_is_path(const char *name);
 void part_add(struct loading *ld, struct part part);
 /* Adds the parts of the state with these names to the runbook, unless the runbook declares them itself. The probe of a part is NAME.cluster. */
 void parts_add(struct loading *ld, const struct val *names, struct mark at);
-/* Loads a runbook. outer: the runbook that uses this runbook in a step, or NULL. */
-bool runbook_load_in(struct loader *l, const char *name, struct mark at, const struct loading *outer, const struct runbook **ret,
-                     struct err *err);
+/* Loads a runbook that a step of `outer` uses. cluster: the step's `cluster`, or NULL. */
+bool runbook_load_in(const struct loading *outer, const char *name, const char *cluster, struct mark at,
+                     const struct runbook **ret);
 
 #endif

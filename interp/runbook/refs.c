@@ -223,11 +223,14 @@ static void see(void *ud, const struct expr *e) {
     const struct place *p = ud;
     static void (*const checks[])(const struct place *, const struct expr_ref *) = {
         check_inputs, check_state, refs_check_steps, refs_check_item, refs_check_item, check_words, check_words};
-    if (e)
-        check_encoded_secret(p->ld, e);
-    for (size_t i = 0; e && i < e->nrefs; i++) {
+    if (!e || !refs_bind_cluster(p->ld, e))
+        return;
+    check_encoded_secret(p->ld, e);
+    for (size_t i = 0; i < e->nrefs; i++) {
         const struct expr_ref *r = &e->refs[i];
         size_t k = 0;
+        if (ref_reads_alias(p->ld->ld->lib, r))
+            continue;
         if (!strcmp(r->names[0], "steps"))
             map_put(p->ld->rb->read_steps, r->n > 1 ? r->names[1] : "", p->ld->rb);
         while (k < nroots && strcmp(roots[k], r->names[0]))
@@ -272,6 +275,8 @@ static void check_wait(struct loading *ld, const struct step *st) {
 
 static void check_effects(struct loading *ld, const struct step *st) {
     for (size_t i = 0; i < st->neffects; i++) {
+        if (ld->rb->cluster && !runbook_part(ld->rb, CLUSTER_ALIAS))
+            st->effects[i].path = alias_expand_path(ld->arena, &ld->rb->cluster->alias, st->effects[i].path);
         const char *p = st->effects[i].path;
         const char **names = arena_array(ld->arena, const char *, strlen(p) + 2);
         size_t n = 0;
@@ -330,7 +335,8 @@ void refs_check_answer(struct loading *ld, const struct reading *r, const struct
     for (size_t i = 0; e && i < e->nrefs; i++) {
         const char *root = e->refs[i].names[0];
         if (!strcmp(root, "state") || !strcmp(root, "run") ||
-            (library_is_family(ld->ld->lib, root) && (strcmp(root, "vars") != 0 || expr_reads_family(ld->ld->lib, e, root))))
+            (library_is_family(ld->ld->lib, root) && !ref_reads_alias(ld->ld->lib, &e->refs[i]) &&
+             (strcmp(root, "vars") != 0 || expr_reads_family(ld->ld->lib, e, root))))
             err_add(ld->err, e->refs[i].mark, "unknown-name",
                     "'%s' can read only the outputs of its reading, item, inputs, vars and site", key);
     }

@@ -38,6 +38,8 @@ static void secret_see(void *ud, const struct expr *e) {
     struct secrets *s = ud;
     const struct runbook *rb = s->ld->rb;
     for (size_t i = 0; i < e->nrefs; i++)
+        s->found |= refs_secret_setting(s->ld, &e->refs[i]) != NULL;
+    for (size_t i = 0; i < e->nrefs; i++)
         for (size_t k = 0; e->refs[i].n > 1 && !strcmp(e->refs[i].names[0], "inputs") && k < rb->ninputs; k++)
             if (!strcmp(rb->inputs[k].name, e->refs[i].names[1]))
                 s->found |= input_tells(s, k);
@@ -131,6 +133,8 @@ static void argv_see(void *ud, const struct expr *e) {
         for (size_t k = 0; r->n > 1 && !strcmp(r->names[0], "inputs") && k < rb->ninputs; k++)
             if (!strcmp(rb->inputs[k].name, r->names[1]) && input_tells(s, k))
                 what = arena_printf(s->ld->arena, "the secret '%s'", r->names[1]);
+        if (refs_secret_setting(s->ld, r))
+            what = arena_printf(s->ld->arena, "the secret '%s'", r->names[2]);
         if (!what)
             continue;
         struct diag *d = err_add(s->ld->err, r->mark, "secret-in-argv",

@@ -3,6 +3,7 @@
 #include "base/sha256.h"
 #include "runbook/clusters.h"
 #include "runbook/foreign.h"
+#include "runbook/system.h"
 #include "runbook/vars.h"
 #include "value/file.h"
 #include "value/yaml.h"
@@ -40,7 +41,7 @@ size_t runbook_names(struct loader *ld, const char *const **ret) {
     for (size_t i = 0; i < n; i++) {
         const char *name = files[i] + strlen("runbooks/");
         const size_t len = strlen(name) - strlen(".yaml");
-        if (beside(name))
+        if (beside(name) || system_is_file(ld, files[i]))
             continue;
         names[k++] = arena_strndup(ld->arena, name, len);
     }
@@ -65,7 +66,7 @@ static const struct source *find_text(struct loading *ld, struct mark at) {
     if (runbook_is_path(ld->name))
         return file_read(ld->arena, ld->name, NULL, max_runbook, &src, ld->err) ? src : NULL;
     const char *file = arena_printf(ld->arena, "runbooks/%s.yaml", ld->name);
-    if (files_has(ld->ld->files, file))
+    if (files_has(ld->ld->files, file) && !system_is_file(ld->ld, file))
         return files_read(ld->ld->files, file, ld->err);
     const char *const *names;
     const size_t n = runbook_names(ld->ld, &names);
@@ -312,7 +313,7 @@ static const char *name_from_path(struct loading *ld) {
     return name;
 }
 
-static void read_whole(struct loading *ld, const struct val *doc) {
+static void read_whole(struct loading *ld, const struct val *doc, struct mark at) {
     struct runbook *rb = ld->rb;
     rb->doc = doc;
     rb->name = val_get_str(doc, "runbook", NULL);
@@ -332,6 +333,8 @@ static void read_whole(struct loading *ld, const struct val *doc) {
     read_inputs(ld, val_get(doc, "inputs"));
     rb->vars = vars_load(ld, val_get(doc, "vars"));
     read_state(ld, val_get(doc, "state"));
+    if (!cluster_begin(ld, at))
+        return;
     read_requires(ld, val_get(doc, "requires"));
     checks_load(ld, val_get(doc, "preconditions"), &rb->pre, &rb->npre);
     rb->root = arena_new_of(ld->arena, struct step);
@@ -367,21 +370,30 @@ static bool types_fit(struct loading *ld, const struct val *doc) {
     return true;
 }
 
-static bool load(struct loader *l, const char *name, struct mark at, const struct loading *outer, bool head, const struct runbook **ret,
-                 struct err *err) {
-    struct loading ld = {.ld = l, .arena = l->arena, .err = err, .outer = outer, .name = name, .ids = map_new(l->arena),
-                         .advised = map_new(l->arena), .head = head};
+static const char *cache_key(struct arena *a, const char *name, const char *cluster) {
+    return cluster ? arena_printf(a, "%s\n%s", name, cluster) : name;
+}
+
+/* ld: has the loader, the errors, the name, and what the caller knows about the use of the runbook. */
+static bool load(struct loading ld, struct mark at, const struct runbook **ret) {
+    struct loader *l = ld.ld;
+    struct err *err = ld.err;
+    const struct loading *outer = ld.outer;
+    const char *name = ld.name, *key = cache_key(l->arena, name, ld.wanted);
     const size_t errors = err->nerrors;
+    ld.arena = l->arena;
+    ld.ids = map_new(l->arena);
+    ld.advised = map_new(l->arena);
     ld.loaded = outer ? outer->loaded : map_new(l->arena);
     if (recursion(&ld, at))
         return false;
-    void *before = map_get(ld.loaded, name);
+    void *before = map_get(ld.loaded, key);
     if (before) { /* read a runbook only once, and report its errors only once */
         if (before != ld.loaded)
             *ret = before;
         return before != ld.loaded;
     }
-    map_put(ld.loaded, name, ld.loaded);
+    map_put(ld.loaded, key, ld.loaded);
     const struct diag *since = err->last;
     const struct source *src = find_text(&ld, at);
     const struct val *doc;
@@ -394,37 +406,44 @@ static bool load(struct loader *l, const char *name, struct mark at, const struc
     ld.rb->src = src;
     sha256_hex(src->text, src->len, ld.rb->digest);
     if (types_fit(&ld, doc))
-        read_whole(&ld, doc);
+        read_whole(&ld, doc, at);
     foreign_explain(&ld, doc, since);
     if (err->nerrors != errors) {
         if (outer)
             err_while(err, since, "while loading the runbook %s, which is used in %s:%u", name, at.src->name, at.line);
         return false;
     }
-    map_put(ld.loaded, name, ld.rb);
+    map_put(ld.loaded, key, ld.rb);
     *ret = ld.rb;
     return true;
 }
 
-bool runbook_load_in(struct loader *l, const char *name, struct mark at, const struct loading *outer, const struct runbook **ret,
-                     struct err *err) {
-    return load(l, name, at, outer, false, ret, err);
+bool runbook_load_in(const struct loading *outer, const char *name, const char *cluster, struct mark at,
+                     const struct runbook **ret) {
+    const char *inherited = outer->is_in_system && outer->rb->cluster ? outer->rb->cluster->name : outer->wanted;
+    return load((struct loading){.ld = outer->ld, .err = outer->err, .outer = outer, .name = name,
+                                 .wanted = cluster ? cluster : inherited, .is_cluster_named = cluster != NULL}, at, ret);
+}
+
+static bool load_outermost(struct loader *ld, const char *name, struct mark at, bool head, const struct runbook **ret,
+                           struct err *err) {
+    const char *key = cache_key(ld->arena, name, ld->cluster);
+    const struct runbook *rb = ld->cache ? map_get(ld->cache, key) : NULL;
+    if (!rb && !load((struct loading){.ld = ld, .err = err, .name = name, .head = head, .wanted = ld->cluster,
+                                      .is_cluster_named = true}, at, &rb))
+        return false;
+    if (ld->cache && !head && !ld->takes_any_cluster && strcmp(name, "-") != 0)
+        map_put(ld->cache, key, (void *)(uintptr_t)rb);
+    *ret = rb;
+    return true;
 }
 
 bool runbook_load_head(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err) {
-    const struct runbook *rb = ld->cache ? map_get(ld->cache, name) : NULL;
-    *ret = rb;
-    return rb || load(ld, name, at, NULL, true, ret, err);
+    return load_outermost(ld, name, at, true, ret, err);
 }
 
 bool runbook_load(struct loader *ld, const char *name, struct mark at, const struct runbook **ret, struct err *err) {
-    const struct runbook *rb = ld->cache ? map_get(ld->cache, name) : NULL;
-    if (!rb && !runbook_load_in(ld, name, at, NULL, &rb, err))
-        return false;
-    if (ld->cache && strcmp(name, "-") != 0)
-        map_put(ld->cache, name, (void *)(uintptr_t)rb);
-    *ret = rb;
-    return true;
+    return load_outermost(ld, name, at, false, ret, err);
 }
 
 /* ---- queries about a runbook ---- */

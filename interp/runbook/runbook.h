@@ -162,6 +162,7 @@ struct check {               /* a precondition, a postcondition, or a capability
     struct expr *expr;
     struct tmpl *message;
     struct mark mark;
+    const struct runbook *in;
     const struct def *capability; /* not NULL: an entry of `requires`, without `expr` and `message` */
 };
 
@@ -184,6 +185,8 @@ struct runbook {
     struct step *root;        /* a group with the ID "" that has the top-level steps */
     struct step **all;        /* all steps of this file, depth first: a step, its children, its rescue steps, its undo steps */
     size_t nall;
+    const struct site_cluster *cluster; /* the meaning of `cluster` in expressions, or NULL */
+    const char *chosen_cluster; /* the value that --cluster needs, because several clusters fit; or NULL */
     struct map *read_steps;   /* the IDs of the steps that an expression reads. "": an expression can read all steps */
 };
 
@@ -203,6 +206,8 @@ struct loader {
     struct library *lib;
     const struct site *site; /* NULL: node names and permissions of hooks are not checked */
     const struct here *here; /* NULL: programs and files are not checked, for example because the plan is for a world file */
+    const char *cluster;     /* the cluster for which runbooks are loaded, as with --cluster; or NULL */
+    bool takes_any_cluster;  /* if several clusters fit, a runbook gets the first */
     struct map *cache;       /* the loaded runbooks, by name; or NULL. A runbook in the cache is not checked again, even if `site` has changed */
     /* reads a script, or a runbook that is named by its path. Adds an error and returns NULL if it cannot. If read_file is NULL,
      * the loader reads the disk */

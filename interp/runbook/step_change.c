@@ -24,6 +24,8 @@ const struct part *cluster_part_add(struct loading *ld, const char *name, struct
 static const struct site_cluster *choose_cluster(struct loading *ld, const struct val *named, const struct val_pair *key) {
     const struct site *site = ld->ld->site;
     const size_t n = site ? site->nclusters : 0;
+    if (!named && n && (ld->wanted || ld->rb->cluster))
+        return loading_cluster(ld, key->mark);
     const struct site_cluster *c = named ? site_cluster(site, val_cstr(named)) : n == 1 ? site->clusters : NULL;
     if (c)
         return c;
@@ -48,6 +50,10 @@ const char *cluster_capability(struct loading *ld, const struct val *name) {
     const size_t n = site ? site->nclusters : 0;
     if (strncmp(val_cstr(name), prefix, strlen(prefix)) != 0)
         return val_cstr(name);
+    if (n && (ld->wanted || ld->rb->cluster)) {
+        const struct site_cluster *c = loading_cluster(ld, name->mark);
+        return c ? arena_printf(ld->arena, "%s.%s", c->name, val_cstr(name) + strlen(prefix)) : NULL;
+    }
     const char *own = n ? arena_printf(ld->arena, "%s.%s", site->clusters[0].name, val_cstr(name) + strlen(prefix)) : NULL;
     if (n == 1)
         return own;
@@ -75,8 +81,11 @@ void step_change_load(struct loading *ld, const struct val *v, struct step *st) 
     for (size_t i = 0; st->sub && i < st->sub->nparts; i++) /* so that quorate can plan the used runbook before the run */
         if (st->sub->parts[i].cluster)
             (void)cluster_part_add(ld, st->sub->parts[i].name, st->mark);
-    if (!first && named)
-        err_add(ld->err, named->mark, "misplaced-key", "'cluster' needs one of: promotes, demotes, joins, stops, fences");
+    if (!first && named && !strncmp(val_get_str(v, "uses", ""), "runbook:", 8))
+        (void)choose_cluster(ld, named->val, named);
+    else if (!first && named)
+        err_add(ld->err, named->mark, "misplaced-key",
+                "'cluster' needs a used runbook, or one of: promotes, demotes, joins, stops, fences");
     if (first && (st->kind == STEP_WAIT || st->kind == STEP_PROBE || st->prompt))
         err_add(ld->err, first->mark, "misplaced-key", "'%s' can only be used with a step that changes something", first->key);
     const struct site_cluster *c = first ? choose_cluster(ld, named ? named->val : NULL, first) : NULL;

@@ -95,7 +95,10 @@ void step_uses_load(struct loading *ld, const struct val *v, struct step *st) {
     st->uses_mark = uses->mark;
     if (!strncmp(name, "runbook:", 8)) {
         st->kind = STEP_RUNBOOK;
-        if (runbook_load_in(ld->ld, name + 8, uses->mark, ld, &st->sub, ld->err)) {
+        const char *cluster = val_get_str(v, "cluster", NULL);
+        if (runbook_load_in(ld, name + 8, cluster, uses->mark, &st->sub)) {
+            if (!cluster)
+                cluster_inherit(ld, st->sub);
             const struct declared d = {.what = arena_printf(ld->arena, "the runbook %s", name + 8),
                                        .inputs = st->sub->inputs, .n = st->sub->ninputs, .converts = true};
             check_with(ld, with, uses->mark, &d);

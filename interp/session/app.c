@@ -105,6 +105,18 @@ static bool rev_is_used(struct app *c) {
     return true;
 }
 
+static bool check_cluster_option(struct app *c) {
+    if (!c->opt.cluster || site_cluster(c->site, c->opt.cluster))
+        return true;
+    const size_t n = c->site ? c->site->nclusters : 0;
+    const char **names = arena_array(c->arena, const char *, n + 1);
+    for (size_t i = 0; i < n; i++)
+        names[i] = c->site->clusters[i].name;
+    struct diag *d = err_add(c->err, mark_none(), c->saved ? "plan-stale" : "usage", "the site has no cluster '%s'", c->opt.cluster);
+    diag_accepted(c->err, d, c->opt.cluster, names, n);
+    return false;
+}
+
 bool app_language(struct app *c) {
     static const char *const no_prefix[] = {"", NULL};
     if (!open_site(c))
@@ -122,14 +134,15 @@ bool app_language(struct app *c) {
     c->sandbox = sandbox_new(NULL);
     c->lib = library_new(c->arena, c->sandbox, c->files);
     c->loader = (struct loader){.arena = c->arena, .sandbox = c->sandbox, .files = c->files, .lib = c->lib, .site = c->site,
-                                .read_file = c->commit ? git_read_file : NULL, .ud = c};
+                                .read_file = c->commit ? git_read_file : NULL, .ud = c, .cluster = c->opt.cluster};
     if (!c->site)
-        return ok;
+        return ok && check_cluster_option(c);
     const size_t errors = c->err->nerrors;
     clusters_declare(c->lib, c->site, c->err);
     return c->err->nerrors == errors && site_read(c->arena, c->site, c->lib, engines_check_url, c->err) && ok &&
            (!val_get(c->site->doc, "clusters") ||
-            clusters_load(&c->loader, c->site, site_seen(c->arena, c->site, site_nodes_val(c->site, c->arena)), c->err));
+            clusters_load(&c->loader, c->site, site_seen(c->arena, c->site, site_nodes_val(c->site, c->arena)), c->err)) &&
+           check_cluster_option(c);
 }
 
 /* ---- the cluster ---- */

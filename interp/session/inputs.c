@@ -20,6 +20,7 @@ static bool read_yaml(struct app *c, const char *path, const struct val **ret) {
  * `from`. */
 struct found {
     struct val *given, *where;
+    bool takes_options; /* false for the inputs of a cluster */
 };
 
 static void take_map(struct app *c, const struct found *f, const struct val *from, const char *where) {
@@ -129,7 +130,8 @@ static bool take_from(struct app *c, const struct input *in, const struct found 
     if (!input_is_secret(in) || in->def)
         return true; /* runbook/bind.c reports the missing input if the runbook needs a value */
     struct diag *d = err_add(c->err, in->mark, "missing-input", "the input '%s' is missing", in->name);
-    diag_hint(c->err, d, "give it with --input %s=@FILE", in->name);
+    if (f->takes_options)
+        diag_hint(c->err, d, "give it with --input %s=@FILE", in->name);
     add_tried(c, d, tried);
     return false;
 }
@@ -256,7 +258,7 @@ bool inputs_from_sources(struct app *c, const struct runbook *rb, const struct v
 }
 
 bool inputs_given(struct app *c, const struct runbook *rb, const struct val **ret) {
-    const struct found f = {.given = val_map_new(c->arena), .where = val_map_new(c->arena)};
+    const struct found f = {.given = val_map_new(c->arena), .where = val_map_new(c->arena), .takes_options = true};
     bool ok = true;
     if (c->site)
         take_map(c, &f, val_get(c->site->inputs, rb->name), "site");

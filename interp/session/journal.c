@@ -1,5 +1,6 @@
 #include "session/session.h"
 
+#include "runbook/system.h"
 #include "store/store.h"
 #include "ui/out.h"
 
@@ -75,7 +76,8 @@ const struct runbook *runbook_then(struct app *c, const struct event *first) {
     const char *name = val_get_str(first->data, "runbook", ""), *digest = val_get_str(first->data, "digest", "");
     const char *const names[] = {name, val_get_str(first->data, "file", name)};
     for (size_t i = 0; i < 2; i++)
-        if (runbook_load(&c->loader, names[i], mark_none(), &rb, err_new(c->arena)) && !strcmp(rb->digest, digest))
+        if (runbook_load_for(&c->loader, names[i], val_get_str(first->data, "cluster", NULL), &rb, err_new(c->arena)) &&
+            !strcmp(rb->digest, digest))
             return rb;
     return NULL;
 }

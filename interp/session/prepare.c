@@ -159,12 +159,22 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
     return explore_whole(c, spec, p);
 }
 
+/* Otherwise the user could believe that the run changes only this cluster. */
+static bool check_cluster_used(struct app *c, const struct runbook *rb) {
+    if (!c->opt.cluster || (runbook_part(rb, c->opt.cluster) && (rb->cluster || c->site->nclusters == 1)))
+        return true;
+    diag_hint(c->err, err_add(c->err, mark_none(), "usage", "--cluster %s has no effect on %s", c->opt.cluster, rb->name),
+              "leave out --cluster. The runbook names its clusters itself, or uses none");
+    return false;
+}
+
 static bool load(struct app *c, const char *name, struct prepare_spec *spec) {
     c->loader.cache = map_new(c->arena); /* cache the runbooks, because explore_advise loads them again. The site no longer changes */
     *spec = (struct prepare_spec){.ld = &c->loader, .runner = c->runner, .site = c->site_val, .run = c->run_val,
                                   .fails = c->opt.verbose || prints_json(c)}; /* only -v and JSON show the possible failures */
     return explore_options(c, &spec->limits, &spec->accepted) &&
-           saved_sources(c, runbook_load(&c->loader, name, mark_none(), &spec->rb, c->err) ? spec->rb : NULL);
+           saved_sources(c, runbook_load(&c->loader, name, mark_none(), &spec->rb, c->err) ? spec->rb : NULL) &&
+           check_cluster_used(c, spec->rb);
 }
 
 static bool prepare_loaded(struct app *c, struct prepare_spec *spec, struct prepared *ret) {

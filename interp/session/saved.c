@@ -2,6 +2,7 @@
 
 #include "base/sha256.h"
 #include "runbook/script.h"
+#include "runbook/system.h"
 #include "session/git_ask.h"
 #include "session/step_files.h"
 #include "store/store.h"
@@ -113,6 +114,12 @@ static bool take_plan(struct app *c) {
     }
     if (!read_plan(c, path, s))
         return false;
+    const char *cluster = val_get_str(s->doc, "cluster", NULL);
+    if (c->opt.cluster && (!cluster || strcmp(cluster, c->opt.cluster) != 0)) {
+        err_add(c->err, mark_none(), "usage", "a saved plan contains its cluster. Use --cluster when you make the plan");
+        return false;
+    }
+    c->opt.cluster = cluster;
     if (s->world && !c->opt.world) {
         struct diag *d = err_add(c->err, mark_none(), "plan-world", "the plan %s was made for the world file %s, so it can only be rehearsed", s->id, s->world);
         diag_hint(c->err, d, "%s --world %s", suggest(c->arena, "rehearse", path, NULL), arena_shell_word(c->arena, s->world));
@@ -338,12 +345,24 @@ static const struct val *words_val(struct arena *a, const struct words *w) {
     return list;
 }
 
+static const struct val *add_systems(struct app *c, const struct val *files) {
+    for (size_t i = 0; i < c->site->nclusters; i++) {
+        const struct system *s = c->site->clusters[i].system;
+        char hex[65];
+        if (!s)
+            continue;
+        sha256_hex(s->src->text, s->src->len, hex);
+        files = val_map_with(c->arena, files, arena_printf(c->arena, "runbooks/%s/system.yaml", s->name), val_str(c->arena, hex));
+    }
+    return files;
+}
+
 static const struct val *library_doc(struct app *c) {
     struct val *m = val_map_new(c->arena);
     char hex[65];
     library_digest(c->lib, hex);
     val_map_set(c->arena, m, "folders", words_val(c->arena, &c->opt.library));
-    val_map_set(c->arena, m, "files", library_files(c->lib, c->arena));
+    val_map_set(c->arena, m, "files", add_systems(c, library_files(c->lib, c->arena)));
     set_text(c, m, "digest", hex);
     return m;
 }
@@ -392,6 +411,7 @@ static const struct val *plan_doc(struct app *c, const struct prepared *p, const
         val_map_set(c->arena, m, "discarded", val_get(c->run_val, "discarded"));
     if (p->plan->limit)
         val_map_set(c->arena, m, "limit", p->plan->limit);
+    set_text(c, m, "cluster", runbook_recorded_cluster(p->rb));
     put_step_files(c, m, p->plan);
     val_map_set(c->arena, m, "accepted", words_val(c->arena, &c->opt.accept_risk));
     struct val *explored = val_map_new(c->arena);

@@ -20,7 +20,7 @@ struct words { /* the values of an option that users can give several times */
 
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
-    const char *inventory, *example;
+    const char *inventory, *example, *cluster;
     struct words inputs, attest, discard, limit, library, fail, event, accept_risk, approve, done, skip, answer;
     bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run;
 };
@@ -49,6 +49,7 @@ enum {
     OPT_UNFINISHED = 524288,
     OPT_DRY_RUN = 1048576,
     OPT_DISCARD = 1 << 21,
+    OPT_CLUSTER = 1 << 29,
     OPT_LIMIT = 1 << 28,
     OPT_ANSWER = 1 << 24,
     OPT_BECAUSE = 1 << 27,

@@ -3,6 +3,7 @@
 #include "plan/attest.h"
 #include "plan/fixes.h"
 #include "runbook/reading.h"
+#include "runbook/system.h"
 #include "session/credentials.h"
 #include "value/suggest.h"
 
@@ -302,7 +303,7 @@ static struct vetted attempt_fix(struct attempt *t, const struct val *fix, bool 
     const bool is_own = v->spec.refused && !c->saved && !strcmp(name, v->spec.refused->rb->name);
     struct err *err = err_new(t->arena);
     t->spec = (struct prepare_spec){.ld = &v->loader, .site = c->site_val, .rb = is_own ? v->spec.refused->rb : NULL};
-    if (!is_own && !runbook_load(&c->loader, name, mark_none(), &t->spec.rb, err))
+    if (!is_own && !runbook_load_for(&c->loader, name, val_get_str(fix, "cluster", NULL), &t->spec.rb, err))
         return after_error(t, err);
     const char *lacking = part_not_in_site(t->arena, v->spec.diagnosed, t->spec.rb);
     if (lacking)

@@ -14,6 +14,7 @@ struct test_file {
     const char *dir;            /* the folder of the file, on disk or in the tree of embedded files */
     bool embedded;
     const struct val *doc;
+    const struct site *site;    /* has the settings and the clusters: the site, or the test site of a system. Can be NULL */
     const struct runbook *rb;
     struct coverage *coverage;  /* the coverage of the runbook, which all test files of the runbook share */
     const struct val *cases;
@@ -25,6 +26,7 @@ struct tester {
     struct app *c;
     struct map *runbooks;  /* name for runbook_load → struct runbook * */
     struct map *coverages; /* name for runbook_load → struct coverage * */
+    struct map *systems;   /* system.yaml → struct loader *, see system_trial_loader. NULL until the first system */
     struct map *worlds;    /* file → const struct val * */
     struct map *explored;  /* key of a plan → struct explored *. Cases with the same plan share the result */
     struct test_file *files;

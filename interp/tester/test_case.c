@@ -26,14 +26,38 @@ static bool add_failures(struct trial *x, struct err *err) {
     return ok;
 }
 
-/* Returns the changes with paths relative to `state`. In the test file, the paths can also begin with "state.". */
+static const char settings_path[] = CLUSTER_ALIAS ".with.";
+
+static bool is_setting(const char *path) {
+    return !strncmp(path, settings_path, strlen(settings_path));
+}
+
+/* Returns the changes with paths relative to `state`. In the test file, the paths can also begin with "state." or "cluster.". */
 static const struct val *without_state(struct trial *x, const struct val *set) {
     struct val *v = val_map_new(x->arena);
     for (size_t i = 0; i < val_len(set); i++) {
         const struct val_pair *p = &set->map.pairs[i];
-        val_map_set_marked(x->arena, v, strncmp(p->key, "state.", 6) ? p->key : p->key + 6, p->mark, p->val);
+        const struct site_cluster *c = site_cluster(x->f->site, CLUSTER_ALIAS) ? NULL : x->f->rb->cluster;
+        if (!strncmp(p->key, "state.", 6))
+            val_map_set_marked(x->arena, v, p->key + 6, p->mark, p->val);
+        else if (!c || !is_setting(p->key))
+            val_map_set_marked(x->arena, v, c ? alias_expand_path(x->arena, &c->alias, p->key) : p->key, p->mark, p->val);
     }
     return v;
+}
+
+/* Gives the runbook's cluster the settings in `set` of the file and of the case. */
+static bool change_settings(struct trial *x, struct err *err) {
+    const struct val *sets[] = {val_get(x->kase, "world") ? NULL : val_get(x->f->doc, "set"), val_get(x->kase, "set")};
+    struct val *given = val_map_new(x->arena);
+    for (size_t i = 0; i < sizeof sets / sizeof *sets; i++)
+        for (size_t k = 0; k < val_len(sets[i]); k++) {
+            const struct val_pair *p = &sets[i]->map.pairs[k];
+            if (is_setting(p->key))
+                val_map_set_marked(x->arena, given, p->key + strlen(settings_path), p->mark, p->val);
+        }
+    const struct site_cluster *c = x->f->rb->cluster;
+    return !c || !c->system || cluster_assume_settings(site_cluster(x->f->site, c->name), given, x->t->c->arena, err);
 }
 
 static bool add_events(struct trial *x, struct err *err) {
@@ -172,21 +196,23 @@ static bool set_up(struct trial *x) {
     struct arena *a = x->arena;
     const struct val *written = test_value(x->f, x->kase, "world"), *world;
     if (!written)
-        world = world_of_site(a, c->site ? c->site : site_none(a));
+        world = world_of_site(a, x->f->site ? x->f->site : site_none(a));
     else if (!test_world(x->t, x->f, written, &world))
         return false;
     const struct val *attest = test_value(x->f, x->kase, "attest");
     struct site *site = world_site(a, world, NULL);
-    if (c->site) {
-        site->values = c->site->values;
-        site->clusters = c->site->clusters;
-        site->nclusters = c->site->nclusters;
+    if (x->f->site) {
+        site->values = x->f->site->values;
+        site->clusters = x->f->site->clusters;
+        site->nclusters = x->f->site->nclusters;
     }
+    if (!change_settings(x, c->err))
+        return false;
     x->world = world;
     x->ld = c->loader;
     x->ld.site = site;
     x->site = site_seen(a, site, site_nodes_val(site, a));
-    clusters_use_nodes(c->site, written ? x->site : NULL, a);
+    clusters_use_nodes(x->f->site, written ? x->site : NULL, a);
     x->run = val_map_with(a, run_seen(a, attest ? attest : val_list_new(a), true), "id", val_str(a, "test"));
     if (test_value(x->f, x->kase, "discard"))
         x->run = val_map_with(a, x->run, "discarded", test_value(x->f, x->kase, "discard"));
@@ -437,6 +463,6 @@ void test_run(struct tester *t, const struct test_file *f, const struct val *kas
     }
     ret->faults = x.faults;
     ret->nfaults = x.nfaults;
-    clusters_use_nodes(t->c->site, NULL, x.arena);
+    clusters_use_nodes(f->site, NULL, x.arena);
     tear_down(&x);
 }

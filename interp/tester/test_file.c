@@ -1,5 +1,6 @@
 #include "tester/test.h"
 
+#include "runbook/system.h"
 #include "value/file.h"
 #include "value/yaml.h"
 
@@ -94,12 +95,30 @@ static const struct site *without_nodes(struct arena *a, const struct site *real
     return s;
 }
 
+/* The tests of a system are the same in each site. Returns NULL after an error. */
+static const struct loader *loader_for(struct tester *t, const char *name) {
+    struct app *c = t->c;
+    const struct system *system = system_of_runbook(&c->loader, name);
+    if (!system)
+        return &c->loader;
+    t->systems = t->systems ? t->systems : map_new(c->arena);
+    struct loader *ld = map_get(t->systems, system->src->name);
+    if (!ld && (ld = system_trial_loader(&c->loader, system, c->err)))
+        map_put(t->systems, system->src->name, ld);
+    return ld;
+}
+
 static bool load_runbook(struct tester *t, struct test_file *f, const char *name, struct mark at) {
     struct app *c = t->c;
+    const struct loader *base = loader_for(t, name);
+    if (!base)
+        return false;
+    f->site = base->site;
     f->rb = map_get(t->runbooks, name);
     if (!f->rb) {
-        struct loader ld = c->loader;
-        ld.site = c->site ? without_nodes(c->arena, c->site) : NULL;
+        struct loader ld = *base;
+        ld.site = f->site ? without_nodes(c->arena, f->site) : NULL;
+        ld.takes_any_cluster = true;
         if (!runbook_load(&ld, name, at, &f->rb, c->err))
             return false;
         map_put(t->runbooks, name, (void *)(uintptr_t)f->rb);

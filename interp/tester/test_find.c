@@ -1,5 +1,6 @@
 #include "tester/test.h"
 
+#include "runbook/system.h"
 #include "session/embedded.h"
 #include "value/file.h"
 
@@ -66,6 +67,28 @@ static bool add_folder(struct tester *t, const char *dir, struct mark at, size_t
     return ok;
 }
 
+/* Adds the tests of a system. Returns false after an error. */
+static bool add_system(struct tester *t, const struct system *system, size_t *ret_found) {
+    struct app *c = t->c;
+    const char *const *names;
+    const size_t n = files_list(c->files, arena_printf(c->arena, "runbooks/%s/", system->name), suffix, &names);
+    bool ok = true;
+    for (size_t i = 0; i < n; i++)
+        ok &= files_on_disk(c->files, names[i]) ? add_disk(t, files_on_disk(c->files, names[i])) : add_embedded(t, c->files, names[i]);
+    *ret_found += n;
+    return ok;
+}
+
+/* Adds the tests of each system that the site uses. */
+static bool add_used_systems(struct tester *t, size_t *ret_found) {
+    const struct val *names = system_names(&t->c->loader);
+    bool ok = true;
+    for (size_t i = 0; i < val_len(names); i++)
+        if (site_uses_system(t->c->site, val_cstr(val_at(names, i))))
+            ok &= add_system(t, system_named(&t->c->loader, val_cstr(val_at(names, i))), ret_found);
+    return ok;
+}
+
 static bool add_word(struct tester *t, const char *word) {
     struct app *c = t->c;
     struct stat st;
@@ -85,6 +108,11 @@ static bool add_word(struct tester *t, const char *word) {
         return add_disk(t, beside);
     if (files_has(c->files, named))
         return add_embedded(t, c->files, named);
+    const struct system *system = system_named(&c->loader, strncmp(word, "runbooks/", 9) ? word : word + 9);
+    if (system && !add_system(t, system, &found))
+        return false;
+    if (found)
+        return true;
     struct diag *d = err_add(c->err, mark_none(), "no-tests", "'%s' is not a folder, a test file (*%s), or a runbook with tests", word, suffix);
     diag_note(c->err, d, "tests of this runbook must be in %s", beside ? beside : arena_printf(c->arena, "the library: %s", named));
     return false;
@@ -110,6 +138,8 @@ static bool add_default(struct tester *t) {
     bool ok = true;
     for (size_t i = 0; c->site && c->site->library && c->site->library[i]; i++, folders++)
         ok &= add_folder(t, c->site->library[i], c->site->library_marks[i], &found);
+    if (!found && !c->opt.library.n && (!add_used_systems(t, &found) || found))
+        return ok && !c->err->nerrors;
     for (size_t i = 0; !folders && i < c->opt.library.n; i++)
         ok &= add_folder(t, c->opt.library.items[i], mark_none(), &found);
     if (!folders && !c->opt.library.n && env && *env)

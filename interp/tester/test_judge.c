@@ -3,6 +3,7 @@
 #include "plan/explore.h"
 #include "run/old_formats.h"
 #include "run/step_name.h"
+#include "runbook/clusters.h"
 
 #include <string.h>
 
@@ -298,6 +299,8 @@ static void judge_expr(struct trial *x, const struct val *v) {
         test_faults_of(x, err);
         return;
     }
+    if (x->f->rb->cluster)
+        expr_bind_cluster(c->arena, c->lib, e, &x->f->rb->cluster->alias, true);
     const struct scope sc = {.names = bind_scope(x->prepared.plan->bind).names,
                              .lib = c->lib, .state = runner_world_model(x->runner), .inputs = x->prepared.plan->inputs,
                              .site = x->site, .run = x->run};

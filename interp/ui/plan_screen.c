@@ -378,6 +378,8 @@ void plan_screen(const struct plan *p, const struct site *site, const struct pla
     print_verdict(a, p, site, w, s, out);
     const bool has_steps = !p->refused && (!is_objected || w->is_verbose);
     const struct plan_tree *tree = has_steps ? plan_tree_make(a, p, w->is_verbose ? TREE_VERBOSE : TREE_SHORT) : NULL;
+    if (p->rb->chosen_cluster)
+        print_picture("cluster", NULL, (struct picture_line){.text = p->rb->chosen_cluster}, s, out);
     if (p->limit)
         print_picture("limit", NULL, (struct picture_line){.text = names_text(a, names_as_set(a, p->limit))}, s, out);
     print_readings(a, p, w->is_verbose, s, out);

@@ -45,6 +45,8 @@ static struct event_words line_run_started(struct arena *a, const struct event *
         const char *name = submodules->map.pairs[i].key;
         from = arena_printf(a, "%s, %s at %.12s", from, name, val_get_str(submodules, name, "?"));
     }
+    if (val_get(d, "cluster"))
+        from = arena_printf(a, "%s, cluster %s", from, val_get_str(d, "cluster", "?"));
     if (val_len(val_get(d, "limit")))
         from = arena_printf(a, "%s, limit %s", from, clip(a, val_get(d, "limit"), 200));
     const char *because = val_get_str(val_get(d, "about"), "because", NULL);

@@ -124,6 +124,10 @@ void fix_add_risks(struct arena *a, const struct val *fix, struct val *words) {
 const char *fix_command_as(struct arena *a, const struct val *fix, const char *verb) {
     const char *attest = fix_attest(a, fix);
     struct val *more = val_list_new(a);
+    if (val_get_str(fix, "cluster", NULL)) {
+        val_list_add(a, more, val_str(a, "--cluster"));
+        val_list_add(a, more, val_get(fix, "cluster"));
+    }
     fix_add_risks(a, fix, more);
     const char *limit = join_names(a, val_get(fix, "limit"));
     if (*limit) {

@@ -23,7 +23,7 @@ const char *suggestion_text(struct arena *a, struct suggestion s);
 const char *suggest(struct arena *a, const char *verb, const char *argument, const char *flag);
 
 /* A fix is a map {runbook, inputs, attest, accept, advice, later}, in which only `runbook` is required. Findings and failed
- * checks have fixes. */
+ * checks have fixes. quorate adds `cluster` if the command needs --cluster (fix_for_cluster). */
 
 const struct val *fix_for(struct arena *a, const char *runbook);
 /* Whether v has the form of a fix. fix_form describes this form for errors. */

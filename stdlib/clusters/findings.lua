@@ -29,7 +29,7 @@ local function evidence(c, names)
   return facts
 end
 
-local function runbooks(c) return c.runbooks or {} end
+local function runbooks(c) return not members.find_manager(c) and c.runbooks or {} end
 
 -- names: one runbook, a list of runbooks, or nil.
 local function fixes(names, inputs)
@@ -125,8 +125,10 @@ end
 
 -- Returns the advice, and whether a promotion is the right repair.
 local function advise(c)
-  local late = memory.late_members(c)[1]
-  if c.unknown[1] then
+  local late, manager = memory.late_members(c)[1], members.find_manager(c)
+  if manager then
+    return manager .. " manages this cluster, so quorate promotes no member. Wait for its failover, or read its log."
+  elseif c.unknown[1] then
     return unread.advise_each(c, c.unknown) .. " Until quorate can read " .. text.few_names(c.unknown) ..
       ", it promotes no member."
   elseif late then
@@ -212,7 +214,7 @@ findings.member_fault = finding {
       end
     end
     for message, same in pairs(by_message) do
-      local fix = #c.leading < 2 and fixes(same.repair) or nil
+      local fix = #c.leading < 2 and not members.find_manager(c) and fixes(same.repair) or nil
       for _, one in ipairs(fix or {}) do one.offered_inputs = { node = same.names[1] } end
       found[#found + 1] = { what = name .. ": " .. message, evidence = list{ "reported by " .. text.few_names(same.names) },
                             fix = fix }
@@ -312,6 +314,17 @@ findings.foreign_follower = finding {
                evidence = evidence(c, list{ c.leader, member }),
                advice = "If this lasts, check whom " .. member .. " follows. It can be a second leader outside the site." }
     end) or nil
+  end,
+}
+
+findings.managed_elsewhere = finding {
+  summary = "Another program manages the cluster",
+  severity = "warning",
+  needs = { name },
+  when = function(state)
+    local manager, witness = members.find_manager(state[name])
+    return manager and list{ { what = manager .. " manages " .. name .. ", so quorate changes no roles in it",
+                               evidence = list{ "reported by " .. witness } } }
   end,
 }
 

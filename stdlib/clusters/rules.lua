@@ -19,6 +19,10 @@ rules.split_brain = rule {
   end,
 }
 
+rules.managed = rule(check("No role changes while another program manages the cluster",
+  "two programs that choose leaders can choose different ones, and undo each other's changes", checks.managed,
+  "you have stopped this program on all machines, and it stays stopped"))
+
 rules.old_leader = rule(check("A member is promoted only while no other member leads, and no member follows",
   "a member that follows proves that a leader runs, for example behind a partition", checks.old_leader))
 

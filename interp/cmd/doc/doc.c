@@ -2,6 +2,7 @@
 
 #include "runbook/clusters.h"
 #include "runbook/site_settings.h"
+#include "runbook/system.h"
 #include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"
@@ -158,7 +159,7 @@ static size_t list_runbooks(struct app *c, const char *family) {
         const struct runbook *rb;
         if (!is_of(names[i], family))
             continue;
-        const bool ok = runbook_load(&c->loader, names[i], mark_none(), &rb, err_new(c->arena));
+        const bool ok = runbook_load_to_read(&c->loader, names[i], &rb, err_new(c->arena));
         if (ok && rb->helper)
             continue;
         if (!listed++)
@@ -267,7 +268,28 @@ static void print_def(struct app *c, const struct def *d, const char *name) {
     doc_def(c->arena, d);
 }
 
+/* Returns false unless the library has this system. */
+static bool print_system(struct app *c, const char *name) {
+    const struct system *system = system_named(&c->loader, name);
+    const struct loader *trial = system && !c->opt.source ? system_trial_loader(&c->loader, system, c->err) : NULL;
+    if (system && c->opt.source)
+        doc_file(system->src->text, system->src->len);
+    if (!trial)
+        return system != NULL;
+    const struct runbook *asking = trial->site->clusters[0].asking;
+    doc_text(first_comment(c->arena, system->src));
+    out_printf(stdout, "\nin the site\n  clusters:\n    NAME: { system: %s, members: [NODE, ...], with: { SETTING: VALUE } }\n", name);
+    out_adds(stdout, asking->ninputs ? "\nsettings\n" : "");
+    for (const struct input *in = asking->inputs; in < asking->inputs + asking->ninputs; in++)
+        doc_beside(29, arena_printf(c->arena, "  %s (%s)", in->name, in->type), in->description ? in->description : "");
+    out_adds(stdout, "\n");
+    (void)list_runbooks(c, name);
+    return true;
+}
+
 static bool print_family(struct app *c, const char *name) {
+    if (print_system(c, name))
+        return true;
     if (!list(c, name))
         return false;
     if (helpers_of(c, arena_printf(c->arena, "%s.lib", name)))
@@ -300,7 +322,7 @@ int cmd_doc(struct app *c) {
     } else if (library_has(c->lib, name)) {
         (void)library_get(c->lib, name, DEF_ACTION, mark_none(), c->err);
     } else if (is_runbook || path_stem_len(name)) {
-        if (!runbook_load(&c->loader, name, mark_none(), &rb, c->err))
+        if (!runbook_load_to_read(&c->loader, name, &rb, c->err))
             return app_report(c);
         if (c->opt.source)
             doc_file(rb->src->text, rb->src->len);
@@ -310,6 +332,17 @@ int cmd_doc(struct app *c) {
         unknown(c, name);
     }
     return app_report(c);
+}
+
+/* A system can have each key of a cluster, so an editor must require none. */
+static const struct field *keys_beside_system(struct arena *a) {
+    size_t n = 0;
+    while (cluster_fields[n].key)
+        n++;
+    struct field *fields = memcpy(arena_array(a, struct field, n + 1), cluster_fields, n * sizeof *fields);
+    for (size_t i = 0; i < n; i++)
+        fields[i].required = false;
+    return fields;
 }
 
 /* The library declares some keys of a site. Errors in the site are ignored, because the schema helps to correct them. */
@@ -331,7 +364,7 @@ static int print_site_schema(struct app *c) {
         const bool is_nodes = !strcmp(fields[i].key, "nodes");
         if (is_nodes || !strcmp(fields[i].key, "clusters")) {
             fields[i].kind |= F_NAMED;
-            fields[i].of = is_nodes ? node_fields : cluster_fields;
+            fields[i].of = is_nodes ? node_fields : keys_beside_system(c->arena);
         }
     }
     out_json(stdout, schema_json(c->arena, fields), JSON_INDENT);

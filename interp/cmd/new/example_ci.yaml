@@ -21,6 +21,6 @@ jobs:
             chmod +x "$RUNNER_TEMP/quorate"
             PATH=$RUNNER_TEMP:$PATH
           fi
-          find runbooks -name '*.y*ml' ! -name '*.test.y*ml' ! -path '*/worlds/*' \
+          find . -path './runbooks/*.y*ml' ! -name '*.test.y*ml' ! -path '*/worlds/*' \
             -exec quorate check -o github {} +
           quorate test

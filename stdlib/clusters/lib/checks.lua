@@ -17,6 +17,13 @@ end
 -- This disproves an attestation that the machine stays off.
 local function is_booting(m) return m.role == "down" and m.was_unreachable and not m.unreachable and not m.fenced end
 
+function lib.managed(c, with)
+  local changes_role = with.promotes or with.demotes or with.fences or with.joins and with.joins ~= with.stops
+  if not changes_role then return nil end
+  local manager, witness = members.find_manager(c)
+  return manager and manager .. " manages this cluster, as " .. witness .. " reports. Change the roles through " .. manager
+end
+
 function lib.old_leader(c, with)
   local new = with.promotes
   if not new then return nil end

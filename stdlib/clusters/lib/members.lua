@@ -171,4 +171,14 @@ function lib.summarize(c)
   return c
 end
 
+-- Returns the name of a program that does failovers itself, and the first member that reports it.
+function lib.find_manager(c)
+  for _, name in ipairs(sorted(keys(c.members))) do
+    local value = c.members[name].value
+    if type(value) == "table" and type(value.managed_by) == "string" and value.managed_by ~= "" then
+      return value.managed_by, name
+    end
+  end
+end
+
 return lib

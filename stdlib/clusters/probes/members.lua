@@ -133,6 +133,7 @@ local function member_of(name, answer, faults, has_contact)
   m.role, m.why, m.cause = role_of(answer, m.unreachable)
   if m.role == "unknown" then m.cause = m.cause or unread.cause_of(name, answer) end
   if answer.facts and (m.role ~= "unknown" or has_content(answer)) then read_faults(m, name, answer, faults) end
+  m.value = answer.facts and value_of(answer.facts.parse)
   if m.role == "unknown" or not answer.facts then return m end
   local facts = answer.facts
   read_data(m, facts)
@@ -140,7 +141,6 @@ local function member_of(name, answer, faults, has_contact)
   local voters = math.tointeger(tonumber(value_of(facts.voters)) or 0)
   m.voters = voters and voters > 0 and voters or nil
   if facts.eligible and (facts.eligible.value == false or facts.eligible.error) then m.eligible = false end
-  m.value = answer.facts.parse and answer.facts.parse.value
   return m
 end
 
@@ -167,7 +167,7 @@ local member = { type = "map", keys = {
   started = { type = "string", moves = true, description = "a value that changes at each start of the member" },
   eligible = { type = "boolean", description = "false: the member is never `best`" },
   voters = { type = "integer", description = "the number of voters that the member knows" },
-  value = { moves = true, description = "the result of the site's `parse`, or nil" },
+  value = { moves = true, description = "the result of `parse`, or nil. Its field `managed_by` names another manager" },
   why = { type = "string", evidence = true, description = "why the member is down or unknown" },
   cause = { type = "string", evidence = true, enum = unread.causes, description = "the kind of `why`, for an unknown role" },
   why_no_position = { type = "string", evidence = true, description = "why a member that answers has no position" },
