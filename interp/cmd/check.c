@@ -33,6 +33,10 @@ static const struct runbook *check_runbook(struct app *c, const char *name) {
 }
 
 int cmd_check(struct app *c) {
+    if (!check_options_fit(c))
+        return app_report(c);
+    if (c->opt.live)
+        return cmd_check_live(c);
     struct checked *checked = arena_array(c->arena, struct checked, c->argc);
     c->err->advice = true;
     if (c->opt.output && strcmp(c->opt.output, "text") != 0)

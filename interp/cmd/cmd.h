@@ -31,6 +31,9 @@ int cmd_export(struct app *c);
 int cmd_import(struct app *c);
 
 int cmd_check(struct app *c);
+int cmd_check_live(struct app *c);
+/* Returns false with an error in c->err if an option of `check` needs --live, or does not work with it. */
+bool check_options_fit(struct app *c);
 int cmd_diagnose(struct app *c);
 int cmd_plan(struct app *c);
 int cmd_run(struct app *c);

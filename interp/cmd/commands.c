@@ -35,8 +35,9 @@ const struct command_info command_infos[] = {
     {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the site's newest run.",
      LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
     {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
-    {"check", "RUNBOOK...", "Check runbooks without access to the cluster.", LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER, 1, -1,
-     cmd_check},
+    {"check", "RUNBOOK... | --live", "Check runbooks, or with --live whether the site's recovery would work. Without --live, the command "
+                                     "needs no access to the cluster.",
+     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER | OPT_LIVE | OPT_STORE | OPT_VERBOSE, 0, -1, cmd_check},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
      BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
@@ -120,6 +121,9 @@ const struct option_info option_infos[] = {
      "transcript NAME.test.out beside each test file"},
     {"ignore-run", 0, NULL, OPT_UNFINISHED, KIND_FLAG, offsetof(struct options, ignore_run),
      "give advice although a run has not finished. Use this only if you will never continue the run"},
+    {"live", 0, NULL, OPT_LIVE, KIND_FLAG, offsetof(struct options, live),
+     "imagine faults, and check on the real machines what their repairs and the other runbooks need. Changes nothing. The exit "
+     "status is 1 if something is not ready"},
     {"source", 0, NULL, OPT_SOURCE, KIND_FLAG, offsetof(struct options, source), "print the Lua or YAML text"},
     {"output", 'o', "", OPT_OUTPUT, KIND_TEXT, offsetof(struct options, output), "the output format. The first format is the default"},
     {"verbose", 'v', NULL, OPT_VERBOSE, KIND_FLAG, offsetof(struct options, verbose), "show more details"},
@@ -131,9 +135,9 @@ const struct option_info option_infos[] = {
 /* The output formats of each command. The last entry is the default. */
 static const struct {
     const char *command;
-    const char *words[6];
+    const char *words[7];
 } outputs[] = {
-    {"check", {"text", "json", "github", "sarif", "junit", NULL}},
+    {"check", {"text", "json", "github", "sarif", "junit", "prometheus", NULL}},
     {"test", {"text", "tap", "junit", NULL}},
     {"plan", {"text", "json", "html", "markdown", NULL}},
     {"rehearse", {"text", "json", "html", NULL}},

@@ -336,6 +336,10 @@ struct shell_job *shell_start(struct shells *s, const struct shell_spec *spec) {
     const char *refusal = "the site has no way to run commands on this node. Add the key 'ssh' to the node";
     if (!j->way || (!spec->attach && (refusal = take_process(j)))) {
         job_fail(j, SHELL_START, refusal);
+    } else if (j->way->why_given_up) {
+        const struct ssh_failure *failure = shells_failure(s, j->spec.node);
+        j->failure.cause = failure ? failure->cause : SSH_OTHER;
+        job_fail(j, SHELL_CONNECT, j->way->why_given_up);
     } else if (spec->attach) {
         attach(j);
     } else if (spec->keeper) {

@@ -19,6 +19,8 @@ void shells_add(struct shells *s, const char *node, struct ssh_host *host);
 typedef const char *shell_password_fn(void *ud, const char **ret_why);
 /* Call this after shells_add. node is NULL for this machine. */
 void shells_set_password(struct shells *s, const char *node, shell_password_fn *fn, void *ud);
+/* Lets each later command for the node fail at once, with this reason. */
+void shells_give_up(struct shells *s, const char *node, const char *why);
 enum shell_kind shells_kind(const struct shells *s, const char *node);
 /* Returns the failure of the last login to the node, or NULL. */
 const struct ssh_failure *shells_failure(const struct shells *s, const char *node);

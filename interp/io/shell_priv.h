@@ -13,6 +13,7 @@ struct way {
     void *password_ud;
     bool is_password_wrong;   /* further tries could lock the account (pam_faillock(8)) */
     bool is_password_right;
+    const char *why_given_up; /* see shells_give_up */
     struct shell_session *trying; /* until the password is known to be right, only this session may send it */
 };
 

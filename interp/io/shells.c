@@ -45,6 +45,12 @@ void shells_set_password(struct shells *s, const char *node, shell_password_fn *
     w->password_ud = ud;
 }
 
+void shells_give_up(struct shells *s, const char *node, const char *why) {
+    struct way *w = map_get(s->ways, node);
+    if (w)
+        w->why_given_up = arena_strdup(s->arena, why);
+}
+
 enum shell_kind shells_kind(const struct shells *s, const char *node) {
     const struct way *w = map_get(s->ways, node);
     return !w ? SHELL_NONE : w->host ? SHELL_SSH : SHELL_LOCAL;

@@ -34,6 +34,10 @@ struct ssh *ssh_new(struct loop *l, const char *folder) {
     return s;
 }
 
+void ssh_keep_logins(struct ssh *s) {
+    s->keeps_logins = true;
+}
+
 const char *ssh_new_socket(struct ssh *s) {
     return ssh_folder_socket(&s->folder);
 }
@@ -233,7 +237,7 @@ static void add_login_if_needed(const struct ssh_request *oldest, int64_t now) {
     const int64_t left = oldest->since + patience_ms - now;
     if (is_paused)
         ssh_schedule(h, 20);
-    else if (n && (is_connecting || h->is_crowded || n >= max_logins))
+    else if (n && (is_connecting || h->is_crowded || n >= max_logins || h->ssh->keeps_logins))
         return;
     else if (n && left > 0)
         ssh_schedule(h, left);

@@ -18,6 +18,8 @@ struct ssh_request;
 /* `folder` is the path for a new private folder, see ssh_folder.h. */
 struct ssh *ssh_new(struct loop *l, const char *folder);
 void ssh_free(struct ssh *s); /* ends all processes and requests, without callbacks */
+/* From now on, idle logins stay open, and commands wait for a free session. So each of up to 256 hosts sees one login. */
+void ssh_keep_logins(struct ssh *s);
 /* Returns the path for a new socket in the private folder, or NULL with errno. */
 const char *ssh_new_socket(struct ssh *s);
 

@@ -10,7 +10,7 @@
 
 static const int64_t login_ms = 60 * 1000; /* ConnectTimeout does not limit the authentication */
 static const int64_t settings_ms = 3000;
-enum { max_attempts = 4, max_idle_logins = 64 };
+enum { max_attempts = 4, max_idle_logins = 64, max_kept_logins = 256 };
 
 /* ssh uses the first value of each option, and prefers the command line to its files (ssh_config(5)). So the site can replace
  * only the defaults. ClearAllForwardings removes the user's LocalForward, whose port may be taken. The causes of failures need
@@ -159,7 +159,7 @@ static void close_oldest_idle_login(struct ssh *s) {
 
 void ssh_login_start(struct ssh_host *h) {
     struct ssh *s = h->ssh;
-    if (s->nlogins >= max_idle_logins)
+    if (s->nlogins >= (s->keeps_logins ? max_kept_logins : max_idle_logins))
         close_oldest_idle_login(s);
     struct ssh_login *g = mem_alloc(sizeof *g), **end = &h->logins;
     while (*end)

@@ -12,6 +12,7 @@ struct ssh {
     struct ssh_folder folder;
     struct map *hosts;
     size_t nlogins;
+    bool keeps_logins; /* see ssh_keep_logins */
 };
 
 struct ssh_login {

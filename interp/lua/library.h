@@ -39,6 +39,7 @@ enum def_fn {
     FN_PUT_BACK, /* action: put_back(ctx, with): ends a temporary change of the action after an interrupt */
     FN_PREVIEW, /* action: preview(ctx, with) → {text, digest, missing}: reads what the action would change, for the plan */
     FN_IMAGES,  /* action: images(state, with) → {node = image or list}: the images from which the action starts containers */
+    FN_PROGRAMS, /* action: programs(state, with) → list of {on, programs}: the programs that the action starts */
     FN_HOLDS,   /* capability: holds(state) → boolean or nil[, "why not"] */
     FN_NEVER,   /* rule: never(state, before, by) → message or nothing; by: "step" or "event" */
     FN_FINALLY, /* rule: finally(state) → message or nothing */

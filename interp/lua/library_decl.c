@@ -134,6 +134,8 @@ static const struct field action_fields[] = {
      "It can add `digest`, the checksum of a file that a saved plan depends on, or `missing`, the reason why this file cannot "
      "be read", NULL, NULL},
     {"images", F_ANY, false, "function(state, with): returns the images from which the action starts containers, as { NODE = IMAGE or a list }", NULL, NULL},
+    {"programs", F_ANY, false, "function(state, with): returns the programs that the action starts, as a list of "
+     "{ on = NODE, programs = LIST }. Without `on`, they run on this machine. `check --live` looks for them", NULL, NULL},
     {"run", F_ANY, false, "function(ctx, with): carries out the action. Required, unless `planned` is true", NULL, NULL},
     {0},
 };
@@ -261,7 +263,7 @@ static const struct {
     unsigned fns;
 } kinds[] = {
     [DEF_ACTION] = {"action", action_fields, 1u << FN_RUN | 1u << FN_EFFECT | 1u << FN_BEFORE | 1u << FN_DONE | 1u << FN_ATTESTS | 1u << FN_FOLLOW | 1u << FN_IMAGES |
-                                                 1u << FN_PUT_BACK | 1u << FN_PREVIEW | 1u << FN_DISCARDS},
+                                                 1u << FN_PUT_BACK | 1u << FN_PREVIEW | 1u << FN_DISCARDS | 1u << FN_PROGRAMS},
     [DEF_PROBE] = {"probe", probe_fields, 1u << FN_RUN},
     [DEF_RULE] = {"rule", rule_fields, 1u << FN_NEVER | 1u << FN_FINALLY | 1u << FN_REFUSES},
     [DEF_EVENT] = {"event", event_fields, 1u << FN_WHEN | 1u << FN_EFFECT},
@@ -289,7 +291,7 @@ const char *def_fn_key(enum def_fn fn) {
                                                [FN_DONE] = "done",   [FN_ATTESTS] = "attests", [FN_FOLLOW] = "follow", [FN_IMAGES] = "images", [FN_HOLDS] = "holds",
                                                [FN_NEVER] = "never", [FN_FINALLY] = "finally", [FN_WHEN] = "when", [FN_APPLIES] = "applies", [FN_CALL] = "call",
                                                [FN_REFUSES] = "refuses", [FN_PUT_BACK] = "put_back", [FN_PREVIEW] = "preview",
-                                               [FN_DISCARDS] = "discards"};
+                                               [FN_DISCARDS] = "discards", [FN_PROGRAMS] = "programs"};
     return keys[fn];
 }
 

@@ -353,7 +353,7 @@ bool plan_make(struct arena *a, const struct plan_spec *spec, const struct plan 
     p->readings = reading_words(a, spec->ld->sandbox, rb, &sc);
     bool ok = state_val(a, ev.state, rb, &p->before, err) && plan_checks(a, spec->ld, rb, false, &sc, KNOWN_PROBED, &p->pre, &p->npre, err);
     for (size_t i = 0; ok && i < p->npre; i++)
-        p->refused |= !p->pre[i].held && !(p->pre[i].is_open && spec->assumes_open_checks);
+        p->refused |= !p->pre[i].held && !spec->spares && !(p->pre[i].is_open && spec->assumes_open_checks);
     ok = ok && (p->refused || plan_check_vars(&root, err));
     if (ok && !p->refused) {
         ok = predict_runbook(&ev, &root, spec, p) && state_val(a, ev.state, rb, &p->after, err);

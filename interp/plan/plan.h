@@ -73,6 +73,7 @@ struct plan_line {
     const struct val *shown;  /* the entries of the step, or of the steps inside a spare step (shown.h); or NULL */
     const struct val *unsettled; /* for a skipped step: the result of reread_names */
     const struct val *derived;   /* the same for each step with a condition */
+    bool has_spares;          /* the step is skipped, but plan_spec.spares has its lines */
     bool is_lacking;          /* `why` names something that a machine lacks now */
     bool may_run;             /* the step is skipped in the plan, but the run reads the reason again (see `reread`) */
     bool is_shipped;          /* the runbook of the step comes with quorate */
@@ -143,6 +144,14 @@ struct plan {
     const struct explored *explored;   /* NULL: the plan was refused before the exploration, or the exploration was not requested */
 };
 
+/* Receives the lines of the steps that a run may need, although the plan has no inputs for them: rescue steps, alternatives, undo
+ * steps, and steps of the site that only the present state skips. */
+struct spare_lines {
+    bool is_state_final; /* the run will find the state of the plan, apart from the readings */
+    struct plan_line *lines;
+    size_t n, cap;
+};
+
 struct plan_spec {
     struct loader *ld;
     const struct bind *bind;     /* after BIND_DONE */
@@ -151,6 +160,7 @@ struct plan_spec {
     const struct val *site, *run; /* the values of `site` and `run` in expressions. run.attested: a list of names */
     const char *const *accepted; /* see rule_is_accepted */
     const char *path;            /* the path of the step that uses this runbook. NULL: no step uses it */
+    struct spare_lines *spares;  /* not NULL: also, no precondition refuses the plan */
     bool assumes_open_checks;    /* a precondition that reads an unknown value does not refuse the plan */
 };
 
@@ -188,6 +198,8 @@ const char *plan_image_missing(struct arena *a, const struct plan *p);
  * problem to means_missing under three conditions: the step certainly runs, its failure ends the run, and no earlier step could create the missing program
  * or file. Otherwise only the `why` of the line reports the problem. If `here` is NULL, this function checks nothing. */
 void plan_means(struct arena *a, const struct here *here, const struct val *site, struct plan *p);
+/* Returns what plan_means would miss for this line, or NULL. */
+const char *line_means(struct arena *a, const struct here *here, const struct val *site, const struct plan_line *l);
 /* The programs that a command needs: its first word, and the names in `programs`. NULL: only the run knows the name. */
 size_t line_program_count(const struct plan_line *l);
 const char *line_program(const struct plan_line *l, size_t i);

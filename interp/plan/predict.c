@@ -149,7 +149,7 @@ struct result predict_item(struct prediction *w, const struct frame *f, struct i
     const struct step *st = it->fan->step;
     if (!predict_vars(w, f, it))
         return result_open;
-    const struct evaluated needed = eval_unless(&w->ev, f->at);
+    const struct evaluated needed = w->forced == st ? (struct evaluated){.ok = true} : eval_unless(&w->ev, f->at);
     reread_note_step(w, f->at, NULL, st->unless);
     if (needed.status == CALL_ERROR)
         return result_open;
@@ -159,6 +159,7 @@ struct result predict_item(struct prediction *w, const struct frame *f, struct i
     if (needed.status == CALL_OK && !needed.ok) {
         struct plan_line *l = line_add(w, f, WILL_ALREADY, known_worst(f->known, known_expr(w, f, st->unless)), NULL);
         l->why = needed.why;
+        predict_skipped_spares(w, *f, l, st->unless);
         return (struct result){OUT_SKIPPED, l->known};
     }
     struct frame rescue = *f, own = *f;
@@ -175,7 +176,7 @@ struct result predict_item(struct prediction *w, const struct frame *f, struct i
     if (st->nundo && at < w->nlines && !predict_has_errors(w)) {
         const struct scope after = eval_scope(&w->ev, f->at);
         w->lines[at].undo_values = pinned_undo_values(w->arena, w->ev.ld->sandbox, &w->lines[at], &after);
-        predict_undo_limit(w, *f, it);
+        predict_undo(w, *f, it);
     }
     if (st->nrescue && !predict_has_errors(w))
         r = predict_rescue(w, rescue, it, r);
@@ -306,7 +307,9 @@ static enum known predict_undecided(struct prediction *w, struct frame f, struct
 
 static enum known predict_skipped(struct prediction *w, const struct frame *f, struct fan *fan, enum known known, const char *why) {
     fan->blocked = fan->failed_need != NULL;
-    line_add(w, f, fan->blocked ? WILL_NOT : WILL_SKIP, known, NULL)->why = why;
+    struct plan_line *l = line_add(w, f, fan->blocked ? WILL_NOT : WILL_SKIP, known, NULL);
+    l->why = why;
+    predict_skipped_spares(w, *f, l, fan->step->cond);
     fan_end(&w->agenda, fan, OUT_SKIPPED);
     return known;
 }
@@ -441,6 +444,7 @@ bool predict_runbook(struct evaluator *ev, struct item *root, const struct plan_
     w.ev.invalid = ev->err;
     w.accepted = spec->accepted;
     w.observed = spec->state;
+    w.spares = spec->spares;
     w.derived = map_new(a);
     w.outside_limit = &p->means_missing;
     p->attests = w.attests = val_map_new(a);

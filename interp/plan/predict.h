@@ -24,6 +24,8 @@ struct prediction {
     struct map *derived;          /* see reread_note */
     bool has_unknown_change;      /* an earlier step has an effect that quorate does not know */
     const char **outside_limit;   /* receives the first result of limit_objection */
+    struct spare_lines *spares;   /* see plan_spec */
+    const struct step *forced;    /* the prediction ignores the `unless` of this step; or NULL */
     struct plan_line *lines;
     size_t nlines, cap;
     struct val *attests, *attested, *attests_later, *disks; /* see struct plan */
@@ -101,8 +103,11 @@ void step_each_value(struct origin o, void (*visit)(void *ud, struct origin at, 
 
 /* ---- predict_spare.c ---- */
 
-/* Reports an undo step of the item that would change a node outside --limit. The item must have undo steps. */
-void predict_undo_limit(const struct prediction *w, struct frame f, const struct item *it);
+/* Adds the step or item f.at to w->spares, if the run may need it. `skipped` is its line, and `reason` its condition or NULL. */
+void predict_skipped_spares(const struct prediction *w, struct frame f, struct plan_line *skipped, const struct expr *reason);
+/* Reports an undo step of the item that would change a node outside --limit, and adds the undo steps to w->spares. The item must
+ * have undo steps. */
+void predict_undo(const struct prediction *w, struct frame f, const struct item *it);
 /* Sets `spare_inputs` and `shown` in the line of the step or item f.at, for the state f.untried. Changes neither the prediction
  * nor the tree. */
 void predict_spare_inputs(const struct prediction *w, struct frame f, struct plan_line *spare);

@@ -1,6 +1,7 @@
 #include "plan/predict.h"
 
 #include "plan/shown.h"
+#include "runbook/reading.h"
 #include "steps/vars.h"
 
 #include <string.h>
@@ -17,6 +18,14 @@ static void predict_each(struct prediction *side, struct frame f) {
         return;
     }
     const struct evaluated list = predict_quietly(side, &f, eval_items);
+    if (!list.ok && side->spares && fan->step->for_each) { /* the list can have items when the step is needed */
+        struct item it = fan_make_item(&fan->list[fan - fan->list], 0, fan->path);
+        it.item = val_unknown(side->arena, arena_printf(side->arena, "%s.item", fan->path));
+        f.at = origin_of_item(&it);
+        f.item_known = KNOWN_UNKNOWN;
+        side->errors = side->ev.err->nerrors;
+        (void)predict_item(side, &f, &it);
+    }
     if (!list.ok)
         return;
     struct fan *opened = &fan->list[fan - fan->list]; /* not a copy, because `steps.ID` searches the list around the fan */
@@ -32,7 +41,7 @@ static void predict_each(struct prediction *side, struct frame f) {
     *opened = kept;
 }
 
-/* The caller frees ev.state. */
+/* The caller must call end_side. */
 static struct prediction begin_side(const struct prediction *w, const struct model *state) {
     struct arena *a = w->arena;
     struct prediction side = {.arena = a, .ev = w->ev, .agenda.arena = a, .parts = map_new(a), .results = map_new(a)};
@@ -42,7 +51,30 @@ static struct prediction begin_side(const struct prediction *w, const struct mod
     side.derived = w->derived;
     side.outside_limit = w->outside_limit;
     side.has_unknown_change = w->has_unknown_change;
+    side.spares = w->spares;
     return side;
+}
+
+static void end_side(const struct prediction *side) {
+    struct spare_lines *s = side->spares;
+    for (size_t i = 0; s && i < side->nlines; i++)
+        *arena_push(side->arena, s->lines, s->n, s->cap) = side->lines[i];
+    model_free(side->ev.state);
+}
+
+/* Shipped runbooks use conditions to choose between layouts and versions, so their skipped steps need not fit the site. */
+void predict_skipped_spares(const struct prediction *w, struct frame f, struct plan_line *skipped, const struct expr *reason) {
+    if (!w->spares)
+        return;
+    const bool may_change = w->spares->is_state_final ? reading_in_expr(skipped->step->in, reason) || skipped->may_run
+                                                      : skipped->known != KNOWN_PROVED;
+    if (skipped->will != WILL_NOT && (!may_change || skipped->is_shipped))
+        return;
+    struct prediction side = begin_side(w, w->ev.state);
+    skipped->has_spares = f.maybe = true;
+    side.forced = skipped->will == WILL_ALREADY ? skipped->step : NULL;
+    predict_each(&side, f);
+    end_side(&side);
 }
 
 /* The plan shows a spare loop once for all items, with the values of its own keys. */
@@ -59,8 +91,8 @@ static struct val *show_loop(const struct prediction *side, const struct frame *
     return shown;
 }
 
-void predict_undo_limit(const struct prediction *w, struct frame f, const struct item *it) {
-    if (!val_len(val_get(w->ev.run, "limit")) || it->fan->step->undo[0]->is_declared_undo)
+void predict_undo(const struct prediction *w, struct frame f, const struct item *it) {
+    if ((!w->spares && !val_len(val_get(w->ev.run, "limit"))) || it->fan->step->undo[0]->is_declared_undo)
         return;
     struct prediction side = begin_side(w, w->ev.state);
     struct item undone = *it;
@@ -73,7 +105,7 @@ void predict_undo_limit(const struct prediction *w, struct frame f, const struct
         if (condition.ok || condition.status != CALL_OK)
             predict_each(&side, f);
     }
-    model_free(side.ev.state);
+    end_side(&side);
 }
 
 void predict_spare_inputs(const struct prediction *w, struct frame f, struct plan_line *spare) {
@@ -83,7 +115,7 @@ void predict_spare_inputs(const struct prediction *w, struct frame f, struct pla
     side.errors = side.ev.err->nerrors;
     f.maybe = true;
     predict_each(&side, f);
-    model_free(side.ev.state);
+    end_side(&side);
     for (const struct plan_line *l = side.lines; l && l < side.lines + side.nlines; l++) {
         if (l->with)
             val_map_set(a, inputs, l->path, l->with);

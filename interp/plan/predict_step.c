@@ -428,6 +428,7 @@ static struct result predict_change(struct prediction *w, struct frame f, struct
     const char *objection = is_known && !f.maybe ? find_objection(w, st, members) : NULL;
     if (objection) {
         line_add(w, &f, WILL_NOT, KNOWN_PREDICTED, NULL)->why = arena_printf(w->arena, "a rule refuses it: %s", objection);
+        predict_skipped_spares(w, f, &w->lines[at], NULL);
         return (struct result){OUT_REFUSED, KNOWN_PREDICTED};
     }
     const struct def *model = st->change->model;

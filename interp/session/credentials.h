@@ -13,6 +13,10 @@ bool inputs_from_sources(struct app *c, const struct runbook *rb, const struct v
  * give it, or if the user must still provide a secret. Returns NULL if the input would get its default. */
 const struct val *input_at_hand(struct app *c, const struct input *in);
 
+/* Reads an input from the first of its sources that has a value. Returns NULL with the reasons in `tried`, or with an error in
+ * c->err. */
+const struct val *input_from_sources(struct app *c, const struct input *in, struct val *tried);
+
 /* Whether a shipped probe needs secrets of the site that quorate has not read. */
 bool credentials_needed_by(struct app *c, const struct def *probe);
 

@@ -136,6 +136,14 @@ static bool take_from(struct app *c, const struct input *in, const struct found 
     return false;
 }
 
+const struct val *input_from_sources(struct app *c, const struct input *in, struct val *tried) {
+    const struct val *v = NULL;
+    for (size_t i = 0; !v && i < val_len(in->from); i++)
+        if (!take_source(c, in, val_cstr(val_at(in->from, i)), tried, &v))
+            return NULL;
+    return v;
+}
+
 /* Reading a pipe would take the value away from the next command. */
 static bool can_read_again(struct app *c, const char *from) {
     struct stat st;

@@ -17,22 +17,23 @@ static const char *search_key(struct arena *a, const struct plan_line *l) {
 }
 
 /* A relative path begins in the folder of the step, so it has no result for the whole node. Each node has sh. */
-static bool can_search(const char *name) {
+bool program_can_search(const char *name) {
     return name && *name && strcmp(name, "sh") != 0 && !strchr(name, '\n') && (*name == '/' || !strchr(name, '/'));
 }
 
-static const struct val *search_inputs(struct arena *a, const struct program_search *s) {
+const struct val *programs_search_inputs(struct arena *a, const struct val *own, const struct val *programs) {
     const char *const start[] = {"sh", "-c", print_missing, "sh"};
-    const struct val *own = s->line->with, *path = val_get(val_get(own, "env"), "PATH");
+    const struct val *path = val_get(val_get(own, "env"), "PATH");
     struct val *with = val_map_new(a), *words = val_list_new(a);
     for (size_t i = 0; i < sizeof start / sizeof *start; i++)
         val_list_add(a, words, val_str(a, start[i]));
     if (path) /* the step's PATH need not contain sh */
         words->list.items[0] = val_str(a, "/bin/sh");
-    for (size_t i = 0; i < val_len(s->programs); i++)
-        val_list_add(a, words, val_str(a, s->programs->map.pairs[i].key));
+    for (size_t i = 0; i < val_len(programs); i++)
+        val_list_add(a, words, val_str(a, programs->map.pairs[i].key));
     val_map_set(a, with, "command", words);
-    val_map_set(a, with, "on", val_get(own, "on"));
+    if (val_get(own, "on"))
+        val_map_set(a, with, "on", val_get(own, "on"));
     if (val_get(own, "become"))
         val_map_set(a, with, "become", val_get(own, "become"));
     if (path)
@@ -45,7 +46,7 @@ struct map *programs_to_search(struct arena *a, const struct plan *p) {
     for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++) {
         const char *key = search_key(a, l);
         for (size_t i = 0; key && i < line_program_count(l); i++) {
-            if (!can_search(line_program(l, i)))
+            if (!program_can_search(line_program(l, i)))
                 continue;
             struct program_search *s = map_get(searches, key);
             if (!s) {
@@ -55,15 +56,17 @@ struct map *programs_to_search(struct arena *a, const struct plan *p) {
             val_map_set(a, s->programs, line_program(l, i), val_null());
         }
     }
-    for (struct map_iter i = map_iter(searches); map_next(&i);)
-        ((struct program_search *)i.value)->with = search_inputs(a, i.value);
+    for (struct map_iter i = map_iter(searches); map_next(&i);) {
+        struct program_search *s = i.value;
+        s->with = programs_search_inputs(a, s->line->with, s->programs);
+    }
     return searches;
 }
 
-static bool has_line(const char *text, const char *line) {
-    for (const char *s = text; *s; s += *s == '\n') {
+bool program_is_missing(const struct val *outputs, const char *name) {
+    for (const char *s = val_get_str(outputs, "stdout", ""); *s; s += *s == '\n') {
         const size_t len = strcspn(s, "\n");
-        if (len == strlen(line) && !strncmp(s, line, len))
+        if (len == strlen(name) && !strncmp(s, name, len))
             return true;
         s += len;
     }
@@ -72,7 +75,7 @@ static bool has_line(const char *text, const char *line) {
 
 static const char *find_missing(const struct plan_line *l, const struct program_search *s) {
     for (size_t i = 0; s && !s->failure && i < line_program_count(l); i++)
-        if (can_search(line_program(l, i)) && has_line(val_get_str(s->outputs, "stdout", ""), line_program(l, i)))
+        if (program_can_search(line_program(l, i)) && program_is_missing(s->outputs, line_program(l, i)))
             return line_program(l, i);
     return NULL;
 }

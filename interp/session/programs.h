@@ -13,6 +13,13 @@ struct program_search {
     const char *failure;
 };
 
+/* Whether a search for this name has one result for the whole node. name can be NULL. */
+bool program_can_search(const char *name);
+/* Returns the inputs of a command that looks for the keys of `programs`, with the node, the user and the PATH of `own`. */
+const struct val *programs_search_inputs(struct arena *a, const struct val *own, const struct val *programs);
+/* outputs: those of that command. */
+bool program_is_missing(const struct val *outputs, const char *name);
+
 /* Returns a map of struct program_search *. */
 struct map *programs_to_search(struct arena *a, const struct plan *p);
 /* Reports each missing program in p, and sets p->unchecked. */

@@ -163,6 +163,8 @@ static bool from_command(const struct looking *l, const char *text, const char *
 
 static bool from_prompt(const struct looking *l, const char *unused, const char **ret) {
     (void)unused;
+    if (l->c->never_asks)
+        return absent(l, "this command asks no questions");
     char *s = asker_secret(l->what);
     if (!s)
         return absent(l, isatty(STDIN_FILENO) ? "nothing was typed" : "quorate has no terminal for the question");

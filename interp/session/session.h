@@ -22,7 +22,7 @@ struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
     const char *inventory, *example, *cluster;
     struct words inputs, attest, discard, limit, library, fail, event, accept_risk, approve, done, skip, answer;
-    bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run;
+    bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run, live;
 };
 
 /* One bit for each group of options. command_infos uses these bits to list the options that a command accepts. */
@@ -52,6 +52,7 @@ enum {
     OPT_CLUSTER = 1 << 29,
     OPT_LIMIT = 1 << 28,
     OPT_ANSWER = 1 << 24,
+    OPT_LIVE = 1 << 25,
     OPT_BECAUSE = 1 << 27,
 };
 
@@ -89,6 +90,7 @@ struct app {
     const struct val *world; /* the content of the world file of --world, or NULL */
     const struct val *site_val, *run_val; /* the values of `site` and `run` in expressions */
     const struct val *released; /* the locks that runs have released, as far as the members know (leftover.c); or NULL */
+    bool never_asks;  /* the source `prompt` gives no value */
     bool interrupted; /* a signal has stopped the command before its run began */
     const struct plan_difference *difference; /* the result of plan --compare, or NULL */
     /* saved plans */

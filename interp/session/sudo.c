@@ -97,3 +97,13 @@ bool sudo_read_passwords(struct app *c, const struct runbook *rb) {
             return false;
     return true;
 }
+
+bool sudo_needs_prompt(struct app *c, const char *node) {
+    const struct site_node *n = node ? site_node(c->site, node) : NULL;
+    const char **from = n && n->sudo_from ? n->sudo_from : c->site->sudo_from;
+    for (const struct sudo_password *p = c->sudo_passwords; p; p = p->next)
+        for (const char **source = from; p->from == from && !p->value && *source; source++)
+            if (!strcmp(*source, "prompt"))
+                return true;
+    return false;
+}

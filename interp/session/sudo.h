@@ -11,5 +11,7 @@ void sudo_add_passwords(struct app *c);
 /* Reads the passwords now if the runbook or the site has a `become`, because a later question would delay the running probes.
  * Otherwise quorate reads a password when sudo asks for it. rb can be NULL. Returns false if a source cannot be used. */
 bool sudo_read_passwords(struct app *c, const struct runbook *rb);
+/* Whether only a question to the user can give the password for this node. node: NULL for this machine. */
+bool sudo_needs_prompt(struct app *c, const char *node);
 
 #endif

@@ -50,9 +50,9 @@ static bool has_capital_word(const char *s) {
     return false;
 }
 
-static bool has_placeholder(const struct site *site, const struct val *v) {
+bool vet_has_placeholder(const struct site *site, const struct val *v) {
     for (size_t i = 0; i < val_len(v); i++)
-        if (has_placeholder(site, v->kind == VAL_LIST ? val_at(v, i) : v->map.pairs[i].val))
+        if (vet_has_placeholder(site, v->kind == VAL_LIST ? val_at(v, i) : v->map.pairs[i].val))
             return true;
     return val_cstr(v) && has_capital_word(val_cstr(v)) && !site_node(site, val_cstr(v));
 }
@@ -90,7 +90,7 @@ static void take_inputs(struct attempt *t, const struct val *inputs) {
             given = val_map_with(t->arena, given, inputs->map.pairs[i].key, inputs->map.pairs[i].val);
     for (const struct input *in = rb->inputs; in < rb->inputs + rb->ninputs; in++) {
         const struct val *v = val_get(given, in->name);
-        const bool is_placeholder = has_placeholder(c->site, val_get(inputs, in->name));
+        const bool is_placeholder = vet_has_placeholder(c->site, val_get(inputs, in->name));
         t->has_placeholder |= is_placeholder;
         if (is_placeholder && strcmp(in->type, "path") != 0)
             v = val_unknown(t->arena, arena_printf(t->arena, "the input %s", in->name));
@@ -117,7 +117,7 @@ static const struct val *answer_for(struct attempt *t, const struct bind_want *w
     struct app *c = t->vetter->app;
     const struct val *v = runner_recall(c->runner, want->part, want->with);
     const char *why;
-    if (!v && may_probe(t, want->part) && !(t->has_placeholder && has_placeholder(c->site, want->with))) {
+    if (!v && may_probe(t, want->part) && !(t->has_placeholder && vet_has_placeholder(c->site, want->with))) {
         (void)runner_probe_wait(c->runner, c->arena, want->part, want->with ? val_copy(c->arena, want->with) : NULL, &v, &why);
         v = runner_recall(c->runner, want->part, want->with);
     }

@@ -33,6 +33,9 @@ struct vetted {
 /* plans: false if the command will not be printed. The result is then never VET_ACCEPTED. */
 struct vetted vet_fix(struct vetter *v, const struct val *fix, bool plans);
 
+/* Whether the input of a fix has a word that the user must replace, such as FILE. */
+bool vet_has_placeholder(const struct site *site, const struct val *v);
+
 /* ---- vet_advice.c: all commands of an advice ---- */
 
 /* Replaces each refused fix by the fixes of the check that refuses it. If these are refused too, adds the reason to the text. */

@@ -44,6 +44,11 @@ void progress_count(void *progress, const char *name, size_t ended, size_t total
     fflush(stderr);
 }
 
+void progress_say(struct progress *p, const char *text) {
+    p->text = text;
+    progress_count(p, NULL, 2, 2);
+}
+
 void progress_end(struct progress *p) {
     if (p->timer)
         loop_timer_stop(p->loop, p->timer);

@@ -17,6 +17,8 @@ struct progress {
 void progress_begin(struct progress *p, struct loop *l, const char *text);
 /* Shows "Reading NAME: ENDED of TOTAL" in place of the text, until all have ended. Does nothing if the terminal cannot erase. */
 void progress_count(void *progress, const char *name, size_t ended, size_t total);
+/* Replaces the text at once. Does nothing if the terminal cannot erase. */
+void progress_say(struct progress *p, const char *text);
 void progress_end(struct progress *p);
 
 #endif

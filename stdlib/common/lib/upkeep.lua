@@ -1,4 +1,4 @@
--- Shared checks for the findings of Swarm, UCP and DTR. Both functions return the results of a finding's `when`.
+-- Shared checks for the findings of Swarm, UCP and DTR. The functions find_* return the results of a finding's `when`.
 
 local text = library "common/text"
 local lib = {}
@@ -25,6 +25,25 @@ function lib.find_missing_backup(state, now, kind, title, ending)
   while #evidence > 4 do table.remove(evidence, 4) end
   return list{ { what = "quorate found no readable backup of " .. title .. " from the last " .. days_text(b.days) .. " in " .. b.folder, evidence = evidence,
                  fix = { runbook = kind .. "/backup", inputs = { file = file } } } }
+end
+
+-- Returns the fault "all are lost" for imagine_faults, without its states. `file` is the newest recent backup, or nil.
+function lib.restore_fault(state, now, kind, title, runbook)
+  local fault = { id = "all-lost", title = "all are lost", fix = { runbook = runbook, inputs = { file = "FILE" } } }
+  local folder, why = seen(state, "backup_folder")
+  local missing = folder and (lib.find_missing_backup(state, now, kind, title, "") or {})[1]
+  if not folder then
+    fault.unchecked = list{ why and "the backups: " .. why or "the backups. Add 'backups: { folder: DIR }' to the site" }
+  elseif missing then
+    fault.problems = list{ missing.what .. (missing.evidence[1] and ": " .. missing.evidence[1] or "") }
+  else
+    local ours = state.swarm.cluster.id
+    fault.file = (find(folder.files, function(f)
+      return f.kind == kind and f.readable and not f.problem and (not ours or (f.cluster_id or ours) == ours)
+    end) or {}).file
+    fault.fix.inputs.file = fault.file
+  end
+  return fault
 end
 
 -- Finds the members whose certificate has expired, or expires in less than 14 days (`cert_expires`). `members`: the members that answer requests, by the name

@@ -65,6 +65,8 @@ return action {
     return { missing = not plain and why or nil }
   end,
 
+  programs = function(_, with) return control.programs(with.node, with.stop_command, with.start_command) end,
+
   run = function(ctx, with)
     local plain, why = prepare(ctx, with)
     if not plain then return ctx.fail(why) end

@@ -40,6 +40,8 @@ return action {
     return e and e.answers and {} or "pending"
   end,
 
+  programs = function(_, with) return control.programs(with.node, with.command) end,
+
   run = function(ctx, with)
     local node = with.node
     local engine, swarm, done = ctx.docker(node), {}, nil

@@ -112,6 +112,8 @@ return action {
     if start then control.fire_timer(ctx, with.node, start) end
   end,
 
+  programs = function(_, with) return control.programs(with.node, with.command, with.start_command) end,
+
   run = function(ctx, with)
     local node = with.node
     local answer, swarm = lib.info(ctx, node, 30)

@@ -32,6 +32,8 @@ return action {
 
   preview = function(ctx, with) return { missing = check_unlock_key(ctx, with) } end,
 
+  programs = function(_, with) return list{ { on = with.node, programs = list{ "tar", "gzip" } } } end,
+
   run = function(ctx, with)
     local why = check_unlock_key(ctx, with) or control.unpack(ctx, with.node, with.file, with.root)
     return why and ctx.fail(why) or {}

@@ -158,6 +158,16 @@ function lib.start_command(stop)
   return found == 1 and words or nil
 end
 
+-- The result of an action's `programs`, for commands of the site. The timer needs setsid where the start command runs.
+function lib.programs(node, ...)
+  local r = list{ { on = node, programs = list{ "grep" } } }
+  for _, command in ipairs{ ... } do
+    local words, here = lib.command_words(command, node)
+    r[#r + 1] = { on = not here and node or nil, programs = list{ words[1], "setsid" } }
+  end
+  return r
+end
+
 -- Runs a command of the site. → `ok`, `message` and `failure` as from ctx.exec, and `command`, the command as a text
 function lib.run(ctx, node, command)
   local words, here = lib.command_words(command, node)

@@ -1,0 +1,165 @@
+#include "ready/report.h"
+
+#include "base/clock.h"
+#include "ui/out.h"
+#include "ui/screens.h"
+#include "ui/xml.h"
+#include "value/json.h"
+
+#include <string.h>
+
+/* ---- JSON Lines ---- */
+
+static void set_text(struct arena *a, struct val *m, const char *key, const char *text) {
+    if (text)
+        val_map_set(a, m, key, val_str(a, text));
+}
+
+static const struct val *list_keys(struct arena *a, const struct val *map) {
+    struct val *list = val_list_new(a);
+    for (size_t i = 0; i < val_len(map); i++)
+        val_list_add(a, list, val_str(a, map->map.pairs[i].key));
+    return list;
+}
+
+static const struct val *list_remarks(struct arena *a, const struct row *row, bool problems) {
+    struct val *list = val_list_new(a);
+    for (struct map_iter i = map_iter(row->remarks); map_next(&i);) {
+        const struct remark *m = i.value;
+        if (m->is_problem != problems)
+            continue;
+        struct val *one = val_map_new(a);
+        set_text(a, one, "code", m->code);
+        set_text(a, one, "message", remark_text(a, m));
+        set_text(a, one, "step", m->step);
+        val_map_set(a, one, "nodes", list_keys(a, m->nodes));
+        val_list_add(a, list, one);
+    }
+    return list;
+}
+
+void report_print_json(const struct report *r, FILE *out) {
+    struct arena *a = r->arena;
+    json_version(out);
+    for (size_t i = 0; i < r->n; i++) {
+        const struct row *row = r->rows[i];
+        struct val *m = val_map_new(a);
+        set_text(a, m, "type", "readiness");
+        set_text(a, m, "check", row->id);
+        set_text(a, m, "cluster", row->part);
+        set_text(a, m, "title", row->title);
+        set_text(a, m, "runbook", row->runbook);
+        set_text(a, m, "result", verdict_name(row_verdict(row)));
+        set_text(a, m, "why", row->why_uncovered);
+        set_text(a, m, "drilled", row->drilled_at ? time_text(a, row->drilled_at) : NULL);
+        val_map_set(a, m, "promotes", list_keys(a, row->promoted));
+        val_map_set(a, m, "problems", list_remarks(a, row, true));
+        val_map_set(a, m, "unchecked", list_remarks(a, row, false));
+        out_json(out, m, JSON_COMPACT);
+    }
+    struct val *m = val_map_new(a);
+    set_text(a, m, "type", "verdict");
+    set_text(a, m, "site", r->site);
+    val_map_set(a, m, "problems", val_int(a, (int64_t)report_count(r, true)));
+    val_map_set(a, m, "unchecked", val_int(a, (int64_t)report_count(r, false)));
+    val_map_set(a, m, "exit", val_int(a, report_count(r, true) > 0));
+    out_json(out, m, JSON_COMPACT);
+}
+
+/* ---- JUnit ---- */
+
+static void add_element(struct buf *out, const char *name, const char *message, const struct val *remarks) {
+    buf_printf(out, "      <%s", name);
+    if (message) {
+        buf_adds(out, " message=\"");
+        xml_add(out, message);
+        buf_addc(out, '"');
+    }
+    buf_addc(out, '>');
+    for (size_t i = 0; i < val_len(remarks); i++) {
+        buf_adds(out, message ? "" : "not checked: ");
+        xml_add(out, val_get_str(val_at(remarks, i), "message", ""));
+        buf_addc(out, '\n');
+    }
+    buf_printf(out, "</%s>\n", name);
+}
+
+void report_print_junit(const struct report *r, struct buf *out) {
+    struct arena *a = r->arena;
+    size_t n[VERDICT_COUNT] = {0};
+    for (size_t i = 0; i < r->n; i++)
+        n[row_verdict(r->rows[i])]++;
+    const char *counts = arena_printf(a, "tests=\"%zu\" failures=\"%zu\"", r->n, n[VERDICT_NOT_READY]);
+    buf_printf(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites %s>\n", counts);
+    buf_printf(out, "  <testsuite name=\"quorate check --live\" %s skipped=\"%zu\">\n", counts,
+               n[VERDICT_NOT_CHECKED] + n[VERDICT_NOT_COVERED]);
+    for (size_t i = 0; i < r->n; i++) {
+        const struct row *row = r->rows[i];
+        const struct val *problems = list_remarks(a, row, true), *unchecked = list_remarks(a, row, false);
+        buf_adds(out, "    <testcase classname=\"");
+        xml_add(out, row->part ? row->part : r->site);
+        buf_adds(out, "\" name=\"");
+        xml_add(out, row->title ? row->id : row->runbook);
+        buf_adds(out, "\">\n");
+        if (val_len(problems))
+            add_element(out, "failure", val_get_str(val_at(problems, 0), "message", ""), problems);
+        else if (row_verdict(row) != VERDICT_READY)
+            add_element(out, "skipped", row->why_uncovered ? "not covered" : "not checked", NULL);
+        if (val_len(unchecked))
+            add_element(out, "system-out", NULL, unchecked);
+        buf_adds(out, "    </testcase>\n");
+    }
+    buf_adds(out, "  </testsuite>\n</testsuites>\n");
+}
+
+/* ---- Prometheus (https://prometheus.io/docs/instrumenting/exposition_formats/) ---- */
+
+static void add_label(struct buf *out, const char *start, const char *value) {
+    struct buf visible = BUF_INIT;
+    buf_add_visible(&visible, value ? value : "", value ? strlen(value) : 0);
+    buf_printf(out, "%s=\"", start);
+    for (const char *s = visible.data; *s; s++)
+        buf_printf(out, strchr("\\\"", *s) ? "\\%c" : "%c", *s);
+    buf_addc(out, '"');
+    buf_done(&visible);
+}
+
+static void begin_metric(struct buf *out, const char *name, const char *help) {
+    buf_printf(out, "# HELP quorate_check_%s %s\n# TYPE quorate_check_%s gauge\n", name, help, name);
+}
+
+/* Leaves the list of labels open. row can be NULL. */
+static void begin_sample(const struct report *r, const struct row *row, const char *name, struct buf *out) {
+    buf_printf(out, "quorate_check_%s", name);
+    add_label(out, "{site", r->site);
+    if (!row)
+        return;
+    add_label(out, ",cluster", row->part);
+    add_label(out, ",check", row->id);
+    add_label(out, ",runbook", row->runbook);
+}
+
+static void add_total(const struct report *r, const char *name, const char *help, double value, struct buf *out) {
+    begin_metric(out, name, help);
+    begin_sample(r, NULL, name, out);
+    buf_printf(out, "} %.13g\n", value);
+}
+
+void report_print_prometheus(const struct report *r, struct buf *out) {
+    add_total(r, "problems", "The number of problems.", (double)report_count(r, true), out);
+    add_total(r, "unchecked", "The number of things that quorate could not check.", (double)report_count(r, false), out);
+    add_total(r, "timestamp_seconds", "The time at which the check ended.", (double)r->ended_at / 1000, out);
+    add_total(r, "duration_seconds", "The duration of the check.", (double)(r->ended_at - r->began_at) / 1000, out);
+    begin_metric(out, "result", "1 for the result of a check, and 0 for the other results.");
+    for (size_t i = 0; i < r->n; i++)
+        for (enum verdict v = 0; v < VERDICT_COUNT; v++) {
+            begin_sample(r, r->rows[i], "result", out);
+            buf_printf(out, ",result=\"%s\"} %d\n", verdict_name(v), row_verdict(r->rows[i]) == v);
+        }
+    begin_metric(out, "drill_timestamp_seconds", "The time at which a drill of the runbook last passed.");
+    for (size_t i = 0; i < r->n; i++)
+        if (r->rows[i]->drilled_at) {
+            begin_sample(r, r->rows[i], "drill_timestamp_seconds", out);
+            buf_printf(out, "} %lld\n", (long long)r->rows[i]->drilled_at / 1000);
+        }
+}

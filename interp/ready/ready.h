@@ -1,0 +1,78 @@
+/* ready.h: `quorate check --live` finds out whether the recoveries of a site would work. It sends only readings.
+ *
+ * faults.c imagines faults, and finds the advice for them. outline.c plans a runbook. needs.c collects what the plans need, and
+ * asks the machines once for all plans. site.c checks what each run needs. */
+#ifndef READY_READY_H
+#define READY_READY_H
+
+#include "ready/report.h"
+#include "session/observe.h"
+#include "session/requests.h"
+#include "ui/progress.h"
+
+struct checker {
+    struct app *app;
+    struct arena *arena;
+    struct report report;
+    struct progress progress;
+    struct advisor *advisor;
+    struct observed seen;
+    struct requests *requests;
+    struct map *logins;   /* node → struct request */
+    struct map *contexts; /* see needs.c */
+    struct map *previews; /* see needs.c */
+    struct need *needs;
+    size_t nneeds, needs_cap;
+    struct map *sources;  /* see outline.c */
+    struct map *scripts;  /* the name of a runbook → struct err with the result of its syntax check */
+};
+
+/* ---- ready.c ---- */
+
+/* Checks the runbooks in c->argv. Without names, checks the whole site. Call this after app_world. */
+const struct report *ready_check(struct app *c);
+/* Whether the command line selects this runbook, which can be NULL. */
+bool ready_is_selected(const struct checker *k, const char *runbook);
+void add_problem(struct checker *k, struct row *row, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+void add_unchecked(struct checker *k, struct row *row, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+/* Returns a message with its position. */
+const char *diag_text(struct arena *a, const struct diag *d);
+/* Adds each error as a problem. */
+void add_errors(struct checker *k, struct row *row, const char *code, const struct err *err);
+
+/* ---- faults.c ---- */
+
+/* Adds the rows of each layer of the state. */
+void faults_check(struct checker *k);
+
+/* ---- outline.c ---- */
+
+struct outline_spec {
+    struct row *row;
+    const struct val *fix;
+    const struct val *imagined; /* part → value, instead of the observed parts. NULL: the runbook is planned without a fault */
+    bool may_be_refused;        /* a refusal means that the runbook is not meant for this fault */
+};
+/* Plans the runbook of a fix, and adds its remarks to the row and its needs to k. */
+void outline_check(struct checker *k, const struct outline_spec *spec);
+/* Whether the preconditions of the runbook hold, or could hold. */
+bool outline_applies(struct checker *k, const struct outline_spec *spec);
+
+/* ---- needs.c ---- */
+
+/* Logs in to each node. Later commands do not wait for a node that has failed. */
+void needs_log_in(struct checker *k);
+/* Adds a problem if the login has failed, and returns whether it has succeeded. step can be NULL. */
+bool needs_check_login(struct checker *k, struct row *row, const char *node, const char *step);
+/* Copies the needs of a plan. Returns false if the plan has steps with needs, and quorate can check none of them. */
+bool needs_collect(struct checker *k, struct row *row, const struct plan *p, const struct spare_lines *spares,
+                   const struct model *state);
+/* Asks the machines, and adds the remarks to the rows. */
+void needs_ask(struct checker *k);
+
+/* ---- site.c ---- */
+
+/* Checks the logins, the secrets and the scripts of the site, its journal and its lock. */
+void site_check(struct checker *k, struct row *row, const struct err *credentials);
+
+#endif

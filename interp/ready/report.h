@@ -1,0 +1,61 @@
+/* report.h: the result of `quorate check --live`, and its output formats. */
+#ifndef READY_REPORT_H
+#define READY_REPORT_H
+
+#include "base/map.h"
+#include "ui/style.h"
+#include "value/val.h"
+
+/* A problem, or something that quorate could not check. */
+struct remark {
+    bool is_problem;
+    const char *code;           /* such as "login" */
+    const char *before, *after; /* the text. The names of the nodes stand between both parts. `after` can be NULL */
+    struct val *nodes;          /* keys: the names */
+    const char *step;           /* the path of the first step that has this remark, or NULL */
+};
+
+enum verdict { VERDICT_READY, VERDICT_NOT_READY, VERDICT_NOT_CHECKED, VERDICT_NOT_COVERED, VERDICT_COUNT };
+
+/* One subject of the check: the site, the present state of a part, an imagined fault of a part, or a runbook. */
+struct row {
+    const char *part;     /* or NULL */
+    const char *id;       /* "site", "now", "runbook", or the ID of a fault. It stays the same when the cluster changes */
+    const char *title;    /* or NULL */
+    const char *runbook;  /* or NULL */
+    struct val *promoted; /* keys: the members that the plans promote */
+    struct map *remarks;  /* struct remark */
+    const char *why_uncovered; /* NULL: a runbook applies, or none is needed */
+    bool lacks_facts;     /* too much is unknown for the verdict "ready" */
+    int64_t drilled_at;   /* when a drill of the runbook has last passed, in ms since 1970; or 0 */
+};
+
+struct report {
+    struct arena *arena;
+    const char *site;
+    struct row **rows;
+    size_t n, cap;
+    int64_t began_at, ended_at; /* ms since 1970 */
+};
+
+/* ---- report.c ---- */
+
+struct row *report_add_row(struct report *r, struct row row);
+/* Copies the remark. Remarks that differ only in their node or step become one. node can be NULL. */
+void row_add_remark(struct report *r, struct row *row, struct remark remark, const char *node);
+const char *remark_text(struct arena *a, const struct remark *m);
+/* Joins the keys of a map, and only counts them after the first few. */
+const char *few_names(struct arena *a, const struct val *names, const char *conjunction);
+enum verdict row_verdict(const struct row *row);
+const char *verdict_name(enum verdict v);
+/* Counts each text once. */
+size_t report_count(const struct report *r, bool problems);
+
+/* ---- print_text.c, print_data.c ---- */
+
+void report_print_text(const struct report *r, struct style style, bool is_verbose, struct buf *out);
+void report_print_json(const struct report *r, FILE *out);
+void report_print_junit(const struct report *r, struct buf *out);
+void report_print_prometheus(const struct report *r, struct buf *out);
+
+#endif

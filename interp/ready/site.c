@@ -1,0 +1,62 @@
+#include "ready/ready.h"
+
+#include "session/lock.h"
+#include "session/syntax.h"
+#include "session/unfinished.h"
+#include "value/file.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+static const int64_t longest_run_ms = 24 * 3600 * 1000; /* an older lock from another machine counts as left behind */
+static const unsigned long long least_free_bytes = 1 << 20;
+
+/* A run creates the missing folders, and SQLite creates files beside the journal. */
+static void check_journal_file(struct checker *k, struct row *row, const char *path) {
+    const char *folder = path_dir(k->arena, path);
+    struct statvfs disk;
+    while (access(folder, F_OK) && errno == ENOENT && strcmp(folder, path_dir(k->arena, folder)) != 0)
+        folder = path_dir(k->arena, folder);
+    if ((access(path, W_OK) && errno != ENOENT) || access(folder, W_OK | X_OK))
+        add_problem(k, row, "journal", "quorate cannot write the journal %s: %s", path, strerror(errno));
+    else if (!statvfs(folder, &disk) && (unsigned long long)disk.f_bavail * disk.f_frsize < least_free_bytes)
+        add_problem(k, row, "journal", "the disk of the journal %s is full", path);
+}
+
+static void check_journal_and_lock(struct checker *k, struct row *row) {
+    struct app *c = k->app;
+    struct mark at;
+    const char *url = app_store(c, &at), *path = strncmp(url, "sqlite:", 7) ? NULL : url + 7;
+    const struct unfinished u = unfinished_find(c);
+    if (u.unread)
+        add_problem(k, row, "journal", "%s", u.unread);
+    else if (!path)
+        add_unchecked(k, row, "journal", "whether quorate may write to the journal %s", url);
+    else if (strcmp(path, ":memory:") != 0)
+        check_journal_file(k, row, path);
+    if (!u.id || !(u.holder || u.is_midway || !strcmp(u.state, "died")))
+        return;
+    const enum owner_life life = u.holder ? lock_process(u.holder) : OWNER_GONE;
+    const bool is_recent = u.holder && k->report.began_at - u.holder->since < longest_run_ms;
+    if (!strcmp(u.state, "running") || life == OWNER_ALIVE || (life != OWNER_GONE && is_recent))
+        add_unchecked(k, row, "lock", "the state after the run %s, which holds the lock now", u.id);
+    else
+        add_problem(k, row, "lock", "%s %s", u.text, u.command);
+}
+
+void site_check(struct checker *k, struct row *row, const struct err *credentials) {
+    const struct site *site = k->app->site;
+    for (const struct site_node *n = site->nodes; n < site->nodes + site->nnodes; n++)
+        (void)needs_check_login(k, row, n->name, NULL);
+    add_errors(k, row, "secret", credentials);
+    for (const struct diag *d = credentials->first; d; d = d->next)
+        if (!strcmp(d->code, "no-password"))
+            add_problem(k, row, "secret", "%s (%s)", d->message, d->nnotes ? d->notes[0] : "it has no source");
+    struct err *scripts = err_new(k->arena);
+    scripts->advice = true;
+    syntax_check_site(site, scripts);
+    add_errors(k, row, "script", scripts);
+    check_journal_and_lock(k, row);
+}

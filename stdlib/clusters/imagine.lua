@@ -1,0 +1,79 @@
+local name = ...
+local members, change = library "clusters/members", library "clusters/change"
+local imagine = {}
+
+local most_states = 9 -- for one fault
+
+local function stop(c, member)
+  change.go_down(c, member)
+  c.members[member].why = "its server has stopped"
+end
+
+local function lose(c, member)
+  change.go_down(c, member)
+  c.members[member] = { role = "down", unreachable = true, why = "its machine is lost" }
+end
+
+-- Any follower can have the newest data when the fault comes.
+local function put_ahead(c, member)
+  local m, leader = c.members[member], c.members[c.leader]
+  if not m.position or not leader.position then return end
+  members.copy_data(m, leader)
+  if type(m.position) == "table" then
+    m.position[#m.position] = m.position[#m.position] + 1
+  else
+    m.position = m.position + 1
+  end
+  members.copy_data(leader, m)
+end
+
+-- Returns a fault with one state for each of `names`.
+local function fault(c, id, title, names, happen)
+  local states = map(take(names, most_states), function(member)
+    local after = copy(c)
+    happen(after, member)
+    return { [name] = members.summarize(after) }
+  end)
+  local rest = #names - most_states
+  return { id = id, title = title, states = states, unchecked = list{ rest > 0 and rest .. " further members" or nil } }
+end
+
+local function lose_all_but(c, survivor)
+  if survivor then put_ahead(c, survivor) end
+  for _, member in ipairs(keys(c.members)) do
+    if member ~= survivor then lose(c, member) end
+  end
+end
+
+imagine.imagine_faults = func {
+  summary = "imagine_faults(state) → the faults for check --live",
+  call = function(state)
+    local c, faults = state[name], list{}
+    if c.unknown[1] then return nil, "the role of " .. c.unknown[1] .. " is unknown" end
+    if not c.leader then return nil, "it needs exactly one leader for this" end
+    local heirs = filter(c.following, function(member) return c.members[member].eligible ~= false end)
+    local size = count(c.members)
+    if c.following[1] then
+      local names = c.kind == "primary" and c.following or members.names(c, members.works)
+      faults[1] = fault(c, "member-down", c.kind == "primary" and "a follower stops" or "a member stops", names, stop)
+    end
+    if c.kind == "primary" and size > 1 then
+      faults[#faults + 1] = fault(c, "leader-lost", c.leader .. " is lost", heirs[1] and heirs or list{ c.leader },
+        function(after, heir)
+          put_ahead(after, heir)
+          lose(after, c.leader)
+        end)
+    end
+    if heirs[1] and (size > 2 or c.kind == "majority") then
+      local survivors = c.kind == "primary" and heirs or members.names(c, members.works)
+      faults[#faults + 1] = fault(c, "majority-lost", size - 1 .. " of " .. size .. " are lost", survivors, lose_all_but)
+    end
+    local all_lost = fault(c, "all-lost", "all are lost", list{ c.leader }, function(after) lose_all_but(after, nil) end)
+    -- diagnose suggests the runbook `repair`, which usually needs a member with data
+    all_lost.may_be_refused = true
+    faults[#faults + 1] = all_lost
+    return faults
+  end,
+}
+
+return imagine

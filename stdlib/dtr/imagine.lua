@@ -1,0 +1,37 @@
+-- The faults of DTR for `quorate check --live`. The machines of the lost replicas still run, so they can get new replicas.
+
+local upkeep = library "common/upkeep"
+local imagine = {}
+
+local function lose_volumes(d, test)
+  local after = copy(d)
+  for id, r in pairs(after.replicas) do
+    if test(id) then r.volumes = "absent" end
+  end
+  lib.recount(after)
+  return { dtr = after }
+end
+
+imagine.imagine_faults = func {
+  summary = "imagine_faults(state, now) → the faults for check --live",
+  call = function(state, now)
+    local d, faults = state.dtr, list{}
+    if seen(d, "installed") == false then return faults end
+    if lib.missing(d) or not d.quorum.held then return nil, "quorate has found no quorum of its replicas" end
+    local ids = keys(d.replicas)
+    if #ids > 2 then
+      faults[1] = { id = "member-down", title = "a replica is lost",
+                    states = map(ids, function(id) return lose_volumes(d, function(x) return x == id end) end) }
+    end
+    if #ids > 1 then
+      faults[#faults + 1] = { id = "majority-lost", title = #ids - 1 .. " of " .. #ids .. " are lost",
+                              states = map(ids, function(id) return lose_volumes(d, function(x) return x ~= id end) end) }
+    end
+    local all_lost = upkeep.restore_fault(state, now, "dtr", "DTR", "dtr/restore-from-backup")
+    all_lost.states = list{ all_lost.file and lose_volumes(d, function() return true end) }
+    faults[#faults + 1] = all_lost
+    return faults
+  end,
+}
+
+return imagine

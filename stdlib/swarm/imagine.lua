@@ -1,0 +1,63 @@
+-- The faults of a swarm for `quorate check --live`.
+
+local upkeep = library "common/upkeep"
+local imagine = {}
+
+local function lose(s, names)
+  local state = { swarm = copy(s) }
+  for _, name in ipairs(names) do lib.vanish(state, name) end
+  return state
+end
+
+-- Empty machines with the same addresses and engines have replaced all managers. Only the workers still know the old ones.
+local function replace_managers(s, managers)
+  local after = lose(s, managers).swarm
+  for _, name in ipairs(managers) do
+    local e = s.engines[name]
+    after.engines[name] = { answers = true, local_state = "inactive", control = false, members = {}, swarm_dir = "empty",
+                            key_locked = false, address = e.address, site_address = e.site_address, host = e.host,
+                            version = e.version, root_dir = e.root_dir }
+  end
+  after.cluster, after.nodes, after.services = { autolock = "unknown" }, {}, {}
+  return after
+end
+
+-- Without a backup, the plan for a backup of today still shows what a restore needs.
+local function imagine_backup(s, name)
+  local e = s.engines[name]
+  return { found = true, readable = true, encrypted = false, kind = "swarm", node = name, address = e.address, age = 0,
+           engine = e.version, unlock_key = s.cluster.autolock == "on" }
+end
+
+local function lose_all(state, now, managers)
+  local s = state.swarm
+  local fault = upkeep.restore_fault(state, now, "swarm", "the swarm", "swarm/restore")
+  fault.states = list{ { swarm = replace_managers(s, managers),
+                         backup = not fault.file and imagine_backup(s, managers[1]) or nil } }
+  return fault
+end
+
+imagine.imagine_faults = func {
+  summary = "imagine_faults(state, now) → the faults for check --live",
+  call = function(state, now)
+    local s, faults = state.swarm, list{}
+    local managers = keys(filter(s.engines, function(e) return e.answers and e.control end))
+    if not swarm.has_quorum(s) or s.split then return nil, "it needs exactly one leader for this" end
+    local voters = s.quorum.voters
+    if #managers < voters then return nil, "quorate reaches only " .. #managers .. " of its " .. voters .. " managers" end
+    if voters > 2 then
+      faults[1] = { id = "leader-lost", title = "a manager is lost",
+                    states = map(managers, function(name) return lose(s, { name }) end) }
+    end
+    if voters > 1 then
+      faults[#faults + 1] = { id = "majority-lost", title = voters - 1 .. " of " .. voters .. " are lost",
+        states = map(managers, function(survivor)
+          return lose(s, filter(managers, function(name) return name ~= survivor end))
+        end) }
+    end
+    faults[#faults + 1] = lose_all(state, now, managers)
+    return faults
+  end,
+}
+
+return imagine
