@@ -21,7 +21,7 @@ bool check_options_fit(struct app *c) {
 }
 
 /* A misspelt name is an error of the command line, and no result for monitoring. */
-static bool have_runbooks(struct app *c) {
+static bool check_names(struct app *c) {
     const struct runbook *rb;
     for (int i = 0; i < c->argc; i++)
         if (!files_has(c->files, arena_printf(c->arena, "runbooks/%s.yaml", c->argv[i])) && !this_machine.has_file(c->argv[i]))
@@ -31,7 +31,7 @@ static bool have_runbooks(struct app *c) {
 
 int cmd_check_live(struct app *c) {
     c->never_asks = true;
-    if (!app_language(c) || !have_runbooks(c) || !app_world(c, false) || !app_require_http(c)) {
+    if (!app_language(c) || !check_names(c) || !app_world(c, false) || !app_require_http(c)) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;
     }

@@ -80,7 +80,7 @@ static void check_fault(const struct layer *l, const struct val *fault) {
     struct row *row = report_add_row(&k->report, (struct row){.part = l->name, .id = id, .title = val_get_str(fault, "title", id)});
     progress_say(&k->progress, arena_printf(k->arena, "Planning for %s: %s", l->name, row->title));
     for (size_t i = 0; val_cstr(val_at(problems, i)); i++)
-        add_problem(k, row, "backup", "%s", val_cstr(val_at(problems, i)));
+        add_problem(k, row, "fault", "%s", val_cstr(val_at(problems, i)));
     for (size_t i = 0; val_cstr(val_at(unchecked, i)); i++)
         add_unchecked(k, row, "fault", "%s", val_cstr(val_at(unchecked, i)));
     row->lacks_facts = val_len(unchecked) || !val_at(states, 0);
@@ -179,7 +179,8 @@ void faults_check(struct checker *k) {
     const struct findings present = diagnose(k, k->seen.state, k->app->err);
     for (const struct seen *s = k->seen.parts; s < k->seen.parts + k->seen.n; s++) {
         const bool is_layer = !strcmp(s->part.probe->name, arena_printf(k->arena, "%s.cluster", s->part.name)) || s->part.cluster;
-        if (is_layer && (s->how == SEEN_PROBED || s->how == SEEN_UNOBSERVED))
+        const bool is_wanted = !k->app->opt.cluster || !strcmp(k->app->opt.cluster, s->part.name);
+        if (is_layer && is_wanted && (s->how == SEEN_PROBED || s->how == SEEN_UNOBSERVED))
             check_layer(&(struct layer){.checker = k, .name = s->part.name, .present = present}, s);
     }
 }

@@ -72,8 +72,8 @@ static const char *key_of(struct collector *c, const void *address) {
 }
 
 static void skip_step(struct collector *c, const struct step *st, const char *reason) {
-    const struct remark m = {.code = "step", .before = arena_printf(c->arena, "the step '%s', %s", st->id, reason), .step = st->id};
-    row_add_remark(&c->checker->report, c->row, m, NULL);
+    const struct remark m = {.code = "step", .before = "", .after = arena_printf(c->arena, ", %s", reason), .lists_steps = true};
+    row_add_remark(&c->checker->report, c->row, m, st->id);
     c->nunchecked++;
 }
 
@@ -219,13 +219,18 @@ static void collect_line(struct collector *c, const struct plan_line *l) {
     note_names(c, l);
 }
 
+static bool has_needs(const struct step *st) {
+    const struct def *d = st->kind == STEP_ACTION ? st->def : NULL;
+    return st->kind == STEP_COMMAND || (d && (st->takes_context || d->fn[FN_PROGRAMS] || d->fn[FN_PREVIEW] || d->fn[FN_IMAGES]));
+}
+
 static void report_unplanned(struct collector *c, struct step *const *steps, size_t n) {
     for (size_t i = 0; i < n; i++) {
         const struct step *st = steps[i];
         const void *mark = map_get(c->steps, key_of(c, st));
         if (mark == c->steps || st->is_declared_undo)
             continue;
-        if (!mark && (st->kind == STEP_COMMAND || st->kind == STEP_ACTION))
+        if (!mark && has_needs(st))
             skip_step(c, st, "which quorate can plan only during the run");
         report_unplanned(c, st->children, st->nchildren);
         report_unplanned(c, st->rescue, st->nrescue);

@@ -1,6 +1,7 @@
 #include "ready/ready.h"
 
 #include "runbook/reading.h"
+#include "runbook/system.h"
 #include "session/credentials.h"
 #include "session/syntax.h"
 #include "session/vet.h"
@@ -205,6 +206,15 @@ static bool reads_machines(const struct runbook *rb, const struct expr *e) {
     return false;
 }
 
+/* The states of one fault give nearly the same message for each member, so only -v shows all of them. */
+static bool is_first_refusal(struct outline *o, size_t precondition) {
+    struct checker *k = o->checker;
+    const char *key = arena_printf(o->arena, "%p %zu", (void *)o->row->remarks, precondition);
+    const bool is_first = !map_get(k->refusals, key);
+    map_put(k->refusals, key, k);
+    return is_first || k->app->opt.verbose;
+}
+
 /* A reading shows the healthy machines, so its precondition can hold after the fault. Returns whether all preconditions hold. */
 static bool judge_preconditions(struct outline *o) {
     const struct runbook *rb = o->prepare.rb;
@@ -222,7 +232,8 @@ static bool judge_preconditions(struct outline *o) {
         if (i >= rb->nrequires && reads_machines(rb, rb->pre[i - rb->nrequires].expr)) {
             add_unchecked(o->checker, o->row, "precondition", "a precondition that is false now: %s", c->message);
         } else if (o->spec->imagined && !is_refused) { /* later preconditions can rely on the earlier ones */
-            refuse(o, "precondition", add_hint(o, c));
+            if (is_first_refusal(o, i))
+                refuse(o, "precondition", add_hint(o, c));
             is_refused = true;
         }
     }
@@ -309,7 +320,8 @@ static bool begin_outline(struct outline *o, struct checker *k, const struct out
     *o = (struct outline){.checker = k, .spec = spec, .row = row, .arena = a, .loader = c->loader, .err = err_new(a)};
     o->loader.here = NULL; /* needs.c looks at this machine */
     o->prepare = (struct prepare_spec){.ld = &o->loader, .site = c->site_val, .run = c->run_val, .limits = most_explored};
-    if (!runbook_load(&o->loader, val_get_str(spec->fix, "runbook", ""), mark_none(), &o->prepare.rb, o->err)) {
+    const char *name = val_get_str(spec->fix, "runbook", ""), *cluster = val_get_str(spec->fix, "cluster", NULL);
+    if (!runbook_load_for(&o->loader, name, cluster, &o->prepare.rb, o->err)) {
         add_errors(k, row, "runbook", o->err);
         return false;
     }

@@ -32,7 +32,7 @@ static const struct val *list_remarks(struct arena *a, const struct row *row, bo
         set_text(a, one, "code", m->code);
         set_text(a, one, "message", remark_text(a, m));
         set_text(a, one, "step", m->step);
-        val_map_set(a, one, "nodes", list_keys(a, m->nodes));
+        val_map_set(a, one, m->lists_steps ? "steps" : "nodes", list_keys(a, m->nodes));
         val_list_add(a, list, one);
     }
     return list;

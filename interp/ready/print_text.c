@@ -55,18 +55,19 @@ static const char *describe_drill(const struct printer *p, const struct row *row
 }
 
 static void print_remarks(const struct printer *p, const struct row *row, bool problems, struct buf *out) {
+    const size_t most = problems || row_verdict(row) != VERDICT_NOT_READY ? most_remarks : 0;
     size_t n = 0;
     for (struct map_iter i = map_iter(row->remarks); map_next(&i);) {
         const struct remark *m = i.value;
-        if (m->is_problem != problems || (++n > most_remarks && !p->is_verbose))
+        if (m->is_problem != problems || (++n > most && !p->is_verbose))
             continue;
         const char *step = m->step && p->is_verbose ? arena_printf(p->arena, " (step %s)", m->step) : "";
         para_line(out, p->style, remark_indent, remark_indent + 2, problems ? LOOK_PLAIN : LOOK_DIM,
                   arena_printf(p->arena, "%s%s%s", problems ? "" : "not checked: ", remark_text(p->arena, m), step));
     }
-    if (n > most_remarks && !p->is_verbose)
+    if (n > most && !p->is_verbose)
         para_line(out, p->style, remark_indent, remark_indent, LOOK_DIM,
-                  arena_printf(p->arena, "and %zu more, which -v shows", n - most_remarks));
+                  arena_printf(p->arena, "(-v shows %zu %s)", n - most, problems ? "more" : most ? "more not checked" : "not checked"));
 }
 
 /* Returns the text from the verdict on. */

@@ -64,9 +64,11 @@ static bool is_same_text(const char *a, const char *b) {
 
 /* cluster: the cluster for a runbook of a system, or NULL. */
 static void check_runbook(struct checker *k, const char *name, const char *cluster) {
+    if (cluster && k->app->opt.cluster && strcmp(cluster, k->app->opt.cluster) != 0)
+        return;
     for (size_t i = 0; i < k->report.n; i++) {
         const struct row *row = k->report.rows[i];
-        if (is_same_text(row->runbook, name) && (!cluster || is_same_text(row->part, cluster)))
+        if (is_same_text(row->runbook, name) && !row->why_uncovered && (!cluster || is_same_text(row->part, cluster)))
             return;
     }
     const struct val *fix = fix_for(k->arena, name);
@@ -74,12 +76,6 @@ static void check_runbook(struct checker *k, const char *name, const char *clust
     outline_check(k, &(struct outline_spec){
         .row = report_add_row(&k->report, (struct row){.id = "runbook", .runbook = name, .part = cluster}),
         .fix = cluster ? val_map_with(k->arena, fix, "cluster", val_str(k->arena, cluster)) : fix});
-}
-
-/* Returns whether a cluster of the site has the system of this runbook. */
-static bool check_for_clusters(struct checker *k, const char *name) {
-    (void)k, (void)name;
-    return false;
 }
 
 static bool is_helper(struct checker *k, const char *name) {
@@ -127,20 +123,25 @@ static void check_files_beside_site(struct checker *k) {
     buf_done(&folder);
 }
 
+/* The advisor has the runbooks of the site and of its systems, once for each cluster that fits. */
 static void check_other_runbooks(struct checker *k) {
     struct app *c = k->app;
-    for (int i = 0; i < c->argc; i++)
-        if (!check_for_clusters(k, c->argv[i]))
-            check_runbook(k, c->argv[i], NULL);
-    if (c->argc)
-        return;
-    const char *const *names;
-    for (size_t i = 0, n = runbook_names(&c->loader, &names); i < n; i++) {
-        const bool is_shipped = files_is_embedded(c->files, arena_printf(k->arena, "runbooks/%s.yaml", names[i]));
-        if (!check_for_clusters(k, names[i]) && !is_shipped && !is_helper(k, names[i]))
-            check_runbook(k, names[i], NULL);
+    const struct advise_spec spec = {.state = k->seen.state, .site = c->site_val, .run = c->run_val};
+    struct map *listed = map_new(k->arena);
+    size_t n;
+    const struct advice *all = advise_on(k->arena, k->advisor, &spec, &n);
+    for (const struct advice *one = all; one < all + n; one++) {
+        const char *cluster = one->rb && one->rb->cluster ? one->rb->cluster->name : NULL;
+        const bool is_shipped = files_is_embedded(c->files, arena_printf(k->arena, "runbooks/%s.yaml", one->name));
+        const bool is_wanted = c->argc ? ready_is_selected(k, one->name) : cluster || !is_shipped;
+        if (is_wanted && (!c->opt.cluster || c->argc || is_same_text(cluster, c->opt.cluster)))
+            check_runbook(k, one->name, cluster);
+        map_put(listed, one->name, listed);
     }
-    if (c->site->src && !c->opt.rev)
+    for (int i = 0; i < c->argc; i++)
+        if (!map_get(listed, c->argv[i]))
+            check_runbook(k, c->argv[i], c->opt.cluster);
+    if (c->site->src && !c->argc && !c->opt.rev && !c->opt.cluster)
         check_files_beside_site(k);
 }
 
@@ -151,11 +152,13 @@ const struct report *ready_check(struct app *c) {
     struct checker *k = arena_new_of(a, struct checker);
     *k = (struct checker){.app = c, .arena = a, .requests = requests_new(a, c->runner), .logins = map_new(a),
                           .report = {.arena = a, .site = c->site->name, .began_at = c->clock->wall_ms(c->clock)},
-                          .contexts = map_new(a), .previews = map_new(a), .sources = map_new(a), .scripts = map_new(a)};
+                          .contexts = map_new(a), .previews = map_new(a), .sources = map_new(a), .scripts = map_new(a),
+                          .refusals = map_new(a)};
     struct err *outer = c->err, *credentials = c->err = err_new(a);
     (void)credentials_for(c, NULL);
     c->err = outer;
     c->loader.cache = map_new(a);
+    c->loader.cluster = NULL; /* --cluster only selects the rows */
     progress_begin(&k->progress, c->loop, "Logging in");
     needs_log_in(k);
     progress_say(&k->progress, "Reading the state");

@@ -24,6 +24,7 @@ struct checker {
     struct need *needs;
     size_t nneeds, needs_cap;
     struct map *sources;  /* see outline.c */
+    struct map *refusals; /* see outline.c */
     struct map *scripts;  /* the name of a runbook → struct err with the result of its syntax check */
 };
 

@@ -27,6 +27,7 @@ void row_add_remark(struct report *r, struct row *row, struct remark remark, con
     if (!kept) {
         map_put(row->remarks, key.data, kept = arena_new_of(a, struct remark));
         *kept = (struct remark){.is_problem = remark.is_problem, .code = remark.code, .nodes = val_map_new(a),
+                                .lists_steps = remark.lists_steps,
                                 .before = node ? arena_strdup(a, remark.before) : without_period(a, remark.before),
                                 .after = without_period(a, remark.after ? remark.after : ""),
                                 .step = remark.step ? arena_strdup(a, remark.step) : NULL};
@@ -47,7 +48,8 @@ const char *few_names(struct arena *a, const struct val *names, const char *conj
 }
 
 const char *remark_text(struct arena *a, const struct remark *m) {
-    return arena_printf(a, "%s%s%s", m->before, few_names(a, m->nodes, "and"), m->after);
+    const char *noun = !m->lists_steps ? "" : val_len(m->nodes) == 1 ? "the step " : "the steps ";
+    return arena_printf(a, "%s%s%s%s", m->before, noun, few_names(a, m->nodes, "and"), m->after);
 }
 
 enum verdict row_verdict(const struct row *row) {
@@ -69,6 +71,6 @@ size_t report_count(const struct report *r, bool problems) {
     for (size_t k = 0; k < r->n; k++)
         for (struct map_iter i = map_iter(r->rows[k]->remarks); map_next(&i);)
             if (((const struct remark *)i.value)->is_problem == problems)
-                map_put(texts, i.key, texts);
+                map_put(texts, problems ? i.key : remark_text(r->arena, i.value), texts);
     return map_count(texts);
 }

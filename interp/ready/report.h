@@ -12,6 +12,7 @@ struct remark {
     const char *code;           /* such as "login" */
     const char *before, *after; /* the text. The names of the nodes stand between both parts. `after` can be NULL */
     struct val *nodes;          /* keys: the names */
+    bool lists_steps;           /* `nodes` has the IDs of steps instead */
     const char *step;           /* the path of the first step that has this remark, or NULL */
 };
 

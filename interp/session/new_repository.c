@@ -5,6 +5,7 @@
 #include "value/file.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -79,6 +80,21 @@ static const char *first_command(struct app *c) {
     return runbook ? arena_printf(c->arena, "plan %s", runbook) : "diagnose";
 }
 
+/* cron mails each output, has a short PATH, and reads % as a line end (crontab(5)). */
+void repository_print_cron(struct app *c, const char *site_file) {
+    char *folder = realpath(path_dir(c->arena, site_file), NULL);
+    const char *name = strrchr(site_file, '/') ? strrchr(site_file, '/') + 1 : site_file;
+    const char *command = arena_printf(c->arena, "cd %s && r=$(PATH=$PATH:/usr/local/bin quorate check --live -s %s 2>&1)",
+                                       arena_shell_word(c->arena, folder ? folder : "."), arena_shell_word(c->arena, name));
+    struct buf b = BUF_INIT;
+    for (; *command; command++)
+        buf_printf(&b, *command == '%' ? "\\%c" : "%c", *command);
+    out_adds(stdout, "To get a mail when a recovery would not work, add this line with crontab -e:\n");
+    out_printf(stdout, "  0 7 * * * %s || echo \"$r\"\n", b.data);
+    buf_done(&b);
+    free(folder);
+}
+
 void repository_finish(struct app *c, const char *dir) {
     const char *why = git_init(c->arena, dir);
     out_printf(stdout, "quorate created these files in %s:\n", dir);
@@ -92,4 +108,5 @@ void repository_finish(struct app *c, const char *dir) {
     out_printf(stdout, "  cd %s%s\n", *dir == '-' ? "./" : "", arena_shell_word(c->arena, dir));
     out_adds(stdout, "  quorate test\n");
     out_printf(stdout, "  quorate %s\n", first_command(c));
+    repository_print_cron(c, path_join(c->arena, dir, "site.yaml"));
 }

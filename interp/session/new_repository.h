@@ -12,5 +12,7 @@ bool repository_check_folder(struct app *c, const char *dir);
 bool repository_write(struct app *c, const char *dir, const char *site_head);
 /* Makes the folder a git repository if possible. Prints the files and the next commands. */
 void repository_finish(struct app *c, const char *dir);
+/* Prints the line for cron that checks this site file each day. */
+void repository_print_cron(struct app *c, const char *site_file);
 
 #endif

@@ -50,7 +50,7 @@ imagine.imagine_faults = func {
   call = function(state)
     local c, faults = state[name], list{}
     if c.unknown[1] then return nil, "the role of " .. c.unknown[1] .. " is unknown" end
-    if not c.leader then return nil, "it needs exactly one leader for this" end
+    if not c.leader then return nil, "it has no single leader now" end
     local heirs = filter(c.following, function(member) return c.members[member].eligible ~= false end)
     local size = count(c.members)
     if c.following[1] then

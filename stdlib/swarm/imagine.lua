@@ -42,7 +42,7 @@ imagine.imagine_faults = func {
   call = function(state, now)
     local s, faults = state.swarm, list{}
     local managers = keys(filter(s.engines, function(e) return e.answers and e.control end))
-    if not swarm.has_quorum(s) or s.split then return nil, "it needs exactly one leader for this" end
+    if not swarm.has_quorum(s) or s.split then return nil, "it has no single leader now" end
     local voters = s.quorum.voters
     if #managers < voters then return nil, "quorate reaches only " .. #managers .. " of its " .. voters .. " managers" end
     if voters > 2 then

@@ -2,6 +2,7 @@
 
 #include "docker/site/new_site.h"
 #include "session/session.h"
+#include "session/new_repository.h"
 #include "ui/out.h"
 #include "value/file.h"
 #include "value/json.h"
@@ -77,11 +78,13 @@ int new_site_from_inventory(struct app *c) {
     yaml_print(val_str(a, new_site_name(a, target, "inventory")), &text);
     buf_adds(&text, "nodes:\n");
     yaml_print_entries(nodes, "  ", "\n", &text);
-    if (!strcmp(target, "-"))
+    if (!strcmp(target, "-")) {
         out_buf(stdout, &text);
-    else if (file_write_there(target, 0644, text.data, text.len, c->err))
+    } else if (file_write_there(target, 0644, text.data, text.len, c->err)) {
         out_printf(stdout, "quorate created %s with %zu node%s. To write a first runbook: quorate new NAME.yaml\n", target,
                    val_len(nodes), val_len(nodes) == 1 ? "" : "s");
+        repository_print_cron(c, target);
+    }
     buf_done(&text);
     return app_report(c);
 }

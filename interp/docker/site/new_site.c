@@ -45,6 +45,7 @@ static int write_site(struct search *s, const char *target) {
         } else if (!piped) {
             out_printf(to, "quorate created %s. If an engine does not answer, correct its URL in this file. Then run:\n", file);
             out_printf(to, "  quorate diagnose --site %s\n", arena_shell_word(c->arena, file));
+            repository_print_cron(c, file);
         }
     }
     buf_done(&text);
