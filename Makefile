@@ -338,7 +338,11 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 	@$(if $(filter-out ssh,$(T)),:,$(MAKE) bench-ssh)
 
-.PHONY: bench-ssh
+.PHONY: bench-ssh bench-live
+bench-live: $(BIN)
+	@.ci/install --no-services 'To count logins' openssh-client openssh-server
+	@tests/bench/live $(BIN)
+
 bench-ssh: $(BIN)
 	@.ci/install --no-services 'To compare with Ansible' ansible-core openssh-client openssh-server
 	@tests/bench/ssh $(BIN)
@@ -455,6 +459,7 @@ define HELP
   make test-lab        real engines in namespaces, as root; T="recover ucp" selects files, T=recover@28 an engine
   make lint            layers, warnings, clang-tidy, shellcheck, luac, luacheck, sizes
   make bench           what planning costs, and commands over ssh beside ansible-playbook (alone: make bench-ssh)
+  make bench-live      the time and the logins of check --live, for 100 hosts and 50 runbooks
   make picture         renew the picture of a report in README.md
   make objs            compile all sources without linking; DIRS="base value" limits the folders
   make install         the program, manual pages, completions and schemas; PREFIX=/usr/local DESTDIR=; also: make uninstall
