@@ -26,7 +26,6 @@ cluster_up() {
 copy_example() {
 	local node
 	export QUORATE_SITE=$QUORATE_LAB/site.yaml
-	cp -r "$root/runbooks/examples/$example/runbooks" "$QUORATE_LAB"
 	for node in $(hosts); do echo "  $node: { $(site_node "$node"), groups: [$example] }"; done |
 		sed -e '/^nodes:/r /dev/stdin' -e '/example\.org/d' -e '$a store: "sqlite:journal.db"' \
 			"$root/runbooks/examples/$example/site.yaml" >"$QUORATE_SITE"
@@ -236,7 +235,7 @@ two_operators() {
 
 # The operator has attested the host, but it boots while quorate confirms the loss.
 primary_returns_early() {
-	sed -i 's/^    kind: primary/&\n    confirm: 60s/' "$QUORATE_SITE"
+	sed -i 's/^    members: .*/&\n    confirm: 60s/' "$QUORATE_SITE"
 	kept=$(contents node1)
 	on node1 "systemctl stop $unit"
 	power_off node1

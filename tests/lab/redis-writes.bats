@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site runbooks/examples/redis on real servers, while a client writes all the time.
+# The system runbooks/redis on real servers, while a client writes all the time.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -18,7 +18,9 @@ start_empty() { on "$1" "rm -r /var/lib/redis/*; systemctl start $unit"; }
 
 # The command reports success, but reaches the server only later.
 hang_promotion() {
-	sed -i 's/id: promote,/& timeout: 10s,/' "$QUORATE_LAB/runbooks/redis/failover.yaml"
+	mkdir "$QUORATE_LAB/own" && cp -r "$root/runbooks/redis" "$QUORATE_LAB/own"
+	echo 'library: [own]' >>"$QUORATE_SITE"
+	sed -i 's/id: promote$/&\n    timeout: 10s/' "$QUORATE_LAB/own/redis/failover.yaml"
 	printf '%s\n' '#!/bin/sh' 'case $* in *"replicaof no one") echo OK ;; *) exec /usr/bin/redis-cli "$@" ;; esac' |
 		on "$1" install /dev/stdin /usr/local/bin/redis-cli
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site runbooks/examples/redis on real servers with a password.
+# The system runbooks/redis on real servers with a password.
 
 bats_require_minimum_version 1.5.0
 load scenario

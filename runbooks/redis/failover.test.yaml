@@ -56,6 +56,10 @@ cases:
     set: { redis.members.cache1.role: unknown }
     expect: { verdict: refused, message: second leader }
 
+  - name: nothing changes under Sentinel, even if only a replica knows about it
+    set: { redis.members.cache2.value: { managed_by: Sentinel } }
+    expect: { verdict: refused, message: Sentinel manages this cluster }
+
   - name: after a failed promotion, no replica changes
     fail: { promote.replicaof: failed }
     expect: { exit: 1, never: ["follow[cache2]"] }

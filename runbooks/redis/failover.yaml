@@ -1,7 +1,6 @@
 title: Promote the most advanced Redis replica
 inputs:
-  new: { type: node, default: "${{ state.redis.best }}", description: The new primary }
-  password: { type: secret, from: "env:REDISCLI_AUTH", required: false }
+  new: { type: node, default: "${{ cluster.best }}", description: The new primary }
 preconditions:
   - id: choice
     check: inputs.new ~= nil
@@ -11,21 +10,26 @@ preconditions:
 steps:
   - id: fence
     title: Stop Redis on ${{ item }}, and keep it from starting
-    for_each: ${{ state.redis.down }}
+    for_each: ${{ cluster.down }}
     on: ${{ item }}
     fences: ${{ item }}
     become: true
-    command: [systemctl, mask, --now, "${{ site.settings.unit }}"]
+    env: ${{ cluster.with }}
+    script: scripts/fence.sh
     repeatable: true
     on_failure: continue
-  - { id: promote, promotes: "${{ inputs.new }}", uses: "runbook:redis/set-primary",
-      with: { node: "${{ inputs.new }}", password: "${{ inputs.password }}" } }
+
+  - id: promote
+    promotes: ${{ inputs.new }}
+    uses: runbook:redis/set-primary
+    with: { node: "${{ inputs.new }}" }
+
   - id: follow
-    for_each: ${{ state.redis.alone }}
+    for_each: ${{ cluster.alone }}
     joins: ${{ item }}
     uses: runbook:redis/set-primary
-    with: { node: "${{ item }}", primary: "${{ inputs.new }}", password: "${{ inputs.password }}" }
+    with: { node: "${{ item }}", primary: "${{ inputs.new }}" }
     timeout: 15m
 postconditions:
-  - check: not (state.redis.members[inputs.new].value or {}).refusal
+  - check: not (cluster.members[inputs.new].value or {}).refusal
     message: ${{ inputs.new }} is the primary, but refuses writes. Run diagnose.

@@ -5,22 +5,19 @@ description: |
   new primary.
 routine: true
 inputs:
-  old: { type: node, default: "${{ state.redis.leader }}", description: The present primary }
+  old: { type: node, default: "${{ cluster.leader }}", description: The present primary }
   new:
     type: node
     description: The new primary
     default: >-
-      ${{ find(state.redis.following, function(n)
-        return state.redis.members[n].eligible ~= false
-      end) }}
-  password: { type: secret, from: "env:REDISCLI_AUTH", required: false }
+      ${{ find(cluster.following, function(n) return cluster.members[n].eligible ~= false end) }}
 preconditions:
   - id: pair
     check: inputs.old ~= nil and inputs.new ~= nil and inputs.old ~= inputs.new
     message: A switchover needs the primary and one of its replicas.
   - id: masterauth
     check: >-
-      not inputs.old or (state.redis.members[inputs.old].value or {}).can_follow ~= false
+      not inputs.old or (cluster.members[inputs.old].value or {}).can_follow ~= false
     message: ${{ inputs.old }} could not follow the new primary. Set masterauth on it first.
 steps:
   - id: hand_over
@@ -28,10 +25,9 @@ steps:
     on: ${{ inputs.old }}
     demotes: ${{ inputs.old }}
     promotes: ${{ inputs.new }}
-    env:
-      PORT: ${{ site.settings.port }}
-      REDISCLI_AUTH: ${{ inputs.password or "" }}
-      NEW: ${{ site.nodes[inputs.new].address }}
+    become: true
+    env: ${{ cluster.with }}
+    stdin: "${{ site.nodes[inputs.new].address }}\n"
     script: scripts/hand-over.sh
     programs: [redis-cli, timeout]
     repeatable: true
@@ -39,16 +35,15 @@ steps:
   - id: keep
     title: Keep the new role after a restart
     on: ${{ inputs.new }}
-    env: { PORT: "${{ site.settings.port }}", REDISCLI_AUTH: "${{ inputs.password or '' }}" }
-    shell: |
-      [ "$REDISCLI_AUTH" ] || unset REDISCLI_AUTH
-      redis-cli -e -p "$PORT" config rewrite
+    become: true
+    env: ${{ cluster.with }}
+    script: scripts/keep-role.sh
     repeatable: true
     effect: {}
 
   - id: follow
-    for_each: ${{ sorted(concat(state.redis.following, state.redis.alone)) }}
+    for_each: ${{ sorted(concat(cluster.following, cluster.alone)) }}
     joins: ${{ item }}
     uses: runbook:redis/set-primary
-    with: { node: "${{ item }}", primary: "${{ inputs.new }}", password: "${{ inputs.password }}" }
+    with: { node: "${{ item }}", primary: "${{ inputs.new }}" }
     timeout: 15m
