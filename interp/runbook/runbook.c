@@ -41,7 +41,7 @@ size_t runbook_names(struct loader *ld, const char *const **ret) {
     for (size_t i = 0; i < n; i++) {
         const char *name = files[i] + strlen("runbooks/");
         const size_t len = strlen(name) - strlen(".yaml");
-        if (beside(name) || system_is_file(ld, files[i]))
+        if (beside(name) || strstr(name, ".drill.yaml") || system_is_file(ld, files[i]))
             continue;
         names[k++] = arena_strndup(ld->arena, name, len);
     }
