@@ -278,7 +278,8 @@ static bool print_system(struct app *c, const char *name) {
         return system != NULL;
     const struct runbook *asking = trial->site->clusters[0].asking;
     doc_text(first_comment(c->arena, system->src));
-    out_printf(stdout, "\nin the site\n  clusters:\n    NAME: { system: %s, members: [NODE, ...], with: { SETTING: VALUE } }\n", name);
+    out_adds(stdout, "\nin the site\n  clusters:\n");
+    out_printf(stdout, "    NAME: { system: %s, members: [NODE, ...], with: { SETTING: VALUE } }\n", name);
     out_adds(stdout, asking->ninputs ? "\nsettings\n" : "");
     for (const struct input *in = asking->inputs; in < asking->inputs + asking->ninputs; in++)
         doc_beside(29, arena_printf(c->arena, "  %s (%s)", in->name, in->type), in->description ? in->description : "");
