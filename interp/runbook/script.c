@@ -1,5 +1,7 @@
 #include "runbook/script.h"
 
+#include "base/buf.h"
+#include "base/map.h"
 #include "base/sha256.h"
 #include "runbook/clusters.h"
 #include "runbook/load.h"
@@ -100,6 +102,85 @@ static const struct source *read_script(struct loading *ld, const struct val *na
     return NULL;
 }
 
+/* ---- included files ---- */
+
+/* Returns PATH if the line is `. ./PATH # include`, otherwise NULL. */
+static const char *included_path(struct arena *a, const char *line, size_t len) {
+    static const char head[] = ". ./", tail[] = " # include";
+    const size_t nhead = sizeof head - 1, ntail = sizeof tail - 1;
+    if (len <= nhead + ntail || memcmp(line, head, nhead) != 0 || memcmp(line + len - ntail, tail, ntail) != 0)
+        return NULL;
+    return arena_strndup(a, line + nhead, len - nhead - ntail);
+}
+
+/* The tree of embedded files knows no `..`. */
+static const char *path_beside(struct arena *a, const char *file, const char *name, bool is_embedded) {
+    const char *dir = path_dir(a, file);
+    for (; is_embedded && !strncmp(name, "../", 3); name += 3)
+        dir = path_dir(a, dir);
+    return path_join(a, dir, name);
+}
+
+struct expansion {
+    struct loading *ld;
+    struct script_file *file;
+    struct buf text, lines;
+};
+
+static bool expand(struct expansion *x, const struct source *src);
+
+/* A script gets each file once, so two files can include each other. */
+static bool include(struct expansion *x, const char *name, struct mark at) {
+    struct loading *ld = x->ld;
+    struct err *failure = err_new(ld->arena);
+    const bool is_embedded = files_has_embedded(ld->ld->files, ld->rb->src);
+    const struct source *src = read_beside(ld, path_beside(ld->arena, source_path(at.src), name, is_embedded), failure);
+    if (!src || x->text.len + src->len > max_script) {
+        err_add(ld->err, at, "no-script", "quorate cannot include %s: %s", name,
+                src ? "the script would exceed 256 KiB" : failure->first ? failure->first->message : "the file does not exist");
+        return false;
+    }
+    if (map_get(x->file->files, src->name))
+        return true;
+    if (!expand(x, src))
+        return false;
+    if (src->len && src->text[src->len - 1] != '\n')
+        buf_adds(&x->text, "\n");
+    return true;
+}
+
+static bool expand(struct expansion *x, const struct source *src) {
+    map_put(x->file->files, src->name, (void *)(uintptr_t)src);
+    struct script_line origin = {.src = src, .number = 1};
+    for (const char *at = src->text, *end = at + src->len; at < end; origin.number++) {
+        const char *newline = memchr(at, '\n', (size_t)(end - at)), *next = newline ? newline + 1 : end;
+        const size_t len = (size_t)((newline ? newline : end) - at);
+        const char *name = included_path(x->ld->arena, at, len);
+        if (name && !include(x, name, (struct mark){.src = src, .line = origin.number, .col = 1, .len = (uint32_t)len}))
+            return false;
+        if (!name) {
+            buf_add(&x->text, at, (size_t)(next - at));
+            buf_add(&x->lines, (const char *)&origin, sizeof origin);
+        }
+        at = next;
+    }
+    return true;
+}
+
+static bool set_text(struct loading *ld, struct script_file *file, const struct source *src) {
+    struct expansion x = {.ld = ld, .file = file, .text = BUF_INIT, .lines = BUF_INIT};
+    file->files = map_new(ld->arena);
+    const bool ok = expand(&x, src);
+    file->src = source_over(ld->arena, src->name, arena_strndup(ld->arena, x.text.data, x.text.len), x.text.len);
+    file->nlines = x.lines.len / sizeof *file->lines;
+    file->lines = memcpy(arena_alloc(ld->arena, x.lines.len + 1), x.lines.data, x.lines.len);
+    buf_done(&x.text);
+    buf_done(&x.lines);
+    return ok;
+}
+
+/* ---- loading ---- */
+
 /* Returns the reason why no interpreter can run the file, or NULL. */
 static const char *find_fault(const struct script_file *file) {
     const char *text = file->src->text;
@@ -125,9 +206,11 @@ const struct script_file *script_load(struct loading *ld, const struct val *name
     if (!src)
         return NULL;
     struct script_file *file = arena_new_of(ld->arena, struct script_file);
-    src = source_over(ld->arena, src->name, arena_strndup(ld->arena, src->text, src->len), src->len);
-    *file = (struct script_file){
-        .name = val_cstr(name), .mark = name->mark, .src = src, .interpreter = interpreter_of(ld->arena, src->text)};
+    *file = (struct script_file){.name = val_cstr(name), .mark = name->mark};
+    if (!set_text(ld, file, src))
+        return NULL;
+    src = file->src;
+    file->interpreter = interpreter_of(ld->arena, src->text);
     sha256_hex(src->text, src->len, file->digest);
     const char *fault = find_fault(file);
     if (fault)

@@ -4,10 +4,19 @@
 
 #include "runbook/runbook.h"
 
+/* Where a line of a script comes from. */
+struct script_line {
+    const struct source *src; /* the file as it is on the disk */
+    uint32_t number;
+};
+
 struct script_file {
     const char *name;              /* as it is written in the step */
     struct mark mark;              /* of this name */
-    const struct source *src;      /* the path and the text */
+    const struct source *src;      /* the path and the text, with the included files */
+    struct map *files;             /* path → const struct source *, for the file itself and each included file */
+    struct script_line *lines;     /* one for each line of src */
+    size_t nlines;
     char digest[65];               /* SHA-256 of the text */
     const struct val *interpreter; /* a list: the program and its options */
 };

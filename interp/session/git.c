@@ -246,14 +246,15 @@ static bool site_is_clean(struct app *c) {
 
 /* Returns the first script from the disk that differs from its commit, or NULL. rb: NULL for the scripts of the site alone. */
 static const struct source *changed_script(struct app *c, const struct runbook *rb, struct git_objection *why) {
-    for (struct map_iter i = map_iter(step_scripts_of(c->arena, rb, c->site)); map_next(&i);) {
-        const struct source *src = ((const struct script_file *)i.value)->src;
-        if (files_is_embedded(c->files, src->name))
-            continue;
-        const char *commit = pinned_head_of(c, path_dir(c->arena, src->name), why);
-        if (!commit || (*why = difference(c->arena, src, commit)).text)
-            return src;
-    }
+    for (struct map_iter i = map_iter(step_scripts_of(c->arena, rb, c->site)); map_next(&i);)
+        for (struct map_iter file = map_iter(((const struct script_file *)i.value)->files); map_next(&file);) {
+            const struct source *src = file.value;
+            if (files_is_embedded(c->files, src->name))
+                continue;
+            const char *commit = pinned_head_of(c, path_dir(c->arena, src->name), why);
+            if (!commit || (*why = difference(c->arena, src, commit)).text)
+                return src;
+        }
     return NULL;
 }
 

@@ -82,8 +82,10 @@ static struct mark mark_of_line(const struct step *st, long line) {
     for (const char *end; number < line && (end = strchr(at, '\n')) && end[1]; number++)
         at = end + 1;
     const size_t indent = strspn(at, " \t"), rest = strcspn(at + indent, "\n"), len = rest ? rest : 1;
-    if (st->script_file)
-        return (struct mark){.src = st->script_file->src, .line = number, .col = (uint32_t)indent + 1, .len = (uint32_t)len};
+    if (st->script_file) {
+        const struct script_line *origin = &st->script_file->lines[number - 1];
+        return (struct mark){.src = origin->src, .line = origin->number, .col = (uint32_t)indent + 1, .len = (uint32_t)len};
+    }
     return scan_mark(st->uses_mark, st->script, (size_t)(at - st->script) + indent, len);
 }
 
