@@ -188,7 +188,7 @@ static bool read_asking(struct loading *ld, const struct site_cluster *c, const 
     return true;
 }
 
-bool cluster_assume_settings(struct site_cluster *c, const struct val *given, struct arena *a, struct err *err) {
+bool cluster_bind_settings(struct site_cluster *c, const struct val *given, struct arena *a, struct err *err) {
     struct runbook settings = *c->asking;
     const size_t errors = err->nerrors;
     settings.nparts = 0;
@@ -209,7 +209,13 @@ bool cluster_assume_settings(struct site_cluster *c, const struct val *given, st
     size_t n;
     (void)bind_step(b, &wants, &n, err);
     model_free(spec.state);
-    c->alias.with = bind_inputs(b);
+    struct val *with = val_map_new(a);
+    for (size_t i = 0; i < val_len(bind_inputs(b)); i++) { /* without nil, so that the whole map can be an `env` */
+        const struct val_pair *p = &bind_inputs(b)->map.pairs[i];
+        if (!val_is_null(p->val))
+            val_map_set(a, with, p->key, p->val);
+    }
+    c->alias.with = with;
     return err->nerrors == errors;
 }
 
@@ -264,7 +270,7 @@ static void read_cluster(struct loader *l, const struct val_pair *entry, const s
     if (c->system && !l->site->trial_system)
         check_required_settings(&ld, c, p->mark);
     if (err->nerrors == errors)
-        (void)cluster_assume_settings(c, NULL, a, c->system ? err : err_new(a));
+        (void)cluster_bind_settings(c, NULL, a, c->system ? err : err_new(a));
     c->confirm_ms = duration_or(val_get_str(p->val, "confirm", NULL), default_confirm_ms);
     c->description = val_map_with(a, only_keys(a, p->val, described), "runbooks", only_keys(a, p->val, runbooks));
     if (val_get(p->val, "history"))

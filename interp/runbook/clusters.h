@@ -49,8 +49,8 @@ bool clusters_load(struct loader *ld, struct site *site, const struct val *site_
 /* For tests: computes the members of each cluster from another value of `site`. A cluster keeps its own members if this gives
  * no list of names, or if site_val is NULL. Call it with NULL before the arena is freed. */
 void clusters_use_nodes(const struct site *site, const struct val *site_val, struct arena *a);
-/* Computes alias.with without reading a source: a required secret gets a placeholder. given: values of a test, or NULL. */
-bool cluster_assume_settings(struct site_cluster *c, const struct val *given, struct arena *a, struct err *err);
+/* Computes alias.with from `given`, which can be NULL. Reads no source, so a required secret can get a placeholder. */
+bool cluster_bind_settings(struct site_cluster *c, const struct val *given, struct arena *a, struct err *err);
 /* Returns NULL if the site has no cluster with this name. site can be NULL. */
 struct site_cluster *site_cluster(const struct site *site, const char *name);
 /* Calls a function of the cluster's family. Returns NULL if the result is nil, or with an error in err. b can be NULL. */

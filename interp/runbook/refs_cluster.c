@@ -13,7 +13,7 @@ static const struct input *setting_of(const struct site_cluster *c, const struct
 }
 
 const struct input *refs_secret_setting(const struct loading *ld, const struct expr_ref *r) {
-    const struct input *in = setting_of(ld->rb->cluster, r);
+    const struct input *in = setting_of(ld->asked ? ld->asked : ld->rb->cluster, r);
     return in && input_is_secret(in) ? in : NULL;
 }
 
@@ -29,9 +29,10 @@ static void check_setting(struct loading *ld, const struct site_cluster *c, cons
 
 /* The keys of a cluster compute its state, so they cannot read this state. */
 static void check_own_key(struct loading *ld, const struct expr_ref *r) {
-    if (r->n < 2 || (strcmp(r->names[1], "name") != 0 && strcmp(r->names[1], "members") != 0))
-        diag_hint(ld->err, err_add(ld->err, r->mark, "unknown-name", "a cluster's keys can read only cluster.name and cluster.members"),
-                  "to read a setting, write inputs.NAME");
+    if (ref_reads_setting(r, NULL))
+        check_setting(ld, ld->asked, r);
+    else if (r->n < 2 || (strcmp(r->names[1], "name") != 0 && strcmp(r->names[1], "members") != 0))
+        err_add(ld->err, r->mark, "unknown-name", "a cluster's keys can read only cluster.name, cluster.with and cluster.members");
 }
 
 bool refs_bind_cluster(struct loading *ld, const struct expr *e) {

@@ -94,11 +94,9 @@ static bool prepare_cluster(struct app *c, struct site_cluster *cluster) {
     struct bind_spec spec = {.ld = &c->loader, .rb = cluster->asking, .state = model_new(c->sandbox), .site = cluster->site_val};
     const struct bind_want *wants;
     size_t n = 0;
-    struct bind *b = inputs_from_sources(c, spec.rb, &spec.given) ? bind_new(c->arena, &spec) : NULL;
-    if (b && bind_step(b, &wants, &n, c->err) == BIND_WANTS && n) {
+    if (inputs_from_sources(c, spec.rb, &spec.given) && cluster_bind_settings(cluster, spec.given, c->arena, c->err) &&
+        bind_step(bind_new(c->arena, &spec), &wants, &n, c->err) == BIND_WANTS && n)
         cluster->calls = wants[0].with;
-        cluster->alias.with = bind_inputs(b);
-    }
     model_free(spec.state);
     return cluster->calls != NULL;
 }

@@ -57,7 +57,7 @@ static bool change_settings(struct trial *x, struct err *err) {
                 val_map_set_marked(x->arena, given, p->key + strlen(settings_path), p->mark, p->val);
         }
     const struct site_cluster *c = x->f->rb->cluster;
-    return !c || !c->system || cluster_assume_settings(site_cluster(x->f->site, c->name), given, x->t->c->arena, err);
+    return !c || !c->system || cluster_bind_settings(site_cluster(x->f->site, c->name), given, x->t->c->arena, err);
 }
 
 static bool add_events(struct trial *x, struct err *err) {

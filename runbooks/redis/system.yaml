@@ -18,7 +18,7 @@ inputs:
 kind: primary
 on: ${{ item }}
 become: true
-env: ${{ inputs }}
+env: ${{ cluster.with }}
 script: scripts/state.sh
 parse: value
 
