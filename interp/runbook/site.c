@@ -29,6 +29,13 @@ static const struct field backups_fields[] = {
     {0},
 };
 
+static const struct field drills_fields[] = {
+    {"reset", F_STRING, false, "a runbook that makes the site healthy. A drill runs it before each case", NULL, NULL},
+    {"power_off", F_STRING, false, "a runbook that cuts the power of the machine in its input `node`", NULL, NULL},
+    {"power_on", F_STRING, false, "a runbook that starts the machine in its input `node`", NULL, NULL},
+    {0},
+};
+
 const struct field site_fields[] = {
     {"site", F_STRING, true, "the name of the site", NULL, NULL},
     {"settings", F_MAP, false, "your own values, such as ports and folders. Expressions read site.settings.NAME", NULL, NULL},
@@ -42,6 +49,7 @@ const struct field site_fields[] = {
     {"hooks", F_MAP, false, "permissions of the site's Lua files, as FILE: [PERMISSION]", NULL, NULL},
     {"require", F_MAP, false, "the git checks that must pass before a run", require_fields, NULL},
     {"backups", F_MAP, false, "where diagnose looks for backups", backups_fields, NULL},
+    {"drills", F_MAP, false, "only for a disposable site: lets quorate drill break it. See quorate doc drill", drills_fields, NULL},
     {0},
 };
 
