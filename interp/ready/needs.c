@@ -88,13 +88,19 @@ static void note_word(struct collector *c, const char *node, const char *word, s
 /* A script that names a bare program usually runs it, so only its paths count. */
 static void note_names(struct collector *c, const struct plan_line *l) {
     static const char gaps[] = " \t\n\"'<>;|&()=";
-    const bool is_command = l->step->kind == STEP_COMMAND;
-    const struct val *words = is_command ? command_words(l->with) : l->with;
+    const struct val *words = l->step->def ? NULL : command_words(l->with);
+    const struct val *inputs = l->step->def ? val_get(l->step->def->decl, "inputs") : NULL;
     const char *node = command_node(l->with);
-    for (size_t i = is_command; i < val_len(words); i++) {
-        const char *word = val_cstr(words->kind == VAL_MAP ? words->map.pairs[i].val : val_at(words, i));
-        if (word && (is_command || !strcmp(words->map.pairs[i].key, "dest")))
-            note_word(c, l->step->def && !strcmp(l->step->def->name, "host.fetch") ? NULL : node, word, strlen(word));
+    for (size_t i = 1; i < val_len(words); i++)
+        if (val_cstr(val_at(words, i)))
+            note_word(c, node, val_cstr(val_at(words, i)), val_at(words, i)->string.len);
+    for (size_t i = 0; i < val_len(inputs); i++) { /* an action can write to its node or to this machine */
+        const struct val_pair *in = &inputs->map.pairs[i];
+        const char *path = val_get_str(l->with, in->key, NULL);
+        if (path && !val_get_bool(in->val, "exists", false) && strcmp(in->key, "src") != 0) {
+            note_word(c, node, path, strlen(path));
+            note_word(c, NULL, path, strlen(path));
+        }
     }
     for (const char *s = l->step->script; s && *(s += strspn(s, gaps)); s += strcspn(s, gaps))
         if (strcspn(s, "/.") < strcspn(s, gaps))
@@ -190,11 +196,17 @@ static void collect_action(struct collector *c, const struct plan_line *l) {
     struct checker *k = c->checker;
     const char *missing = line_means(c->arena, &this_machine, k->app->site_val, l);
     const size_t unchecked = c->nunchecked;
-    bool may_come = false;
-    for (size_t i = 0; val_is(l->with, VAL_MAP) && i < val_len(l->with); i++)
-        may_come |= is_named(c, NULL, val_cstr(l->with->map.pairs[i].val));
-    if (missing)
-        row_add_remark(&k->report, c->row, (struct remark){!may_come, "file", missing, .step = l->path}, NULL);
+    const struct val *inputs = val_get(l->step->def->decl, "inputs");
+    bool may_come = true;
+    for (size_t i = 0; i < val_len(inputs); i++) {
+        const char *path = val_get_str(l->with, inputs->map.pairs[i].key, NULL);
+        if (path && val_get_bool(inputs->map.pairs[i].val, "exists", false) && !this_machine.has_file(path))
+            may_come &= is_named(c, NULL, path);
+    }
+    if (missing && may_come)
+        skip_step(c, l->step, "whose file an earlier step may create");
+    else if (missing)
+        row_add_remark(&k->report, c->row, (struct remark){true, "file", missing, .step = l->path}, NULL);
     if (l->step->takes_context && !need_context(c, l, l->with))
         return;
     if (l->step->def->fn[FN_PROGRAMS])

@@ -62,10 +62,10 @@ static const struct val *find_input(struct outline *o, const struct input *in, b
     const bool is_required = !in->def && (in->required || (input_is_secret(in) && answer));
     if (answer && (answer->is_broken || (is_required && !names_has(in->from, "prompt"))))
         add_problem(k, o->row, "secret", "%s", answer->why_missing);
-    else if (is_required)
-        add_unchecked(k, o->row, "input", "the input '%s', which the operator must give", in->name);
-    else
+    else if (!is_required)
         return NULL;
+    else if (!is_needed || !map_count(o->row->remarks)) /* otherwise the fault has said why its placeholder stays */
+        add_unchecked(k, o->row, "input", "the input '%s', which the operator must give", in->name);
     o->is_open = true;
     o->row->lacks_facts |= is_needed;
     return val_unknown(o->arena, arena_printf(o->arena, "the input %s", in->name));

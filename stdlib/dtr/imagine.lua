@@ -7,6 +7,7 @@ local function lose_volumes(d, test)
   local after = copy(d)
   for id, r in pairs(after.replicas) do
     if test(id) then r.volumes = "absent" end
+    if test(id) and after.image_volumes then after.image_volumes[id] = nil end
   end
   lib.recount(after)
   return { dtr = after }
@@ -29,6 +30,10 @@ imagine.imagine_faults = func {
     end
     local all_lost = upkeep.restore_fault(state, now, "dtr", "DTR", "dtr/restore-from-backup")
     all_lost.states = list{ all_lost.file and lose_volumes(d, function() return true end) }
+    if next(d.image_volumes or {}) ~= nil then
+      all_lost.unchecked = all_lost.unchecked or list{}
+      all_lost.unchecked[#all_lost.unchecked + 1] = "a copy of the images in the replicas' volumes, which no backup of DTR has"
+    end
     faults[#faults + 1] = all_lost
     return faults
   end,
