@@ -192,7 +192,8 @@ static const char *add_hint(const struct outline *o, const struct plan_check *ch
     const struct val *fix = val_at(check->fixes, 0), *inputs = val_get(fix, "inputs");
     for (size_t i = 0; i < val_len(inputs); i++) {
         const struct val_pair *in = &inputs->map.pairs[i];
-        if (val_cstr(in->val) && vet_has_placeholder(o->checker->app->site, in->val))
+        const bool is_unset = val_is_null(val_get(bind_inputs(o->prepared.bind), in->key));
+        if (is_unset && val_cstr(in->val) && vet_has_placeholder(o->checker->app->site, in->val))
             return arena_printf(o->arena, "%s Add this to the site: inputs: { %s: { %s: %s } }", with_period(o->arena, check->message),
                                 val_get_str(fix, "runbook", ""), in->key, val_cstr(in->val));
     }
