@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site runbooks/examples/postgresql on real servers: each way in which a member returns.
+# The system postgresql on real servers: each way in which a member returns.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -38,7 +38,7 @@ load postgresql
 }
 
 @test "a stopped replica needs neither a rewind nor a copy, unless the operator asks for one" {
-	on node2 "rm ~postgres/.pgpass; systemctl stop $unit"
+	on node2 "systemctl stop $unit"
 	put node1 second
 	kept=$(contents node1)
 	repair rejoin
@@ -46,7 +46,6 @@ load postgresql
 	says command-01 'inactive replication slot'
 	works node1
 	is_healthy
-	on node2 "echo '*:*:*:replicator:s3cret' | install -m 600 -o postgres /dev/stdin ~postgres/.pgpass"
 	type_in 'quorate run postgresql/rejoin --input node=node2 --input copy=true'
 	exits "$screen" 0
 	works node1
@@ -86,8 +85,8 @@ load postgresql
 	configure node1 "work_mem = '11MB'"
 	lose_primary process
 	repair failover
-	on node1 sh -e <<-'SH'
-		cd /usr/lib/postgresql/15/bin
+	on node1 sh -es "$bin" <<-'SH'
+		cd "$1"
 		mv pg_rewind pg_rewind.real
 		printf '%s\n' '#!/bin/sh -e' '"$0.real" "$@"' 'case $* in *--dry-run) exit ;; esac' \
 			': >global/pg_filenode.map; touch /tmp/rewinding; sleep 600' >pg_rewind

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site runbooks/examples/postgresql on real servers, while a client writes all the time.
+# The system postgresql on real servers, while a client writes all the time.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -18,13 +18,14 @@ delay() { configure "$1" "recovery_min_apply_delay = '1h'"; }
 # The startup process carries out a promotion.
 signal_startup() { on "$2" "kill -$1 $(sql "$2" "select pid from pg_stat_activity where backend_type = 'startup'")"; }
 hang_promotion() {
-	sed -i 's/timeout: 1h/timeout: 10s/' "$QUORATE_LAB/runbooks/postgresql/failover.yaml"
+	copy_system
+	sed -i 's/timeout: 1h/timeout: 10s/' "$QUORATE_LAB/runbooks/postgresql/promote.yaml"
 	signal_startup STOP "$1"
 }
 release_promotion() { signal_startup CONT "$1"; }
 
 start_empty() {
-	on "$1" "cd /; rm -r $data; runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -N --wal-segsize=1 $data >/dev/null"
+	on "$1" "cd /; rm -r $data; runuser -u postgres -- $bin/initdb -N --wal-segsize=1 $data >/dev/null"
 	on "$1" "systemctl start $unit"
 }
 
@@ -67,4 +68,22 @@ start_empty() {
 	repair resolve
 	[[ ${proposed[*]} = *'--discard node2'* ]]
 	works node3 node2
+}
+
+@test "a switchover and a rolling restart lose no acknowledged write" {
+	configure node1 "synchronous_standby_names = 'ANY 1 (*)'"
+	local before node
+	before=$(for node in $(hosts); do sql "$node" 'select pg_postmaster_start_time()'; done)
+	start_client
+	runs 0 restart
+	same '' grep -xF "$before" <(for node in $(hosts); do sql "$node" 'select pg_postmaster_start_time()'; done)
+	led_by node1
+	runs 0 switchover --input new=node3
+	begin_repair
+	judge node3
+	((lost == 0))
+	works node3
+	is_healthy
+	same '' copies node1
+	survives_reboots node3
 }

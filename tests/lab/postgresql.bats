@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site runbooks/examples/postgresql on real servers: failovers and refusals.
+# The system postgresql on real servers: failovers and refusals.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -34,7 +34,10 @@ load postgresql
 @test "a primary that refuses the login is not replaced" { primary_refuses_login; }
 @test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
 @test "the second of two operators is refused" { two_operators; }
-@test "a primary that returns during the confirmation stays the primary" { primary_returns_early; }
+@test "a primary that returns during the confirmation stays the primary" {
+	sed -i 's/system: postgresql,/& confirm: 60s,/' "$QUORATE_SITE"
+	primary_returns_early
+}
 
 @test "WAL that a replica has received but not replayed counts, and survives its promotion" {
 	configure node2 "primary_conninfo = 'postgresql://replicator:s3cret@$(address_of node1)/?application_name=uri'"

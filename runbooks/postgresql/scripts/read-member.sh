@@ -8,8 +8,10 @@ PGDATA=$(realpath -m "$PGDATA")
 # shellcheck disable=SC2174 # only the data folder must be private
 mkdir -p -m 700 "$PGDATA"
 [ ! -d "$PGDATA.quorate-rewind" ] || cp -a "$PGDATA.quorate-rewind"/* "$PGDATA"
-slot=$("$BIN/postgres" -D "$CONFIG" -C primary_slot_name)
+slot=''
+[ ! -e "$CONFIG/postgresql.conf" ] ||
+  slot=$("$BIN/postgres" -C primary_slot_name -D "$CONFIG" --data-directory="$PGDATA")
 # shellcheck disable=SC2010 # WAL files have plain names
-timeline=$(ls "$PGDATA/pg_wal" | grep -xE '[0-9A-F]{24}' | tail -n 1 | cut -c 1-8)
+timeline=$(ls "$PGDATA/pg_wal" 2>/dev/null | grep -xE '[0-9A-F]{24}' | tail -n 1 | cut -c 1-8)
 past=$(cat "$PGDATA/pg_wal/$timeline.history" 2>/dev/null | md5sum | cut -c 1-32)
 echo "{\"slot\": \"$slot\", \"timeline\": $((0x${timeline:-0})), \"past\": \"$past\"}"

@@ -6,53 +6,66 @@ description: |
 inputs:
   node:
     type: node
+    default: ${{ cluster.leader and (cluster.alone[1] or cluster.down[1]) }}
     description: The member
-    default: >-
-      ${{ (function(c)
-        return c.leader and (c.alone[1] or c.down[1] or find(c.following, function(n)
-          return c.members[n].value.source ~= site.nodes[c.leader].address
-        end))
-      end)(state.postgresql) }}
   copy: { type: boolean, default: false, description: Copy the primary instead of a rewind }
+vars:
+  member: ${{ inputs.node and cluster.members[inputs.node].value or {} }}
+  primary: ${{ find(cluster.leading, function(n) return n ~= inputs.node end) }}
+  # A member that was always the primary, or has lost its data, gets the login of another member.
+  owner: >-
+    ${{ cluster.with.login and inputs.node or find(concat(inputs.node or {}, keys(cluster.members)),
+      function(n) return (cluster.members[n].value or {}).has_login end) }}
 preconditions:
   - id: primary
-    check: count(state.postgresql.leading, function(n) return n ~= inputs.node end) == 1
+    check: count(cluster.leading, function(n) return n ~= inputs.node end) == 1
     message: Exactly one other member must be a primary.
-    fix: '${{ state.postgresql.leading[2] and { runbook = "postgresql/resolve" } or list{} }}'
+    fix: '${{ cluster.leading[2] and { runbook = "postgresql/resolve" } or list{} }}'
   - id: choice
     check: inputs.node ~= nil
-    message: All replicas follow the primary. Choose a member with --input node=NODE.
+    message: All replicas follow a primary. Choose a member with --input node=NODE.
+  - id: instance
+    check: not inputs.node or vars.member.env ~= nil
+    message: quorate could not read the instance on ${{ inputs.node }}. Run diagnose.
+  - id: address
+    check: not vars.primary or site.nodes[vars.primary].address ~= nil
+    message: The replicas need the address of ${{ vars.primary }}. Add 'address' to this node.
+  - id: login
+    check: not inputs.node or vars.owner ~= nil
+    message: No member has a primary_conninfo. Set 'login' under 'with', such as user=replicator.
 steps:
-  # A masked unit has no ExecStop, so a clean shutdown must come first.
   - id: stop
     title: Stop PostgreSQL on ${{ inputs.node }}, and keep it from starting
-    unless: state.postgresql.members[inputs.node].fenced == true
+    unless: cluster.members[inputs.node].fenced == true
     on: ${{ inputs.node }}
     fences: ${{ inputs.node }}
     become: true
-    env: { UNIT: "${{ site.settings.unit }}" }
-    shell: systemctl stop "$UNIT"; systemctl mask --now "$UNIT"
+    env: ${{ vars.member.env }}
+    script: scripts/fence.sh
     repeatable: true
 
   # With `joins` on the whole group, quorate compares the histories before the first change.
   - id: data
+    vars:
+      source: ${{ cluster.members[vars.primary].value.env }}
+      address: host=${{ site.nodes[vars.primary].address }} port=${{ vars.source.PGPORT }}
     joins: ${{ inputs.node }}
     timeout: 30m
     on: ${{ inputs.node }}
     become: postgres
     cwd: /
-    env:
-      LC_ALL: C
-      BIN: ${{ site.settings.bin }}
-      CONFIG: ${{ site.settings.config }}
-      PGDATA: ${{ site.settings.data }}
-      PGPORT: ${{ site.settings.port }}
-      PGCONNECT_TIMEOUT: 10
-      UNIT: ${{ site.settings.unit }}
-      SOURCE: >-
-        ${{ site.settings.login }} port=${{ site.settings.port }}
-        host=${{ site.nodes[state.postgresql.leader].address }}
+    env: ${{ vars.member.env }}
     steps:
+      - id: login
+        title: Read the replication login on ${{ vars.owner }}
+        on: ${{ vars.owner }}
+        env: ${{ cluster.members[vars.owner].value.env }}
+        stdin: ${{ inputs.node }} ${{ vars.owner }} ${{ cluster.with.login or "" }}
+        script: scripts/read-login.sh
+        secret: true
+        repeatable: true
+        effect: {}
+
       - id: member
         title: Read the timeline and the slot of ${{ inputs.node }}
         script: scripts/read-member.sh
@@ -62,11 +75,11 @@ steps:
 
       - id: primary
         title: Reserve WAL on the primary, and read its history
-        on: ${{ state.postgresql.leader }}
-        env:
-          SLOT: ${{ steps.member.outputs.value.slot }}
-          TIMELINE: ${{ steps.member.outputs.value.timeline }}
-          PAST: ${{ steps.member.outputs.value.past }}
+        on: ${{ vars.primary }}
+        env: ${{ vars.source }}
+        stdin: >-
+          ${{ steps.member.outputs.value.timeline }} ${{ steps.member.outputs.value.past }}
+          ${{ steps.member.outputs.value.slot }}
         script: scripts/read-primary.sh
         repeatable: true
         timeout: 1h
@@ -83,6 +96,7 @@ steps:
               CURRENT: ${{ steps.primary.outputs.value.timeline }}
               SHARED: ${{ steps.primary.outputs.value.shared }}
               OLDEST: ${{ steps.primary.outputs.value.oldest }}
+            stdin: &login "${{ vars.address }}\n${{ steps.login.outputs.stdout }}"
             script: scripts/rewind.sh
             repeatable: true
             timeout: 24h
@@ -93,21 +107,22 @@ steps:
             env:
               KILOBYTES: ${{ steps.primary.outputs.value.kilobytes }}
               RUN: ${{ run.id }}
+            stdin: *login
             script: scripts/copy.sh
             repeatable: true
             timeout: 24h
             effect: {}
 
       - id: configure
-        uses: runbook:postgresql/set-primary
-        with: { node: "${{ inputs.node }}", primary: "${{ state.postgresql.leader }}" }
+        title: Set primary_conninfo on ${{ inputs.node }}
+        stdin: *login
+        script: scripts/set-primary.sh
+        repeatable: true
+        effect: {}
 
-      # Debian's unit reports success even if the server does not start.
       - id: start
         title: Start ${{ inputs.node }} as a replica
         become: true
-        shell: |
-          systemctl unmask "$UNIT"; systemctl start "$UNIT"
-          systemctl is-active "$UNIT"
+        script: scripts/start.sh
         repeatable: true
         timeout: 30m

@@ -1,11 +1,13 @@
 #!/bin/sh
 # Creates the member's slot on the primary, and prints the primary's history as JSON.
+# The input has the timeline of the member, the digest of its history file, and its slot.
 #
 # pg_rewind 15 reads the timeline of the primary from its last checkpoint.
 # `shared` is the position at which the primary has left the timeline of the member. It
 # is 0 if the primary knows another timeline under this number.
 set -e
 
+read -r TIMELINE PAST SLOT || true
 file=$PGDATA/pg_wal/$(printf %08X "$TIMELINE").history
 [ "$(cat "$file" 2>/dev/null | md5sum | cut -c 1-32)" = "$PAST" ] || TIMELINE=0
 "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -v slot="$SLOT" -v timeline="$TIMELINE" <<'SQL'

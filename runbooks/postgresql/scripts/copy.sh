@@ -2,6 +2,8 @@
 # Copies the primary into a new data folder, and keeps the old folder beside it.
 set -e
 
+read -r primary; read -r login; IFS= read -r PGPASSWORD || true
+export PGPASSWORD PGCONNECT_TIMEOUT=10
 refuse() { echo "$*" >&2; exit 1; }
 PGDATA=$(realpath -m "$PGDATA")
 saved=$PGDATA.quorate-rewind new=$PGDATA.quorate-copy old=$PGDATA.before-$RUN
@@ -11,7 +13,7 @@ if [ ! -e "$old" ]; then
   rm -rf "$new"
   [ "$(df -k --output=avail "${PGDATA%/*}" | tail -n 1)" -gt "$KILOBYTES" ] ||
     refuse "The copy needs $KILOBYTES kB of free space in ${PGDATA%/*}."
-  "$BIN/pg_basebackup" -w -D "$new" -d "$SOURCE" --checkpoint=fast
+  "$BIN/pg_basebackup" -w -D "$new" -d "$login $primary" --checkpoint=fast
   sed -i '/^primary_\(conninfo\|slot_name\)[ =]/d' "$new/postgresql.auto.conf"
   find "$PGDATA" -maxdepth 1 \( -name '*.conf' -o -name 'server.*' \) \
     -exec cp -a -t "$new" {} +

@@ -1,0 +1,99 @@
+world:
+  nodes: { db1: { address: 192.0.2.1 }, db2: { address: 192.0.2.2 }, db3: { address: 192.0.2.3 } }
+  state: {}
+# The primary db1 is down, and db3 has the most WAL.
+set:
+  cluster.members.db1: { role: down, position: 100, at_least: true }
+  cluster.members.db2: { role: alone, position: 500 }
+  cluster.members.db3: { role: alone, position: 700 }
+  cluster.members.db1.value:
+    { env: &env { UNIT: postgresql@17-main, PGPORT: "5432" } }
+  cluster.members.db2.value: { slot: db2, has_login: true, env: *env }
+  cluster.members.db3.value: { slot: db3, has_login: true, env: *env }
+mock:
+  login: { stdout: "user=replicator\nmade-up-password\n" }
+cases:
+  - name: the old primary is fenced, and the most advanced replica leads
+    expect:
+      order: ["fence[db1]", promote, "follow[db2]"]
+      state: [cluster.leader == "db3", 'cluster.following[1] == "db2"']
+
+  - name: of diverged timelines, the operator chooses
+    set: &diverged
+      cluster.members.db1.history: first
+      cluster.members.db2.history: second
+      cluster.members.db2.forks: { first: 400 }
+      cluster.members.db3.history: first
+    expect: { verdict: refused, check: known }
+
+  - name: a discarded replica keeps its WAL until it rejoins
+    set: *diverged
+    inputs: { new: db3 }
+    discard: [db2]
+    expect: { order: [promote, commit], never: ["follow[db2]"] }
+
+  - name: a delayed replica is not chosen
+    set: &delayed { cluster.members.db2.position: 700, cluster.members.db2.eligible: false }
+    expect: { order: ["delayed[db2]", commit], state: cluster.leader == "db3" }
+
+  - name: a failure on the delayed replica is reported
+    set: *delayed
+    fail: { "promote.replicas.delayed[db2].write": failed }
+    expect: { exit: 1 }
+
+  - name: a replica that has crashed with the primary can have the newest commits
+    set: { cluster.members.db2.role: down, cluster.members.db2.at_least: true }
+    expect: { exit: 5, message: can have the newest writes, never: [promote] }
+
+  - name: the failover fails if the new primary cannot commit
+    fail: { commit: failed }
+    expect: { exit: 1, state: cluster.leader == "db3" }
+
+  - name: a host that cannot be fenced needs an attestation
+    fail: { "fence[db1]": failed }
+    expect: { exit: 5, never: ["follow[db2]"], state: cluster.leader == nil }
+
+  - name: an attested host needs no fence
+    set: { cluster.members.db1: { role: down, unreachable: true } }
+    attest: [db1]
+    expect: { state: cluster.leader == "db3" }
+
+  - name: a replica that is behind is not promoted
+    inputs: { new: db2 }
+    expect: { verdict: refused, message: behind db3 }
+
+  - name: a stopped primary with the newest data should be started instead
+    set: { cluster.members.db1.position: 900 }
+    expect: { verdict: refused, check: runs }
+
+  - name: a primary that refuses the login may still lead
+    set: { cluster.members.db1: { role: unknown } }
+    expect: { verdict: refused, message: second leader }
+
+  - name: without another replica, only the promotion is left
+    set: { cluster.members.db2: { role: down } }
+    discard: [db1, db2]
+    expect: { order: ["fence[db2]", promote], never: ["follow[db2]"] }
+
+  - name: if all members are replicas, no fence is needed
+    set: { cluster.members.db1.role: alone, cluster.members.db1.at_least: false }
+    expect: { never: ["fence[db1]"], state: "#cluster.following == 2" }
+
+  - name: a failure stops the run
+    fail_each: [promote.promote, "promote.replicas.follow[db2].write"]
+    expect: { exit: 1, state: "#cluster.following == 0" }
+
+  - name: without a position, no member is chosen
+    set:
+      cluster.members: { db1: { role: down }, db2: { role: down }, db3: { role: down } }
+    expect: { verdict: refused, check: known }
+
+  - name: the primary needs an address
+    world:
+      nodes: { db1: {}, db2: {}, db3: {} }
+      state: {}
+    expect: { verdict: refused, check: address }
+
+  - name: a replica under Patroni is not promoted
+    set: { cluster.members.db2.value.managed_by: Patroni }
+    expect: { verdict: refused, message: Patroni }

@@ -1,0 +1,76 @@
+world:
+  nodes: { db1: { address: 192.0.2.1 }, db2: { address: 192.0.2.2 }, db3: { address: 192.0.2.3 } }
+  state: {}
+# db3 was promoted, and the old primary db1 is down.
+set: &members
+  cluster.members.db1: { role: down, position: 600, at_least: true, history: first }
+  cluster.members.db2: { role: following, position: 800, history: second }
+  cluster.members.db3: { role: leading, position: 800, history: second, forks: { first: 700 } }
+  cluster.members.db1.value:
+    { env: &env { UNIT: postgresql@17-main, PGPORT: "5432" } }
+  cluster.members.db2.value: { has_login: true, env: *env }
+  cluster.members.db3.value: { has_login: true, env: *env }
+mock:
+  login: { stdout: "user=replicator\nmade-up-password\n" }
+  member: { stdout: '{"slot": "db1", "timeline": 1, "past": ""}' }
+  primary: { stdout: '{"system": "7", "timeline": 2, "shared": 700, "oldest": 0, "kilobytes": 9}' }
+cases:
+  - name: the old primary is rewound, and starts as a replica
+    expect:
+      order: [stop, rewind, configure, start]
+      never: [copy]
+      state: "#cluster.following == 2"
+
+  - name: if the rewind fails, the primary is copied
+    fail: { rewind: failed }
+    expect: { order: [rewind, copy, start] }
+
+  - name: if the copy fails too, the member stays fenced
+    fail: { rewind: failed, copy: failed }
+    expect: { exit: 1, never: [start], state: cluster.members.db1.fenced }
+
+  - name: of two primaries, the operator chooses
+    set: { cluster.members.db1.role: leading }
+    expect: { verdict: refused, check: primary }
+
+  - name: if all replicas follow, the operator names the member
+    set: { cluster.members.db1.role: following }
+    expect: { verdict: refused, check: choice }
+
+  - name: a member that the run has fenced is not stopped again
+    set: { cluster.members.db1.fenced: true }
+    expect: { order: [start], never: [stop] }
+
+  - name: the only primary is not stopped
+    inputs: { node: db3 }
+    expect: { verdict: refused, check: primary }
+
+  - name: a member with WAL beyond the fork keeps it
+    set: { cluster.members.db1.position: 750 }
+    expect: { exit: 5, message: left that of db1 at 700, never: [rewind] }
+
+  - name: the operator can give up this WAL
+    set: { cluster.members.db1.position: 750 }
+    discard: [db1]
+    expect: { order: [stop, start] }
+
+  - name: after any other failure, the member stays down
+    fail_each: [stop, login, member, primary, configure, start]
+    expect: { exit: 1, state: 'cluster.down[1] == "db1"' }
+
+  - name: the primary needs an address
+    world:
+      nodes: { db1: {}, db2: {}, db3: {} }
+      state: {}
+    set: *members
+    expect: { verdict: refused, check: address }
+
+  - name: without a login on any member, the site must name it
+    set:
+      cluster.members.db2.value.has_login: false
+      cluster.members.db3.value.has_login: false
+    expect: { verdict: refused, check: login }
+
+  - name: a member whose machine does not answer cannot rejoin
+    set: { cluster.members.db1: { role: down, unreachable: true } }
+    expect: { verdict: refused, check: instance }

@@ -1,0 +1,55 @@
+world:
+  nodes: { db1: { address: 192.0.2.1 }, db2: { address: 192.0.2.2 }, db3: { address: 192.0.2.3 } }
+  state: {}
+# db1 is the old primary, and has returned with its replica db2.
+set: &members
+  cluster.members.db1: { role: leading, position: 900, history: first }
+  cluster.members.db2: { role: following, position: 900, history: first }
+  cluster.members.db3: { role: leading, position: 800, history: second, forks: { first: 700 } }
+  cluster.members.db1.value:
+    { env: &env { UNIT: postgresql@17-main, PGPORT: "5432" } }
+  cluster.members.db2.value: { has_login: true, env: *env }
+  cluster.members.db3.value: { has_login: true, env: *env }
+mock:
+  login: { stdout: "user=replicator\nmade-up-password\n" }
+  member: { stdout: '{"slot": "db1", "timeline": 1, "past": ""}' }
+  primary: { stdout: '{"system": "7", "timeline": 2, "shared": 700, "oldest": 0, "kilobytes": 9}' }
+unreachable:
+  "stop: list empty": Another primary exists.
+  "rejoin: list empty": The other primaries are fenced.
+cases:
+  - name: the operator chooses the primary
+    expect: { verdict: refused, check: choice }
+
+  - name: the other members keep their writes until the operator gives them up
+    inputs: { primary: db3 }
+    expect: { exit: 5, message: Both have led, never: [start] }
+
+  - name: the other primary and its replica follow the one that stays
+    inputs: { primary: db3 }
+    discard: [db1, db2]
+    expect: { state: [cluster.leader == "db3", "#cluster.following == 2"] }
+
+  - name: of three primaries, two stop before the first one joins
+    set: { cluster.members.db2.role: leading }
+    inputs: { primary: db1 }
+    discard: [db2, db3]
+    expect: { order: ["stop[db3]", "rejoin[db2]"], state: "#cluster.following == 2" }
+
+  - name: after a failure, the chosen primary still leads
+    inputs: { primary: db3 }
+    discard: [db1, db2]
+    fail_each: ["stop[db2]", start]
+    expect: { exit: 1, state: 'contains(cluster.leading, "db3")' }
+
+  - name: one primary needs no choice
+    set: { cluster.members.db3.role: alone }
+    expect: { verdict: refused, check: several }
+
+  - name: the primary needs an address
+    world:
+      nodes: { db1: {}, db2: {}, db3: {} }
+      state: {}
+    set: *members
+    inputs: { primary: db3 }
+    expect: { verdict: refused, check: address }

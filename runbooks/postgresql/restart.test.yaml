@@ -1,0 +1,49 @@
+world:
+  nodes: { db1: { address: 192.0.2.1 }, db2: { address: 192.0.2.2 }, db3: { address: 192.0.2.3 } }
+  state: {}
+set:
+  cluster.members.db1.value:
+    { env: &env { UNIT: postgresql@17-main, PGPORT: "5432" } }
+  cluster.members.db2.value: { source: 192.0.2.1, has_login: true, env: *env }
+  cluster.members.db3.value: { source: 192.0.2.1, has_login: true, env: *env }
+mock:
+  login: { stdout: "user=replicator\nmade-up-password\n" }
+  member: { stdout: '{"slot": "db1", "timeline": 1, "past": "d41d"}' }
+  primary: { stdout: '{"system": "7", "timeline": 2, "shared": 700, "oldest": 0, "kilobytes": 9}' }
+  checkpoint: { stdout: "0/3000148\n" }
+unreachable:
+  "replicas: list empty": A precondition needs one replica without a delay.
+cases:
+  - name: the replicas restart first, and the primary leads again at the end
+    expect:
+      order: ["replicas[db2]", "replicas[db3]", away, back]
+      state: [cluster.leader == "db1", "#cluster.following == 2"]
+
+  - name: one switchover is enough on request
+    inputs: { back: false }
+    expect: { never: [back], state: cluster.leader == "db2" }
+
+  - name: a delayed replica restarts last
+    set: &delayed { cluster.members.db2.eligible: false }
+    expect: { order: [back, "last[db2]"], never: ["replicas[db2]"] }
+
+  - name: a switchover needs a replica without a delay
+    set: { cluster.members.db2.eligible: false, cluster.members.db3.eligible: false }
+    expect: { verdict: refused, check: replica }
+
+  - name: a failure on the delayed replica is reported
+    set: *delayed
+    fail: { "last[db2]": failed }
+    expect: { exit: 1 }
+
+  - name: a replica that does not start stops the run
+    fail: { "replicas[db2]": failed }
+    expect: { exit: 1, never: ["replicas[db3]", away], state: cluster.leader == "db1" }
+
+  - name: a failed switchover stops the run
+    fail_each: [away.checkpoint, back.checkpoint]
+    expect: { exit: 1 }
+
+  - name: a cluster with a fault is not restarted
+    set: { cluster.members.db3.role: down }
+    expect: { verdict: refused }

@@ -1,0 +1,37 @@
+#!/bin/sh
+# Prints the replication login for a member: a connection string without the server's
+# address, and in a second line the password. Other users could see a password in an argument.
+#
+# The input names that member, this member, and the site's login if it has one. Otherwise the login
+# comes from primary_conninfo. A member keeps its own application_name, because
+# synchronous_standby_names can refer to it.
+set -e
+
+read -r member owner login || true
+
+# Prints each setting of a connection string or a URI in one line, as KEY=VALUE.
+parse() {
+  case $1 in
+  postgres://* | postgresql://*)
+    env printf '%b\n' "$(printf '%s\n' "$1" | sed -E 's/\\/\\\\/g; s/%/\\x/g
+      s,^[a-z]+://(([^:@/]*)(:([^@/]*))?@)?[^/?]*/?([^?]*)\??,user=\2\&password=\4\&dbname=\5\&,' |
+      tr '&' '\n')" ;;
+  *)
+    printf '%s\n' "$1" | grep -oE "[a-z_]+ *= *('([^'\\]|\\\\.)*'|([^ \\]|\\\\.)*)" |
+      sed -E "s/ *= */=/; s/^([a-z_]+)='(.*)'$/\1=\2/; s/\\\\(.)/\1/g" ;;
+  esac
+}
+
+# The folder .quorate-rewind has the member's own settings while pg_rewind is not finished.
+data=$(realpath -m "$PGDATA").quorate-rewind own=''
+[ -d "$data" ] || data=$PGDATA
+[ ! -e "$CONFIG/postgresql.conf" ] ||
+  own=$("$BIN/postgres" -C primary_conninfo -D "$CONFIG" --data-directory="$data")
+[ "$login$own" ] || { echo "$owner has no primary_conninfo. Set 'login' under 'with'." >&2; exit 1; }
+
+{
+  parse "${login:-$own}" | grep -vE '^(host|hostaddr|port|password|application_name)=|^dbname=replication$' || true
+  if [ "$own" ] && [ "$member" = "$owner" ]; then parse "$own" | grep ^application_name= || true
+  else echo "application_name=$member"; fi
+} | sed -E "/^[a-z_]+=$/d; /[ \\']/ { s/[\\']/\\\\&/g; s/=(.*)/='\1'/; }" | paste -sd ' '
+printf '%s\n' "$(parse "${login:-$own}" | sed -n 's/^password=//p' | tail -n 1)"

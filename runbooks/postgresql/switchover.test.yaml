@@ -1,0 +1,49 @@
+world:
+  nodes: { db1: { address: 192.0.2.1 }, db2: { address: 192.0.2.2 }, db3: { address: 192.0.2.3 } }
+  state: {}
+set:
+  cluster.members.db1.value:
+    { env: &env { UNIT: postgresql@17-main, PGPORT: "5432" } }
+  cluster.members.db2.value: { source: 192.0.2.1, has_login: true, env: *env }
+  cluster.members.db3.value: { source: 192.0.2.1, has_login: true, env: *env }
+mock:
+  login: { stdout: "user=replicator\nmade-up-password\n" }
+  member: { stdout: '{"slot": "db1", "timeline": 1, "past": "d41d"}' }
+  primary: { stdout: '{"system": "7", "timeline": 2, "shared": 700, "oldest": 0, "kilobytes": 9}' }
+  checkpoint: { stdout: "0/3000148\n" }
+cases:
+  - name: the primary stops before the promotion, and returns as a replica
+    expect:
+      order: [prepare, checkpoint, replay, stop, promote, "follow[db3]", start, commit]
+      state: [cluster.leader == "db2", "#cluster.following == 2"]
+
+  - name: a delayed replica is not chosen
+    set: { cluster.members.db2.eligible: false }
+    expect: { state: cluster.leader == "db3" }
+
+  - name: after a failed preparation, the primary still leads
+    fail_each: [prepare.login, prepare.write, checkpoint, replay]
+    expect: { exit: 1, never: [stop], state: cluster.leader == "db1" }
+
+  - name: no member is promoted while the primary runs
+    fail: { stop: failed }
+    expect: { exit: 1, never: [promote] }
+
+  - name: after a failed promotion, the old primary stays stopped
+    fail: { promote.promote: failed }
+    expect: { exit: 1, state: cluster.members.db1.fenced }
+
+  - name: a later failure leaves the new primary
+    fail_each: [promote.replicas.follow.write, start, commit]
+    expect: { exit: 1, state: cluster.leader == "db2" }
+
+  - name: a replica that does not follow cannot take over
+    set: { cluster.members.db3.role: alone }
+    inputs: { new: db3 }
+    expect: { verdict: refused, check: pair }
+
+  - name: the primary needs an address
+    world:
+      nodes: { db1: {}, db2: {}, db3: {} }
+      state: {}
+    expect: { verdict: refused, check: address }
