@@ -150,6 +150,23 @@ traces() {
 	done
 }
 
+@test "'reset' gives a new swarm with the marks for drills, and after 'save' the saved disks" {
+	local cluster
+	beside "$lab" up 1 --ssh
+	cluster=$(beside swarm_of node1 .Cluster.ID)
+	beside "$lab" cut node1
+	beside "$lab" reset
+	[[ $(beside swarm_of node1 .Cluster.ID) != "$cluster" ]]
+	same lab beside "$lab" ssh node1 cat /etc/quorate/disposable
+	same '[quorate.disposable=lab]' beside docker_on node1 info --format '{{.Labels}}'
+	beside docker_on node1 volume create before
+	beside "$lab" save
+	beside docker_on node1 volume create after
+	beside "$lab" reset
+	same before beside docker_on node1 volume ls -q
+	beside "$lab" down
+}
+
 @test "engines can start without a swarm" {
 	beside "$lab" up 2 --no-swarm
 	beside same "inactive false" raft_state node1
