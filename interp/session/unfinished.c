@@ -95,19 +95,26 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
 }
 
 /* runs: the newest first. A later repair replaces an unfinished run, and so does a later run of the same runbook. A routine run,
- * such as a nightly backup, does not. */
+ * such as a nightly backup, does not. Neither does the repair of another cluster. */
 static struct unfinished find_in(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
-    struct map *is_routine = map_new(c->arena);
+    struct map *is_routine = map_new(c->arena), *repaired = map_new(c->arena);
     for (size_t i = 0; i < n; i++) {
         const struct event *first = parsed(c->arena, runs[i].summary);
         const char *name = first ? val_get_str(first->data, "runbook", "?") : NULL;
-        if (!run_is_of_site(c, first) || map_get(is_routine, name))
+        const char *cluster = first ? val_get_str(first->data, "cluster", NULL) : NULL;
+        const char *key = arena_printf(c->arena, "%s %s", name ? name : "", cluster ? cluster : "");
+        if (!run_is_of_site(c, first) || map_get(is_routine, key) || (cluster && map_get(repaired, cluster)))
             continue;
+        if (!cluster && map_count(repaired))
+            break;
         const struct unfinished u = describe(c, s, &runs[i], first);
         const struct runbook *rb = u.id ? NULL : runbook_then(c, first);
-        if (!rb || !rb->routine)
+        if (rb && rb->routine)
+            map_put(is_routine, key, c);
+        else if (!u.id && cluster && c->site->nclusters > 1)
+            map_put(repaired, cluster, c);
+        else
             return u;
-        map_put(is_routine, name, c);
     }
     return (struct unfinished){0};
 }

@@ -26,6 +26,7 @@ cluster_up() {
 copy_example() {
 	local node
 	export QUORATE_SITE=$QUORATE_LAB/site.yaml
+	[[ ! -d $root/runbooks/examples/$example/runbooks ]] || cp -r "$root/runbooks/examples/$example/runbooks" "$QUORATE_LAB"
 	for node in $(hosts); do echo "  $node: { $(site_node "$node"), groups: [$example] }"; done |
 		sed -e '/^nodes:/r /dev/stdin' -e '/example\.org/d' -e '$a store: "sqlite:journal.db"' \
 			"$root/runbooks/examples/$example/site.yaml" >"$QUORATE_SITE"

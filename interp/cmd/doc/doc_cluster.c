@@ -50,7 +50,10 @@ void doc_cluster_keys(void) {
               "lock.minority. quorate unlock shows the lock, and removes it after a crash.");
     doc_entry(2, "place", "", "The link /var/tmp/quorate-lock/holder, or /run/lock/quorate-lock/holder if the disk is full. "
               "It needs no sudo. Clusters on the same machine share it.");
-    doc_heading("complete sites");
-    doc_text("To copy one: quorate new site DIR --example etcd|postgresql|redis");
+    doc_heading("systems");
+    doc_text("With `system`, a cluster needs only `members`. `quorate doc NAME` lists the settings and the runbooks of a system. "
+             "Its runbooks read `cluster`, which is state.NAME with cluster.name and cluster.with. --cluster NAME chooses among "
+             "several clusters. If `parse` gives `managed_by`, such as \"Sentinel\", quorate changes no roles.");
+    doc_text("To write a site: quorate new site DIR --example etcd|postgresql|redis");
     doc_example("example", "interp/cmd/doc/doc_cluster.yaml");
 }
