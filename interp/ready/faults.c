@@ -168,7 +168,7 @@ static void check_layer(const struct layer *l, const struct seen *s) {
             add_problem(k, now, "state", "%s. Run: %s", f->what, next);
     if (why)
         add_unchecked(k, now, "fault", "the faults of %s, because %s", l->name, why);
-    now->lacks_facts = why != NULL;
+    now->lacks_facts = why || !s->val;
     if (!map_count(now->remarks))
         k->report.n--;
     for (size_t i = 0; val_at(faults, i); i++)

@@ -66,15 +66,17 @@ static bool is_same_text(const char *a, const char *b) {
 static void check_runbook(struct checker *k, const char *name, const char *cluster) {
     if (cluster && k->app->opt.cluster && strcmp(cluster, k->app->opt.cluster) != 0)
         return;
+    struct row own = {.id = "runbook", .runbook = name, .part = cluster};
     for (size_t i = 0; i < k->report.n; i++) {
         const struct row *row = k->report.rows[i];
+        own.lacks_facts |= cluster && is_same_text(row->part, cluster) && !strcmp(row->id, "now") && row->lacks_facts;
         if (is_same_text(row->runbook, name) && !row->why_uncovered && (!cluster || is_same_text(row->part, cluster)))
             return;
     }
     const struct val *fix = fix_for(k->arena, name);
     progress_say(&k->progress, arena_printf(k->arena, "Planning %s", name));
     outline_check(k, &(struct outline_spec){
-        .row = report_add_row(&k->report, (struct row){.id = "runbook", .runbook = name, .part = cluster}),
+        .row = report_add_row(&k->report, own),
         .fix = cluster ? val_map_with(k->arena, fix, "cluster", val_str(k->arena, cluster)) : fix});
 }
 
