@@ -1,6 +1,7 @@
 #include "session/compare.h"
 
 #include "base/clock.h"
+#include "runbook/clusters.h"
 #include "session/compare_sources.h"
 #include "session/git_ask.h"
 #include "value/file.h"
@@ -36,6 +37,21 @@ static const struct val *site_then(struct app *c, struct app *then) {
     return site_seen(a, then->site, seen);
 }
 
+/* Gives the clusters of the commit the values that quorate has read from sources, so that these make no difference. */
+static bool share_settings(struct app *c, struct app *then) {
+    for (size_t i = 0; i < then->site->nclusters; i++) {
+        struct site_cluster *old = &then->site->clusters[i];
+        const struct site_cluster *now = site_cluster(c->site, old->name);
+        struct val *given = val_map_new(c->arena);
+        for (const struct input *in = old->asking->inputs; now && in < old->asking->inputs + old->asking->ninputs; in++)
+            if (in->from && val_get(now->alias.with, in->name))
+                val_map_set(c->arena, given, in->name, val_get(now->alias.with, in->name));
+        if (old->system && !cluster_bind_settings(old, given, c->arena, then->err))
+            return false;
+    }
+    return true;
+}
+
 static bool plan_then(struct app *c, struct app *then, const char *name, const struct prepared *now, struct prepared *ret) {
     sandbox_now(then->sandbox, val_get_str(c->world, "at", time_text(c->arena, clock_system()->wall_ms(clock_system()))));
     clock_virtual_init(&then->virtual_clock, 0, 1);
@@ -44,7 +60,7 @@ static bool plan_then(struct app *c, struct app *then, const char *name, const s
     struct prepare_spec spec = {.ld = &then->loader, .runner = then->runner, .site = site_then(c, then), .run = c->run_val,
                                 .observed = now->plan->before};
     then->loader.site = then->site;
-    if (!runbook_load(&then->loader, name, mark_none(), &spec.rb, then->err))
+    if (!share_settings(c, then) || !runbook_load(&then->loader, name, mark_none(), &spec.rb, then->err))
         return false;
     spec.given = inputs_then(c, then, spec.rb, now);
     return prepare_plan(c->arena, &spec, ret, then->err);

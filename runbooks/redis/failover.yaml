@@ -16,6 +16,7 @@ steps:
     become: true
     env: ${{ cluster.with }}
     script: scripts/fence.sh
+    programs: [systemctl]
     repeatable: true
     on_failure: continue
 

@@ -34,6 +34,7 @@ steps:
     become: true
     env: ${{ cluster.with }}
     script: scripts/fence.sh
+    programs: [systemctl]
     repeatable: true
 
   - id: keep
@@ -54,5 +55,6 @@ steps:
     env: ${{ cluster.with }}
     stdin: "${{ site.nodes[cluster.leader].address }}\n"
     script: scripts/start-replica.sh
+    programs: [systemctl]
     repeatable: true
     timeout: 30m

@@ -29,6 +29,7 @@ steps:
     become: true
     env: ${{ cluster.with }}
     script: scripts/fence.sh
+    programs: [systemctl]
     repeatable: true
 
   - id: rejoin

@@ -22,5 +22,5 @@ jobs:
             PATH=$RUNNER_TEMP:$PATH
           fi
           find . -path './runbooks/*.y*ml' ! -name '*.test.y*ml' ! -path '*/worlds/*' \
-            -exec quorate check -o github {} +
+            ! -name system.yaml -exec quorate check -o github {} +
           quorate test

@@ -36,7 +36,7 @@ if ! info=$(cli info 2>&1); then
   end_with 1
 fi
 case $info in *cluster_enabled:1*) manager='Redis Cluster' ;; esac
-case $info in *loading:0*) ;; *) echo "Redis is loading its data" >&2; end_with 1 ;; esac
+echo "$info" | grep -q '^loading:0' || { echo "Redis is loading its data" >&2; end_with 1; }
 clients=$(cli client list) || { echo "$clients" >&2; end_with 1; }
 case $clients in *' name=sentinel-'*) manager=Sentinel ;; esac
 
@@ -44,8 +44,8 @@ can_follow=true write=
 if [ "$(ask config get masterauth)" = masterauth ]; then
   case $(unset REDISCLI_AUTH; user='' ask ping) in NOAUTH*) can_follow=false ;; esac
 fi
-case $manager$info in '# Server'*role:master*master_failover_state:no-failover*)
-  write=$(limit=3 ask set quorate:never-set 1 xx) || write=TIMEOUT
+case $info in *role:master*master_failover_state:no-failover*)
+  [ "$manager" = 'Redis Cluster' ] || write=$(limit=3 ask set quorate:never-set 1 xx) || write=TIMEOUT
 esac
 printf '%s\n' "$info" | tr -d '\r' | awk -v can_follow=$can_follow -v write="${write%% *}" -v manager="$manager" '
   function text(key, value) { if (value != "") printf "\"%s\": \"%s\", ", key, value }
