@@ -109,6 +109,7 @@ steps:
               RUN: ${{ run.id }}
             stdin: *login
             script: scripts/copy.sh
+            programs: [mountpoint]
             repeatable: true
             timeout: 24h
             effect: {}

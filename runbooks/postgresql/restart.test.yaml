@@ -14,14 +14,14 @@ mock:
 unreachable:
   "replicas: list empty": A precondition needs one replica without a delay.
 cases:
+  - name: one switchover is enough on request
+    inputs: { back: false }
+    expect: { never: [back], state: cluster.leader == "db2" }
+
   - name: the replicas restart first, and the primary leads again at the end
     expect:
       order: ["replicas[db2]", "replicas[db3]", away, back]
       state: [cluster.leader == "db1", "#cluster.following == 2"]
-
-  - name: one switchover is enough on request
-    inputs: { back: false }
-    expect: { never: [back], state: cluster.leader == "db2" }
 
   - name: a delayed replica restarts last
     set: &delayed { cluster.members.db2.eligible: false }

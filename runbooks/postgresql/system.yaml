@@ -46,6 +46,8 @@ faults:
   - if: value.streaming and value.replicas > 0
     message: a replica has replicas of its own, which would prevent a failover
     repair: postgresql/follow
+  - if: value.lacks_tools
+    message: pg_rewind or pg_basebackup is missing beside the server, so the member cannot rejoin
   - if: value.idle_slots and value.idle_slots > 0
     message: >-
       an inactive replication slot keeps WAL until the disk is full. If its replica does not

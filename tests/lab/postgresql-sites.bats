@@ -37,6 +37,19 @@ footprint() { each "cat $data/postmaster.pid $data/postgresql.auto.conf; systemc
 	works node1
 }
 
+@test "check --live changes nothing, and finds a missing pg_rewind" {
+	local before
+	before=$(footprint)
+	type_in 'quorate check --live'
+	exits "$screen" 0
+	says "$screen" 'postgresql/failover promotes'
+	same "$before" footprint
+	each "rm $bin/pg_rewind"
+	type_in 'quorate check --live'
+	exits "$screen" 1
+	says "$screen" pg_rewind
+}
+
 # As in the packages for Red Hat, the settings are in the data folder, and the unit names this folder.
 use_own_unit() {
 	on "$1" sh -e <<-SH

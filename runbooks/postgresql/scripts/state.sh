@@ -80,16 +80,17 @@ add "\"PGHOST\": \"$socket\"}"
 saved=$(realpath -m "$data").quorate-rewind
 [ -z "$([ ! -d "$saved" ] || data=$saved; setting primary_conninfo 2>/dev/null)" ] || add '"has_login": true'
 
+[ -x "$bin/pg_rewind" ] && [ -x "$bin/pg_basebackup" ] || add '"lacks_tools": true'
 if grep -qs 'overwritten by Patroni' "$config/postgresql.conf"; then manager=Patroni; fi
 if runs repmgrd && setting shared_preload_libraries | grep -qw repmgr; then manager=repmgrd; fi
 
 # ---- the history. Two promotions can give the same timeline, so its name includes the fork.
 
 system=$(control "Database system identifier") forks='' begin=''
-# shellcheck disable=SC2010 # WAL files have plain names
-find_timeline() { ls "$data/pg_wal" 2>/dev/null | grep -xE '[0-9A-F]{24}' | tail -n 1 | cut -c 1-8; }
 add_history() {
-  timeline=$(find_timeline) file=$data/pg_wal/$timeline.history
+  # shellcheck disable=SC2010 # WAL files have plain names
+  timeline=$(ls "$data/pg_wal" 2>/dev/null | grep -xE '[0-9A-F]{24}' | tail -n 1 | cut -c 1-8)
+  file=$data/pg_wal/$timeline.history
   [ "$system" ] && [ "$timeline" ] || return 0
   for line in $([ ! -e "$file" ] || awk '/^[0-9]/ { print $1 "@" $2 }' "$file"); do
     forks="$forks${forks:+, }\"$system:${line%@*}$begin\": $(bytes "${line#*@}")"
@@ -142,7 +143,9 @@ fi
 
 # pg_isready ends with 2 if nothing answers.
 if $is_running || { [ "$port" ] && { "$bin/pg_isready" -q; [ $? != 2 ]; }; }; then finish 1; fi
-[ "$port" ] || ! systemctl is-active --quiet "$unit" || refuse "$unit runs, but $config has no settings."
+if [ -z "$port" ] && systemctl is-active --quiet "$unit"; then
+  refuse "$unit runs, but $config has no settings."
+fi
 
 # A stopped server has the WAL up to its last checkpoint. After a primary's clean shutdown, this is all.
 checkpoint=$(control "Latest checkpoint location")
