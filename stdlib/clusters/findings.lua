@@ -159,7 +159,8 @@ local function advise(c)
     return "The members know " .. members.size(c) .. " voters, but the site has only " .. count(c.members) .. ". Start " ..
       (down[1] and text.few_names(down) .. " or " or "") .. "the other voters, until " .. members.needed(c) .. " run.", true
   end
-  local start = advise_start(c, c.down, " again, if you can. A promotion can lose the newest writes.")
+  local with_data = filter(c.down, function(member) return not members.is_empty(c, c.members[member]) end)
+  local start = advise_start(c, with_data, " again, if you can. A promotion can lose the newest writes.")
   if runbooks(c).repair then return start or nil, true end
   return (start and start .. " " or "") .. "To promote " .. c.best .. ", write a runbook with 'promotes', and name it under " ..
     "'repair' in the site."

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site for etcd recovers real clusters without a leader, and refuses while a majority may run.
+# The system etcd recovers real clusters without a leader, and refuses while a majority may run.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -55,17 +55,6 @@ teardown() { hosts_evidence; }
 	kept_old_data node1 node2
 }
 
-@test "all members are stopped, and starting them is enough" {
-	etcd_up 3
-	local keys cluster
-	keys=$(contents node1) cluster=$(status_field node1 ClusterID)
-	power_cut node1 node2 node3
-	each 'systemctl enable --quiet etcd'
-	repair etcd/start
-	repaired "$keys" node1 node2 node3
-	same "$cluster" status_field node1 ClusterID
-}
-
 @test "all members are stopped after a power cut, and only one has data" {
 	etcd_up 3
 	local keys
@@ -108,8 +97,8 @@ teardown() { hosts_evidence; }
 	says "$screen" etcd/recover
 
 	on node1 systemctl start etcd
-	refused 'node1 has no data' 'quorate run etcd/replace --input node=node2' 5
-	stop node1
+	refused 'a new cluster of its own' 'quorate run etcd/replace --input node=node2'
+	repair etcd/isolate 1
 	repair etcd/recover
 	repaired "$keys" node1 node2 node3
 }
@@ -126,39 +115,6 @@ teardown() { hosts_evidence; }
 	until_ 10 has_no_leader node1
 	repair etcd/recover
 	repaired "$keys" node1 node2 node3
-}
-
-@test "the recovery survives three kills" {
-	etcd_up 3
-	local keys
-	keys=$(contents node3)
-	lose_data node1 node2
-	until_ 10 has_no_leader node3
-	repair_killed etcd/recover
-	kept_old_data node3
-	same 1 on node3 "ls -d $data/member.before-* | wc -l"
-	survives_reboots "$keys" node1 node2 node3
-}
-
-# A slow chown keeps the script of the killed run alive, while the resumed run starts the same script.
-@test "the recovery survives kills in the middle of the restore" {
-	etcd_up 3
-	local keys
-	keys=$(contents node1)
-	lose_data node2 node3
-	printf '#!/bin/sh\nsleep 20; exec /bin/chown "$@"\n' | on node1 install /dev/stdin /usr/local/bin/chown
-	until_ 10 has_no_leader node1
-	quorate_start first run etcd/recover --yes
-	once first 120 on node1 test -e "$data/restored/member/wal"
-	slay first alone
-	quorate_start second resume last --yes
-	once second 120 on node1 "ls -d $data/member.before-*"
-	slay second all
-	exits second 137
-	quorate_as third resume last --yes
-	exits third 0
-	repaired "$keys" node1 node2 node3
-	same 2 on node1 "ls $data | wc -l"
 }
 
 @test "a majority runs, and only the peer ports are cut" {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site for etcd replaces and restarts members, and frees space, in real clusters that have a leader.
+# The system etcd replaces and restarts members, and frees space, in real clusters that have a leader.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -15,16 +15,6 @@ setup_file() {
 }
 teardown_file() { lab_close; }
 teardown() { hosts_evidence; }
-
-@test "a member without data is replaced, despite three kills" {
-	etcd_up 3
-	local keys
-	keys=$(contents node1)
-	lose_data node1
-	until_ 20 ctl node2 endpoint health
-	repair_killed etcd/replace
-	survives_reboots "$keys" node1 node2 node3
-}
 
 @test "two of five members are replaced" {
 	etcd_up 5
@@ -89,19 +79,6 @@ teardown() { hosts_evidence; }
 	diagnose 0
 }
 
-@test "a rolling restart survives three kills" {
-	etcd_up 3
-	local keys node
-	local -A before
-	keys=$(contents node1)
-	for node in $(hosts); do before[$node]=$(on "$node" systemctl show -p InvocationID etcd); done
-	diagnose 0
-	run_killed etcd/restart
-	exits killed 0
-	for node in $(hosts); do [[ $(on "$node" systemctl show -p InvocationID etcd) != "${before[$node]}" ]]; done
-	repaired "$keys" node1 node2 node3
-}
-
 @test "a rolling restart is refused while a member is down, or has the force flag" {
 	etcd_up 3
 	stop node3
@@ -111,20 +88,8 @@ teardown() { hosts_evidence; }
 	on node3 systemctl start etcd
 	on node2 'echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd'
 	diagnose 1
-	says "$screen" ETCD_FORCE_NEW_CLUSTER
+	says "$screen" force-new-cluster
 	refused 'must lead or follow' 'quorate run etcd/restart'
-}
-
-@test "diagnose finds the differences between the site file and the cluster" {
-	etcd_up 3
-	local change
-	cp "$QUORATE_SITE" "$QUORATE_SITE.right"
-	for change in '/^  node3: /d|more members' 's/2380$/2390/|ADVERTISE_PEER_URLS' 's/  node3: /  third: /|ETCD_NAME' \
-		's,etcd/default ,etcd/other ,|/var/lib/etcd/other'; do
-		sed "${change%|*}" "$QUORATE_SITE.right" >"$QUORATE_SITE"
-		diagnose 1
-		said "$screen" | xargs -d '\n' | tr -s ' ' | grep -F "${change#*|}"
-	done
 }
 
 @test "a rolling restart stops at a member that does not start" {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# etcd.bash: a real etcd for the example site runbooks/examples/etcd. Load it after scenario, hosts, journey and crash.
+# etcd.bash: a real etcd for the system runbooks/etcd. Load it after scenario, hosts, journey and crash.
 # The functions read the state of the cluster with etcdctl, never with quorate.
 #
 # QUORATE_LAB_PRODUCTS=etcd-3.5 selects the newest 3.5 of tests/etcd/servers. The default is the machine's own etcd.
@@ -19,7 +19,7 @@ etcd_prepare() {
 	lab_claim "$QUORATE"
 }
 
-# etcd_up COUNT [SETTING...]: starts a new lab with a cluster, writes 20 keys, and gives the operator the example site.
+# etcd_up COUNT [SETTING...]: starts a new lab with a cluster, writes 20 keys, and gives the operator a site.
 etcd_up() {
 	local node members=
 	lab_need
@@ -28,7 +28,7 @@ etcd_up() {
 	for node in $(hosts); do members+=,$node=$(peer_of "$node"); done
 	for node in $(hosts); do etcd_install "$node" "ETCD_INITIAL_CLUSTER=${members#,}" "${@:2}"; done
 	each 'systemctl enable --quiet --now --no-block etcd'
-	copy_example
+	write_site
 	until_ 30 ctl node1 endpoint health --cluster
 	put node1 first 20
 }
@@ -71,15 +71,10 @@ etcd_install() {
 	[[ -z ${scheme-} ]] || install_tls "$1"
 }
 
-# The operator changes only the nodes and the TLS settings. The journal is where crash.bash expects it.
-copy_example() {
-	local node
+# The site names only the machines and the system. The journal is where crash.bash expects it.
+write_site() {
 	export QUORATE_SITE=$QUORATE_LAB/site.yaml
-	cp -r "$root/runbooks/examples/etcd/runbooks" "$QUORATE_LAB"
-	for node in $(hosts); do echo "  $node: { $(site_node "$node"), groups: [etcd], become: true }"; done |
-		sed -e '/^nodes:/r /dev/stdin' -e '/^  etcd[0-9]: /d' -e '$a store: "sqlite:journal.db"' \
-			"$root/runbooks/examples/etcd/site.yaml" >"$QUORATE_SITE"
-	[[ -z ${scheme-} ]] || sed -i 's/# ETCDCTL_/ETCDCTL_/; s/: http\b/: https/' "$QUORATE_SITE"
+	echo 'clusters: { etcd: { system: etcd, members: "${{ site.groups.hosts }}" } }' >>"$QUORATE_SITE"
 	new_desk
 }
 
@@ -169,6 +164,15 @@ lose_data() {
 cut_peers() { on "$1" 'for end in d s; do iptables -A INPUT -p tcp --${end}port 2380 -j DROP; done'; }
 heal_peers() { on "$1" iptables -F; }
 
+# flags_only NODE: moves all options into a unit in /etc, and gives the member another name and folder.
+flags_only() {
+	on "$1" 'sed -n "s/\"//g; s/^ETCD_//p" /etc/default/etcd' | awk -F = -v name="m-$1" '
+		BEGIN { printf "[Service]\nType=notify\nExecStart=/usr/bin/etcd --name %s --data-dir /srv/kv", name }
+		{ flag = tolower($1); gsub("_", "-", flag); sub(/^[^=]*=/, ""); gsub("node", "m-node"); printf " \\\n  --%s %s", flag, $0 }
+		END { print "\n[Install]\nWantedBy=multi-user.target" }' | on "$1" 'cat >/etc/systemd/system/kv.service'
+	on "$1" 'systemctl disable --quiet --now etcd; systemctl enable --quiet --now --no-block kv'
+}
+
 # fill NODE: overwrites a large value until etcd raises the alarm NOSPACE.
 fill() {
 	while head -c 400000 /dev/zero | tr '\0' x | ctl "$1" put filler; do :; done >/dev/null 2>&1
@@ -183,12 +187,12 @@ diagnose() {
 	exits "$screen" "$1"
 }
 
-# repair RUNBOOK: follows the commands from the diagnosis on. The last one must run RUNBOOK, and no fault may remain.
+# repair RUNBOOK [STATUS]: follows the commands from the diagnosis on. The last one must run RUNBOOK. Then diagnose has STATUS or 0.
 repair() {
 	diagnose 1
 	follow '^quorate run'
 	same "$1" last_runbook
-	diagnose 0
+	diagnose "${2:-0}"
 }
 last_runbook() { newest | head -n 1 | jq -r .runbook; }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The example site for etcd recovers a real cluster. The operator types only the commands that quorate prints.
+# The system etcd recovers a real cluster. The operator types only the commands that quorate prints.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -17,7 +17,7 @@ teardown() { hosts_evidence; }
 
 @test "two of three members have lost their data" {
 	etcd_up 3
-	sed -i 's/^    kind: majority/&\n    confirm: 2s/' "$QUORATE_SITE" # the long set uses the default
+	sed -i 's/system: etcd,/& confirm: 2s,/' "$QUORATE_SITE" # the long set uses the default
 	local keys cluster
 	lose_data node1 node3
 	until_ 10 has_no_leader node2

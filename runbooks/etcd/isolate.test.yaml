@@ -1,0 +1,13 @@
+world: worlds/healthy.yaml
+set: { etcd.members.etcd3.role: leading, etcd.members.etcd3.value.stray: true }
+unreachable:
+  "isolate: list empty": the precondition needs a member
+cases:
+  - name: only the member with the new cluster stops
+    expect: { order: [fence, empty], never: ["isolate[etcd1]"], state: cluster.leader == "etcd1" }
+  - name: a person chooses between two leaders with real data
+    set: { etcd.members.etcd3.value.stray: false }
+    expect: { verdict: refused, message: choose the one that stays }
+  - name: a failure stops the run
+    fail_each: [fence, empty]
+    expect: { exit: 1 }

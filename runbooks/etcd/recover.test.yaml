@@ -1,0 +1,73 @@
+world: worlds/healthy.yaml
+# etcd1 and etcd3 have lost their data.
+set:
+  etcd.members.etcd1.role: down
+  etcd.members.etcd1.position: 0
+  etcd.members.etcd2.role: alone
+  etcd.members.etcd2.position: 7
+  etcd.members.etcd3.role: down
+  etcd.members.etcd3.position: 0
+cases:
+  - name: the survivor is restored, and the others join as learners
+    expect:
+      order: [fence, restore, disarm, add, empty, start, vote, hash]
+      never: ["fence[etcd2]"]
+      state: state.etcd.leader == "etcd2" and count(state.etcd.following) == 2
+  - name: a machine that quorate cannot reach needs an attestation
+    set: { etcd.members.etcd3.unreachable: true }
+    expect: { exit: 5, never: [restore] }
+  - name: an attested machine does not join
+    set: { etcd.members.etcd1.unreachable: true }
+    attest: [etcd1]
+    expect:
+      exit: 11
+      order: ["fence[etcd3]", restore, "join[etcd3]"]
+      never: ["join[etcd1]"]
+      fix: { runbook: etcd/replace, inputs: { node: etcd1 } }
+  - name: a majority runs behind a partition
+    set: { etcd.members.etcd1.role: leading, etcd.members.etcd3.role: following }
+    expect: { verdict: refused, message: has a leader }
+  - name: a majority runs, but its members cannot reach each other
+    set: { etcd.members.etcd1.role: alone, etcd.members.etcd1.position: 7 }
+    expect: { verdict: refused, message: Repair the network }
+  - name: a member that refuses the login may lead
+    set: { etcd.members.etcd1.role: unknown }
+    expect: { verdict: refused, rule: etcd.unknown_member }
+  - name: a stopped member with data is started first
+    set: { etcd.members.etcd1.position: 7 }
+    expect: { verdict: refused, fix: { runbook: etcd/start } }
+  - name: a member that does not start can be the survivor
+    set: { etcd.members.etcd1.position: 9 }
+    inputs: { started: true }
+    expect: { order: ["fence[etcd2]", restore], state: state.etcd.leader == "etcd1" }
+  - name: the survivor must not be behind
+    set: { etcd.members.etcd1.position: 9 }
+    inputs: { started: true, survivor: etcd2 }
+    expect: { verdict: refused, rule: etcd.behind }
+  - name: a failure stops the run before the next member
+    fail_each: [fence, restore, disarm, tidy, add, empty, start, vote]
+    expect: { exit: 1, never: ["join[etcd3]"] }
+  - name: different data at the end is a failure
+    mock: { hash: { status: 1 } }
+    expect: { exit: 1, order: [hash] }
+  - name: the survivor is the only machine
+    set:
+      etcd.members.etcd2.role: down
+      etcd.members.etcd1: &gone { role: down, unreachable: true }
+      etcd.members.etcd3: *gone
+    attest: [etcd1, etcd3]
+    inputs: { started: true }
+    expect: { exit: 11, order: [restore, hash], never: [add] }
+  - name: two members whose data cannot be read may have the newest writes
+    set:
+      etcd.members.etcd1.role: down
+      etcd.members.etcd1.position: null
+      etcd.members.etcd3.role: down
+      etcd.members.etcd3.position: null
+    expect: { exit: 5, message: can have the newest writes, never: [restore] }
+  - name: no member has data
+    set: { etcd.members.etcd2.role: down, etcd.members.etcd2.position: null }
+    expect: { verdict: refused, message: restore a backup }
+  - name: an old etcd restores without a higher revision
+    set: { etcd.members.etcd2.value.keeps_revision: true }
+    expect: { order: [restore, hash] }

@@ -1,0 +1,46 @@
+world: worlds/healthy.yaml
+inputs: { node: etcd3 }
+mock:
+  state.peers: { status: 0 }
+cases:
+  - name: the member leaves the list before it joins
+    set: { etcd.members.etcd3.role: down }
+    expect: { order: [stop, remove, add, empty, start, vote, hash] }
+  - name: the leader can be replaced
+    inputs: { node: etcd1 }
+    expect: { order: [remove, vote], state: count(state.etcd.following) == 2 }
+  - name: the majority must stay
+    set: { etcd.members.etcd2.role: down }
+    expect: { verdict: refused, rule: etcd.availability }
+  - name: without a leader, the recovery is next
+    set: { etcd.members.etcd1.role: down, etcd.members.etcd2.role: alone }
+    expect: { verdict: refused, fix: { runbook: etcd/recover } }
+  - name: each member must be readable
+    set: { etcd.members.etcd2.role: unknown }
+    expect: { verdict: refused, message: cannot read etcd2 }
+  - name: a member behind a partition keeps its data
+    set: { etcd.members.etcd3.role: alone }
+    mock: { state.peers: { status: 124 } }
+    expect: { verdict: refused, message: Repair the network }
+  - name: the old data stays until the member is a learner
+    fail_each: [stop, remove, add]
+    expect: { exit: 1, never: [empty] }
+  - name: different data at the end is a failure
+    mock: { hash: { status: 1 } }
+    expect: { exit: 1, order: [hash] }
+  - name: a learner that does not work gets no vote
+    fail_each: [empty, start, vote]
+    expect: { exit: 1, never: [hash] }
+  - name: no member is removed without a leader
+    happen: { leader: { etcd.members.etcd1.role: alone, etcd.members.etcd2.role: alone } }
+    expect: { exit: 1, never: [remove] }
+  - name: the only survivor does not join an empty cluster
+    set: { etcd.members.etcd3.role: alone, etcd.members.etcd3.position: 5000 }
+    expect: { exit: 5, message: a discard is missing, never: [stop] }
+  - name: the operator can give up the newer data
+    set: { etcd.members.etcd3.role: alone, etcd.members.etcd3.position: 5000 }
+    inputs: { node: etcd3 }
+    discard: [etcd3]
+  - name: a member with a cluster of its own is stopped first
+    set: { etcd.members.etcd1.value.stray: true }
+    expect: { verdict: refused, fix: { runbook: etcd/isolate } }

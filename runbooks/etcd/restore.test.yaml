@@ -1,0 +1,56 @@
+world: worlds/healthy.yaml
+set:
+  etcd.members.etcd1.role: down
+  etcd.members.etcd1.position: 0
+  etcd.members.etcd2.role: down
+  etcd.members.etcd2.position: 0
+  etcd.members.etcd3.role: down
+  etcd.members.etcd3.position: 0
+mock:
+  state.backup: { stdout: "/backups/etcd.db\n5\n" }
+cases:
+  - name: the newest backup is checked before any member stops
+    expect:
+      order: [send, check, fence, restore, "join[etcd2]", "join[etcd3]", hash]
+      state: count(cluster.following) == 2
+  - name: a damaged backup changes no member
+    fail_each: [folder, send, check]
+    expect: { exit: 1, never: [fence, restore] }
+  - name: a member with data is kept
+    set: { etcd.members.etcd2.position: 7 }
+    expect: { verdict: refused, message: A member has data }
+  - name: an empty cluster with a leader stops first
+    set: { etcd.members.etcd1.role: leading, etcd.members.etcd2.role: following }
+    expect: { order: ["stop[etcd2]", "stop[etcd1]", restore] }
+  - name: a member that does not stop ends the run
+    set: { etcd.members.etcd1.role: leading, etcd.members.etcd2.role: following }
+    fail: { stop: failed }
+    expect: { exit: 1, never: [restore] }
+  - name: no machine can be reached
+    set:
+      etcd.members.etcd1.role: down
+      etcd.members.etcd1.unreachable: true
+      etcd.members.etcd1.position: null
+      etcd.members.etcd2.role: down
+      etcd.members.etcd2.unreachable: true
+      etcd.members.etcd2.position: null
+      etcd.members.etcd3.role: down
+      etcd.members.etcd3.unreachable: true
+      etcd.members.etcd3.position: null
+    expect: { verdict: refused, message: reaches no machine }
+  - name: there is no backup
+    mock: { state.backup: { stdout: "" } }
+    expect: { verdict: refused, message: has no backup }
+  - name: an old backup needs a decision
+    mock: { state.backup: { stdout: "/backups/etcd.db\n750\n" } }
+    expect: { verdict: refused, message: 31 days old }
+  - name: a later failure stops the run
+    fail_each: [fence, restore, disarm, tidy, add, empty, start, vote]
+    expect: { exit: 1, never: ["join[etcd3]"] }
+  - name: different data at the end is a failure
+    mock: { hash: { status: 1 } }
+    expect: { exit: 1, order: [hash] }
+  - name: only one machine is left
+    set: { etcd.members.etcd2.unreachable: true, etcd.members.etcd3.unreachable: true }
+    attest: [etcd2, etcd3]
+    expect: { exit: 11, order: [restore, hash], never: [add] }

@@ -1,0 +1,50 @@
+world: worlds/healthy.yaml
+set:
+  etcd.members.etcd1.role: down
+  etcd.members.etcd1.position: 7
+  etcd.members.etcd2.role: down
+  etcd.members.etcd2.position: 7
+  etcd.members.etcd3.role: down
+  etcd.members.etcd3.position: 0
+unreachable:
+  "start: list empty": the precondition needs a member
+cases:
+  - name: the members with data start, and elect a leader
+    happen: { leader: { etcd.members.etcd1.role: leading, etcd.members.etcd2.role: following } }
+    expect: { order: ["start[etcd1]", "start[etcd2]", hash], never: ["start[etcd3]"] }
+  - name: without a leader, the recovery is next
+    fail: { "start[etcd1]": failed }
+    expect:
+      exit: 11
+      order: ["start[etcd2]"]
+      fix: { runbook: etcd/recover, inputs: { started: true } }
+  - name: a member that a recovery has replaced stays stopped
+    set:
+      etcd.members.etcd2.role: down
+      etcd.members.etcd2.position: 9
+      etcd.members.etcd2.memory: { replaced: {} }
+    expect: { exit: 11, order: ["start[etcd1]"], never: ["start[etcd2]"] }
+  - name: no member starts beside a leader that has removed it
+    set: { etcd.members.etcd3.role: leading, etcd.members.etcd3.value.peers: [] }
+    expect: { verdict: refused, message: No stopped member }
+  - name: a member of the leader's list starts, and is replaced if that fails
+    set: { etcd.members.etcd1.role: leading, etcd.members.etcd3.role: following }
+    inputs: { node: etcd2 }
+    expect: { exit: 11, order: ["start[etcd2]"], fix: { runbook: etcd/replace } }
+  - name: no member starts beside two leaders
+    set: { etcd.members.etcd1.role: leading, etcd.members.etcd3.role: leading }
+    expect: { verdict: refused, message: Two members lead }
+  - name: a fenced member stays stopped
+    set: { etcd.members.etcd2.value.fenced: true }
+    expect: { exit: 11, never: ["start[etcd2]"] }
+  - name: different data at the end is a failure
+    mock: { hash: { status: 1 } }
+    happen: { leader: { etcd.members.etcd1.role: leading, etcd.members.etcd2.role: following } }
+    expect: { exit: 1, order: [hash] }
+  - name: no member has data
+    set:
+      etcd.members.etcd1.role: down
+      etcd.members.etcd1.position: null
+      etcd.members.etcd2.role: down
+      etcd.members.etcd2.position: null
+    expect: { verdict: refused, message: No stopped member }

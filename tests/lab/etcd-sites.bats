@@ -1,0 +1,89 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The system etcd on other installations: with a password, with flags in its own unit, and under another manager.
+
+bats_require_minimum_version 1.5.0
+load scenario
+load hosts
+load journey
+load crash
+load etcd
+
+setup_file() {
+	etcd_prepare
+}
+teardown_file() { lab_close; }
+teardown() { hosts_evidence; }
+
+with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
+
+@test "a cluster with a password recovers, and no argument list has the password" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	ctl node1 user add root:sesame-4711
+	ctl node1 user grant-role root root
+	ctl node1 auth enable
+	client_env=ETCDCTL_USER=root:sesame-4711
+	diagnose 1
+	says "$screen" 'needs a login'
+	echo wrong-word >"$QUORATE_LAB/password"
+	with "password: { from: 'file:$QUORATE_LAB/password' }"
+	diagnose 1
+	says "$screen" 'rejects'
+	echo sesame-4711 >"$QUORATE_LAB/password"
+	on node1 'cp /usr/bin/etcdctl /usr/bin/real-etcdctl'
+	printf '#!/bin/sh\necho "$*" >>/var/tmp/arguments; exec real-etcdctl "$@"\n' | on node1 install /dev/stdin /usr/bin/etcdctl
+	lose_data node2 node3
+	until_ 10 on node1 'curl -s localhost:2379/metrics | grep -x "etcd_server_has_leader 0"'
+	repair etcd/recover
+	repaired "$keys" node1 node2 node3
+	on node1 'grep -q "member add" /var/tmp/arguments && ! grep sesame /var/tmp/arguments'
+}
+
+@test "a unit with flags, other member names and a mask recovers" {
+	etcd_up 3
+	local keys node
+	stop node1 node2 node3
+	for node in $(hosts); do flags_only "$node"; done
+	with 'unit: kv'
+	until_ 30 put node1 second 5
+	keys=$(contents node1)
+	for node in node2 node3; do on "$node" 'systemctl stop kv; rm -r /srv/kv'; done
+	on node3 'mv /etc/systemd/system/kv.service /lib/systemd/system; systemctl mask kv'
+	until_ 10 has_no_leader node1
+	repair etcd/recover
+	for node in $(hosts); do
+		same "$keys" contents "$node"
+		on "$node" 'systemctl cat kv | grep -e "--initial-cluster-state existing"'
+	done
+	ctl node1 member list | grep m-node3
+}
+
+@test "diagnose reports a member that the site lacks, and another manager" {
+	etcd_up 3
+	on node2 mkdir -p /var/lib/rancher/k3s/server/db/etcd
+	type_in 'quorate diagnose'
+	says "$screen" k3s
+	on node2 rm -r /var/lib/rancher
+	sed -i '/^  node3: /d' "$QUORATE_SITE"
+	diagnose 1
+	said "$screen" | xargs -d '\n' | tr -s ' ' | grep 'more members'
+}
+
+@test "a damaged backup changes no member, and a backup can replace a working cluster" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	with "backups: $QUORATE_LAB/backups"
+	type_in 'quorate run etcd/backup'
+	exits "$screen" 0
+	put node1 later 5
+	head -c 20000 "$QUORATE_LAB"/backups/*.db >"$QUORATE_LAB/cut.db"
+	refused 'A member has data' 'quorate run etcd/restore'
+	local restore='quorate run etcd/restore --input overwrite=true --input node=node1 --discard node2,node3'
+	refused 'backup is damaged' "$restore --input file=$QUORATE_LAB/cut.db" 1
+	type_in "$restore"
+	exits "$screen" 0
+	repaired "$keys" node1 node2 node3
+}
