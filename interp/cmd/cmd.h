@@ -25,6 +25,18 @@ void correct_ends(struct app *c, struct event **events, size_t n);
  * run. */
 int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct event *const *events, size_t n, struct asker *asker, const char **ret_how);
 
+/* ---- diagnose.c ---- */
+
+/* Returns {parts, fault, advice, fix}, or NULL with an error. parts: a list of {title, drawing} for the observed parts. fault: the
+ * first fault; absent if there is none. fix: the accepted repair of this fault; absent if there is none. */
+const struct val *diagnose_summary(struct app *c, bool has_drawings);
+
+/* ---- drill/find.c ---- */
+
+struct drill_file;
+/* Reads and checks a drill file (drill_read). *ret_rb: its runbook, or NULL. */
+bool drill_load(struct app *c, const char *name, bool checks_syntax, struct drill_file *ret, const struct runbook **ret_rb);
+
 /* ---- the commands ---- */
 
 int cmd_export(struct app *c);
@@ -41,6 +53,7 @@ int cmd_rehearse(struct app *c);
 int cmd_resume(struct app *c);
 int cmd_undo(struct app *c);
 int cmd_test(struct app *c);
+int cmd_drill(struct app *c);
 int cmd_capture(struct app *c);
 /* Writes a world file with the state after a rehearsal. */
 bool capture_save(struct app *c, const char *path);

@@ -39,10 +39,14 @@ const struct command_info command_infos[] = {
                                      "needs no access to the cluster.",
      LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER | OPT_LIVE | OPT_STORE | OPT_VERBOSE, 0, -1, cmd_check},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
-     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
+     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_SAVE_WORLD | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
                                       "reached.",
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
+    {"drill", "[DIR|FILE|RUNBOOK...] --site FILE",
+     "Break a disposable site, run the real runbooks, and verify the result. Without a name, run the drills of the site's library "
+     "and of its systems. See quorate doc drill.",
+     LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_YES | OPT_STORE | OPT_CLUSTER | OPT_SEED | OPT_DRILL, 0, -1, cmd_drill},
     {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate "
                              "leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
@@ -100,8 +104,11 @@ const struct option_info option_infos[] = {
      "maximum time for the exploration, in seconds on a machine of average speed (default 10)"},
     {"accept-risk", 0, "RULE", OPT_EXPLORE, KIND_WORDS, offsetof(struct options, accept_risk),
      "accept a plan that can break this rule (recorded in the journal)"},
-    {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed), "the seed for the random numbers of a rehearsal"},
-    {"save-world", 0, "FILE", OPT_SEED, KIND_TEXT, offsetof(struct options, save_world), "after the rehearsal, write the simulated cluster to this world file"},
+    {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed), "the seed for the random numbers of a rehearsal, or for --crashes"},
+    {"crashes", 0, "N|all", OPT_DRILL, KIND_TEXT, offsetof(struct options, crashes),
+     "repeat each case, kill its run at N records of the journal, and resume it. Each repeatable step also runs twice"},
+    {"case", 0, "TEXT", OPT_DRILL, KIND_TEXT, offsetof(struct options, only_case), "only the cases with this text in their names"},
+    {"save-world", 0, "FILE", OPT_SAVE_WORLD, KIND_TEXT, offsetof(struct options, save_world), "after the rehearsal, write the simulated cluster to this world file"},
     {"fail", 0, "STEP[#N][:HOW]", OPT_INJECT, KIND_WORDS, offsetof(struct options, fail),
      "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
     {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},
@@ -139,6 +146,7 @@ static const struct {
 } outputs[] = {
     {"check", {"text", "json", "github", "sarif", "junit", "prometheus", NULL}},
     {"test", {"text", "tap", "junit", NULL}},
+    {"drill", {"text", "tap", "junit", "json", "html", NULL}},
     {"plan", {"text", "json", "html", "markdown", NULL}},
     {"rehearse", {"text", "json", "html", NULL}},
     {"report", {"markdown", "html", NULL}},

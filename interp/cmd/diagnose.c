@@ -351,26 +351,69 @@ static void omit_foreign_advice(struct app *c, struct diagnosis *d) {
     d->nadvice = n;
 }
 
-int cmd_diagnose(struct app *c) {
-    if (!app_language(c) || !app_world(c, false) || !credentials_for(c, NULL)) {
-        const int status = app_report(c);
-        return status ? status : EXIT_INVALID;
-    }
+/* Returns NULL after an error. The caller frees the vetter and d->seen.state. */
+static struct vetter *diagnose(struct app *c, struct diagnosis *d) {
+    if (!app_language(c) || !app_world(c, false) || !credentials_for(c, NULL))
+        return NULL;
     c->loader.cache = map_new(c->arena); /* vetting loads the runbooks again */
     const struct advisor *ad = advise_load(&c->loader);
     if (!c->opt.site && c->site->src) /* monitoring can pass the commands to a shell without $QUORATE_SITE */
         c->opt.site = c->site->src->name;
-    struct diagnosis d = {.seen = observe_all(c, ad, false)};
-    const struct advise_spec spec = {.state = d.seen.state, .site = c->site_val, .run = c->run_val, .parts = d.seen.decls,
-                                     .nparts = d.seen.n};
-    d.advice = advise_on(c->arena, ad, &spec, &d.nadvice);
-    omit_foreign_advice(c, &d);
-    d.found = findings_look(c->arena, &c->loader, d.seen.state, d.advice, d.nadvice, c->err);
+    *d = (struct diagnosis){.seen = observe_all(c, ad, false)};
+    const struct advise_spec spec = {.state = d->seen.state, .site = c->site_val, .run = c->run_val, .parts = d->seen.decls,
+                                     .nparts = d->seen.n};
+    d->advice = advise_on(c->arena, ad, &spec, &d->nadvice);
+    omit_foreign_advice(c, d);
+    d->found = findings_look(c->arena, &c->loader, d->seen.state, d->advice, d->nadvice, c->err);
     attest_note_attempts(c);
-    struct vetter *vetter = vetter_new(c, (struct vet_spec){.diagnosed = d.seen.state, .may_probe = true});
-    vet_findings(c->arena, vetter, &d.found);
-    d.first = findings_first(&d.found);
-    list_wrong(c, &d);
+    struct vetter *vetter = vetter_new(c, (struct vet_spec){.diagnosed = d->seen.state, .may_probe = true});
+    vet_findings(c->arena, vetter, &d->found);
+    d->first = findings_first(&d->found);
+    list_wrong(c, d);
+    return vetter;
+}
+
+static const struct val *list_parts(struct app *c, const struct diagnosis *d, bool has_drawings) {
+    struct val *parts = val_list_new(c->arena);
+    for (const struct seen *s = d->seen.parts; s < d->seen.parts + d->seen.n; s++) {
+        const struct val *drawing = has_drawings ? html_drawing(c, s->part.name, s->val) : NULL;
+        struct val *part = val_map_new(c->arena);
+        set_text(c->arena, part, "title", layer_name(c->lib, s->part.name));
+        if (drawing)
+            val_map_set(c->arena, part, "drawing", drawing);
+        if (s->how == SEEN_PROBED && !is_unneeded(d, s->part.name))
+            val_list_add(c->arena, parts, part);
+    }
+    return parts;
+}
+
+const struct val *diagnose_summary(struct app *c, bool has_drawings) {
+    struct arena *a = c->arena;
+    struct diagnosis d;
+    struct vetter *vetter = diagnose(c, &d);
+    if (!vetter)
+        return NULL;
+    struct val *m = val_map_new(a);
+    const struct finding *f = d.first && d.first->fault ? d.first : NULL;
+    val_map_set(a, m, "parts", list_parts(c, &d, has_drawings));
+    if (d.anything && val_len(d.wrong))
+        set_text(a, m, "fault", f ? f->what : arena_printf(a, "quorate cannot confirm %s", val_cstr(val_at(d.wrong, 0))));
+    if (f)
+        set_text(a, m, "advice", finding_advice(f).text);
+    if (f && f->is_accepted)
+        val_map_set(a, m, "fix", val_copy(a, f->repair));
+    vetter_free(vetter);
+    model_free(d.seen.state);
+    return m;
+}
+
+int cmd_diagnose(struct app *c) {
+    struct diagnosis d;
+    struct vetter *vetter = diagnose(c, &d);
+    if (!vetter) {
+        const int status = app_report(c);
+        return status ? status : EXIT_INVALID;
+    }
     if (d.seen.skipped)
         val_list_add(c->arena, d.found.unchecked, val_str(c->arena, d.seen.skipped));
     else if (!d.anything)

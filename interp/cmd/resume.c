@@ -3,6 +3,7 @@
 
 #include "run/record.h"
 #include "runbook/clusters.h"
+#include "session/drilled.h"
 #include "store/spool.h"
 #include "ui/out.h"
 #include "value/redacted.h"
@@ -294,6 +295,7 @@ static int go_on(struct app *c, struct taken *t, struct execution *e) {
     struct resume *resume = arena_new_of(c->arena, struct resume);
     *resume = (struct resume){.events = (const struct event *const *)t->events, .n = t->n, .done = ended_by_null(c->arena, &c->opt.done),
                                   .skip = ended_by_null(c->arena, &c->opt.skip), .retry = c->opt.retry, .undo = t->undo, .how = t->how,
+                                  .repeated = c->drill ? c->drill->repeated : NULL,
                                   .because = c->opt.because ? arena_printf(c->arena, "%s (%s)", c->opt.because, user ? user : "?") : NULL};
     e->plan = plan;
     e->state = t->p.state;

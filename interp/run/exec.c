@@ -247,6 +247,9 @@ static void commit(struct exec *x) {
         carry_out(c);
         return;
     }
+    for (struct screen **s = x->spec->screens; *s; s++)
+        for (size_t i = 0; (*s)->storing && i < c->nevents; i++)
+            (*s)->storing(*s, c->events[i], x->run);
     x->committing = true;
     x->spec->store->ops->append(x->spec->store, x->run->id, printed(x->scratch, c->events, c->nevents), c->nevents, committed, c);
 }

@@ -43,6 +43,7 @@ typedef void answer_fn(void *ud, bool yes, const char *how);
 struct screen {
     void (*event)(struct screen *s, const struct event *e, const struct run *r);
     void (*done)(struct screen *s, const struct run *r); /* called after the last event; may be NULL */
+    void (*storing)(struct screen *s, const struct event *e, const struct run *r); /* before the journal has e; may be NULL */
 };
 
 struct asker {
@@ -59,6 +60,7 @@ struct resume {
     bool retry;               /* retry the failed steps */
     bool undo;                /* roll the run back */
     const char *how;          /* for undo: how the operator approved the rollback, "--yes" or "terminal" */
+    const char *repeated;     /* for a drill: the path of a step whose command has ended. It counts as having no receipt */
     const char *because;      /* for skip: why the steps are skipped, and who decided this */
 };
 

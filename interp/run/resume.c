@@ -92,7 +92,8 @@ static void take_up(struct live *l) {
         return;
     }
     slot_hold(l);
-    if (l->item->claimed || !receipts_take_up(l, follow_or_break_off))
+    const char *repeated = l->x->spec->resume->repeated;
+    if (l->item->claimed || (repeated && !strcmp(repeated, l->item->path)) || !receipts_take_up(l, follow_or_break_off))
         follow_or_break_off(l);
 }
 

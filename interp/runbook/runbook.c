@@ -2,6 +2,7 @@
 
 #include "base/sha256.h"
 #include "runbook/clusters.h"
+#include "runbook/drill.h"
 #include "runbook/foreign.h"
 #include "runbook/system.h"
 #include "runbook/vars.h"
@@ -27,6 +28,8 @@ static const char *beside(const char *name) {
     for (size_t i = 0; i < sizeof tests / sizeof *tests; i++)
         if (n > strlen(tests[i]) && !strcmp(name + n - strlen(tests[i]), tests[i]))
             return "quorate reads files with this name as test files. Use quorate test";
+    if (drill_stem_len(name))
+        return "quorate reads files with this name as drills. Use quorate drill";
     const char *slash = strrchr(name, '/');
     const size_t dir = slash ? (size_t)(slash - name) : 0;
     const bool world = dir >= 6 && !memcmp(slash - 6, "worlds", 6) && (dir == 6 || slash[-7] == '/');
@@ -41,7 +44,7 @@ size_t runbook_names(struct loader *ld, const char *const **ret) {
     for (size_t i = 0; i < n; i++) {
         const char *name = files[i] + strlen("runbooks/");
         const size_t len = strlen(name) - strlen(".yaml");
-        if (beside(name) || strstr(name, ".drill.yaml") || system_is_file(ld, files[i]))
+        if (beside(name) || system_is_file(ld, files[i]))
             continue;
         names[k++] = arena_strndup(ld->arena, name, len);
     }
@@ -395,9 +398,10 @@ static bool load(struct loading ld, struct mark at, const struct runbook **ret) 
     }
     map_put(ld.loaded, key, ld.loaded);
     const struct diag *since = err->last;
-    const struct source *src = find_text(&ld, at);
-    const struct val *doc;
-    if (!src || !yaml_parse(l->arena, src, NULL, &doc, err)) {
+    const struct made_runbook *made = l->made && !strcmp(l->made->name, name) ? l->made : NULL;
+    const struct source *src = made ? made->src : find_text(&ld, at);
+    const struct val *doc = made ? made->doc : NULL;
+    if (!src || (!made && !yaml_parse(l->arena, src, NULL, &doc, err))) {
         if (src && outer)
             err_while(err, since, "while loading the runbook %s, which is used in %s:%u", name, at.src->name, at.line);
         return false;

@@ -198,6 +198,13 @@ struct here {
     bool (*has_file)(const char *path);    /* whether the file can be read */
 };
 
+/* A runbook that quorate has made from a part of another file. */
+struct made_runbook {
+    const char *name;
+    const struct source *src;
+    const struct val *doc;
+};
+
 /* The files and data that are needed to load and check a runbook. The loader does not own them. */
 struct loader {
     struct arena *arena;
@@ -208,6 +215,7 @@ struct loader {
     const struct here *here; /* NULL: programs and files are not checked, for example because the plan is for a world file */
     const char *cluster;     /* the cluster for which runbooks are loaded, as with --cluster; or NULL */
     bool takes_any_cluster;  /* if several clusters fit, a runbook gets the first */
+    const struct made_runbook *made; /* has priority over files with its name; or NULL */
     struct map *cache;       /* the loaded runbooks, by name; or NULL. A runbook in the cache is not checked again, even if `site` has changed */
     /* reads a script, or a runbook that is named by its path. Adds an error and returns NULL if it cannot. If read_file is NULL,
      * the loader reads the disk */

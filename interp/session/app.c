@@ -1,6 +1,7 @@
 #include "session/session.h"
 
 #include "session/credentials.h"
+#include "session/drilled.h"
 #include "session/step_files.h"
 #include "session/sudo.h"
 #include "session/embedded.h"
@@ -134,7 +135,8 @@ bool app_language(struct app *c) {
     c->sandbox = sandbox_new(NULL);
     c->lib = library_new(c->arena, c->sandbox, c->files);
     c->loader = (struct loader){.arena = c->arena, .sandbox = c->sandbox, .files = c->files, .lib = c->lib, .site = c->site,
-                                .read_file = c->commit ? git_read_file : NULL, .ud = c, .cluster = c->opt.cluster};
+                                .read_file = c->commit ? git_read_file : NULL, .ud = c, .cluster = c->opt.cluster,
+                                .made = c->drill ? c->drill->made : NULL};
     if (!c->site)
         return ok && check_cluster_option(c);
     const size_t errors = c->err->nerrors;

@@ -1,5 +1,6 @@
 #include "session/picture.h"
 #include "run/step_name.h"
+#include "session/drilled.h"
 #include "session/replan.h"
 #include "session/vet.h"
 
@@ -29,6 +30,8 @@ static const struct val *about(struct app *c, const struct runbook *rb) {
     val_map_set(c->arena, m, "yes", val_bool(c->arena, c->opt.yes));
     if (c->opt.because)
         val_map_set(c->arena, m, "because", val_str(c->arena, c->opt.because));
+    if (c->drill)
+        val_map_set(c->arena, m, "drill", c->drill->mark);
     const struct val *git = git_of(c, rb);
     if (git)
         val_map_set(c->arena, m, "git", git);
@@ -69,7 +72,10 @@ static bool answers_of(struct app *c, const struct runbook *rb, bool is_resumed,
             err_add(c->err, mark_none(), "usage", "--answer needs STEP=VALUE, not '%s'", word);
             return false;
         }
-        val_map_set(c->arena, answers, arena_strndup(c->arena, word, (size_t)(equals - word)), val_str(c->arena, equals + 1));
+        const char *name = arena_strndup(c->arena, word, (size_t)(equals - word));
+        const struct named_step *steps; /* a drill gives the same answers to each runbook that it follows */
+        if (!c->drill || step_name_resolve(c->arena, rb, name, true, mark_none(), &steps, err_new(c->arena)))
+            val_map_set(c->arena, answers, name, val_str(c->arena, equals + 1));
     }
     *ret = exec_answers_read(c->arena, rb, answers, c->err);
     return *ret && exec_answers_check(c->arena, rb, c->site, *ret, is_resumed, c->err);
@@ -90,7 +96,7 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
         buf_done(&b);
         return EXIT_REFUSED;
     }
-    if ((val_len(p->attests) || val_len(p->discards)) && !isatty(STDIN_FILENO)) {
+    if ((val_len(p->attests) || val_len(p->discards)) && !isatty(STDIN_FILENO) && !c->drill) {
         struct buf b = BUF_INIT;
         attest_refusal(p, c->site, next_command(c, p, word), style_for(stderr, c->opt.color), &b);
         out_buf(stderr, &b);
@@ -101,7 +107,10 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
 }
 
 struct asker *asker_of(struct app *c) {
-    return asker_new(c->arena, c->loop, c->opt.yes, c->opt.approve.items, c->opt.approve.n);
+    struct asker *asker = asker_new(c->arena, c->loop, c->opt.yes, c->opt.approve.items, c->opt.approve.n);
+    if (c->drill)
+        asker_set_drill(asker, c->drill->attest, c->drill->discard);
+    return asker;
 }
 
 int interrupted_before(struct app *c) {
@@ -156,7 +165,7 @@ int execute(struct app *c, struct execution *e) {
     if (!parallel_of(c, &parallel) || !answers_of(c, e->plan->rb, e->resume != NULL, &answers) ||
         !explore_options(c, &limits, &accepted))
         return EXIT_USAGE;
-    struct screen *screens[2] = {screen_for(c, e), NULL};
+    struct screen *screens[] = {screen_for(c, e), c->drill ? c->drill->screen : NULL, NULL};
     struct val *risks = val_list_new(c->arena);
     for (const char *const *rule = accepted; *rule; rule++)
         val_list_add(c->arena, risks, val_str(c->arena, *rule));

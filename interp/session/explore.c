@@ -1,4 +1,4 @@
-#include "session/session.h"
+#include "session/drilled.h"
 
 #include <stdlib.h>
 
@@ -17,10 +17,14 @@ static bool number_option(struct app *c, const char *name, const char *text, lon
 
 /* Returns the names of --accept-risk in *ret, ended by NULL. Adds an error for each name that is not a rule. */
 static bool accepted_rules(struct app *c, const char *const **ret) {
-    const size_t n = c->opt.accept_risk.n, before = c->err->nerrors;
+    const struct def *const *all = NULL;
+    size_t n = c->opt.accept_risk.n;
+    const size_t before = c->err->nerrors;
+    if (c->drill && c->drill->ignores_rules && !library_of_kind(c->lib, DEF_RULE, &all, &n, c->err))
+        return false;
     const char **names = arena_array(c->arena, const char *, n + 1);
     for (size_t i = 0; i < n; i++) {
-        names[i] = c->opt.accept_risk.items[i];
+        names[i] = all ? all[i]->name : c->opt.accept_risk.items[i];
         (void)library_get(c->lib, names[i], DEF_RULE, mark_none(), c->err);
     }
     *ret = names;

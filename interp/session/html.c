@@ -20,7 +20,7 @@ bool prints_html(const struct app *c) {
 }
 
 /* Calls the library's function PART.drawing. If the library does not have PART.drawing, a value with `members` and `quorum` is its own drawing. */
-static const struct val *describe_part(void *ud, const char *part, const struct val *value) {
+const struct val *html_drawing(void *ud, const char *part, const struct val *value) {
     struct app *c = ud;
     struct arena *a = c->arena;
     const char *name = arena_printf(a, "%s.drawing", part);
@@ -43,7 +43,7 @@ static const struct val *describe_part(void *ud, const char *part, const struct 
 }
 
 void html_print_plan(struct app *c, const struct plan *p, const char *command) {
-    struct canvas canvas = {.arena = c->arena, .describe = describe_part, .ud = c};
+    struct canvas canvas = {.arena = c->arena, .describe = html_drawing, .ud = c};
     const struct plan_words words = plan_words_of(c, p, command);
     struct buf b = BUF_INIT;
     html_render(embedded_files, html_plan(&canvas, p, c->site, &words, c->clock->wall_ms(c->clock)), &b);
@@ -65,7 +65,7 @@ static const struct val *find_kept(struct app *c, struct event *const *events, s
 }
 
 void html_print_report(struct app *c, struct event *const *events, size_t n) {
-    struct canvas canvas = {.arena = c->arena, .describe = describe_part, .ud = c};
+    struct canvas canvas = {.arena = c->arena, .describe = html_drawing, .ud = c};
     const struct history *h = history_read(&canvas, events, n);
     const struct val *kept = find_kept(c, events, n);
     const size_t max_bytes = bytes_per_step * (h->nattempts > min_steps ? h->nattempts : min_steps);

@@ -1,5 +1,6 @@
 #include "session/credentials.h"
 
+#include "session/drilled.h"
 #include "value/file.h"
 #include "value/yaml.h"
 
@@ -270,6 +271,11 @@ bool inputs_given(struct app *c, const struct runbook *rb, const struct val **re
     bool ok = true;
     if (c->site)
         take_map(c, &f, val_get(c->site->inputs, rb->name), "site");
+    for (size_t i = 0; c->drill && i < rb->ninputs; i++) {
+        const struct val *v = val_get(c->drill->inputs, rb->inputs[i].name);
+        if (v)
+            val_map_set(c->arena, f.given, rb->inputs[i].name, v);
+    }
     if (c->opt.inputs_file) {
         const struct val *v;
         if (!read_yaml(c, c->opt.inputs_file, &v))

@@ -1,7 +1,7 @@
-#include "session/session.h"
+#include "session/drilled.h"
 
 #include "runbook/system.h"
-#include "store/store.h"
+#include "store/none.h"
 #include "ui/out.h"
 
 #include <string.h>
@@ -48,6 +48,10 @@ bool journal_open(struct app *c, enum journal_use use, struct store **ret) {
     struct store_spec spec = {.loop = write ? c->loop : NULL, .read_only = !write, .note = on_note};
     spec.url = c->world ? "sqlite::memory:" : app_store(c, &spec.at);
     *ret = NULL;
+    if (c->drill && c->drill->is_beside) {
+        *ret = write ? store_none(c->arena, c->loop) : NULL;
+        return true;
+    }
     if ((!c->world && !access_of(c, &spec)) || !store_open_spec(c->arena, &spec, ret, c->err))
         return false;
     if (!*ret && use != JOURNAL_LOOK) {
@@ -68,6 +72,9 @@ struct store *journal_if_readable(struct app *c, const char **ret_why) {
 }
 
 bool run_is_of_site(const struct app *c, const struct event *first) {
+    const char *trial = val_get_str(drill_mark_of(first), "trial", NULL);
+    if (trial && (!c->drill || strcmp(trial, val_get_str(c->drill->mark, "trial", "")) != 0))
+        return false;
     return first && val_get_bool(first->data, "real", true) && !strcmp(val_get_str(first->data, "site", "local"), c->site->name);
 }
 

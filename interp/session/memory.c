@@ -72,7 +72,7 @@ void memory_open(struct app *c) {
 bool memory_begin(struct app *c, const struct execution *e, struct quorum_lock *members) {
     if (!c->runner->memory)
         return true;
-    memory_begin_run(c->runner->memory, e->run_id, members);
+    memory_begin_run(c->runner->memory, e->run_id, c->drill ? NULL : members); /* a drill leaves no facts on the members */
     return add_runs(c, e->store, c->err);
 }
 

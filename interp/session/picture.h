@@ -30,6 +30,8 @@ struct screen *screen_for(struct app *c, const struct execution *e);
 /* ---- html.c ---- */
 
 bool prints_html(const struct app *c);
+/* `describe` of a canvas (ui/html_figure.h). */
+const struct val *html_drawing(void *app, const char *part, const struct val *value);
 void html_print_plan(struct app *c, const struct plan *p, const char *command);
 void html_print_report(struct app *c, struct event *const *events, size_t n); /* n must be at least 1 */
 /* Returns a screen that prints the report when the run has ended. A rehearsal needs this screen, because a rehearsal does not save its journal. */

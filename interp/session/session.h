@@ -20,7 +20,7 @@ struct words { /* the values of an option that users can give several times */
 
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
-    const char *inventory, *example, *cluster;
+    const char *inventory, *example, *cluster, *crashes, *only_case;
     struct words inputs, attest, discard, limit, library, fail, event, accept_risk, approve, done, skip, answer;
     bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run, live;
 };
@@ -51,6 +51,8 @@ enum {
     OPT_DISCARD = 1 << 21,
     OPT_CLUSTER = 1 << 29,
     OPT_LIMIT = 1 << 28,
+    OPT_DRILL = 1 << 22,
+    OPT_SAVE_WORLD = 1 << 23,
     OPT_ANSWER = 1 << 24,
     OPT_LIVE = 1 << 25,
     OPT_BECAUSE = 1 << 27,
@@ -90,6 +92,7 @@ struct app {
     const struct val *world; /* the content of the world file of --world, or NULL */
     const struct val *site_val, *run_val; /* the values of `site` and `run` in expressions */
     const struct val *released; /* the locks that runs have released, as far as the members know (leftover.c); or NULL */
+    const struct drill_role *drill; /* NULL unless a drill has started this command (drilled.h) */
     bool never_asks;  /* the source `prompt` gives no value */
     bool interrupted; /* a signal has stopped the command before its run began */
     const struct plan_difference *difference; /* the result of plan --compare, or NULL */
@@ -207,7 +210,8 @@ const char *journal_others(struct app *c);
  * times and outcomes of the steps. */
 const struct runbook *runbook_then(struct app *c, const struct event *first);
 
-/* Whether the record is the first record of a real run of this site. first can be NULL. */
+/* Whether the record is the first record of a real run of this site. first can be NULL. The run of a drill counts only for the
+ * other runs of its case. */
 bool run_is_of_site(const struct app *c, const struct event *first);
 
 /* ---- memory.c ---- */

@@ -21,6 +21,7 @@ struct ui_asker {
     bool yes;
     const char *const *approved;
     size_t napproved;
+    const struct val *attest, *discard; /* see asker_set_drill */
     struct asking *first, **end; /* queue of questions for the terminal. The first question is on the terminal now */
     /* offered: the machines in the last question about attestations. named: the names that the user typed. Both are NULL before the first question about
      * attestations */
@@ -61,6 +62,12 @@ static void at_once_yes(void *ud) {
 static void at_once_approved(void *ud) {
     struct asking *k = ud;
     k->done(k->ud, true, "--approve");
+    free(k);
+}
+
+static void at_once_drilled(void *ud) {
+    struct asking *k = ud;
+    k->done(k->ud, true, "the drill");
     free(k);
 }
 
@@ -256,6 +263,10 @@ static void ask(struct asker *a, const struct question *q, answer_fn *done, void
         loop_timer(ui->loop, 0, has_yes ? at_once_yes : at_once_approved, k);
         return;
     }
+    if ((q->attest && names_has(ui->attest, q->attest)) || (q->discard && names_has(ui->discard, q->discard))) {
+        loop_timer(ui->loop, 0, at_once_drilled, k);
+        return;
+    }
     if (!isatty(STDIN_FILENO)) {
         loop_timer(ui->loop, 0, at_once_no, k);
         return;
@@ -277,6 +288,11 @@ struct asker *asker_new(struct arena *a, struct loop *l, bool yes, const char *c
     *ui = (struct ui_asker){.asker = {.ask = ask}, .arena = a, .loop = l, .yes = yes, .approved = approved, .napproved = n};
     ui->end = &ui->first;
     return &ui->asker;
+}
+
+void asker_set_drill(struct asker *a, const struct val *attest, const struct val *discard) {
+    ((struct ui_asker *)a)->attest = attest;
+    ((struct ui_asker *)a)->discard = discard;
 }
 
 /* Uses read(), because stdio would keep the secret in its buffer. During the input, the interrupt key ends the line and sends no signal. This function then

@@ -95,6 +95,10 @@ static void print_tap(const struct test_report *r, struct style style, struct bu
         const struct test_result *t = &r->results[i];
         buf_printf(out, "%sok %zu - %s: ", t->nfaults ? "not " : "", i + 1, t->runbook);
         tap_words(t->name, out);
+        if (t->skipped || t->remark) {
+            buf_adds(out, t->skipped ? " # SKIP " : "\n# ");
+            tap_words(t->skipped ? t->skipped : t->remark, out);
+        }
         buf_addc(out, '\n');
         if (t->nfaults) {
             buf_adds(out, "  ---\n  at: ");
@@ -136,6 +140,12 @@ static void junit_case(const struct test_result *t, struct buf *out) {
     xml_add(out, t->file);
     buf_printf(out, "\" line=\"%u\"", t->line);
     seconds(t->took_ms, out);
+    if (!t->nfaults && (t->skipped || t->remark)) {
+        buf_adds(out, t->skipped ? ">\n      <skipped message=\"" : ">\n      <system-out>");
+        xml_add(out, t->skipped ? t->skipped : t->remark);
+        buf_printf(out, "%s\n    </testcase>\n", t->skipped ? "\"/>" : "</system-out>");
+        return;
+    }
     if (!t->nfaults) {
         buf_adds(out, "/>\n");
         return;

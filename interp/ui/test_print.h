@@ -11,6 +11,8 @@ struct test_result {
     const char *const *faults; /* one line for each difference from the expectation. Without differences, the case has passed */
     size_t nfaults;
     int64_t took_ms;           /* in virtual time */
+    const char *skipped;       /* why a drill has skipped the case, or NULL */
+    const char *remark;        /* the figures of a drill, or NULL */
     const char *transcript;    /* only with --update */
 };
 

@@ -1,0 +1,201 @@
+#include "cmd/drill/drill.h"
+
+#include "lock/shell_wire.h"
+#include "session/unfinished.h"
+#include "ui/out.h"
+#include "value/json.h"
+#include "value/suggest.h"
+
+#include <string.h>
+#include <unistd.h>
+
+/* Keeps a drill away from production, and from other drills. */
+
+#define MARK_FILE "/etc/quorate/disposable"
+#define MARK_LABEL "quorate.disposable"
+
+enum { mark_timeout_ms = 30000 };
+
+/* ---- the marks ---- */
+
+struct mark_check {
+    struct app *app;
+    const char *node;
+    size_t *pending;
+};
+
+static struct diag *refuse(const struct mark_check *m, const char *why) {
+    return err_add(m->app->err, mark_none(), "not-disposable", "%s: %s", m->node, why);
+}
+
+static void refuse_unreached(const struct mark_check *m, const char *why) {
+    struct app *c = m->app;
+    const char *reset = drill_site_runbook(c->arena, c->site, "reset");
+    struct diag *d = refuse(m, arena_printf(c->arena, "quorate cannot read its mark: %s", why));
+    if (reset)
+        diag_hint(c->err, d, "if an earlier drill has left it off: %s", suggest(c->arena, "run", reset, NULL));
+}
+
+static void on_file(void *ud, const struct shell_result *r) {
+    const struct mark_check *m = ud;
+    struct app *c = m->app;
+    const struct process_result *p = &r->process;
+    const char *name = p->out.len ? p->out.data + strspn(p->out.data, " \t\r\n") : "";
+    size_t len = strlen(name);
+    while (len && strchr(" \t\r\n", name[len - 1]))
+        len--;
+    name = arena_strndup(c->arena, name, len);
+    --*m->pending;
+    if (p->error || p->timed_out || r->is_broken)
+        refuse_unreached(m, shell_wire_failure(c->arena, r));
+    else if (p->exit_status)
+        diag_hint(c->err, refuse(m, "it has no readable file " MARK_FILE),
+                  "only if a drill may destroy this machine, write '%s' into this file", c->site->name);
+    else if (strcmp(name, c->site->name) != 0)
+        refuse(m, arena_printf(c->arena, MARK_FILE " names the site '%.80s', not '%s'", name, c->site->name));
+}
+
+static void on_info(void *ud, const struct http_result *r) {
+    const struct mark_check *m = ud;
+    struct app *c = m->app;
+    const char *label = arena_printf(c->arena, MARK_LABEL "=%s", c->site->name);
+    const struct val *info = NULL;
+    --*m->pending;
+    if (r->status != 200 || !json_parse(c->arena, "the engine's answer", r->body, r->len, &info, err_new(c->arena)))
+        refuse_unreached(m, r->failure ? r->message : arena_printf(c->arena, "its engine answers with status %ld", r->status));
+    else if (!names_has(val_get(info, "Labels"), label))
+        diag_hint(c->err, refuse(m, arena_printf(c->arena, "its engine does not have the label %s", label)),
+                  "only if a drill may destroy this machine, add it to `labels` in daemon.json, and reload the engine");
+}
+
+static void check_marks(struct app *c) {
+    static const char *const argv[] = {"cat", MARK_FILE, NULL};
+    size_t pending = 0;
+    for (const struct site_node *n = c->site->nodes; n < c->site->nodes + c->site->nnodes; n++) {
+        struct mark_check *m = arena_new_of(c->arena, struct mark_check);
+        *m = (struct mark_check){.app = c, .node = n->name, .pending = &pending};
+        const struct process_spec process = {.argv = argv, .timeout_ms = mark_timeout_ms, .max_output = 4096, .ud = m};
+        pending += (size_t)(n->ssh != NULL) + (n->engines[0] != NULL);
+        if (n->ssh)
+            shell_start(c->task_world.shells, &(struct shell_spec){.node = n->name, .process = process, .done = on_file});
+        if (n->engines[0])
+            engines_call(c->engines, &(struct engine_call){.node = n->name, .method = "GET", .path = "/info",
+                                                           .timeout_ms = mark_timeout_ms, .done = on_info, .ud = m});
+    }
+    while (pending && loop_once(c->loop)) {
+    }
+}
+
+static void note_signal(void *ud, int signo) {
+    (void)signo;
+    ((struct app *)ud)->interrupted = true;
+}
+
+int guard_site(struct app *c) {
+    struct store *s;
+    if (!app_language(c) || !app_engines(c))
+        return app_report(c);
+    check_marks(c);
+    if (c->err->nerrors) {
+        (void)app_report(c);
+        return EXIT_REFUSED;
+    }
+    if (!journal_open(c, JOURNAL_WRITE, &s))
+        return app_report(c);
+    const bool is_alone = s->ops->own(s, arena_printf(c->arena, "drill-%s", store_site_id(c->arena, c->site->name)), c->err);
+    if (is_alone) {
+        loop_signals_end(c->loop, note_signal, c);
+        child_send_result(val_bool(c->arena, true));
+        loop_hold(c->loop);
+        while (!c->interrupted)
+            (void)loop_once(c->loop);
+        loop_release(c->loop);
+    }
+    s->ops->close(s);
+    return app_report(c);
+}
+
+/* ---- locks ---- */
+
+static const struct event *parsed(struct arena *a, const char *json) {
+    struct event *e;
+    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
+}
+
+static bool may_have_lock(struct app *c, struct store *s, const struct store_run *run) {
+    const struct event *first = parsed(c->arena, run->summary), *last = parsed(c->arena, run->last);
+    const struct store_owner *owner = NULL;
+    if (!drill_mark_of(first) || !last || strcmp(val_get_str(first->data, "site", ""), c->site->name) != 0)
+        return false;
+    if (last->type == EV_RUN_ENDED && !run_can_go_on((int)val_get_int(last->data, "exit", EXIT_JOURNAL)))
+        return false;
+    return !unfinished_is_abandoned(c->arena, run->id, last->at) &&
+           s->ops->owner(s, run->id, c->arena, &owner, err_new(c->arena)) && !owner;
+}
+
+/* A lock that stays makes the next run fail with its own message. */
+int guard_unlock(struct app *c) {
+    struct store *s = app_language(c) ? journal_if_readable(c, NULL) : NULL;
+    struct val *ids = val_list_new(c->arena);
+    struct store_run *runs;
+    size_t n = 0;
+    if (s && s->ops->runs(s, c->arena, &runs, &n, c->err))
+        for (size_t i = 0; i < n; i++)
+            if (may_have_lock(c, s, &runs[i]))
+                val_list_add(c->arena, ids, val_str(c->arena, runs[i].id));
+    if (s)
+        s->ops->close(s);
+    for (size_t i = 0; i < val_len(ids); i++) {
+        char *id = arena_strdup(c->arena, val_cstr(val_at(ids, i)));
+        struct app one = {.arena = c->arena, .err = err_new(c->arena), .opt = c->opt, .argc = 1, .argv = &id,
+                          .env_secrets = c->env_secrets, .never_asks = true};
+        if (cmd_unlock(&one) == EXIT_INVALID) /* no machine that answers has its lock */
+            unfinished_abandon(c, id);
+        app_close(&one);
+    }
+    return app_report(c);
+}
+
+/* ---- the question ---- */
+
+static void add_machine(struct arena *a, const struct site *site, const struct site_node *n, struct buf *b) {
+    const struct val *written = val_get(val_get(val_get(site->doc, "nodes"), n->name), "ssh");
+    struct buf way = BUF_INIT;
+    if (written)
+        val_show(written, &way, 200);
+    else
+        buf_adds(&way, n->engines[0] ? n->engines[0] : "no ssh and no engine, so quorate cannot check a mark");
+    const char *line = arena_printf(a, "  %-12s %s", n->name, way.data);
+    buf_add_visible(b, line, strlen(line));
+    buf_addc(b, '\n');
+    buf_done(&way);
+}
+
+int guard_confirm(struct drill *d) {
+    const struct site *site = d->app->site;
+    size_t ncases = 0;
+    for (const struct target *t = d->targets; t < d->targets + d->ntargets; t++)
+        for (size_t i = 0; i < t->file.ncases; i++)
+            ncases += drill_selects(d, &t->file.cases[i]);
+    struct buf b = BUF_INIT;
+    for (const struct site_node *n = site->nodes; n < site->nodes + site->nnodes; n++)
+        add_machine(d->arena, site, n, &b);
+    out_printf(stderr, "DRILL on %s: %zu case%s can break these machines, and destroy their data:\n", site->name, ncases,
+               ncases == 1 ? "" : "s");
+    out_buf(stderr, &b);
+    buf_done(&b);
+    if (d->app->opt.yes)
+        return 0;
+    char line[4097] = "";
+    if (isatty(STDIN_FILENO)) {
+        out_printf(stderr, "Type the name of the site, %s, to continue, or anything else to stop: ", site->name);
+        if (read(STDIN_FILENO, line, sizeof line - 1) <= 0)
+            out_adds(stderr, "\n");
+    }
+    line[strcspn(line, "\r\n")] = 0;
+    if (*line && !strcmp(line, site->name))
+        return 0;
+    out_printf(stderr, "quorate: the drill was not approved, so nothing was changed%s\n",
+               isatty(STDIN_FILENO) ? "" : ". Without a terminal, add --yes");
+    return drill_is_interrupted() ? EXIT_INTERRUPTED : EXIT_APPROVAL;
+}

@@ -1,0 +1,153 @@
+#include "cmd/drill/drill.h"
+
+#include "session/picture.h"
+#include "value/suggest.h"
+
+#include <string.h>
+
+/* The health of the site before, between and after the cases. */
+
+enum { reset_patience_ms = 5 * 60000, repair_patience_ms = 60000, pause_ms = 500, shown_lines = 15 };
+
+const struct val *drill_mark(struct drill *d, const char *part) {
+    struct val *mark = val_map_new(d->arena);
+    val_map_set(d->arena, mark, "id", val_str(d->arena, d->id));
+    val_map_set(d->arena, mark, "trial", val_printf(d->arena, "%s.%zu", d->id, d->ntrials));
+    val_map_set(d->arena, mark, "part", val_str(d->arena, part));
+    return mark;
+}
+
+/* ---- why a run has failed ---- */
+
+static const char *last_lines(struct arena *a, const char *text) {
+    const char *start = text + strlen(text);
+    while (start > text && start[-1] == '\n')
+        start--;
+    for (size_t lines = 0; start > text && (start[-1] != '\n' || ++lines < shown_lines);)
+        start--;
+    return *start ? arena_strdup(a, start) : NULL;
+}
+
+/* The output of the last attempt of a step. A resumed run can have its beginning in an earlier process. */
+static const char *output_of_step(struct arena *a, struct child *const *children, size_t n, const char *path) {
+    struct buf b = BUF_INIT;
+    for (size_t k = 0; k < n; k++)
+        for (size_t i = 0; i < children[k]->nevents; i++) {
+            const struct event *e = children[k]->events[i];
+            if (!e->path || strcmp(e->path, path) != 0)
+                continue;
+            if (e->type == EV_STARTED)
+                buf_clear(&b);
+            if (e->type == EV_LOG)
+                buf_printf(&b, "%s\n", val_get_str(e->data, "line", ""));
+            const struct val *outputs = e->type == EV_ACTED && !b.len ? val_get(e->data, "outputs") : NULL;
+            buf_printf(&b, "%s%s", val_get_str(outputs, "stdout", ""), val_get_str(outputs, "stderr", ""));
+        }
+    const char *text = last_lines(a, b.data);
+    buf_done(&b);
+    return text;
+}
+
+const char *run_failure(struct arena *a, struct child *const *children, size_t n, const char **ret_output) {
+    const struct child *k = children[n - 1];
+    const struct event *end = k->nevents && k->events[k->nevents - 1]->type == EV_RUN_ENDED ? k->events[k->nevents - 1] : NULL;
+    const char *step = end ? val_get_str(end->data, "step", NULL) : NULL;
+    for (size_t i = 0; k->spec.role.is_beside && i < k->nevents; i++) { /* the drill has ended this run */
+        const struct event *e = k->events[i];
+        if (e->type == EV_ACTED && outcome_of(val_get_str(e->data, "outcome", NULL)) == OUT_FAILED) {
+            *ret_output = output_of_step(a, children, n, e->path);
+            return arena_printf(a, "%s: %s", e->path, val_get_str(e->data, "message", ""));
+        }
+    }
+    *ret_output = step ? output_of_step(a, children, n, step) : end ? NULL : last_lines(a, k->output);
+    if (end)
+        return val_get_str(end->data, "message", "");
+    return k->status < 0 ? "a signal has ended quorate" : exits_text(k->status) ? exits_text(k->status) : "quorate has crashed";
+}
+
+/* ---- looks ---- */
+
+static int look(struct app *c) {
+    const struct val *summary = diagnose_summary(c, prints_html(c));
+    if (summary)
+        child_send_result(summary);
+    return summary ? EXIT_DONE : app_report(c);
+}
+
+const struct val *site_look(struct drill *d, struct arena *a, const struct val *mark) {
+    const struct child_spec spec = {.run = look, .opt = {.output = prints_html(d->app) ? "html" : NULL}, .role = {.mark = mark}};
+    const struct child *k = child_run(d, a, &spec);
+    struct val *failed = val_map_new(a);
+    const char *why = last_lines(a, k->output);
+    val_map_set(a, failed, "fault", val_printf(a, "diagnose has failed%s%s", why ? ": " : "", why ? why : ""));
+    return k->result ? k->result : failed;
+}
+
+const char *look_fault(const struct val *seen) {
+    return val_get_str(seen, "fault", NULL);
+}
+
+static bool wait_for_health(struct drill *d, int64_t patience_ms) {
+    const int64_t end = drill_now() + patience_ms;
+    for (d->seen = NULL; !d->seen && !drill_is_interrupted();) {
+        struct arena *a = arena_new();
+        const struct val *seen = site_look(d, a, drill_mark(d, "look"));
+        if (!drill_is_interrupted() && (!look_fault(seen) || drill_now() >= end))
+            d->seen = val_copy(d->arena, seen);
+        else
+            children_wait(d, pause_ms);
+        arena_free(a);
+    }
+    return d->seen && !look_fault(d->seen);
+}
+
+/* ---- before and after the cases ---- */
+
+static void unlock(struct drill *d) {
+    (void)child_run(d, d->arena, &(struct child_spec){.run = guard_unlock, .role = {.mark = drill_mark(d, "unlock")}});
+}
+
+bool site_prepare(struct drill *d) {
+    struct arena *a = d->arena;
+    const char *reset = drill_site_runbook(a, d->app->site, "reset"), *output;
+    d->ntrials++; /* from now on, the records of the last case count no longer */
+    if (d->is_fresh)
+        return true;
+    unlock(d);
+    if (reset && !drill_is_interrupted()) {
+        drill_show_activity(d, "reset");
+        d->has_begun = true;
+        d->seen = NULL;
+        struct child *k = child_run(d, a, &(struct child_spec){.run = cmd_run, .word = reset, .role = {.mark = drill_mark(d, "reset")}});
+        if (k->status && !drill_is_interrupted()) {
+            const char *why = run_failure(a, &k, 1, &output);
+            d->report.stop = arena_printf(a, "reset has failed: %s%s%s", why, output ? "\n" : "", output ? output : "");
+            return false;
+        }
+    }
+    drill_show_activity(d, "wait until the site is healthy");
+    d->is_fresh = wait_for_health(d, reset ? reset_patience_ms : d->has_begun ? repair_patience_ms : 0);
+    if (!d->is_fresh && !drill_is_interrupted())
+        d->report.stop = reset ? "the site is not healthy after its reset" : "the site is not healthy, and `drills` has no `reset`";
+    return d->is_fresh;
+}
+
+void site_leave(struct drill *d, bool may_reset) {
+    struct arena *a = d->arena;
+    const char *reset = drill_site_runbook(a, d->app->site, "reset"), *name = d->app->site->name;
+    if (d->has_begun && !d->is_fresh) {
+        drill_show_activity(d, "look at the site");
+        unlock(d);
+        if (!d->seen)
+            (void)wait_for_health(d, may_reset && !reset ? repair_patience_ms : 0);
+        if (look_fault(d->seen) && reset && may_reset && !drill_is_interrupted())
+            (void)site_prepare(d);
+    }
+    const char *way = reset ? suggest(a, "run", reset, NULL) : suggest(a, "diagnose", NULL, NULL);
+    if (look_fault(d->seen))
+        d->report.state = arena_printf(a, "The site %s is NOT healthy: %s\nTo repair it: %s", name, look_fault(d->seen), way);
+    else if (val_len(val_get(d->seen, "parts")))
+        d->report.state = arena_printf(a, "The site %s is healthy.", name);
+    else if (d->has_begun && (!d->seen || !may_reset))
+        d->report.state = arena_printf(a, "quorate does not know the state of the site %s. To repair it: %s", name, way);
+}

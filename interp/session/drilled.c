@@ -1,0 +1,63 @@
+#include "session/drilled.h"
+
+#include <string.h>
+
+const struct val *drill_mark_of(const struct event *first) {
+    return first ? val_get(val_get(first->data, "about"), "drill") : NULL;
+}
+
+static const struct event *parsed(struct arena *a, const char *json) {
+    struct event *e;
+    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
+}
+
+struct verdict {
+    const char *drill; /* the ID of the newest drill of the runbook */
+    int64_t at;        /* 0: a case of this drill has not passed */
+};
+
+/* `verify` is the last run of a case, and begins only if all expectations hold. So the newest runs come first here. */
+static void judge_runs(struct arena *a, const struct store_run *runs, size_t n, struct map *verdicts) {
+    struct val *passed = val_map_new(a); /* trial → time */
+    for (size_t i = 0; i < n; i++) {
+        const struct event *first = runs[i].summary && strstr(runs[i].summary, "\"drill\"") ? parsed(a, runs[i].summary) : NULL;
+        const struct val *mark = drill_mark_of(first);
+        const char *part = val_get_str(mark, "part", ""), *trial = val_get_str(mark, "trial", "");
+        const struct event *last = strcmp(part, "verify") != 0 ? NULL : parsed(a, runs[i].last);
+        if (last && last->type == EV_RUN_ENDED && val_get_int(last->data, "exit", -1) == EXIT_DONE)
+            val_map_set(a, passed, trial, val_int(a, last->at));
+        /* a refused plan leaves no run, so `break` stands for its runbook */
+        const char *runbook = !strcmp(part, "run") ? val_get_str(first->data, "runbook", NULL)
+                                                   : val_get_str(strcmp(part, "break") != 0 ? NULL : mark, "runbook", NULL);
+        const int64_t at = val_get_int(passed, trial, 0);
+        if (!runbook || (at && strcmp(part, "run") != 0))
+            continue;
+        struct verdict *v = map_get(verdicts, runbook);
+        if (!v) {
+            map_put(verdicts, runbook, v = arena_new_of(a, struct verdict));
+            *v = (struct verdict){.drill = val_get_str(mark, "id", ""), .at = at};
+        }
+        if (!at && !strcmp(v->drill, val_get_str(mark, "id", "")))
+            v->at = 0;
+    }
+}
+
+const struct val *drilled_times(struct app *c) {
+    struct val *times = val_map_new(c->arena);
+    struct store *s = journal_if_readable(c, NULL);
+    struct arena *a = arena_new();
+    struct map *verdicts = map_new(a);
+    struct store_run *runs;
+    size_t n;
+    if (s && s->ops->runs(s, a, &runs, &n, err_new(a)))
+        judge_runs(a, runs, n, verdicts);
+    for (struct map_iter it = map_iter(verdicts); map_next(&it);) {
+        const struct verdict *v = it.value;
+        if (v->at)
+            val_map_set(c->arena, times, arena_strdup(c->arena, it.key), val_int(c->arena, v->at));
+    }
+    if (s)
+        s->ops->close(s);
+    arena_free(a);
+    return times;
+}

@@ -1,0 +1,27 @@
+/* drilled.h: how the runs of a drill differ from other runs, and what the journal says about earlier drills. */
+#ifndef SESSION_DRILLED_H
+#define SESSION_DRILLED_H
+
+#include "session/session.h"
+
+/* What a drill gives to the command that it starts. All pointers except `mark` can be NULL. */
+struct drill_role {
+    /* {id, trial, case, runbook, part}, for `about` in the first record. `trial` names one repetition of one case. The part of a
+     * drilled runbook is "run" */
+    const struct val *mark;
+    const struct made_runbook *made;
+    const struct val *inputs;           /* the runbook gets those that it has */
+    const struct val *attest, *discard; /* lists of the machines for which the answer is yes */
+    struct screen *screen;              /* a second screen */
+    const char *repeated;               /* see struct resume */
+    bool ignores_rules;                 /* like --accept-risk for each rule */
+    bool is_beside;                     /* the run takes no lock, and has no journal */
+};
+
+/* Returns the `mark` from the first record of a run, or NULL. */
+const struct val *drill_mark_of(const struct event *first);
+/* Returns runbook → time in ms since 1970, for each runbook whose newest drill in the journal has passed. Drills run on another
+ * site, so the name of the site does not matter. */
+const struct val *drilled_times(struct app *c);
+
+#endif
