@@ -1,5 +1,6 @@
 #include "cmd/cmd.h"
 
+#include "runbook/drill.h"
 #include "runbook/review.h"
 #include "runbook/system.h"
 #include "session/syntax.h"
@@ -32,6 +33,13 @@ static const struct runbook *check_runbook(struct app *c, const char *name) {
     return c->err->nerrors == errors ? rb : NULL;
 }
 
+/* Returns the number of cases, or 0 if the file has an error. */
+static size_t check_drill(struct app *c, const char *path) {
+    struct drill_file file;
+    const struct runbook *rb;
+    return drill_load(c, path, true, &file, &rb) ? file.ncases : 0;
+}
+
 int cmd_check(struct app *c) {
     if (!check_options_fit(c))
         return app_report(c);
@@ -48,7 +56,11 @@ int cmd_check(struct app *c) {
     }
     for (int i = 0; i < c->argc; i++) {
         const struct diag *before = language ? c->err->last : NULL;
-        checked[i] = (struct checked){.name = c->argv[i], .rb = language ? check_runbook(c, c->argv[i]) : NULL};
+        checked[i] = (struct checked){.name = c->argv[i]};
+        if (language && drill_stem_len(c->argv[i]))
+            checked[i].ncases = check_drill(c, c->argv[i]);
+        else if (language)
+            checked[i].rb = check_runbook(c, c->argv[i]);
         found_since(c, before, &checked[i]);
     }
     const int status = app_report(c);

@@ -51,7 +51,7 @@ const struct command_info command_infos[] = {
                              "leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
      LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT | OPT_CLUSTER, 0, 1, cmd_capture},
-    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with its tests, or a site file. 'new site' asks an engine which machines its cluster has, "
+    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with tests and a drill, or a site file. 'new site' asks an engine which machines its cluster has, "
                                                 "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
      OPT_FROM | OPT_SITE, 1, 2, cmd_new},
@@ -60,7 +60,7 @@ const struct command_info command_infos[] = {
     {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
      OPT_SITE | OPT_STORE, 1, 1, cmd_import},
     {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
-    {"schema", "[runbook|test|site]", "Print the JSON Schema of runbooks, of their tests or of site files. Editors can use it.",
+    {"schema", "[runbook|test|drill|site]", "Print the JSON Schema of runbooks, tests, drills or site files. Editors can use it.",
      0, 0, 1, cmd_schema},
     {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
     {0},

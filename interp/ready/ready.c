@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "runbook/clusters.h"
+#include "session/drilled.h"
 #include "value/file.h"
 #include "value/suggest.h"
 #include "value/yaml.h"
@@ -176,6 +177,10 @@ const struct report *ready_check(struct app *c) {
     needs_ask(k);
     progress_end(&k->progress);
     model_free(k->seen.state);
+    const struct val *drilled = drilled_times(c);
+    for (size_t i = 0; i < k->report.n; i++)
+        if (k->report.rows[i]->runbook)
+            k->report.rows[i]->drilled_at = val_get_int(drilled, k->report.rows[i]->runbook, 0);
     k->report.ended_at = c->clock->wall_ms(c->clock);
     return &k->report;
 }

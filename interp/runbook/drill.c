@@ -134,14 +134,7 @@ static const struct made_runbook *make_values(const struct making *m) {
         const struct val *check = with_key(m, with_key(m, NULL, "check", condition), "message", val_str(m->arena, "skipped"));
         doc = with_key(m, doc, "preconditions", list_of(m, check));
     }
-    return made_of(m, "vars", with_key(m, doc, "steps", list_of(m, with_key(m, NULL, "wait_for", val_str(m->arena, "true")))));
-}
-
-static const struct val *repeated(const struct making *m, const struct val *steps) {
-    const struct val *retry = with_key(m, NULL, "attempts", val_int(m->arena, 1000));
-    retry = with_key(m, retry, "delay", val_str(m->arena, "100ms"));
-    const struct val *group = with_key(m, with_key(m, NULL, "id", val_str(m->arena, "works")), "retry", retry);
-    return list_of(m, with_key(m, group, "steps", steps));
+    return made_of(m, "vars", with_key(m, doc, "steps", list_of(m, with_key(m, NULL, "sleep", val_str(m->arena, "1s")))));
 }
 
 /* The values arrive as an input, so that ${{ in a value stays text. */
@@ -156,8 +149,7 @@ static const struct made_runbook *make_steps(const struct making *m, const char 
     }
     const struct val *input = with_key(m, NULL, DRILL_INPUT, with_key(m, NULL, "type", val_str(a, "any")));
     const struct val *doc = with_key(m, with_key(m, NULL, "inputs", vars ? input : NULL), "vars", vars);
-    steps = replace_power(m, steps);
-    return made_of(m, key, with_key(m, doc, "steps", strcmp(key, "works") != 0 ? steps : repeated(m, steps)));
+    return made_of(m, key, with_key(m, doc, "steps", replace_power(m, steps)));
 }
 
 static void check_names(const struct val *list, struct err *err) {

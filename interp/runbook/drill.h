@@ -9,7 +9,7 @@ extern const struct field drill_fields[];
 enum drill_part { DRILL_VALUES, DRILL_BREAK, DRILL_WORKS, DRILL_VERIFY, DRILL_PARTS };
 
 /* The runbook of DRILL_VALUES has the case's `vars`, and its `if` as the only precondition. Its last variable is a map with the
- * keys of the case that have templates. The other parts get all these variables in one input. */
+ * keys of the case that have templates. It is never carried out. The other parts get all these variables in one input. */
 #define DRILL_GIVEN "drill_case"
 #define DRILL_INPUT "drill_vars"
 

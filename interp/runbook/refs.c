@@ -49,9 +49,20 @@ static const char **part_names(const struct loading *ld) {
     return names;
 }
 
+/* A drill has no key `state`, so it gets each part that has its own probe. */
+static const struct part *find_part(struct loading *ld, const char *name, struct mark at) {
+    const bool is_drill = ld->ld->made && ld->ld->made->doc == ld->rb->doc;
+    if (is_drill && library_has(ld->ld->lib, arena_printf(ld->arena, "%s.cluster", name))) {
+        struct val *names = val_list_new(ld->arena);
+        val_list_add(ld->arena, names, val_str(ld->arena, name));
+        parts_add(ld, names, at);
+    }
+    return runbook_part(ld->rb, name) ? runbook_part(ld->rb, name) : cluster_part_add(ld, name, at);
+}
+
 static const struct part *part_known(struct loading *ld, const char *name, struct mark at) {
     const struct runbook *rb = ld->rb;
-    const struct part *part = runbook_part(rb, name) ? runbook_part(rb, name) : cluster_part_add(ld, name, at);
+    const struct part *part = find_part(ld, name, at);
     if (part || ld->broken_parts)
         return part;
     struct diag *d = err_add(ld->err, at, "unknown-state", "the runbook does not probe state.%s", name);
@@ -168,8 +179,7 @@ static void check_family(const struct place *p, const struct expr_ref *r) {
     }
     const struct val *needs = val_get(cap->decl, "needs");
     for (size_t i = 0; i < val_len(needs); i++)
-        if (!runbook_part(ld->rb, val_cstr(val_at(needs, i))) && !cluster_part_add(ld, val_cstr(val_at(needs, i)), r->mark) &&
-            !ld->broken_parts)
+        if (!find_part(ld, val_cstr(val_at(needs, i)), r->mark) && !ld->broken_parts)
             err_add(ld->err, r->mark, "unknown-state", "%s reads state.%s, which the runbook does not probe", name,
                     val_cstr(val_at(needs, i)));
 }

@@ -15,7 +15,6 @@ struct drill_role {
     struct screen *screen;              /* a second screen */
     const char *repeated;               /* see struct resume */
     bool ignores_rules;                 /* like --accept-risk for each rule */
-    bool is_beside;                     /* the run takes no lock, and has no journal */
 };
 
 /* Returns the `mark` from the first record of a run, or NULL. */

@@ -1,7 +1,7 @@
 #include "session/drilled.h"
 
 #include "runbook/system.h"
-#include "store/none.h"
+#include "store/store.h"
 #include "ui/out.h"
 
 #include <string.h>
@@ -48,10 +48,6 @@ bool journal_open(struct app *c, enum journal_use use, struct store **ret) {
     struct store_spec spec = {.loop = write ? c->loop : NULL, .read_only = !write, .note = on_note};
     spec.url = c->world ? "sqlite::memory:" : app_store(c, &spec.at);
     *ret = NULL;
-    if (c->drill && c->drill->is_beside) {
-        *ret = write ? store_none(c->arena, c->loop) : NULL;
-        return true;
-    }
     if ((!c->world && !access_of(c, &spec)) || !store_open_spec(c->arena, &spec, ret, c->err))
         return false;
     if (!*ret && use != JOURNAL_LOOK) {

@@ -3,7 +3,6 @@
 #include "docker/volume_wire.h"
 #include "lock/shell_wire.h"
 #include "runbook/clusters.h"
-#include "session/drilled.h"
 #include "ui/out.h"
 #include "value/suggest.h"
 
@@ -407,7 +406,7 @@ static int take(struct app *c, struct quorum_lock **lock, const struct lock_befo
 }
 
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e) {
-    if (!c->runner->real || (c->drill && c->drill->is_beside))
+    if (!c->runner->real)
         return 0;
     const char *const *held = before ? held_before(c, before) : NULL;
     struct quorum_lock *members = lock_on_members(c, rb, e->run_id, held);

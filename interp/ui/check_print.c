@@ -44,14 +44,19 @@ static const char *level(const struct diag *d) {
     return d->severity == SEV_ERROR ? "error" : "warning";
 }
 
+static bool is_valid(const struct checked *c) {
+    return c->rb || c->ncases;
+}
+
 static void text(const struct check_report *r, struct arena *a, struct buf *out) {
     (void)a;
     for (size_t i = 0; i < r->n; i++) {
         const struct runbook *rb = r->checked[i].rb;
-        if (!rb)
+        const size_t n = rb ? rb->nall : r->checked[i].ncases;
+        if (!is_valid(&r->checked[i]))
             continue;
         buf_add_visible(out, r->checked[i].name, strlen(r->checked[i].name));
-        buf_printf(out, ": ok, %zu step%s\n", rb->nall, rb->nall == 1 ? "" : "s");
+        buf_printf(out, ": ok, %zu %s%s\n", n, rb ? "step" : "case", n == 1 ? "" : "s");
     }
 }
 
@@ -97,7 +102,7 @@ static void json(const struct check_report *r, struct arena *a, struct buf *out)
     for (size_t i = 0; i < r->n; i++) {
         struct val *m = record(a, "runbook");
         put(a, m, "name", r->checked[i].name);
-        val_map_set(a, m, "valid", val_bool(a, r->checked[i].rb));
+        val_map_set(a, m, "valid", val_bool(a, is_valid(&r->checked[i])));
         if (r->checked[i].rb)
             val_map_set(a, m, "steps", val_int(a, (int64_t)r->checked[i].rb->nall));
         json_line(m, out);
@@ -238,15 +243,15 @@ static void junit(const struct check_report *r, struct arena *a, struct buf *out
     (void)a;
     size_t bad = 0;
     for (size_t i = 0; i < r->n; i++)
-        bad += !r->checked[i].rb;
+        bad += !is_valid(&r->checked[i]);
     buf_printf(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites tests=\"%zu\" failures=\"%zu\">\n  <testsuite name=\"quorate check\" tests=\"%zu\" failures=\"%zu\">\n",
                r->n, bad, r->n, bad);
     for (size_t i = 0; i < r->n; i++) {
         const struct checked *c = &r->checked[i];
         buf_adds(out, "    <testcase classname=\"check\" name=\"");
         xml_add(out, c->name);
-        buf_adds(out, c->rb ? "\"/>\n" : "\">\n      <failure message=\"");
-        if (c->rb)
+        buf_adds(out, is_valid(c) ? "\"/>\n" : "\">\n      <failure message=\"");
+        if (is_valid(c))
             continue;
         xml_add(out, c->ndiags ? c->diags[0]->message : "earlier runbooks have already reached the limit of errors");
         buf_adds(out, "\">");

@@ -7,6 +7,7 @@
 struct checked {
     const char *name;                /* the name or file on the command line */
     const struct runbook *rb;        /* NULL: the runbook is not valid */
+    size_t ncases;                   /* not 0: the file is a valid drill, and rb is NULL */
     const struct diag *const *diags; /* the errors and warnings of this runbook */
     size_t ndiags;
 };

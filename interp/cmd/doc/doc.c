@@ -1,6 +1,7 @@
 #include "cmd/doc/doc.h"
 
 #include "runbook/clusters.h"
+#include "runbook/drill.h"
 #include "runbook/site_settings.h"
 #include "runbook/system.h"
 #include "session/embedded.h"
@@ -84,6 +85,7 @@ static const struct topic {
     {"input", "the keys and types of an input", doc_inputs},
     {"expressions", "what expressions can read and call", doc_expressions},
     {"test", "the keys of a runbook's tests", doc_test_keys},
+    {"drill", "the keys of a runbook's drills, and what a site needs for them", doc_drill_keys},
     {"site", "the keys of a site file", NULL},
     {"cluster", "how a site describes a cluster, and what quorate then refuses", doc_cluster_keys},
     {"family", "how a family describes its system", doc_family},
@@ -375,11 +377,17 @@ static int print_site_schema(struct app *c) {
 int cmd_schema(struct app *c) {
     if (c->argc && !strcmp(c->argv[0], "site"))
         return print_site_schema(c);
-    const bool tests = c->argc && !strcmp(c->argv[0], "test");
-    if (c->argc && !tests && strcmp(c->argv[0], "runbook") != 0) {
-        out_printf(stderr, "quorate: unknown schema '%s'. Accepted: runbook, test, site\n", c->argv[0]);
+    static const struct {
+        const char *name;
+        const struct field *fields;
+    } schemas[] = {{"runbook", runbook_fields}, {"test", test_fields}, {"drill", drill_fields}, {0}};
+    size_t i = 0;
+    while (c->argc && schemas[i].name && strcmp(schemas[i].name, c->argv[0]) != 0)
+        i++;
+    if (!schemas[i].name) {
+        out_printf(stderr, "quorate: unknown schema '%s'. Accepted: runbook, test, drill, site\n", c->argv[0]);
         return EXIT_USAGE;
     }
-    out_json(stdout, schema_json(c->arena, tests ? test_fields : runbook_fields), JSON_INDENT);
+    out_json(stdout, schema_json(c->arena, schemas[i].fields), JSON_INDENT);
     return EXIT_DONE;
 }

@@ -28,6 +28,7 @@ void doc_schema(void);
 void doc_step_keys(void);
 void doc_cluster_keys(void);
 void doc_test_keys(void);
+void doc_drill_keys(void);
 void doc_site_keys(struct app *c);
 void doc_expressions(void);
 void doc_ctx(void);

@@ -1,5 +1,6 @@
 #include "cmd/doc/doc.h"
 
+#include "runbook/drill.h"
 #include "runbook/fields.h"
 #include "runbook/step_keys.h"
 #include "ui/out.h"
@@ -75,6 +76,20 @@ void doc_test_keys(void) {
     doc_entry(2, "timeout, holds", "", "for a wait: the timeout expires, or the condition becomes true");
     doc_entry(2, "others", "", "outcomes that the action declares, which quorate doc ACTION lists");
     doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new/new.test.yaml");
+}
+
+void doc_drill_keys(void) {
+    doc_text("The keys of NAME.drill.yaml, which drills the runbook NAME.yaml beside it. `quorate drill --site FILE` breaks a "
+             "disposable site. For each case, it runs `reset`, waits until the site is healthy, and then runs `break`, the "
+             "runbook and `verify`. A drill approves each step, and has no terminal for prompts and manual steps.");
+    doc_heading("keys");
+    doc_fields(2, drill_fields);
+    doc_heading("in the site file");
+    doc_field(2, field_named(site_fields, "drills"));
+    doc_heading("marks, which quorate never creates");
+    doc_entry(2, "a node with ssh", "", "the file /etc/quorate/disposable has the name of the site");
+    doc_entry(2, "an engine", "", "has the label quorate.disposable=NAME, with the name of the site");
+    doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new/new.drill.yaml");
 }
 
 void doc_site_keys(struct app *c) {

@@ -194,10 +194,8 @@ struct child *child_start(struct drill *d, struct arena *a, const struct child_s
 static void take_event(struct drill *d, struct child *k, const struct event *e) {
     if (e->type == EV_RUN_ENDED)
         k->ended_ms = drill_now();
-    if (k->spec.role.is_beside && e->type == EV_STARTED && !strchr(e->path, '.'))
-        k->nevents = 0; /* only the last attempt explains a failure */
     *arena_push(k->arena, k->events, k->nevents, k->capevents) = e;
-    if (e->type == EV_STARTED && !k->spec.role.is_beside && has_live_line(d))
+    if (e->type == EV_STARTED && !k->spec.is_beside && has_live_line(d))
         show_line(d, val_get_str(e->data, "title", e->path));
 }
 
@@ -226,7 +224,7 @@ static bool read_text(struct drill *d, struct child *k) {
     const ssize_t n = read(k->text_fd, piece, sizeof piece);
     if (n <= 0)
         return false;
-    if (d->app->opt.verbose && !k->spec.role.is_beside)
+    if (d->app->opt.verbose && !k->spec.is_beside)
         out_record(stderr, piece, (size_t)n); /* the child has masked its secrets */
     buf_add(&k->text, piece, (size_t)n);
     if (k->text.len > 2 * kept_text)

@@ -57,6 +57,7 @@ struct child_spec {
     struct options opt;        /* child_start adds the site, the library and the journal */
     struct drill_role role;
     struct crashes *crashes;   /* or NULL */
+    bool is_beside;            /* repeats `works` */
     bool is_guard;             /* gets no interrupts */
 };
 

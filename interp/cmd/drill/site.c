@@ -31,6 +31,7 @@ static const char *last_lines(struct arena *a, const char *text) {
 /* The output of the last attempt of a step. A resumed run can have its beginning in an earlier process. */
 static const char *output_of_step(struct arena *a, struct child *const *children, size_t n, const char *path) {
     struct buf b = BUF_INIT;
+    const char *text = NULL;
     for (size_t k = 0; k < n; k++)
         for (size_t i = 0; i < children[k]->nevents; i++) {
             const struct event *e = children[k]->events[i];
@@ -42,23 +43,18 @@ static const char *output_of_step(struct arena *a, struct child *const *children
                 buf_printf(&b, "%s\n", val_get_str(e->data, "line", ""));
             const struct val *outputs = e->type == EV_ACTED && !b.len ? val_get(e->data, "outputs") : NULL;
             buf_printf(&b, "%s%s", val_get_str(outputs, "stdout", ""), val_get_str(outputs, "stderr", ""));
+            text = e->type == EV_ACTED ? last_lines(a, b.data) : text;
         }
-    const char *text = last_lines(a, b.data);
     buf_done(&b);
     return text;
 }
 
 const char *run_failure(struct arena *a, struct child *const *children, size_t n, const char **ret_output) {
     const struct child *k = children[n - 1];
-    const struct event *end = k->nevents && k->events[k->nevents - 1]->type == EV_RUN_ENDED ? k->events[k->nevents - 1] : NULL;
+    const struct event *end = NULL;
+    for (size_t i = 0; i < k->nevents; i++) /* `works` has many runs, and its last one has not ended */
+        end = k->events[i]->type == EV_RUN_ENDED ? k->events[i] : end;
     const char *step = end ? val_get_str(end->data, "step", NULL) : NULL;
-    for (size_t i = 0; k->spec.role.is_beside && i < k->nevents; i++) { /* the drill has ended this run */
-        const struct event *e = k->events[i];
-        if (e->type == EV_ACTED && outcome_of(val_get_str(e->data, "outcome", NULL)) == OUT_FAILED) {
-            *ret_output = output_of_step(a, children, n, e->path);
-            return arena_printf(a, "%s: %s", e->path, val_get_str(e->data, "message", ""));
-        }
-    }
     *ret_output = step ? output_of_step(a, children, n, step) : end ? NULL : last_lines(a, k->output);
     if (end)
         return val_get_str(end->data, "message", "");

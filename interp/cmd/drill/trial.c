@@ -5,7 +5,8 @@
 #include "run/step_name.h"
 #include "runbook/vars.h"
 #include "session/picture.h"
-#include "ui/out.h"
+#include "session/replan.h"
+#include "store/none.h"
 #include "value/suggest.h"
 
 #include <string.h>
@@ -75,7 +76,8 @@ static struct child_spec spec_of_part(struct trial *t, enum drill_part part, int
     const struct val *inputs = t->vars ? val_map_with(t->arena, val_map_new(t->arena), DRILL_INPUT, t->vars) : NULL;
     return (struct child_spec){.run = run, .word = made->name, .opt = {.cluster = t->target->cluster, .events = "0"},
                                .role = {.mark = mark_of(t, names[part]), .made = made, .inputs = inputs,
-                                        .is_beside = part == DRILL_WORKS, .ignores_rules = part == DRILL_BREAK}};
+                                        .ignores_rules = part == DRILL_BREAK},
+                               .is_beside = part == DRILL_WORKS};
 }
 
 /* In the child. The result is false if the case's `if` is false. */
@@ -125,12 +127,38 @@ static bool run_part(struct trial *t, enum drill_part part) {
     return !k->status || fail_run(t, name, &k, 1);
 }
 
-/* Starts `works`, and starts it again after a failure that its retries do not cover, such as a timeout. */
+static void note_time(void *ud) {
+    *(bool *)ud = true;
+}
+
+/* In the child. Needs no lock and no journal, and keeps its logins from one attempt to the next. */
+static int repeat_works(struct app *c) {
+    struct prepared p;
+    if (!app_language(c) || !app_world(c, true))
+        return app_report(c);
+    run_identify(c, exec_run_id(c->arena, c->clock));
+    if (!prepare(c, c->argv[0], &p))
+        return app_report(c);
+    int status = check_runnable(c, p.plan, c->argv[0]);
+    for (bool is_due = !status; is_due;) {
+        struct execution e = {.store = store_none(c->arena, c->loop), .run_id = exec_run_id(c->arena, c->clock), .plan = p.plan,
+                              .state = p.state, .asker = asker_of(c)};
+        status = execute(c, &e);
+        is_due = false;
+        if (status == EXIT_STEP || status == EXIT_UNKNOWN)
+            for (loop_timer(c->loop, tick_ms, note_time, &is_due); !is_due;)
+                (void)loop_once(c->loop);
+    }
+    prepared_free(&p);
+    return status;
+}
+
+/* Starts `works`, and starts it again if its plan was refused. */
 static void keep_working(struct trial *t) {
     const bool is_wanted = t->kase->parts[DRILL_WORKS] && !val_get_int(t->expect, "exit", 0) && !drill_is_interrupted();
     if (!is_wanted || (t->works && (!t->works->has_ended || !t->works->status)))
         return;
-    const struct child_spec spec = spec_of_part(t, DRILL_WORKS, cmd_run);
+    const struct child_spec spec = spec_of_part(t, DRILL_WORKS, repeat_works);
     if (t->works)
         children_wait(t->drill, tick_ms);
     t->works = child_start(t->drill, t->arena, &spec);

@@ -3,6 +3,7 @@
 #include "cmd/new/example.h"
 #include "cmd/new/inventory.h"
 #include "docker/site/new_site.h"
+#include "runbook/drill.h"
 #include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"
@@ -12,16 +13,17 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Creates a runbook and its tests from the examples interp/cmd/new/new.yaml and interp/cmd/new/new.test.yaml, which the binary contains. */
+/* Creates a runbook, its tests and its drill from the examples interp/cmd/new/new*.yaml, which the binary contains. */
 
 /* Returns FILE without ".yaml", or NULL with an error if FILE is not a valid name. */
 static const char *stem_of(struct app *c, const char *file) {
     static const char yaml[] = ".yaml", tests[] = ".test";
     const size_t len = strlen(file), n = sizeof yaml - 1, t = sizeof tests - 1;
-    if (len > n && !strcmp(file + len - n, yaml) && file[len - n - 1] != '/' && !(len > n + t && !strncmp(file + len - n - t, tests, t)))
+    if (len > n && !strcmp(file + len - n, yaml) && file[len - n - 1] != '/' && !drill_stem_len(file) &&
+        !(len > n + t && !strncmp(file + len - n - t, tests, t)))
         return arena_strndup(c->arena, file, len - n);
-    struct diag *d = err_add(c->err, mark_none(), "usage", "'%s' is not a valid name for a runbook file. The name must end in .yaml, but not in .test.yaml",
-                             file);
+    struct diag *d = err_add(c->err, mark_none(), "usage", "'%s' is not a valid name for a runbook file. "
+                             "The name must end in .yaml, but not in %s", file, drill_stem_len(file) ? ".drill.yaml" : ".test.yaml");
     diag_hint(c->err, d, "for example: runbooks/restart-web.yaml");
     return NULL;
 }
@@ -74,21 +76,25 @@ int cmd_new(struct app *c) {
         return app_report(c);
     }
     const char *file = c->argv[0], *stem = stem_of(c, file), *name = stem ? name_of(c, stem) : NULL;
-    const char *tests = stem ? arena_printf(c->arena, "%s.test.yaml", stem) : NULL, *both[] = {file, tests};
+    static const char *const endings[] = {".yaml", ".test.yaml", ".drill.yaml"};
+    enum { nfiles = sizeof endings / sizeof *endings };
+    const char *paths[nfiles] = {0};
     struct stat st;
-    for (size_t i = 0; name && i < 2; i++)
-        if (!lstat(both[i], &st))
-            err_add(c->err, mark_none(), "file", "'%s' exists already. Choose another name", both[i]);
-    if (c->err->nerrors || !write_from(c, "interp/cmd/new/new.yaml", name, file))
+    for (size_t i = 0; name && i < nfiles; i++)
+        if (!lstat(paths[i] = arena_printf(c->arena, "%s%s", stem, endings[i]), &st))
+            err_add(c->err, mark_none(), "file", "'%s' exists already. Choose another name", paths[i]);
+    for (size_t i = 0; name && !c->err->nerrors && i < nfiles; i++)
+        if (!write_from(c, arena_printf(c->arena, "interp/cmd/new/new%s", endings[i]), name, paths[i]))
+            for (size_t k = 0; k < i; k++)
+                unlink(paths[k]);
+    if (c->err->nerrors)
         return app_report(c);
-    if (!write_from(c, "interp/cmd/new/new.test.yaml", name, tests)) {
-        unlink(file);
-        return app_report(c);
-    }
     const char *word = arena_shell_word(c->arena, file);
-    out_printf(stdout, "quorate created the examples %s and %s. Change them, then run:\n", file, tests);
+    out_printf(stdout, "quorate created the examples %s, %s and %s. Change them, then run:\n", paths[0], paths[1], paths[2]);
     out_printf(stdout, "  quorate check %s\n", word);
     out_printf(stdout, "  quorate test %s\n", word);
     out_printf(stdout, "  quorate plan %s\n", word);
+    out_printf(stdout, "On a disposable site (see quorate doc drill):\n");
+    out_printf(stdout, "  quorate drill %s --site staging.yaml\n", word);
     return EXIT_DONE;
 }
