@@ -21,6 +21,7 @@ struct ui_asker {
     bool yes;
     const char *const *approved;
     size_t napproved;
+    bool is_drill;
     const struct val *attest, *discard; /* see asker_set_drill */
     struct asking *first, **end; /* queue of questions for the terminal. The first question is on the terminal now */
     /* offered: the machines in the last question about attestations. named: the names that the user typed. Both are NULL before the first question about
@@ -67,7 +68,7 @@ static void at_once_approved(void *ud) {
 
 static void at_once_drilled(void *ud) {
     struct asking *k = ud;
-    k->done(k->ud, true, "the drill");
+    k->done(k->ud, true, ANSWER_DRILL);
     free(k);
 }
 
@@ -263,7 +264,8 @@ static void ask(struct asker *a, const struct question *q, answer_fn *done, void
         loop_timer(ui->loop, 0, has_yes ? at_once_yes : at_once_approved, k);
         return;
     }
-    if ((q->attest && names_has(ui->attest, q->attest)) || (q->discard && names_has(ui->discard, q->discard))) {
+    const bool is_listed = (q->attest && names_has(ui->attest, q->attest)) || (q->discard && names_has(ui->discard, q->discard));
+    if (ui->is_drill && (is_listed || q->manual)) {
         loop_timer(ui->loop, 0, at_once_drilled, k);
         return;
     }
@@ -291,8 +293,10 @@ struct asker *asker_new(struct arena *a, struct loop *l, bool yes, const char *c
 }
 
 void asker_set_drill(struct asker *a, const struct val *attest, const struct val *discard) {
-    ((struct ui_asker *)a)->attest = attest;
-    ((struct ui_asker *)a)->discard = discard;
+    struct ui_asker *ui = (struct ui_asker *)a;
+    ui->is_drill = true;
+    ui->attest = attest;
+    ui->discard = discard;
 }
 
 /* Uses read(), because stdio would keep the secret in its buffer. During the input, the interrupt key ends the line and sends no signal. This function then

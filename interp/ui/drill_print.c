@@ -34,8 +34,7 @@ static const char *name_of(struct arena *a, const struct drill_result *r) {
     return r->crashes ? arena_printf(a, "%s, with crashes", name) : name;
 }
 
-/* Returns the figures of a case, or NULL. */
-static const char *remark_of(struct arena *a, const struct drill_result *r) {
+static const char *figures_of(struct arena *a, const struct drill_result *r) {
     size_t repeated = 0;
     for (size_t i = 0; i < val_len(r->crashes); i++)
         repeated += val_get_bool(val_at(r->crashes, i), "repeated", false);
@@ -44,6 +43,14 @@ static const char *remark_of(struct arena *a, const struct drill_result *r) {
         return repeated ? arena_printf(a, "%s, %zu repeated step%s", kills, repeated, plural(repeated, "s")) : kills;
     }
     return r->recovery_ms < 0 ? NULL : arena_printf(a, "works after %.1f s", (double)r->recovery_ms / 1000);
+}
+
+/* Returns the figures of a case, or NULL. */
+static const char *remark_of(struct arena *a, const struct drill_result *r) {
+    const char *figures = figures_of(a, r);
+    if (!figures || !r->manual_steps)
+        return figures;
+    return arena_printf(a, "%s; without %zu manual step%s", figures, r->manual_steps, plural(r->manual_steps, "s"));
 }
 
 static const char *last_crash_of(struct arena *a, const struct drill_result *r) {
@@ -144,6 +151,7 @@ const struct val *drill_records(struct arena *a, const struct drill_report *r) {
         html_set_number(a, m, "took_ms", one->took_ms);
         if (one->recovery_ms >= 0)
             html_set_number(a, m, "recovery_ms", one->recovery_ms);
+        html_set_number(a, m, "manual_steps", (int64_t)one->manual_steps);
         val_map_set(a, m, "runs", one->runs);
         if (one->crashes)
             val_map_set(a, m, "crashes", one->crashes);

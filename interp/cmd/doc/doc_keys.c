@@ -81,7 +81,7 @@ void doc_test_keys(void) {
 void doc_drill_keys(void) {
     doc_text("The keys of NAME.drill.yaml, which drills the runbook NAME.yaml beside it. `quorate drill --site FILE` breaks a "
              "disposable site. For each case, it runs `reset`, waits until the site is healthy, and then runs `break`, the "
-             "runbook and `verify`. A drill approves each step, and has no terminal for prompts and manual steps.");
+             "runbook and `verify`. A drill approves each step, leaves out manual steps, and has no terminal.");
     doc_heading("keys");
     doc_fields(2, drill_fields);
     doc_heading("in the site file");

@@ -121,6 +121,8 @@ bool site_prepare(struct drill *d) {
             return false;
         }
     }
+    if (drill_is_interrupted())
+        return false;
     drill_show_activity(d, "wait until the site is healthy");
     d->is_fresh = wait_for_health(d, reset ? reset_patience_ms : d->has_begun ? repair_patience_ms : 0);
     if (!d->is_fresh && !drill_is_interrupted())

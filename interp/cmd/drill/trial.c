@@ -3,10 +3,10 @@
 #include "base/clock.h"
 #include "plan/fixes.h"
 #include "run/step_name.h"
-#include "runbook/vars.h"
 #include "session/picture.h"
 #include "session/replan.h"
 #include "store/none.h"
+#include "ui/asker.h"
 #include "value/suggest.h"
 
 #include <string.h>
@@ -202,6 +202,15 @@ static struct child_spec spec_of_run(struct trial *t, const char *runbook, const
                                .crashes = t->crashes};
 }
 
+static size_t count_manual_steps(const struct child *k) {
+    size_t n = 0;
+    for (size_t i = 0; i < k->nevents; i++) {
+        const struct val *d = k->events[i]->type == EV_ANSWERED ? k->events[i]->data : NULL;
+        n += !strcmp(val_get_str(d, "how", ""), ANSWER_DRILL) && !val_get(d, "attest") && !val_get(d, "discard");
+    }
+    return n;
+}
+
 /* Carries out one run, and resumes it after each crash. */
 static bool run_runbook(struct trial *t, struct child_spec spec) {
     const char *runbook = spec.word, *id = NULL;
@@ -220,6 +229,7 @@ static bool run_runbook(struct trial *t, struct child_spec spec) {
         for (keep_working(t); !k->has_ended; keep_working(t))
             children_wait(t->drill, tick_ms);
         id = id ? id : note_run(t, k);
+        t->result.manual_steps += count_manual_steps(k);
     }
     const int status = t->children[t->nchildren - 1]->status, expected = (int)val_get_int(t->expect, "exit", 0);
     if (status == expected || (!status && val_get_bool(t->kase->doc, "follow", false)))
