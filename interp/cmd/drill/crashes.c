@@ -27,10 +27,10 @@ struct crashes *crashes_new(struct arena *a) {
 
 const struct val *crashes_point(struct arena *a, const struct event *e, const struct run *r, bool is_stored) {
     const bool begins = (e->type == EV_STARTED && val_get(e->data, "with")) || e->type == EV_RECEIPT || e->type == EV_LOG;
-    if (is_stored ? !begins : e->type != EV_ACTED && e->type != EV_RUN_ENDED)
+    const bool has_succeeded = e->type == EV_ACTED && outcome_of(val_get_str(e->data, "outcome", NULL)) == OUT_OK;
+    if (is_stored ? !begins : !has_succeeded && e->type != EV_RUN_ENDED)
         return NULL;
     const struct item *it = e->path ? run_item(r, e->path) : NULL;
-    const bool has_succeeded = e->type == EV_ACTED && outcome_of(val_get_str(e->data, "outcome", NULL)) == OUT_OK;
     struct val *point = val_map_new(a);
     val_map_set(a, point, "runbook", val_str(a, r->rb->name));
     val_map_set(a, point, "record", val_str(a, event_infos[e->type].name));

@@ -13,6 +13,7 @@ cases:
       archive: ${{ vars.place }}/data.tar.gz
     expect: { exit: 0, within: 1m }
     verify:                    # checks the result as its user would
-      - command: [tar, -xzOf, "${{ vars.place }}/data.tar.gz", ./note]
-        verify: outputs.stdout:match("hello")
-      - command: [rm, -r, "${{ vars.place }}"]
+      - env: { PLACE: "${{ vars.place }}" }
+        shell: |
+          tar -xzOf "$PLACE/data.tar.gz" ./note | grep hello
+          rm -r "$PLACE"
