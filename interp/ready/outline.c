@@ -200,9 +200,10 @@ static const char *add_hint(const struct outline *o, const struct plan_check *ch
     return check->message;
 }
 
-static bool reads_machines(const struct runbook *rb, const struct expr *e) {
+/* Whether the expression reads a reading that runs on a node, or with is_local one that runs on this machine. */
+static bool reads_reading(const struct runbook *rb, const struct expr *e, bool is_local) {
     for (const struct part *p = rb->parts; e && p < rb->parts + rb->nparts; p++)
-        if (p->reading && expr_reads_part(e, p->name))
+        if (p->reading && !val_get(p->reading->step.doc, "on") == is_local && expr_reads_part(e, p->name))
             return true;
     return false;
 }
@@ -230,7 +231,11 @@ static bool judge_preconditions(struct outline *o) {
         all_hold &= c->held;
         if (c->held || c->is_open)
             continue;
-        if (i >= rb->nrequires && reads_machines(rb, rb->pre[i - rb->nrequires].expr)) {
+        const struct expr *e = i >= rb->nrequires ? rb->pre[i - rb->nrequires].expr : NULL;
+        const bool reads_nodes = reads_reading(rb, e, false), reads_here = reads_reading(rb, e, true);
+        if (!reads_nodes && reads_here && o->spec->imagined && o->spec->may_be_refused && !is_refused) {
+            add_problem(o->checker, o->row, "precondition", "%s", c->message); /* such as the age of a backup */
+        } else if (reads_nodes || reads_here) {
             add_unchecked(o->checker, o->row, "precondition", "a precondition that is false now: %s", c->message);
         } else if (o->spec->imagined && !is_refused) { /* later preconditions can rely on the earlier ones */
             if (is_first_refusal(o, i))

@@ -45,6 +45,15 @@ local function lose_all_but(c, survivor)
   end
 end
 
+-- A restore needs machines. With `history`, the state can say that they have no data.
+local function lose_all(c)
+  if c.kind ~= "majority" or not c.has_history then return lose_all_but(c, nil) end
+  for _, member in ipairs(keys(c.members)) do
+    stop(c, member)
+    members.copy_data(c.members[member], { position = 0 })
+  end
+end
+
 imagine.imagine_faults = func {
   summary = "imagine_faults(state) → the faults for check --live",
   call = function(state)
@@ -68,7 +77,7 @@ imagine.imagine_faults = func {
       local survivors = c.kind == "primary" and heirs or members.names(c, members.works)
       faults[#faults + 1] = fault(c, "majority-lost", size - 1 .. " of " .. size .. " are lost", survivors, lose_all_but)
     end
-    local all_lost = fault(c, "all-lost", "all are lost", list{ c.leader }, function(after) lose_all_but(after, nil) end)
+    local all_lost = fault(c, "all-lost", "all are lost", list{ c.leader }, lose_all)
     -- diagnose suggests the runbook `repair`, which usually needs a member with data
     all_lost.may_be_refused = true
     faults[#faults + 1] = all_lost

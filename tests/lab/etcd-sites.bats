@@ -78,6 +78,14 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	with "backups: $QUORATE_LAB/backups"
 	type_in 'quorate run etcd/backup'
 	exits "$screen" 0
+	type_in 'quorate check --live'
+	exits "$screen" 0
+	says "$screen" 'all are lost +etcd/restore.* ready'
+	touch -d '31 days ago' "$QUORATE_LAB"/backups/*.db
+	type_in 'quorate check --live'
+	exits "$screen" 1
+	says "$screen" '31 days old'
+	touch "$QUORATE_LAB"/backups/*.db
 	put node1 later 5
 	head -c 20000 "$QUORATE_LAB"/backups/*.db >"$QUORATE_LAB/cut.db"
 	refused 'A member has data' 'quorate run etcd/restore'
