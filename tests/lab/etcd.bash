@@ -21,10 +21,17 @@ etcd_prepare() {
 
 # etcd_up COUNT [SETTING...]: starts a new lab with a cluster, writes 20 keys, and gives the operator a site.
 etcd_up() {
+	lab_need
+	etcd_start "$@"
+	lab_need
+	new_desk
+}
+
+# The same for setup_file().
+etcd_start() {
 	local node members=
-	lab_need
 	hosts_up "$1" etcd etcdctl iptables
-	lab_need
+	[[ -z ${WHY_NOT-} ]] || return 0
 	for node in $(hosts); do members+=,$node=$(peer_of "$node"); done
 	for node in $(hosts); do etcd_install "$node" "ETCD_INITIAL_CLUSTER=${members#,}" "${@:2}"; done
 	each 'systemctl enable --quiet --now --no-block etcd'
@@ -75,7 +82,6 @@ etcd_install() {
 write_site() {
 	export QUORATE_SITE=$QUORATE_LAB/site.yaml
 	echo 'clusters: { etcd: { system: etcd, members: "${{ site.groups.hosts }}" } }' >>"$QUORATE_SITE"
-	new_desk
 }
 
 # ---- the cluster, as etcdctl sees it
