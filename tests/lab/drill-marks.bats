@@ -1,0 +1,34 @@
+#!/usr/bin/env bats
+# A drill refuses each machine without the mark of its site.
+
+load scenario.bash
+
+setup_file() {
+	lab_claim "$QUORATE"
+	lab_up 1
+	mkdir -p "$QUORATE_LAB/own"
+	echo "steps: [{ command: [touch, $QUORATE_LAB/touched] }]" >"$QUORATE_LAB/own/touch.yaml"
+	echo "cases: [{ name: one, verify: [{ command: [rm, $QUORATE_LAB/touched] }] }]" >"$QUORATE_LAB/own/touch.drill.yaml"
+}
+teardown_file() { lab_close; }
+setup() { lab_need; }
+
+# refused NAME NODE-KEYS REGEX
+refused() {
+	echo "{ site: $1, nodes: { node1: { $2 } }, drills: { reset: own/touch.yaml } }" >"$QUORATE_LAB/other.yaml"
+	SITE=$QUORATE_LAB/other.yaml quorate_as refused drill --yes "$QUORATE_LAB/own/touch.yaml"
+	exits refused 4
+	says refused "$3"
+	[ ! -e "$QUORATE_LAB/touched" ]
+}
+
+@test "an engine with the label of another site is refused" {
+	refused shop "engine: 'unix://$QUORATE_LAB/node1/docker.sock'" 'does not have the label quorate.disposable=shop'
+}
+
+@test "a host is refused if its file names another site, or is missing" {
+	local keys="ssh: -F $QUORATE_LAB/ssh_config root@node1"
+	refused shop "$keys" "names the site 'lab', not 'shop'"
+	"$lab" ssh node1 mv /etc/quorate/disposable /etc/quorate/away
+	refused lab "$keys" 'has no readable file /etc/quorate/disposable'
+}
