@@ -32,5 +32,6 @@ steps:
     with: { node: "${{ item }}", primary: "${{ inputs.new }}" }
     timeout: 15m
 postconditions:
-  - check: not (cluster.members[inputs.new].value or {}).refusal
+  - id: writes
+    check: not (cluster.members[inputs.new].value or {}).refusal
     message: ${{ inputs.new }} is the primary, but refuses writes. Run diagnose.
