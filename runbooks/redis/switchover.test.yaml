@@ -26,6 +26,10 @@ cases:
     fail: { hand_over: failed }
     expect: { exit: 1, never: [keep], state: state.redis.leader == "cache1" }
 
+  - name: a replica that cannot store its role does not take over
+    fail: { try_keep: failed }
+    expect: { exit: 1, never: [hand_over] }
+
   - name: the primary cannot take over from itself
     inputs: { new: cache1 }
     expect: { verdict: refused, check: pair }

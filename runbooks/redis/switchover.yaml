@@ -20,6 +20,15 @@ preconditions:
       not inputs.old or (cluster.members[inputs.old].value or {}).can_follow ~= false
     message: ${{ inputs.old }} could not follow the new primary. Set masterauth on it first.
 steps:
+  - id: try_keep
+    title: Check that ${{ inputs.new }} can store its role
+    on: ${{ inputs.new }}
+    become: true
+    env: ${{ cluster.with }}
+    script: scripts/keep-role.sh
+    repeatable: true
+    effect: {}
+
   - id: hand_over
     title: Pause the writes on ${{ inputs.old }}, and hand over to ${{ inputs.new }}
     on: ${{ inputs.old }}

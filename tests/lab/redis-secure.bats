@@ -55,6 +55,14 @@ second_cli() {
 	run ! grep -ra second-secret "$BATS_FILE_TMPDIR"/*.out "$QUORATE_LAB"/journal.db*
 }
 
+@test "a port that no unit has does not select the only server" {
+	sed -i 's/^    # with:.*/    with: { port: 6380 }/' "$QUORATE_SITE"
+	crash node2
+	type_in 'quorate diagnose'
+	says "$screen" 'No Redis server'
+	says_not "$screen" redis/rejoin
+}
+
 # is_left_to MANAGER ROLES
 is_left_to() {
 	type_in 'quorate diagnose'

@@ -11,6 +11,7 @@ read -r new
 has() { info=$(cli info replication) || exit 1; echo "$info" | grep -q "^$1"; }
 if has role:master && has master_failover_state:no-failover; then
   cli -h "$new" ping || fail "The new primary does not answer at $new."
+  cli config rewrite || fail "Redis could not store its new role. The primary is unchanged."
   cli failover to "$new" "$port" timeout 10000
 fi
 for _ in $(seq 200); do

@@ -24,28 +24,33 @@ option() { printf '%s\n' "$lines" | sed -nE "s/^\s*$1\s+[\"']?([^\"']*[^\"' ])[\
 
 # Prints "UNIT FILE" for each unit that is in use. Without one, prints the units that are only installed.
 list_units() {
-  if [ "$unit" ]; then set -- "$unit"; else set -- redis-server.service redis.service 'redis-server@*.service'; fi
-  systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p ExecStart -- "$@" | awk -v RS= '
+  set -- redis-server.service redis.service 'redis-server@*.service'
+  for file in /etc/systemd/system/redis-server@*.d/quorate-fence.conf; do # systemd forgets an instance that has stopped
+    [ ! -e "$file" ] || set -- "$@" "$(basename "${file%.d/*}")"
+  done
+  [ -z "$unit" ] || set -- "$unit"
+  systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p ExecStart -p DropInPaths -- "$@" | awk -v RS= '
     /LoadState=not-found/ { next }
     { match($0, /(^|\n)Id=[^\n]*/); id = substr($0, RSTART, RLENGTH); sub(/.*Id=/, "", id)
-      file = match($0, / \/[^ ;]*\.conf /) ? substr($0, RSTART, RLENGTH - 1) : ""
+      file = match($0, /argv\[\]=[^;]*/) ? substr($0, RSTART, RLENGTH) : ""
+      file = match(file, / \/[^ ]*\.conf /) ? substr(file, RSTART, RLENGTH - 1) : ""
       if (file == "" && /LoadState=masked/ && id ~ /^redis(-server)?\.service$/) file = " /etc/redis/redis.conf"
-      if (/ActiveState=inactive/ && !/UnitFileState=enabled/) idle[id file]; else { used[id file]; n++ } }
+      if (/ActiveState=inactive/ && !/UnitFileState=enabled|quorate-fence/) idle[id file]; else { used[id file]; n++ } }
     END { if (n) for (line in used) print line; else for (line in idle) print line }'
 }
 
-# Of several units, the setting `port` chooses one.
+# Without the setting `unit`, the setting `port` chooses the unit.
 find_unit() {
   found=$(list_units)
   [ "$found" ] || fail "This machine has no systemd unit ${unit:-of Redis}. Name it with the setting 'unit'."
-  if [ "$port" ] && [ "$(echo "$found" | wc -l)" -gt 1 ]; then
+  if [ "$port" ] && [ -z "$unit" ]; then
     found=$(echo "$found" | while read -r name file; do
-      lines=$(config_lines "$file")
+      lines=$(echo port 6379; config_lines "${config:-$file}")
       if [ "$port" = "$(option port)" ] || [ "$port" = "$(option tls-port)" ]; then echo "$name $file"; fi
     done)
+    [ "$found" ] || fail "No Redis server of this machine has the port $port. Name it with the setting 'unit'."
   fi
-  [ "$found" ] && [ "$(echo "$found" | wc -l)" = 1 ] ||
-    fail "This machine has several Redis servers. Choose one with the setting 'unit'."
+  [ "$(echo "$found" | wc -l)" = 1 ] || fail "This machine has several Redis servers. Choose one with the setting 'unit'."
   unit=${found%% *}
   [ "$config" ] || config=$(echo "$found" | cut -s -d ' ' -f 2)
   [ -r "$config" ] || fail "quorate cannot read the configuration file of $unit. Name it with the setting 'config'."
