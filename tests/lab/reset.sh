@@ -62,6 +62,10 @@ drills_write() {
 	runbook_write reset 'Reset the lab'
 	runbook_write kill 'Cut the power of a node' node
 	runbook_write start 'Switch a node on' node
+	has_hosts || return 0
+	# The lab's kernel refuses connections to a host without power, but a real host is silent.
+	step_print cut node >>"$home/drills/kill.yaml"
+	step_print heal node >>"$home/drills/start.yaml"
 }
 
 # runbook_write COMMAND TITLE [node]: writes a runbook that runs a command of this lab, with or without the input `node`.
@@ -70,7 +74,14 @@ runbook_write() {
 		title: $2
 		inputs: {${3:+ node: { type: node, required: true \} }}
 		steps:
-		  - command: ["$here/lab", $1${3:+, \"\${{ inputs.node \}\}\"}]
+		$(step_print "$1" "${3-}")
+	END
+}
+
+# step_print COMMAND [node]
+step_print() {
+	cat <<-END
+		  - command: ["$here/lab", $1${2:+, \"\${{ inputs.node \}\}\"}]
 		    env: { QUORATE_LAB: $home, QUORATE_LAB_NET: "$net" }
 		    repeatable: true
 	END
