@@ -25,6 +25,9 @@ steps:
         timeout: 1m
       - id: empty
         title: Set the old data of ${{ inputs.node }} aside
+        note: >-
+          ${{ cluster.members[inputs.node].value.layout == "kubeadm" and
+            "The control plane on this machine restarts" or "" }}
         on: ${{ inputs.node }}
         env: { MEMBERS: "${{ steps.add.outputs.stdout }}", RUN: "${{ run.id }}" }
         script: scripts/set-aside.sh

@@ -25,7 +25,8 @@ steps:
         note: >-
           ${{ (cluster.members[inputs.node].value or {}).keeps_revision and
             "This etcd cannot raise the revision. Restart all clients, or they can miss changes"
-            or "" }}
+            or (cluster.members[inputs.node].value or {}).layout == "kubeadm" and
+            "The control plane on this machine restarts" or "" }}
         on: ${{ inputs.node }}
         promotes: ${{ inputs.node }}
         env: { SNAPSHOT: "${{ inputs.snapshot }}", RUN: "${{ run.id }}" }

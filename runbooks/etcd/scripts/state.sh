@@ -65,7 +65,11 @@ if [ -z "$pid" ]; then
   if [ ! -e "$data/member" ]; then
     revision=0
   elif [ -s "$db" ]; then
-    revision=$(revision_of "$db") || revision=null
+    # The kubelet can start etcd at any time. The tool would then wait for etcd's lock for ever.
+    # With this lock, etcd waits for the tool instead.
+    exec 9<"$db"
+    if flock -sn 9; then revision=$(revision_of "$db") || revision=null; else role=starting; fi
+    exec 9<&-
   fi
 elif page=$(metrics); then
   [ -d "$data/member/wal" ] || fail "etcd runs, but its data is not in $data"

@@ -8,7 +8,9 @@ kubeadm_find() {
   k_live=${manifest:-/etc/kubernetes/manifests/etcd.yaml}
   k_aside=${k_live%/*}.quorate
   k_stopped=$k_aside/${k_live##*/}
-  [ -f "$k_live" ] || [ -f "$k_stopped" ]
+  [ -f "$k_live" ] || [ -f "$k_stopped" ] || return 1
+  k_settings=$(k_read)
+  k_url=$(k_value initial-advertise-peer-urls)
 }
 
 # Prints the path of the manifest that counts.
@@ -19,14 +21,13 @@ k_manifest() { if [ -f "$k_live" ]; then echo "$k_live"; else echo "$k_stopped";
 k_read() {
   awk '
     function unquote(s) { sub(/[ \t]+(#.*)?$/, "", s); gsub(/^["\047]|["\047]$/, "", s); return s }
-    function on_host(path,   i, best) {
+    function on_host(path,   i, longest, found) {
       for (i in inner)
-        if (index(path "/", inner[i] "/") == 1 && length(inner[i]) > longest[path]) {
-          best = outer[volume[name[i]]] substr(path, length(inner[i]) + 1)
-          longest[path] = length(inner[i])
-          found[path] = best
+        if (index(path "/", inner[i] "/") == 1 && length(inner[i]) > longest + 0) {
+          longest = length(inner[i])
+          found = outer[volume[name[i]]] substr(path, longest + 1)
         }
-      return path in found ? found[path] : path
+      return longest ? found : path
     }
     /^ *(#|$)/ { next }
     {
@@ -62,17 +63,16 @@ k_read() {
       }
     }' "$(k_manifest)"
 }
-k_value() { k_read | sed -n "s/^$1=//p" | tail -n 1; }
+k_value() { printf '%s\n' "$k_settings" | sed -n "/^$1=/h; \${g; s/^$1=//p;}"; }
 
 # k_processes NAME: prints the IDs of the processes with this name that use the host's network.
 k_processes() {
   grep -lsx "$1" /proc/[0-9]*/comm | while IFS=/ read -r _ _ k_pid _; do
-    [ "$(readlink "/proc/$k_pid/ns/net")" != "$(readlink /proc/self/ns/net)" ] || echo "$k_pid"
+    [ "$(readlink "/proc/$k_pid/ns/net")" != "$(readlink /proc/$$/ns/net)" ] || echo "$k_pid"
   done
 }
 
 kubeadm_pid() {
-  k_url=$(k_value initial-advertise-peer-urls)
   for k_pid in $(k_processes etcd); do
     ! grep -qsF -e "$k_url" "/proc/$k_pid/cmdline" || { echo "$k_pid"; break; }
   done
@@ -80,7 +80,7 @@ kubeadm_pid() {
 
 # Refuses a machine on which a later step would fail, so that diagnose reports it in good times.
 k_check() {
-  [ -n "$(k_value initial-advertise-peer-urls)" ] ||
+  [ -n "$k_url" ] ||
     fail "quorate finds no --initial-advertise-peer-urls in $(k_manifest)." \
       "It reads YAML with one argument on each line, as kubeadm writes it."
   for k_file in "${k_live%/*}"/*; do
@@ -99,7 +99,7 @@ k_check() {
 
 kubeadm_options() {
   k_check
-  k_read | grep -v -e '^image=' -e '^user='
+  printf '%s\n' "$k_settings" | grep -v -e '^image=' -e '^user='
   k_user=$(k_value user)
   echo "owner=$(id -nu "${k_user:-0}")"
 }
@@ -205,6 +205,7 @@ kubeadm_set_options() {
   sync "$k_stopped.new"
   mv "$k_stopped.new" "$k_stopped"
   sync "$k_aside"
+  k_settings=$(k_read)
   for k_option; do
     [ "$(k_value "${k_option%%=*}")" = "${k_option#*=}" ] ||
       fail "quorate could not set --${k_option%%=*} in $k_stopped. Remove it from the list env."

@@ -75,7 +75,11 @@ snapshot() {
   machine tool etcdutl snapshot "$@" && return
   [ $? = 127 ] && (export ETCDCTL_API=3; machine tool etcdctl snapshot "$@")
 }
-revision_of() { snapshot status -w json "$1" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p' | grep .; }
+# etcdctl 3.5 recommends etcdutl at each call, so only a failed call shows its messages.
+revision_of() {
+  answer=$(snapshot status -w json "$1" 2>&1) || { echo "$answer" >&2; return 1; }
+  echo "$answer" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p' | grep .
+}
 can_bump() { snapshot restore --help 2>&1 | grep -q bump-revision; }
 
 # get URL CA CERT KEY. The paths /metrics and /members need neither a quorum nor a login.
