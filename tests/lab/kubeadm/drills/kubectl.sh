@@ -1,0 +1,3 @@
+# shellcheck shell=sh
+export KUBECONFIG=/etc/kubernetes/super-admin.conf
+api() { kubectl --request-timeout 10s "$@"; }

@@ -1,0 +1,60 @@
+# node1 runs kube-apiserver. Its manifest is that of `kubeadm init`, so without its data it leads
+# an empty cluster. The other members have joined, and crash or rejoin without their data.
+cases:
+  - name: one member loses its data
+    vars: { lost: [node1] }
+    break:
+      - &write
+        on: node1
+        env: { NAME: before, VALUE: "${{ run.id }}" }
+        script: drills/write.sh
+        until: outputs.status == 0
+      - &lose { for_each: "${{ vars.lost }}", on: "${{ item }}", script: drills/lose-data.sh }
+      - &restart { for_each: "${{ vars.lost }}", on: "${{ item }}", script: drills/restart.sh }
+    follow: true
+    verify:
+      - &read
+        on: node1
+        env: { NAME: before, VALUE: "${{ run.id }}" }
+        script: drills/read.sh
+        until: outputs.status == 0
+      - &members
+        for_each: ${{ site.groups.hosts }}
+        on: ${{ item }}
+        script: drills/members.sh
+
+  - name: two members lose their data
+    vars: { lost: [node1, node2] }
+    break: [*write, *lose, *restart]
+    follow: true
+    verify: [*read, *members]
+
+  - name: two machines lose power
+    break:
+      - *write
+      - { uses: drill.power_off, with: { node: node2 } }
+      - { uses: drill.power_off, with: { node: node3 } }
+      - { wait_for: "cluster.leader == nil", every: 1s }
+    attest: [node2, node3]
+    follow: true
+    verify: [*read]
+
+  - name: all members lose their data
+    vars: { lost: [node1, node2, node3] }
+    break:
+      - *write
+      - uses: runbook:etcd/backup
+      - { <<: *write, env: { NAME: before, VALUE: after the backup } }
+      - on: node2
+        env: { NAME: before, VALUE: "${{ run.id }}" }
+        script: drills/watch.sh
+      - *lose
+      - *restart
+    follow: true
+    verify:
+      - *read
+      - *members
+      - title: The watcher sees the value of the backup
+        on: node2
+        command: [test, -e, /run/noticed]
+        until: outputs.status == 0
