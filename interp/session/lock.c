@@ -3,6 +3,7 @@
 #include "docker/volume_wire.h"
 #include "lock/shell_wire.h"
 #include "runbook/clusters.h"
+#include "session/drilled.h"
 #include "ui/out.h"
 #include "value/suggest.h"
 
@@ -405,6 +406,12 @@ static int take(struct app *c, struct quorum_lock **lock, const struct lock_befo
     return 0;
 }
 
+/* The reset and the faults of a drill destroy engines with their locks, so these runs would always lose the lock. */
+static bool destroys_engines(const struct app *c) {
+    const char *part = c->drill ? val_get_str(c->drill->mark, "part", "") : "";
+    return !strcmp(part, "reset") || !strcmp(part, "break");
+}
+
 int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before *before, struct execution *e) {
     if (!c->runner->real)
         return 0;
@@ -417,7 +424,7 @@ int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before
     struct lock_waiting *w = arena_new_of(c->arena, struct lock_waiting);
     *w = (struct lock_waiting){.c = c};
     loop_signals_end(c->loop, interrupted, w);
-    struct quorum_lock *engines = lock_on_engines(c, e->run_id, held);
+    struct quorum_lock *engines = destroys_engines(c) ? NULL : lock_on_engines(c, e->run_id, held);
     int status = 0;
     if (engines)
         status = take(c, &engines, before, w, e);
