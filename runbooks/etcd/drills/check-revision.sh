@@ -5,4 +5,4 @@
 read -r revision
 can_bump || { echo "This etcd cannot raise the revision."; exit; }
 answer=$(etcdctl get /quorate-drill/probe --rev "$revision" 2>&1) || true
-case $answer in *'has been compacted'*) ;; *) fail "revision $revision is still valid: $answer" ;; esac
+echo "$answer" | grep -q 'has been compacted' || fail "$revision is not compacted: $answer"

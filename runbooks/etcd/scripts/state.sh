@@ -1,26 +1,19 @@
 #!/bin/sh
 # Prints the role, the revision and the settings of this member as JSON. Changes nothing.
+. ./lib/managers.sh # include
 
-managed_by() { echo "{\"managed_by\": \"$1\"}"; echo "$1 manages this etcd" >&2; exit 1; }
-[ ! -d /var/lib/rancher/k3s/server/db/etcd ] || managed_by k3s
-[ ! -d /var/lib/rancher/rke2/server/db/etcd ] || managed_by RKE2
-[ ! -d /etc/kubernetes/static-pod-resources/etcd-certs ] || managed_by OpenShift
-! grep -qsx etcd-manager /proc/[0-9]*/comm || managed_by etcd-manager
-
+refuse_distributions
 . ./lib/member.sh # include
 
 # The runbooks rely on these facts. If one is false, the member is unknown.
 pid=$(machine pid)
-for process in $([ -n "$pid" ] || grep -lsx etcd /proc/[0-9]*/comm); do
-  ! grep -qs 'kubepods' "${process%/*}/cgroup" || [ "$layout" != systemd ] ||
-    managed_by "a Kubernetes controller"
-done
 for unsafe in force-new-cluster wal-dir config-file; do
   option $unsafe false
   [ "$value" = false ] || fail "etcd has the option $unsafe, which is not safe with these runbooks"
 done
 case $data in /*) ;; *) fail "etcd has no absolute data-dir. Set data_dir under 'with'" ;; esac
-case $MEMBERS,$peer in 1,*) ;; *//localhost:*) fail "etcd has no initial-advertise-peer-urls" ;; esac
+[ "$MEMBERS" = 1 ] || [ "$peer" != http://localhost:2380 ] ||
+  { refuse_pods; fail "etcd has no initial-advertise-peer-urls"; }
 
 db=$data/member/snap/db role=stopped revision=null facts=
 add() { facts="$facts, \"$1\": $2"; }
@@ -60,7 +53,10 @@ read_alarms() {
 }
 
 if [ -z "$pid" ]; then
-  ! peer_answers || fail "an etcd answers at $peer, but the layout $layout has not started it"
+  if peer_answers; then
+    [ "$layout" = kubeadm ] || refuse_pods
+    fail "an etcd answers at $peer, but the layout $layout has not started it"
+  fi
   ! machine is_fenced || add fenced true
   if [ ! -e "$data/member" ]; then
     revision=0

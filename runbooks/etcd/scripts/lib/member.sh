@@ -14,6 +14,7 @@
 set -e
 fail() { echo "$*" >&2; exit 1; }
 
+. ./managers.sh # include
 layouts="kubeadm systemd"
 . ./kubeadm.sh # include
 . ./systemd.sh # include
@@ -21,6 +22,7 @@ layouts="kubeadm systemd"
 machine() { operation=$1; shift; "${layout}_$operation" "$@"; }
 
 for candidate in ${layout:-$layouts} ''; do
+  [ -n "$candidate" ] || refuse_pods
   [ -n "$candidate" ] || fail "quorate finds no etcd (layouts: ${layout:-$layouts})." \
     "Install etcd, or name its unit or manifest under 'with' in the site."
   ! "${candidate}_find" || break

@@ -49,9 +49,10 @@ systemd_options() {
       for (name in env) if (name ~ /^ETCD_/) {
         flag = tolower(substr(name, 6)); gsub(/_/, "-", flag); print flag "=" env[name]
       }
-      for (; match(command, /\$[{]?[A-Za-z_0-9]+[}]?/); command = substr(command, RSTART + RLENGTH)) {
+      while (match(command, /\$[{]?[A-Za-z_0-9]+[}]?/)) {
         name = substr(command, RSTART, RLENGTH); gsub(/[${}]/, "", name)
         expanded = expanded substr(command, 1, RSTART - 1) env[name]
+        command = substr(command, RSTART + RLENGTH)
       }
       $0 = expanded command; gsub(/["\047\\]/, "")
       for (i = 2; i <= NF; i++) if (sub(/^--?/, "", $i))
@@ -116,7 +117,8 @@ systemd_set_options() {
     done
     [ -n "$s_is_set" ] || s_add_variable "$s_variable=$s_value"
   done
-  [ "$(systemctl show --property NeedDaemonReload --value "$unit")" = no ] || systemctl daemon-reload
+  [ "$(systemctl show --property NeedDaemonReload --value "$unit")" = no ] ||
+    systemctl daemon-reload
 }
 
 s_add_variable() {
