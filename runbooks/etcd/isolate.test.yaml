@@ -11,3 +11,11 @@ cases:
   - name: a failure stops the run
     fail_each: [fence, empty]
     expect: { exit: 1 }
+  - name: the operator names the leader to give up
+    set: { etcd.members.etcd3.value.stray: false }
+    inputs: { member: etcd3 }
+    expect: { order: ["isolate[etcd3]"], never: ["isolate[etcd1]"] }
+  - name: the only leader stays
+    set: { etcd.members.etcd3.role: following }
+    inputs: { member: etcd1 }
+    expect: { verdict: refused, message: No other member leads }

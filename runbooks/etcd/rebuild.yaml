@@ -19,7 +19,8 @@ steps:
         fences: ${{ item }}
         script: scripts/fence.sh
         repeatable: true
-        undo: [{ on: "${{ item }}", script: scripts/unfence.sh }]
+        undo:                              # beside a new cluster, the old members stay fenced
+          - { if: count(cluster.leading) == 0, on: "${{ item }}", script: scripts/unfence.sh }
       - id: restore
         title: Restore a cluster of one member on ${{ inputs.node }}
         note: >-

@@ -64,6 +64,7 @@ cases:
       etcd.members.etcd1.position: null
       etcd.members.etcd3.role: down
       etcd.members.etcd3.position: null
+    inputs: { started: true }
     expect: { exit: 5, message: can have the newest writes, never: [restore] }
   - name: no member has data
     set: { etcd.members.etcd2.role: down, etcd.members.etcd2.position: null }

@@ -15,8 +15,8 @@ preconditions:
     message: quorate finds no member with data. Run diagnose, or restore a backup.
     fix: { runbook: etcd/restore }
   - id: start-first
-    check: inputs.started or not any(cluster.members,
-      function(m) return m.role == "down" and (m.position or 0) > 0 and not m.value.fenced end)
+    check: inputs.started or not any(cluster.members, function(m)
+      return m.role == "down" and m.position ~= 0 and m.value and not m.value.fenced end)
     message: A stopped member still has its data. If a majority starts, no write is lost.
     fix: { runbook: etcd/start }
 steps:

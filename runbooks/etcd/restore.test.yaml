@@ -19,6 +19,9 @@ cases:
   - name: a member with data is kept
     set: { etcd.members.etcd2.position: 7 }
     expect: { verdict: refused, message: A member has data }
+  - name: data that cannot be read is kept
+    set: { etcd.members.etcd2.position: null }
+    expect: { verdict: refused, message: cannot read it }
   - name: an empty cluster with a leader stops first
     set: { etcd.members.etcd1.role: leading, etcd.members.etcd2.role: following }
     expect: { order: ["stop[etcd2]", "stop[etcd1]", restore] }

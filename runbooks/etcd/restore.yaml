@@ -23,10 +23,10 @@ state:
 preconditions:
   - id: no-data
     check: inputs.overwrite or not any(cluster.members,
-      function(m) return (m.position or 0) > 0 and not m.value.stray end)
+      function(m) return m.position ~= 0 and not m.unreachable and not (m.value or {}).stray end)
     message: >-
-      A member has data, which can be newer than the backup. Run diagnose. To give this data up, add
-      --input overwrite=true.
+      A member has data, or quorate cannot read it. It can be newer than the backup. Run diagnose.
+      To give this data up, add --input overwrite=true.
   - id: has-machine
     check: inputs.node ~= nil
     message: quorate reaches no machine of the cluster. Start one, or prepare a new one.
@@ -74,7 +74,6 @@ steps:
         destroys: all writes since the backup. The old data stays in the data folder
         script: scripts/fence.sh
         repeatable: true
-        undo: [{ on: "${{ item }}", script: scripts/start.sh }]
   - id: rebuild
     uses: runbook:etcd/rebuild
     with: { node: "${{ inputs.node }}", snapshot: "${{ vars.snapshot }}" }

@@ -44,7 +44,10 @@ cases:
   - name: no member has data
     set:
       etcd.members.etcd1.role: down
-      etcd.members.etcd1.position: null
+      etcd.members.etcd1.position: 0
       etcd.members.etcd2.role: down
-      etcd.members.etcd2.position: null
+      etcd.members.etcd2.position: 0
     expect: { verdict: refused, message: No stopped member }
+  - name: without a leader, a member whose data cannot be read starts too
+    set: { etcd.members.etcd1.position: null }
+    expect: { exit: 11, order: ["start[etcd1]"] }

@@ -5,9 +5,13 @@ description: |
 inputs:
   node: { type: node, description: Start only this member }
 vars:
+  stopped: >-
+    ${{ filter(cluster.down,
+      function(n) return n == (inputs.node or n) and not cluster.members[n].unreachable end) }}
+  # Without a leader, data that quorate cannot read is worth a try.
   with_data: >-
-    ${{ filter(inputs.node and { inputs.node } or cluster.down, function(n)
-      return cluster.members[n].role == "down" and (cluster.members[n].position or 0) > 0 end) }}
+    ${{ filter(vars.stopped,
+      function(n) return (cluster.members[n].position or cluster.leader and 0) ~= 0 end) }}
   current: >-
     ${{ filter(vars.with_data, function(n) local m = cluster.members[n]
       return not m.value.fenced and not (m.memory and m.memory.replaced) end) }}

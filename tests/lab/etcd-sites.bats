@@ -60,12 +60,16 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	ctl node1 member list | grep m-node3
 }
 
-@test "diagnose reports a member that the site lacks, and another manager" {
+@test "diagnose reports another manager, a missing disk, and a member that the site lacks" {
 	etcd_up 3
 	on node2 mkdir -p /var/lib/rancher/k3s/server/db/etcd
 	type_in 'quorate diagnose'
 	says "$screen" k3s
 	on node2 rm -r /var/lib/rancher
+	lose_data node2
+	on node2 'echo "/dev/none /var/lib/etcd ext4 defaults" >/etc/fstab'
+	diagnose 1
+	says "$screen" 'mounted'
 	sed -i '/^  node3: /d' "$QUORATE_SITE"
 	diagnose 1
 	said "$screen" | xargs -d '\n' | tr -s ' ' | grep 'more members'
@@ -81,15 +85,14 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	type_in 'quorate check --live'
 	exits "$screen" 0
 	says "$screen" 'all are lost +etcd/restore.* ready'
-	touch -d '31 days ago' "$QUORATE_LAB"/backups/*.db
+	mv "$QUORATE_LAB"/backups/*.db "$QUORATE_LAB/backups/lab-etcd-$(date -ud '31 days ago' +%Y%m%dT%H%M%SZ).db"
 	type_in 'quorate check --live'
 	exits "$screen" 1
 	says "$screen" '31 days old'
-	touch "$QUORATE_LAB"/backups/*.db
 	put node1 later 5
 	head -c 20000 "$QUORATE_LAB"/backups/*.db >"$QUORATE_LAB/cut.db"
 	refused 'A member has data' 'quorate run etcd/restore'
-	local restore='quorate run etcd/restore --input overwrite=true --input node=node1 --discard node2,node3'
+	local restore='quorate run etcd/restore --input overwrite=true --input max_age=40d --input node=node1 --discard node2,node3'
 	refused 'backup is damaged' "$restore --input file=$QUORATE_LAB/cut.db" 1
 	type_in "$restore"
 	exits "$screen" 0

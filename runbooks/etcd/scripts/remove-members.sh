@@ -6,7 +6,9 @@
 working=$(cat)
 members=$(etcdctl member list)
 # A member can work although quorate cannot reach its machine.
-connected=$(metrics | sed -n 's/^etcd_network_active_peers.*Remote="\([0-9a-f]*\)"} 1$/\1/p')
+page=$(metrics)
+connected=$(echo "$page" |
+  sed -n 's/^etcd_network_active_peers.*Remote="\([0-9a-f]*\)"} 1$/\1/p')
 echo "$members" | while IFS=, read -r id _ _ rest; do
   member=${rest# } && member=${member%%, *}
   case " $working $peer " in *" $member "*) continue ;; esac

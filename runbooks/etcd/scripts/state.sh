@@ -59,6 +59,13 @@ if [ -z "$pid" ]; then
   fi
   ! machine is_fenced || add fenced true
   if [ ! -e "$data/member" ]; then
+    # The data can be on a disk that is not mounted.
+    folder=$data
+    while [ -n "$folder" ]; do
+      ! findmnt --fstab -M "$folder" >/dev/null 2>&1 || mountpoint -q "$folder" ||
+        fail "$folder is in /etc/fstab, but is not mounted"
+      folder=${folder%/*}
+    done
     revision=0
   elif [ -s "$db" ]; then
     # The kubelet can start etcd at any time. The tool would then wait for etcd's lock for ever.
