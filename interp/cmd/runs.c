@@ -1,6 +1,7 @@
 #include "cmd/cmd.h"
 
 #include "base/clock.h"
+#include "session/drilled.h"
 #include "store/spool.h"
 #include "ui/out.h"
 #include "ui/screens.h"
@@ -56,7 +57,7 @@ static bool has_site(const struct app *c) {
 /* Without a site file, the command has no site that could select runs. A run without a readable record may be of any site. */
 static bool is_selected(struct app *c, const struct store_run *r) {
     const struct event *first = has_site(c) ? first_of(c, r) : NULL;
-    return !first || !strcmp(val_get_str(first->data, "site", "local"), c->site->name);
+    return !first || (!strcmp(val_get_str(first->data, "site", "local"), c->site->name) && !drill_is_foreign(c, first));
 }
 
 /* Returns "USER@HOST". */

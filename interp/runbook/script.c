@@ -113,6 +113,15 @@ static const char *included_path(struct arena *a, const char *line, size_t len) 
     return arena_strndup(a, line + nhead, len - nhead - ntail);
 }
 
+/* The node would look for the file in its own folder. An indented line can be in a branch, and a script gets each file once. */
+static bool is_misplaced_include(struct arena *a, const char *line, size_t len) {
+    for (; len && (*line == ' ' || *line == '\t'); len--)
+        line++;
+    while (len && (line[len - 1] == ' ' || line[len - 1] == '\t'))
+        len--;
+    return included_path(a, line, len) != NULL;
+}
+
 /* The tree of embedded files knows no `..`. */
 static const char *path_beside(struct arena *a, const char *file, const char *name, bool is_embedded) {
     const char *dir = path_dir(a, file);
@@ -156,7 +165,12 @@ static bool expand(struct expansion *x, const struct source *src) {
         const char *newline = memchr(at, '\n', (size_t)(end - at)), *next = newline ? newline + 1 : end;
         const size_t len = (size_t)((newline ? newline : end) - at);
         const char *name = included_path(x->ld->arena, at, len);
-        if (name && !include(x, name, (struct mark){.src = src, .line = origin.number, .col = 1, .len = (uint32_t)len}))
+        const struct mark mark = {.src = src, .line = origin.number, .col = 1, .len = (uint32_t)len};
+        if (!name && is_misplaced_include(x->ld->arena, at, len)) {
+            err_add(x->ld->err, mark, "no-script", "remove the spaces before and after this line, so that quorate includes the file");
+            return false;
+        }
+        if (name && !include(x, name, mark))
             return false;
         if (!name) {
             buf_add(&x->text, at, (size_t)(next - at));

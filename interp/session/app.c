@@ -49,6 +49,8 @@ static bool open_site(struct app *c) {
         path = getenv("QUORATE_SITE");
     if (!path && access(path_yaml(c->arena, "site"), F_OK) == 0)
         path = path_yaml(c->arena, "site");
+    if (c->drill && !c->site && !site_parse(c->arena, c->drill->site, &c->site, c->err))
+        return false;
     if (path && !c->site && !site_open(c->arena, path, &c->site, c->err))
         return false;
     c->site_text = c->site ? c->site->src : NULL;
@@ -118,6 +120,16 @@ static bool check_cluster_option(struct app *c) {
     return false;
 }
 
+/* A run reads only the secrets of its own clusters, and its commands must not inherit those of the others. */
+static bool load_clusters(struct app *c) {
+    if (!clusters_load(&c->loader, c->site, site_seen(c->arena, c->site, site_nodes_val(c->site, c->arena)), c->err))
+        return false;
+    for (size_t i = 0; i < c->site->nclusters; i++)
+        if (c->site->clusters[i].system)
+            inputs_hide_sources(c, c->site->clusters[i].asking);
+    return true;
+}
+
 bool app_language(struct app *c) {
     static const char *const no_prefix[] = {"", NULL};
     if (!open_site(c))
@@ -142,9 +154,7 @@ bool app_language(struct app *c) {
     const size_t errors = c->err->nerrors;
     clusters_declare(c->lib, c->site, c->err);
     return c->err->nerrors == errors && site_read(c->arena, c->site, c->lib, engines_check_url, c->err) && ok &&
-           (!val_get(c->site->doc, "clusters") ||
-            clusters_load(&c->loader, c->site, site_seen(c->arena, c->site, site_nodes_val(c->site, c->arena)), c->err)) &&
-           check_cluster_option(c);
+           (!val_get(c->site->doc, "clusters") || load_clusters(c)) && check_cluster_option(c);
 }
 
 /* ---- the cluster ---- */

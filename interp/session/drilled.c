@@ -6,6 +6,10 @@ const struct val *drill_mark_of(const struct event *first) {
     return first ? val_get(val_get(first->data, "about"), "drill") : NULL;
 }
 
+bool drill_is_foreign(const struct app *c, const struct event *first) {
+    return drill_mark_of(first) && !val_get(c->site->doc, "drills");
+}
+
 static const struct event *parsed(struct arena *a, const char *json) {
     struct event *e;
     return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;

@@ -81,11 +81,23 @@ static bool answers_of(struct app *c, const struct runbook *rb, bool is_resumed,
     return *ret && exec_answers_check(c->arena, rb, c->site, *ret, is_resumed, c->err);
 }
 
+static bool skips_each_step(const struct plan *p) {
+    for (size_t i = 0; i < p->nlines; i++) {
+        const struct plan_line *l = &p->lines[i];
+        const bool has_own_work = !l->step->nchildren && !l->step->sub && l->will != WILL_EACH;
+        if (l->will == WILL_MAYBE || (has_own_work && l->will != WILL_SKIP && l->will != WILL_ELSE))
+            return false;
+    }
+    return true;
+}
+
 int check_runnable(struct app *c, const struct plan *p, const char *word) {
     const char *why = plan_refusal(c->arena, p);
     const struct def *planned = c->runner->real ? runbook_planned_only(p->rb) : NULL;
     if (!why && planned)
         why = arena_printf(c->arena, "quorate can plan and rehearse %s, but cannot carry it out yet", planned->name);
+    if (!why && c->drill && c->drill->must_check && skips_each_step(p))
+        why = "each step would be skipped, so the case would prove nothing. Check each `if` and `for_each`";
     if (why) {
         struct buf b = BUF_INIT;
         buf_adds(&b, "quorate: the run is refused, and nothing was changed.\n  ");

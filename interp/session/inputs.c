@@ -257,6 +257,12 @@ bool inputs_saved(struct app *c, const struct runbook *rb, const struct val **re
 
 /* ---- collecting the inputs ---- */
 
+void inputs_hide_sources(struct app *c, const struct runbook *rb) {
+    for (size_t i = 0; i < rb->ninputs; i++)
+        for (size_t k = 0; k < val_len(rb->inputs[i].from) && input_is_secret(&rb->inputs[i]); k++)
+            secret_hide(c, val_cstr(val_at(rb->inputs[i].from, k)));
+}
+
 bool inputs_from_sources(struct app *c, const struct runbook *rb, const struct val **ret) {
     const struct found f = {.given = val_map_new(c->arena), .where = val_map_new(c->arena)};
     for (size_t i = 0; i < rb->ninputs; i++)
@@ -288,9 +294,7 @@ bool inputs_given(struct app *c, const struct runbook *rb, const struct val **re
     }
     for (size_t i = 0; i < c->opt.inputs.n; i++)
         ok &= take_word(c, rb, &f, c->opt.inputs.items[i]);
-    for (size_t i = 0; i < rb->ninputs; i++)
-        for (size_t k = 0; k < val_len(rb->inputs[i].from) && input_is_secret(&rb->inputs[i]); k++)
-            secret_hide(c, val_cstr(val_at(rb->inputs[i].from, k))); /* child processes must not inherit the variable, even if quorate does not use it */
+    inputs_hide_sources(c, rb);
     for (size_t i = 0; ok && i < rb->ninputs; i++)
         if (rb->inputs[i].from && !val_get(f.given, rb->inputs[i].name))
             ok = take_from(c, &rb->inputs[i], &f);

@@ -159,9 +159,9 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
     return explore_whole(c, spec, p);
 }
 
-/* Otherwise the user could believe that the run changes only this cluster. */
+/* Otherwise the user could believe that the run changes only this cluster. The steps of a drill need not read their cluster. */
 static bool check_cluster_used(struct app *c, const struct runbook *rb) {
-    if (!c->opt.cluster || (runbook_part(rb, c->opt.cluster) && (rb->cluster || c->site->nclusters == 1)))
+    if (!c->opt.cluster || c->loader.made || (runbook_part(rb, c->opt.cluster) && (rb->cluster || c->site->nclusters == 1)))
         return true;
     diag_hint(c->err, err_add(c->err, mark_none(), "usage", "--cluster %s has no effect on %s", c->opt.cluster, rb->name),
               "leave out --cluster. The runbook names its clusters itself, or uses none");

@@ -116,6 +116,7 @@ static _Noreturn void be_child(const struct drill *d, struct child_spec spec, pi
     struct arena *a = arena_new();
     char *argv[] = {spec.word ? arena_strdup(a, spec.word) : NULL, NULL};
     spec.role.screen = &link.screen;
+    spec.role.site = d->app->site->src;
     spec.opt.site = d->app->opt.site;
     spec.opt.library = d->app->opt.library;
     spec.opt.store = d->app->opt.store;

@@ -68,13 +68,17 @@ static void add_file(struct drill *d, const char *name, bool is_named) {
         add_target(d, t, c->opt.cluster);
         return;
     }
+    const struct runbook *bound = NULL; /* the site has given the runbook to one cluster, for example under `repair` */
+    if (!system)
+        (void)runbook_load_for(&c->loader, t.file.runbook, NULL, &bound, err_new(c->arena));
     size_t fitting = 0, added = 0;
     for (size_t pass = 0; pass < 2; pass++)
         for (const struct site_cluster *k = c->site->clusters; k && k < c->site->clusters + c->site->nclusters; k++) {
             const struct system *wanted = system ? system : rb->cluster ? rb->cluster->system : NULL;
             const bool fits = !wanted || (k->system && !strcmp(k->system->name, wanted->name));
             fitting += !pass && fits;
-            if (!pass || !fits || (c->opt.cluster && strcmp(c->opt.cluster, k->name) != 0))
+            if (!pass || !fits || (bound && bound->cluster && bound->cluster != k) ||
+                (c->opt.cluster && strcmp(c->opt.cluster, k->name) != 0))
                 continue;
             add_target(d, t, fitting > 1 ? k->name : NULL);
             added++;

@@ -68,19 +68,38 @@ static void on_info(void *ud, const struct http_result *r) {
                   "only if a drill may destroy this machine, add it to `labels` in daemon.json, and reload the engine");
 }
 
-static void check_marks(struct app *c) {
+static struct mark_check *begin_check(struct app *c, const char *node, size_t *pending) {
+    struct mark_check *m = arena_new_of(c->arena, struct mark_check);
+    *m = (struct mark_check){.app = c, .node = node, .pending = pending};
+    ++*pending;
+    return m;
+}
+
+/* When a drill has broken one URL of a node, quorate uses the next one. So each URL must lead to an engine with the label. */
+static void check_labels(struct app *c, const struct site_node *n, size_t *pending) {
+    for (const char **url = n->engines; *url; url++) {
+        const char *name = n->engines[1] ? arena_printf(c->arena, "%s at %s", n->name, *url) : n->name;
+        if (!engines_has(c->engines, name))
+            engines_add(c->engines, &(struct engine_spec){.name = name, .endpoints = (const char *const[]){*url, NULL},
+                                                          .tls = n->tls, .ssh_config = n->ssh_config});
+        engines_call(c->engines, &(struct engine_call){.node = name, .method = "GET", .path = "/info", .timeout_ms = mark_timeout_ms,
+                                                       .done = on_info, .ud = begin_check(c, name, pending)});
+    }
+}
+
+static void check_file(struct app *c, const struct site_node *n, size_t *pending) {
     static const char *const argv[] = {"cat", MARK_FILE, NULL};
+    const struct process_spec process = {.argv = argv, .timeout_ms = mark_timeout_ms, .max_output = 4096,
+                                         .ud = begin_check(c, n->name, pending)};
+    shell_start(c->task_world.shells, &(struct shell_spec){.node = n->name, .process = process, .done = on_file});
+}
+
+static void check_marks(struct app *c) {
     size_t pending = 0;
     for (const struct site_node *n = c->site->nodes; n < c->site->nodes + c->site->nnodes; n++) {
-        struct mark_check *m = arena_new_of(c->arena, struct mark_check);
-        *m = (struct mark_check){.app = c, .node = n->name, .pending = &pending};
-        const struct process_spec process = {.argv = argv, .timeout_ms = mark_timeout_ms, .max_output = 4096, .ud = m};
-        pending += (size_t)(n->ssh != NULL) + (n->engines[0] != NULL);
         if (n->ssh)
-            shell_start(c->task_world.shells, &(struct shell_spec){.node = n->name, .process = process, .done = on_file});
-        if (n->engines[0])
-            engines_call(c->engines, &(struct engine_call){.node = n->name, .method = "GET", .path = "/info",
-                                                           .timeout_ms = mark_timeout_ms, .done = on_info, .ud = m});
+            check_file(c, n, &pending);
+        check_labels(c, n, &pending);
     }
     while (pending && loop_once(c->loop)) {
     }
@@ -148,7 +167,7 @@ int guard_unlock(struct app *c) {
     for (size_t i = 0; i < val_len(ids); i++) {
         char *id = arena_strdup(c->arena, val_cstr(val_at(ids, i)));
         struct app one = {.arena = c->arena, .err = err_new(c->arena), .opt = c->opt, .argc = 1, .argv = &id,
-                          .env_secrets = c->env_secrets, .never_asks = true};
+                          .drill = c->drill, .env_secrets = c->env_secrets, .never_asks = true};
         if (cmd_unlock(&one) == EXIT_INVALID) /* no machine that answers has its lock */
             unfinished_abandon(c, id);
         app_close(&one);
@@ -161,10 +180,12 @@ int guard_unlock(struct app *c) {
 static void add_machine(struct arena *a, const struct site *site, const struct site_node *n, struct buf *b) {
     const struct val *written = val_get(val_get(val_get(site->doc, "nodes"), n->name), "ssh");
     struct buf way = BUF_INIT;
-    if (written)
+    if (n->ssh)
         val_show(written, &way, 200);
-    else
-        buf_adds(&way, n->engines[0] ? n->engines[0] : "no ssh and no engine, so quorate cannot check a mark");
+    for (const char **url = n->engines; *url; url++)
+        buf_printf(&way, "%s%s", way.len ? ", " : "", *url);
+    if (!way.len)
+        buf_adds(&way, "no ssh and no engine, so quorate cannot check a mark");
     const char *line = arena_printf(a, "  %-12s %s", n->name, way.data);
     buf_add_visible(b, line, strlen(line));
     buf_addc(b, '\n');

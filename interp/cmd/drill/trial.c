@@ -76,7 +76,7 @@ static struct child_spec spec_of_part(struct trial *t, enum drill_part part, int
     const struct val *inputs = t->vars ? val_map_with(t->arena, val_map_new(t->arena), DRILL_INPUT, t->vars) : NULL;
     return (struct child_spec){.run = run, .word = made->name, .opt = {.cluster = t->target->cluster, .events = "0"},
                                .role = {.mark = mark_of(t, names[part]), .made = made, .inputs = inputs,
-                                        .ignores_rules = part == DRILL_BREAK},
+                                        .ignores_rules = part == DRILL_BREAK, .must_check = part == DRILL_VERIFY},
                                .is_beside = part == DRILL_WORKS};
 }
 
