@@ -10,7 +10,7 @@ inputs:
     description: The member
   copy: { type: boolean, default: false, description: Copy the primary instead of a rewind }
 vars:
-  member: ${{ inputs.node and cluster.members[inputs.node].value or {} }}
+  member: ${{ (inputs.node and cluster.members[inputs.node] or {}).value or {} }}
   primary: ${{ find(cluster.leading, function(n) return n ~= inputs.node end) }}
   # A member that was always the primary, or has lost its data, gets the login of another member.
   owner: >-
@@ -26,7 +26,7 @@ preconditions:
     message: All replicas follow a primary. Choose a member with --input node=NODE.
   - id: instance
     check: not inputs.node or vars.member.env ~= nil
-    message: quorate could not read the instance on ${{ inputs.node }}. Run diagnose.
+    message: quorate knows no instance of this cluster on ${{ inputs.node }}. Run diagnose.
   - id: address
     check: not vars.primary or site.nodes[vars.primary].address ~= nil
     message: The replicas need the address of ${{ vars.primary }}. Add 'address' to this node.
