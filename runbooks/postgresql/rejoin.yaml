@@ -69,6 +69,7 @@ steps:
       - id: member
         title: Read the timeline and the slot of ${{ inputs.node }}
         script: scripts/read-member.sh
+        programs: [findmnt, mountpoint]
         repeatable: true
         timeout: 24h
         effect: {}
@@ -109,7 +110,6 @@ steps:
               RUN: ${{ run.id }}
             stdin: *login
             script: scripts/copy.sh
-            programs: [mountpoint]
             repeatable: true
             timeout: 24h
             effect: {}

@@ -36,6 +36,21 @@ cases:
     discard: [db2, db3]
     expect: { order: ["stop[db3]", "rejoin[db2]"], state: "#cluster.following == 2" }
 
+  - name: a replica of the primary that stays keeps running, also if it uses a host name
+    set: { cluster.members.db2.history: second, cluster.members.db2.position: 800 }
+    inputs: { primary: db3 }
+    discard: [db1]
+    expect: { order: ["stop[db1]", start], never: ["stop[db2]"] }
+
+  - name: if both primaries have one history, a stopped replica can have the wrong WAL
+    set:
+      cluster.members.db1.history: second
+      cluster.members.db2.history: second
+      cluster.members.db2.role: down
+    inputs: { primary: db3 }
+    discard: [db1, db2]
+    expect: { order: ["stop[db2]", "rejoin[db2]"], state: "#cluster.following == 2" }
+
   - name: after a failure, the chosen primary still leads
     inputs: { primary: db3 }
     discard: [db1, db2]

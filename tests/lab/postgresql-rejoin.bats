@@ -67,6 +67,14 @@ load postgresql
 	works node1
 }
 
+@test "a member whose data disk is not mounted gets no copy" {
+	on node3 "systemctl stop $unit; mv $data /srv; echo '/dev/missing $data ext4 noauto' >/etc/fstab"
+	type_in 'quorate run postgresql/rejoin --input node=node3'
+	exits "$screen" 1
+	says "$screen" 'is not mounted'
+	on node3 "test ! -e $data"
+}
+
 @test "without wal_log_hints, the old primary is copied" {
 	configure node1 'wal_log_hints = off'
 	on node1 "systemctl restart $unit"

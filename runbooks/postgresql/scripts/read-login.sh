@@ -9,13 +9,19 @@ set -e
 
 read -r member owner login || true
 
+# Replaces each %XX of a URI by its byte.
+decode() {
+  LC_ALL=C awk -F % 'function digit(i) { return index("123456789abcdef", tolower(substr($n, i, 1))) }
+    { printf "%s", $1; for (n = 2; n <= NF; n++) printf "%c%s", 16 * digit(1) + digit(2), substr($n, 3); print "" }'
+}
+
 # Prints each setting of a connection string or a URI in one line, as KEY=VALUE.
 parse() {
   case $1 in
   postgres://* | postgresql://*)
-    env printf '%b\n' "$(printf '%s\n' "$1" | sed -E 's/\\/\\\\/g; s/%/\\x/g
-      s,^[a-z]+://(([^:@/]*)(:([^@/]*))?@)?[^/?]*/?([^?]*)\??,user=\2\&password=\4\&dbname=\5\&,' |
-      tr '&' '\n')" ;;
+    printf '%s\n' "$1" |
+      sed -E 's,^[a-z]+://(([^:@/]*)(:([^@/]*))?@)?[^/?]*/?([^?]*)\??,user=\2\&password=\4\&dbname=\5\&,' |
+      tr '&' '\n' | decode ;;
   *)
     printf '%s\n' "$1" | grep -oE "[a-z_]+ *= *('([^'\\]|\\\\.)*'|([^ \\]|\\\\.)*)" |
       sed -E "s/ *= */=/; s/^([a-z_]+)='(.*)'$/\1=\2/; s/\\\\(.)/\1/g" ;;

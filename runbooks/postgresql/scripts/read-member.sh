@@ -5,6 +5,15 @@
 set -e
 
 PGDATA=$(realpath -m "$PGDATA")
+# A copy would go below the mount point, and the old data would start when the disk returns.
+folder=$PGDATA
+while [ "$folder" ]; do
+  if findmnt --fstab -M "$folder" >/dev/null && ! mountpoint -q "$folder"; then
+    echo "$folder is in /etc/fstab, but is not mounted. Mount it, or remove its line." >&2
+    exit 1
+  fi
+  folder=${folder%/*}
+done
 # shellcheck disable=SC2174 # only the data folder must be private
 mkdir -p -m 700 "$PGDATA"
 [ ! -d "$PGDATA.quorate-rewind" ] || cp -a "$PGDATA.quorate-rewind"/* "$PGDATA"
