@@ -40,7 +40,7 @@ is_found() {
 
 @test "a wrong down" {
 	plant system.yaml 's/^down: .*/down: status == 2/'
-	is_found 'unknown' postgresql/failover --case crashes
+	is_found "add it to 'down'" postgresql/failover --case crashes
 }
 
 @test "a wrong user" {
@@ -50,6 +50,7 @@ is_found() {
 
 @test "a repeatable step that is not safe to repeat" {
 	plant scripts/start.sh 's/^rm -f /rm /'
-	CRASHES=0 drill postgresql/rejoin --case stopped
 	is_found 'cannot remove' postgresql/rejoin --case stopped --crashes 1
+	says drill '^ok .*a stopped replica returns'
+	says drill '^FAILED .*with crashes'
 }
