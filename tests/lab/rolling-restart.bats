@@ -146,3 +146,19 @@ resume_completes_it() {
 	on node2 rm /srv/app/hold
 	resume_completes_it
 }
+
+# The drill resets the hosts, so the application and its web server must start with them.
+@test "the drill of the example passes" {
+	local node
+	for node in $(hosts); do
+		on "$node" sh -e <<-'SH'
+			cd /etc/systemd/system
+			printf '%s\n' RemainAfterExit=yes 'ExecStop=rm -f /srv/www/health' >>app.service
+			printf '%s\n' '[Service]' 'ExecStart=busybox httpd -f -p 8080 -h /srv/www' >web.service
+			systemctl add-wants multi-user.target app.service web.service
+		SH
+	done
+	"$lab" save
+	{ sed 's/^site: .*/site: lab/' "$SITE"; grep '^drills:' "$("$lab" site)"; } >"${SITE%/*}/staging.yaml"
+	SITE=${SITE%/*}/staging.yaml drill restart
+}
