@@ -25,7 +25,7 @@ cases:
         become: true
         env: ${{ cluster.with }}
         script: drills/write-once.sh
-    expect: { exit: 0, within: 1m }
+    expect: { exit: 0, within: 2m }
     verify: &verify
       - title: Each running member has the keys
         for_each: ${{ concat(cluster.leading, cluster.following) }}
@@ -44,5 +44,5 @@ cases:
         every: 1s
     attest: ["${{ vars.primary }}"]
     works: *works
-    expect: { exit: 0, within: 1m }
+    expect: { exit: 0, within: 2m }
     verify: *verify

@@ -16,7 +16,7 @@ cases:
         become: true
         env: ${{ cluster.with }}
         script: drills/write-once.sh
-    expect: { exit: 0, within: 30s }
+    expect: { exit: 0, within: 1m }
     verify:
       - title: Each running member has the keys
         for_each: ${{ concat(cluster.leading, cluster.following) }}

@@ -17,7 +17,7 @@ setup_file() {
 	echo 'clusters: { redis: { system: redis, members: "${{ site.groups.hosts }}" } }' >>"$QUORATE_LAB/site.yaml"
 	"$lab" save
 }
-setup() { lab_need; }
+setup() { lab_need && "$lab" reset; } # a failed case leaves its fault
 
 @test "the drills of failover pass" { drill redis/failover; }
 @test "the drills of rejoin pass" { drill redis/rejoin; }
