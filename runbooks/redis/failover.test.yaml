@@ -22,7 +22,7 @@ cases:
   - name: an attested host needs no fence
     set: { redis.members.cache1.unreachable: true }
     attest: [cache1]
-    expect: { state: state.redis.leader == "cache3" }
+    expect: { never: ["fence[cache1]"], state: state.redis.leader == "cache3" }
 
   - name: a replica that is behind is not promoted
     inputs: { new: cache2 }

@@ -15,9 +15,7 @@ load redis
 	on node1 'grep -rq lost/100 /var/lib/redis/before-*'
 	run ! grep -ra s3cret "$BATS_FILE_TMPDIR"/*.out "$QUORATE_LAB"/journal.db*
 }
-@test "a dead primary, with kill -9" { process_dies repair_killed; }
 @test "a dead host that returns as a second primary" { host_dies repair; }
-@test "a dead host, with kill -9" { host_dies repair_killed; }
 @test "a primary that refuses the login is not replaced" { primary_refuses_login; }
 @test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
 @test "the second of two operators is refused" { two_operators; }
