@@ -100,8 +100,8 @@ static bool read_run(struct app *c, struct store *s, struct taken *t) {
 static bool same_site(struct app *c, const struct taken *t) {
     const char *was = val_get_str(t->first, "site", NULL), *now = c->site->name;
     if (drill_is_foreign(c, t->events[0])) {
-        struct diag *d = err_add(c->err, mark_none(), "other-site", "a drill has started the run %s, but this site has no key 'drills'",
-                                 t->id);
+        struct diag *d = err_add(c->err, mark_none(), "other-site",
+                                 "a drill has started the run %s, but this site has no key 'drills'", t->id);
         diag_hint(c->err, d, "use the site file of the drill: --site FILE");
         return false;
     }

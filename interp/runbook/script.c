@@ -167,7 +167,8 @@ static bool expand(struct expansion *x, const struct source *src) {
         const char *name = included_path(x->ld->arena, at, len);
         const struct mark mark = {.src = src, .line = origin.number, .col = 1, .len = (uint32_t)len};
         if (!name && is_misplaced_include(x->ld->arena, at, len)) {
-            err_add(x->ld->err, mark, "no-script", "remove the spaces before and after this line, so that quorate includes the file");
+            err_add(x->ld->err, mark, "no-script",
+                    "remove the spaces before and after this line, so that quorate includes the file");
             return false;
         }
         if (name && !include(x, name, mark))

@@ -82,8 +82,8 @@ static void check_labels(struct app *c, const struct site_node *n, size_t *pendi
         if (!engines_has(c->engines, name))
             engines_add(c->engines, &(struct engine_spec){.name = name, .endpoints = (const char *const[]){*url, NULL},
                                                           .tls = n->tls, .ssh_config = n->ssh_config});
-        engines_call(c->engines, &(struct engine_call){.node = name, .method = "GET", .path = "/info", .timeout_ms = mark_timeout_ms,
-                                                       .done = on_info, .ud = begin_check(c, name, pending)});
+        engines_call(c->engines, &(struct engine_call){.node = name, .method = "GET", .path = "/info", .done = on_info,
+                                                       .timeout_ms = mark_timeout_ms, .ud = begin_check(c, name, pending)});
     }
 }
 
