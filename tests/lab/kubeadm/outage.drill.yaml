@@ -7,20 +7,31 @@ cases:
       - &write
         on: node1
         env: { NAME: before, VALUE: "${{ run.id }}" }
+        become: true
         script: drills/write.sh
         until: outputs.status == 0
-      - &lose { for_each: "${{ vars.lost }}", on: "${{ item }}", script: drills/lose-data.sh }
-      - &restart { for_each: "${{ vars.lost }}", on: "${{ item }}", script: drills/restart.sh }
+      - &lose
+        for_each: ${{ vars.lost }}
+        on: ${{ item }}
+        become: true
+        script: drills/lose-data.sh
+      - &restart
+        for_each: ${{ vars.lost }}
+        on: ${{ item }}
+        become: true
+        script: drills/restart.sh
     follow: true
     verify:
       - &read
         on: node1
         env: { NAME: before, VALUE: "${{ run.id }}" }
+        become: true
         script: drills/read.sh
         until: outputs.status == 0
       - &members
         for_each: ${{ site.groups.hosts }}
         on: ${{ item }}
+        become: true
         script: drills/members.sh
 
   - name: two members lose their data
@@ -47,6 +58,7 @@ cases:
       - { <<: *write, env: { NAME: before, VALUE: after the backup } }
       - on: node2
         env: { NAME: before, VALUE: "${{ run.id }}" }
+        become: true
         script: drills/watch.sh
       - *lose
       - *restart
