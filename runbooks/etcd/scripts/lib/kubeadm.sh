@@ -101,7 +101,7 @@ kubeadm_options() {
   k_check
   printf '%s\n' "$k_settings" | grep -v -e '^image=' -e '^user='
   k_user=$(k_value user)
-  echo "owner=$(id -nu "${k_user:-0}")"
+  if [ -z "$k_user" ]; then echo owner=root; else echo "owner=$(id -nu "$k_user")"; fi
 }
 
 kubeadm_is_fenced() { [ ! -f "$k_live" ] && [ -e "$k_aside/fenced" ]; }
