@@ -2,11 +2,11 @@
 # an empty cluster. The other members have joined, and crash or rejoin without their data.
 cases:
   - name: one member loses its data
-    vars: { lost: [node1] }
+    vars: { tag: "${{ run.id }}", lost: [node1] }
     break:
       - &write
         on: node1
-        env: { NAME: before, VALUE: "${{ run.id }}" }
+        env: { NAME: before, VALUE: "${{ vars.tag }}" }
         become: true
         script: drills/write.sh
         until: outputs.status == 0
@@ -24,7 +24,7 @@ cases:
     verify:
       - &read
         on: node1
-        env: { NAME: before, VALUE: "${{ run.id }}" }
+        env: { NAME: before, VALUE: "${{ vars.tag }}" }
         become: true
         script: drills/read.sh
         until: outputs.status == 0
@@ -35,12 +35,13 @@ cases:
         script: drills/members.sh
 
   - name: two members lose their data
-    vars: { lost: [node1, node2] }
+    vars: { tag: "${{ run.id }}", lost: [node1, node2] }
     break: [*write, *lose, *restart]
     follow: true
     verify: [*read, *members]
 
   - name: two machines lose power
+    vars: { tag: "${{ run.id }}" }
     break:
       - *write
       - { uses: drill.power_off, with: { node: node2 } }
@@ -51,13 +52,13 @@ cases:
     verify: [*read]
 
   - name: all members lose their data
-    vars: { lost: [node1, node2, node3] }
+    vars: { tag: "${{ run.id }}", lost: [node1, node2, node3] }
     break:
       - *write
       - uses: runbook:etcd/backup
       - { <<: *write, env: { NAME: before, VALUE: after the backup } }
       - on: node2
-        env: { NAME: before, VALUE: "${{ run.id }}" }
+        env: { NAME: before, VALUE: "${{ vars.tag }}" }
         become: true
         script: drills/watch.sh
       - *lose
