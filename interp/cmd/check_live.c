@@ -12,7 +12,8 @@ static bool has_format(const struct app *c, const char *name) {
 bool check_options_fit(struct app *c) {
     const char *live_only = c->opt.store ? "--store" : c->opt.verbose ? "--verbose" : NULL;
     if (c->opt.live && (has_format(c, "github") || has_format(c, "sarif")))
-        err_add(c->err, mark_none(), "usage", "--live has no output '%s'. Accepted: text, json, junit, prometheus", c->opt.output);
+        err_add(c->err, mark_none(), "usage", "--live has no output '%s'. Accepted: text, json, junit, prometheus",
+                c->opt.output);
     else if (!c->opt.live && (live_only || has_format(c, "prometheus")))
         err_add(c->err, mark_none(), "usage", "%s only works with --live", live_only ? live_only : "the output 'prometheus'");
     else if (!c->opt.live && !c->argc)

@@ -27,8 +27,8 @@ int undo_agreed(struct app *c, const char *id, const struct runbook *rb, struct 
 
 /* ---- diagnose.c ---- */
 
-/* Returns {parts, fault, advice, fix}, or NULL with an error. parts: a list of {title, drawing} for the observed parts. fault: the
- * first fault; absent if there is none. fix: the accepted repair of this fault; absent if there is none. */
+/* Returns {parts, fault, advice, fix}, or NULL with an error. parts: a list of {title, drawing} for the observed parts.
+ * fault: the first fault; absent if there is none. fix: the accepted repair of this fault; absent if there is none. */
 const struct val *diagnose_summary(struct app *c, bool has_drawings);
 
 /* ---- drill/find.c ---- */

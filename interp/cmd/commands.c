@@ -35,8 +35,8 @@ const struct command_info command_infos[] = {
     {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the site's newest run.",
      LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
     {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
-    {"check", "RUNBOOK... | --live", "Check runbooks, or with --live whether the site's recovery would work. Without --live, the command "
-                                     "needs no access to the cluster.",
+    {"check", "RUNBOOK... | --live", "Check runbooks, or with --live whether the site's recovery would work. Without --live, "
+                                     "the command needs no access to the cluster.",
      LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER | OPT_LIVE | OPT_STORE | OPT_VERBOSE, 0, -1, cmd_check},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
      BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_SAVE_WORLD | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
@@ -44,14 +44,15 @@ const struct command_info command_infos[] = {
                                       "reached.",
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
     {"drill", "[DIR|FILE|RUNBOOK...] --site FILE",
-     "Break a disposable site, run the real runbooks, and verify the result. Without a name, run the drills of the site's library "
-     "and of its systems. See quorate doc drill.",
+     "Break a disposable site, run the real runbooks, and verify the result. Without a name, run the drills of the site's "
+     "library and of its systems. See quorate doc drill.",
      LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_YES | OPT_STORE | OPT_CLUSTER | OPT_SEED | OPT_DRILL, 0, -1, cmd_drill},
     {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate "
                              "leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
      LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT | OPT_CLUSTER, 0, 1, cmd_capture},
-    {"new", "FILE.yaml | site [DIR|FILE.yaml]", "Create a runbook with tests and a drill, or a site file. 'new site' asks an engine which machines its cluster has, "
+    {"new", "FILE.yaml | site [DIR|FILE.yaml]",
+     "Create a runbook with tests and a drill, or a site file. 'new site' asks an engine which machines its cluster has, "
                                                 "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
      OPT_FROM | OPT_SITE, 1, 2, cmd_new},
@@ -104,11 +105,14 @@ const struct option_info option_infos[] = {
      "maximum time for the exploration, in seconds on a machine of average speed (default 10)"},
     {"accept-risk", 0, "RULE", OPT_EXPLORE, KIND_WORDS, offsetof(struct options, accept_risk),
      "accept a plan that can break this rule (recorded in the journal)"},
-    {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed), "the seed for the random numbers of a rehearsal, or for --crashes"},
+    {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed),
+     "the seed for the random numbers of a rehearsal, or for --crashes"},
     {"crashes", 0, "N|all", OPT_DRILL, KIND_TEXT, offsetof(struct options, crashes),
      "repeat each case, kill its run at N records of the journal, and resume it. Each repeatable step also runs twice"},
-    {"case", 0, "TEXT", OPT_DRILL, KIND_TEXT, offsetof(struct options, only_case), "only the cases with this text in their names"},
-    {"save-world", 0, "FILE", OPT_SAVE_WORLD, KIND_TEXT, offsetof(struct options, save_world), "after the rehearsal, write the simulated cluster to this world file"},
+    {"case", 0, "TEXT", OPT_DRILL, KIND_TEXT, offsetof(struct options, only_case),
+     "only the cases with this text in their names"},
+    {"save-world", 0, "FILE", OPT_SAVE_WORLD, KIND_TEXT, offsetof(struct options, save_world),
+     "after the rehearsal, write the simulated cluster to this world file"},
     {"fail", 0, "STEP[#N][:HOW]", OPT_INJECT, KIND_WORDS, offsetof(struct options, fail),
      "set the outcome of a step: failed, lost, lost-before or an outcome of its action. For a wait: timeout or holds. #N selects attempt N"},
     {"event", 0, "STEP:EVENT[=CHOICE]", OPT_INJECT, KIND_WORDS, offsetof(struct options, event), "make this event happen in the cluster when the step begins"},

@@ -68,7 +68,8 @@ void tmpl_bind_cluster(struct arena *a, struct library *lib, const struct tmpl *
 
 const char *alias_expand_path(struct arena *a, const struct cluster_alias *c, const char *path) {
     const size_t len = strcspn(path, ".");
-    return len == strlen(CLUSTER_ALIAS) && !strncmp(path, CLUSTER_ALIAS, len) ? arena_printf(a, "%s%s", c->name, path + len) : path;
+    return len == strlen(CLUSTER_ALIAS) && !strncmp(path, CLUSTER_ALIAS, len) ? arena_printf(a, "%s%s", c->name, path + len)
+        : path;
 }
 
 const struct val *alias_value(struct arena *a, const struct cluster_alias *c) {

@@ -32,7 +32,8 @@ const char *advice_kind_name(enum advice_kind k) {
 
 const struct val *advice_fix(struct arena *a, const struct advice *advice) {
     const struct val *fix = fix_for(a, advice->name);
-    return advice->rb && advice->rb->chosen_cluster ? val_map_with(a, fix, "cluster", val_str(a, advice->rb->chosen_cluster)) : fix;
+    return advice->rb && advice->rb->chosen_cluster ? val_map_with(a, fix, "cluster", val_str(a, advice->rb->chosen_cluster))
+        : fix;
 }
 
 /* ---- layers ---- */

@@ -49,8 +49,8 @@ struct advise_spec {
     size_t nparts;
 };
 
-/* Returns one advice for each runbook and each cluster that it fits, sorted by layer, then by name. Only the list and its messages stay in the arena, so many calls need little
- * memory. */
+/* Returns one advice for each runbook and each cluster that it fits, sorted by layer, then by name. Only the list and its
+ * messages stay in the arena, so many calls need little memory. */
 struct advice *advise_on(struct arena *a, const struct advisor *ad, const struct advise_spec *spec, size_t *ret_n);
 /* *ret: the names of the runbooks that apply, sorted by layer, then by name. Returns the number of names. */
 size_t advise_names(struct arena *a, struct advisor *ad, const struct advise_spec *spec, const char *const **ret);

@@ -105,7 +105,8 @@ const char *line_means(struct arena *a, const struct here *here, const struct va
     struct plan_line only = *l;
     const struct asked q = {.arena = a, .here = here, .nodes = val_get(site, "nodes"), .plan = &(struct plan){.lines = &only}};
     bool made;
-    return l->step->kind == STEP_COMMAND ? of_command(&q, 0, &made) : l->step->kind == STEP_ACTION ? of_action(&q, 0, &made) : NULL;
+    return l->step->kind == STEP_COMMAND ? of_command(&q, 0, &made) : l->step->kind == STEP_ACTION ? of_action(&q, 0, &made)
+        : NULL;
 }
 
 void plan_lacks(struct arena *a, struct plan *p, size_t i, const char *why, bool only_warns) {

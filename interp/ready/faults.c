@@ -77,7 +77,8 @@ static void check_fault(const struct layer *l, const struct val *fault) {
     const char *id = val_get_str(fault, "id", "fault");
     const struct val *states = val_get(fault, "states"), *problems = val_get(fault, "problems");
     const struct val *unchecked = val_get(fault, "unchecked");
-    struct row *row = report_add_row(&k->report, (struct row){.part = l->name, .id = id, .title = val_get_str(fault, "title", id)});
+    struct row *row = report_add_row(&k->report,
+                                     (struct row){.part = l->name, .id = id, .title = val_get_str(fault, "title", id)});
     progress_say(&k->progress, arena_printf(k->arena, "Planning for %s: %s", l->name, row->title));
     for (size_t i = 0; val_cstr(val_at(problems, i)); i++)
         add_problem(k, row, "fault", "%s", val_cstr(val_at(problems, i)));

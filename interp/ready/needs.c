@@ -126,19 +126,22 @@ static struct context *need_context(struct collector *c, const struct plan_line 
     const struct val *user = val_get(with, "become"), *env = val_get(with, "env"), *path = val_get(env, "PATH");
     const char *node = command_node(with);
     if ((node && !*node) || (user && !val_cstr(user)) || (path && !val_cstr(path))) {
-        skip_step(c, l->step, node && !*node ? "whose node is decided during the run" : "whose user or PATH is decided during the run");
+        skip_step(c, l->step, node && !*node ? "whose node is decided during the run"
+                  : "whose user or PATH is decided during the run");
         return NULL;
     }
     c->nchecked++;
     if (node && shells_kind(k->app->task_world.shells, node) == SHELL_NONE) {
-        const struct remark m = {.is_problem = true, .code = "login", .step = l->path, .before = "quorate cannot run commands on ",
+        const struct remark m = {.is_problem = true, .code = "login", .step = l->path,
+                                 .before = "quorate cannot run commands on ",
                                  .after = ". Add 'ssh: USER@HOST' to each of these nodes in the site"};
         row_add_remark(&k->report, c->row, m, node);
         return NULL;
     }
     if (!needs_check_login(k, c->row, node, l->path))
         return NULL;
-    const char *key = arena_printf(c->arena, "%s\n%s\n%s", node ? node : "", user ? val_cstr(user) : "", path ? val_cstr(path) : "");
+    const char *key = arena_printf(c->arena, "%s\n%s\n%s", node ? node : "", user ? val_cstr(user) : "",
+                                   path ? val_cstr(path) : "");
     struct context *x = map_get(k->contexts, key);
     if (!x) {
         map_put(k->contexts, key, x = arena_new_of(k->arena, struct context));
@@ -189,7 +192,8 @@ static void collect_preview(struct collector *c, const struct plan_line *l) {
         const struct plan_line kept = {.step = l->step, .path = arena_strdup(k->arena, key), .with = val_copy(k->arena, l->with)};
         map_put(k->previews, key, requests_add_preview(k->requests, &kept));
     }
-    add_need(c, l, (struct need){.preview = map_get(k->previews, key), .may_come = is_named(c, NULL, val_get_str(l->with, "src", NULL))});
+    add_need(c, l, (struct need){.preview = map_get(k->previews, key),
+                                 .may_come = is_named(c, NULL, val_get_str(l->with, "src", NULL))});
 }
 
 static void collect_action(struct collector *c, const struct plan_line *l) {
@@ -220,7 +224,8 @@ static void collect_line(struct collector *c, const struct plan_line *l) {
     const bool is_skipped = l->will == WILL_SKIP || l->will == WILL_ALREADY;
     if (is_skipped && !l->has_spares && !map_get(c->steps, key_of(c, l->step)))
         map_put(c->steps, key_of(c, l->step), c->steps);
-    if (!l->with || (l->will != WILL_RUN && l->will != WILL_MAYBE) || (l->step->kind != STEP_COMMAND && l->step->kind != STEP_ACTION))
+    if (!l->with || (l->will != WILL_RUN && l->will != WILL_MAYBE) ||
+        (l->step->kind != STEP_COMMAND && l->step->kind != STEP_ACTION))
         return;
     map_put(c->steps, key_of(c, l->step), c);
     struct context *x = l->step->kind == STEP_COMMAND ? need_context(c, l, l->with) : NULL;
@@ -293,7 +298,8 @@ static void judge_context(struct checker *k, const struct need *n) {
         m = (struct remark){!n->may_come, "program", arena_printf(a, "the program %s is missing on ", n->program),
                             n->may_come ? ", but an earlier step may provide it" : NULL, .step = n->step};
     } else if (x->user && sudo_needs_prompt(k->app, x->node)) {
-        m = (struct remark){false, "sudo", "sudo and the programs on ", ", because the operator must type the password", .step = n->step};
+        m = (struct remark){false, "sudo", "sudo and the programs on ", ", because the operator must type the password",
+                            .step = n->step};
         n->row->lacks_facts = true;
     } else {
         m.code = x->user ? "sudo" : "login";

@@ -194,7 +194,8 @@ static const char *add_hint(const struct outline *o, const struct plan_check *ch
         const struct val_pair *in = &inputs->map.pairs[i];
         const bool is_unset = val_is_null(val_get(bind_inputs(o->prepared.bind), in->key));
         if (is_unset && val_cstr(in->val) && vet_has_placeholder(o->checker->app->site, in->val))
-            return arena_printf(o->arena, "%s Add this to the site: inputs: { %s: { %s: %s } }", with_period(o->arena, check->message),
+            return arena_printf(o->arena, "%s Add this to the site: inputs: { %s: { %s: %s } }",
+                                with_period(o->arena, check->message),
                                 val_get_str(fix, "runbook", ""), in->key, val_cstr(in->val));
     }
     return check->message;
@@ -252,7 +253,8 @@ static void judge_rules(struct outline *o) {
     sandbox_many_states(o->loader.sandbox);
     const bool is_explored = prepare_explore(o->arena, &o->prepare, p, &p->explored, err);
     sandbox_few_states(o->loader.sandbox);
-    const char *why = is_explored ? plan_refusal(o->arena, &(struct plan){.explored = p->explored}) : diag_text(o->arena, err->first);
+    const char *why = is_explored ? plan_refusal(o->arena, &(struct plan){.explored = p->explored})
+        : diag_text(o->arena, err->first);
     if (why)
         refuse(o, "rule", why);
     if (is_explored)

@@ -67,7 +67,8 @@ static void print_remarks(const struct printer *p, const struct row *row, bool p
     }
     if (n > most && !p->is_verbose)
         para_line(out, p->style, remark_indent, remark_indent, LOOK_DIM,
-                  arena_printf(p->arena, "(-v shows %zu %s)", n - most, problems ? "more" : most ? "more not checked" : "not checked"));
+                  arena_printf(p->arena, "(-v shows %zu %s)", n - most, problems ? "more" : most ? "more not checked"
+                               : "not checked"));
 }
 
 /* Returns the text from the verdict on. */
@@ -75,7 +76,8 @@ static const char *describe_result(const struct printer *p, const struct row *ro
     static const struct {
         const char *word;
         enum look look;
-    } verdicts[VERDICT_COUNT] = {{"ready", LOOK_GOOD}, {"NOT READY", LOOK_BAD}, {"not checked", LOOK_WARN}, {"not covered", LOOK_WARN}};
+    } verdicts[VERDICT_COUNT] = {{"ready", LOOK_GOOD}, {"NOT READY", LOOK_BAD}, {"not checked", LOOK_WARN},
+                                 {"not covered", LOOK_WARN}};
     const enum verdict v = row_verdict(row);
     struct buf b = BUF_INIT;
     style_add(&b, p->style, verdicts[v].look, verdicts[v].word, 0);

@@ -34,8 +34,10 @@ struct checker {
 const struct report *ready_check(struct app *c);
 /* Whether the command line selects this runbook, which can be NULL. */
 bool ready_is_selected(const struct checker *k, const char *runbook);
-void add_problem(struct checker *k, struct row *row, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
-void add_unchecked(struct checker *k, struct row *row, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+void add_problem(struct checker *k, struct row *row, const char *code, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
+void add_unchecked(struct checker *k, struct row *row, const char *code, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 /* Returns a message with its position. */
 const char *diag_text(struct arena *a, const struct diag *d);
 /* Adds each error as a problem. */

@@ -26,7 +26,8 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"accepted", "accepted risks of the plan: {rule: how the rule can be broken}"},
                          {"risks", "all rules that --accept-risk named"},
                          {"plan", "ID and SHA-256 of the saved plan; absent without a saved plan"},
-                         {"about", "the program, its user, and the commit of the runbook: {version, host, user, uid, pid, yes, because, git, drill}. "
+                         {"about", "the program, its user, and the commit of the runbook: {version, host, user, uid, pid, yes, "
+                                   "because, git, drill}. "
                                    "yes: whether --yes was given. because: the text of --because. "
                                    "drill: {id, trial, case, runbook, part}, if a drill has started the run"},
                          {"real", "false for a rehearsal"},

@@ -71,7 +71,8 @@ static void choose(struct loading *ld, struct mark at, const char *system) {
     const struct site_cluster *c = ld->wanted ? site_cluster(ld->ld->site, ld->wanted) : NULL;
     if (c && system && !has_system(c, system)) {
         if (ld->is_cluster_named) {
-            struct diag *d = err_add(ld->err, at, "no-cluster", "%s needs a cluster with 'system: %s', and %s has %s%s", ld->rb->name,
+            struct diag *d = err_add(ld->err, at, "no-cluster", "%s needs a cluster with 'system: %s', and %s has %s%s",
+                                     ld->rb->name,
                                      system, c->name, c->system ? "the system " : "no system", c->system ? c->system->name : "");
             diag_accepted(ld->err, d, "", names, n);
             return;

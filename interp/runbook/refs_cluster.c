@@ -32,7 +32,8 @@ static void check_own_key(struct loading *ld, const struct expr_ref *r) {
     if (ref_reads_setting(r, NULL))
         check_setting(ld, ld->asked, r);
     else if (r->n < 2 || (strcmp(r->names[1], "name") != 0 && strcmp(r->names[1], "members") != 0))
-        err_add(ld->err, r->mark, "unknown-name", "a cluster's keys can read only cluster.name, cluster.with and cluster.members");
+        err_add(ld->err, r->mark, "unknown-name",
+                "a cluster's keys can read only cluster.name, cluster.with and cluster.members");
 }
 
 bool refs_bind_cluster(struct loading *ld, const struct expr *e) {

@@ -49,7 +49,8 @@ const struct field site_fields[] = {
     {"hooks", F_MAP, false, "permissions of the site's Lua files, as FILE: [PERMISSION]", NULL, NULL},
     {"require", F_MAP, false, "the git checks that must pass before a run", require_fields, NULL},
     {"backups", F_MAP, false, "where diagnose looks for backups", backups_fields, NULL},
-    {"drills", F_MAP, false, "only for a disposable site: lets quorate drill break it. See quorate doc drill", drills_fields, NULL},
+    {"drills", F_MAP, false, "only for a disposable site: lets quorate drill break it. See quorate doc drill", drills_fields,
+     NULL},
     {0},
 };
 

@@ -187,7 +187,8 @@ struct loader *system_trial_loader(const struct loader *ld, const struct system 
     const char *name = name_for_cluster(a, system->name), *yaml = arena_printf(a, text, name, name);
     struct loader *own = arena_new_of(a, struct loader);
     struct site *site;
-    if (!site_parse(a, source_over(a, "the site of tests", yaml, strlen(yaml)), &site, err) || !site_read(a, site, NULL, NULL, err))
+    if (!site_parse(a, source_over(a, "the site of tests", yaml, strlen(yaml)), &site, err) ||
+        !site_read(a, site, NULL, NULL, err))
         return NULL;
     site->has_any_node = true;
     site->values = ld->site ? ld->site->values : NULL;

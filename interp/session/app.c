@@ -115,7 +115,8 @@ static bool check_cluster_option(struct app *c) {
     const char **names = arena_array(c->arena, const char *, n + 1);
     for (size_t i = 0; i < n; i++)
         names[i] = c->site->clusters[i].name;
-    struct diag *d = err_add(c->err, mark_none(), c->saved ? "plan-stale" : "usage", "the site has no cluster '%s'", c->opt.cluster);
+    struct diag *d = err_add(c->err, mark_none(), c->saved ? "plan-stale" : "usage", "the site has no cluster '%s'",
+                             c->opt.cluster);
     diag_accepted(c->err, d, c->opt.cluster, names, n);
     return false;
 }

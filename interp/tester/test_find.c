@@ -74,7 +74,8 @@ static bool add_system(struct tester *t, const struct system *system, size_t *re
     const size_t n = files_list(c->files, arena_printf(c->arena, "runbooks/%s/", system->name), suffix, &names);
     bool ok = true;
     for (size_t i = 0; i < n; i++)
-        ok &= files_on_disk(c->files, names[i]) ? add_disk(t, files_on_disk(c->files, names[i])) : add_embedded(t, c->files, names[i]);
+        ok &= files_on_disk(c->files, names[i]) ? add_disk(t, files_on_disk(c->files, names[i]))
+            : add_embedded(t, c->files, names[i]);
     *ret_found += n;
     return ok;
 }

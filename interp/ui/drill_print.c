@@ -143,7 +143,8 @@ const struct val *drill_records(struct arena *a, const struct drill_report *r) {
     for (const struct drill_result *one = r->results; one && one < r->results + r->n; one++) {
         const char *const texts[][2] = {
             {"type", "case"}, {"runbook", one->runbook}, {"name", one->name}, {"cluster", one->cluster}, {"file", one->file},
-            {"result", one->fault ? "failed" : one->skipped ? "skipped" : "passed"}, {"why", one->fault ? one->fault : one->skipped},
+            {"result", one->fault ? "failed" : one->skipped ? "skipped" : "passed"},
+            {"why", one->fault ? one->fault : one->skipped},
             {"output", one->output}, {"command", one->repeat}};
         struct val *m = val_map_new(a);
         for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
@@ -215,7 +216,8 @@ const struct val *drill_page(struct arena *a, const struct drill_report *r) {
         for (size_t i = 0; i < val_len(lines); i++)
             html_add(a, section, "lines", NULL, val_cstr(val_at(lines, i)));
         for (size_t i = 0; i < val_len(one->runs); i++)
-            html_add(a, section, "runs", val_get_str(val_at(one->runs, i), "run", ""), val_get_str(val_at(one->runs, i), "runbook", ""));
+            html_add(a, section, "runs", val_get_str(val_at(one->runs, i), "run", ""),
+                     val_get_str(val_at(one->runs, i), "runbook", ""));
         add_figures(&canvas, one, section);
     }
     figure_add_legend(&canvas, page);

@@ -1,4 +1,5 @@
 #!/usr/bin/env bats
+# shellcheck disable=SC2154
 # A drill refuses each machine without the mark of its site.
 
 load scenario.bash

@@ -21,7 +21,8 @@ struct crashes {
 
 struct crashes *crashes_new(struct arena *a) {
     struct crashes *c = arena_new_of(a, struct crashes);
-    *c = (struct crashes){.arena = a, .reached = map_new(a), .counts = map_new(a), .points = val_map_new(a), .chosen = map_new(a)};
+    *c = (struct crashes){.arena = a, .reached = map_new(a), .counts = map_new(a), .points = val_map_new(a),
+                          .chosen = map_new(a)};
     return c;
 }
 

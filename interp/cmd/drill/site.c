@@ -114,7 +114,8 @@ bool site_prepare(struct drill *d) {
         drill_show_activity(d, "reset");
         d->has_begun = true;
         d->seen = NULL;
-        struct child *k = child_run(d, a, &(struct child_spec){.run = cmd_run, .word = reset, .role = {.mark = drill_mark(d, "reset")}});
+        struct child *k = child_run(d, a,
+            &(struct child_spec){.run = cmd_run, .word = reset, .role = {.mark = drill_mark(d, "reset")}});
         if (k->status && !drill_is_interrupted()) {
             const char *why = run_failure(a, &k, 1, &output);
             d->report.stop = arena_printf(a, "reset has failed: %s%s%s", why, output ? "\n" : "", output ? output : "");
@@ -126,7 +127,8 @@ bool site_prepare(struct drill *d) {
     drill_show_activity(d, "wait until the site is healthy");
     d->is_fresh = wait_for_health(d, reset ? reset_patience_ms : d->has_begun ? repair_patience_ms : 0);
     if (!d->is_fresh && !drill_is_interrupted())
-        d->report.stop = reset ? "the site is not healthy after its reset" : "the site is not healthy, and `drills` has no `reset`";
+        d->report.stop = reset ? "the site is not healthy after its reset"
+            : "the site is not healthy, and `drills` has no `reset`";
     return d->is_fresh;
 }
 

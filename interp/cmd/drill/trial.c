@@ -350,7 +350,8 @@ static bool judge_time(struct trial *t) {
         return true;
     t->result.recovery_ms = (t->works ? t->works : last)->ended_ms - t->began_ms;
     return t->result.recovery_ms <= limit ||
-           fail(t, arena_printf(t->arena, "the recovery took %.1f s, but the case allows %s", (double)t->result.recovery_ms / 1000,
+           fail(t, arena_printf(t->arena, "the recovery took %.1f s, but the case allows %s",
+                                (double)t->result.recovery_ms / 1000,
                                 val_get_str(t->expect, "within", "")), NULL);
 }
 

@@ -23,7 +23,8 @@ static const char *stem_of(struct app *c, const char *file) {
         !(len > n + t && !strncmp(file + len - n - t, tests, t)))
         return arena_strndup(c->arena, file, len - n);
     struct diag *d = err_add(c->err, mark_none(), "usage", "'%s' is not a valid name for a runbook file. "
-                             "The name must end in .yaml, but not in %s", file, drill_stem_len(file) ? ".drill.yaml" : ".test.yaml");
+                             "The name must end in .yaml, but not in %s", file,
+                             drill_stem_len(file) ? ".drill.yaml" : ".test.yaml");
     diag_hint(c->err, d, "for example: runbooks/restart-web.yaml");
     return NULL;
 }
