@@ -164,7 +164,8 @@ static bool same_runbook(struct app *c, struct taken *t) {
         return false;
     }
     if (c->loader.cluster && !site_cluster(c->site, c->loader.cluster)) {
-        struct diag *d = err_add(c->err, mark_none(), "no-cluster", "the run %s works on the cluster %s, which the site no longer has",
+        struct diag *d = err_add(c->err, mark_none(), "no-cluster",
+                                 "the run %s works on the cluster %s, which the site no longer has",
                                  t->id, c->loader.cluster);
         diag_hint(c->err, d, "restore this cluster in the site file");
         return false;

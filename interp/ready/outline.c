@@ -257,6 +257,9 @@ static void judge_rules(struct outline *o) {
         : diag_text(o->arena, err->first);
     if (why)
         refuse(o, "rule", why);
+    else if (p->explored && p->explored->limit)
+        add_unchecked(o->checker, o->row, "rule", "the rules, because the exploration has reached its limit: %s",
+                      p->explored->limit);
     if (is_explored)
         explored_free(p->explored);
 }

@@ -168,6 +168,9 @@ static void read_case(const struct making *m) {
         err_add(m->err, val_get(k->doc, "verify")->mark, "no-steps", "'verify' needs a step that shows that the system works");
     check_names(val_get(val_get(k->doc, "expect"), "order"), m->err);
     check_names(val_get(val_get(k->doc, "expect"), "never"), m->err);
+    const struct val *never = val_get(val_get(k->doc, "expect"), "never");
+    if (never && val_get_bool(k->doc, "follow", false)) /* a misspelt name would always pass */
+        err_add(m->err, never->mark, "misplaced-key", "'never' needs a known runbook, so it cannot be used with 'follow'");
     k->parts[DRILL_VALUES] = make_values(m);
     k->parts[DRILL_BREAK] = make_steps(m, "break");
     k->parts[DRILL_WORKS] = make_steps(m, "works");

@@ -17,6 +17,7 @@ static const struct event *parsed(struct arena *a, const char *json) {
 
 struct verdict {
     const char *drill; /* the ID of the newest drill of the runbook */
+    const struct event *first; /* of its newest run */
     int64_t at;        /* 0: a case of this drill has not passed */
 };
 
@@ -39,7 +40,7 @@ static void judge_runs(struct arena *a, const struct store_run *runs, size_t n, 
         struct verdict *v = map_get(verdicts, runbook);
         if (!v) {
             map_put(verdicts, runbook, v = arena_new_of(a, struct verdict));
-            *v = (struct verdict){.drill = val_get_str(mark, "id", ""), .at = at};
+            *v = (struct verdict){.drill = val_get_str(mark, "id", ""), .first = first, .at = at};
         }
         if (!at && !strcmp(v->drill, val_get_str(mark, "id", "")))
             v->at = 0;
@@ -55,11 +56,13 @@ const struct val *drilled_times(struct app *c) {
     size_t n;
     if (s && s->ops->runs(s, a, &runs, &n, err_new(a)))
         judge_runs(a, runs, n, verdicts);
+    c->loader.takes_any_cluster = true;
     for (struct map_iter it = map_iter(verdicts); map_next(&it);) {
         const struct verdict *v = it.value;
-        if (v->at)
+        if (v->at && runbook_then(c, v->first))
             val_map_set(c->arena, times, arena_strdup(c->arena, it.key), val_int(c->arena, v->at));
     }
+    c->loader.takes_any_cluster = false;
     if (s)
         s->ops->close(s);
     arena_free(a);

@@ -23,8 +23,8 @@ struct drill_role {
 const struct val *drill_mark_of(const struct event *first);
 /* Whether a drill has started this run, and the site of c is not disposable. A copied site file can have the same name. */
 bool drill_is_foreign(const struct app *c, const struct event *first);
-/* Returns runbook → time in ms since 1970, for each runbook whose newest drill in the journal has passed. Drills run on another
- * site, so the name of the site does not matter. */
+/* Returns runbook → time in ms since 1970, for each runbook whose newest drill in the journal has passed with its present
+ * text. Drills run on another site, so the name of the site does not matter. */
 const struct val *drilled_times(struct app *c);
 
 #endif

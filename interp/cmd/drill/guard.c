@@ -33,7 +33,8 @@ static void refuse_unreached(const struct mark_check *m, const char *why) {
     const char *reset = drill_site_runbook(c->arena, c->site, "reset");
     struct diag *d = refuse(m, arena_printf(c->arena, "quorate cannot read its mark: %s", why));
     if (reset)
-        diag_hint(c->err, d, "only if it is disposable, and an earlier drill has left it off: %s", suggest(c->arena, "run", reset, NULL));
+        diag_hint(c->err, d, "only if it is disposable, and an earlier drill has left it off: %s",
+                  suggest(c->arena, "run", reset, NULL));
 }
 
 static void on_file(void *ud, const struct shell_result *r) {
