@@ -38,6 +38,7 @@ struct drill {
     bool has_line;          /* this line is on the terminal */
     bool is_fresh;          /* nothing has changed since the site was seen healthy */
     bool has_begun;         /* a run was started */
+    bool has_attested;      /* the last case has attested machines. They can stay off, although the site has no fault */
     const struct val *seen; /* the result of the last look, or NULL after a run */
     size_t ntrials;
     struct drill_report report;

@@ -140,7 +140,7 @@ void site_leave(struct drill *d, bool may_reset) {
         unlock(d);
         if (!d->seen)
             (void)wait_for_health(d, may_reset && !reset ? repair_patience_ms : 0);
-        if (look_fault(d->seen) && reset && may_reset && !drill_is_interrupted())
+        if ((look_fault(d->seen) || d->has_attested) && reset && may_reset && !drill_is_interrupted())
             (void)site_prepare(d);
     }
     const char *way = reset ? suggest(a, "run", reset, NULL) : suggest(a, "diagnose", NULL, NULL);

@@ -374,6 +374,7 @@ static void carry_out(struct trial *t) {
     const bool follows = val_get_bool(t->kase->doc, "follow", false), draws = prints_html(d->app);
     t->result.parts[MOMENT_BEFORE] = val_get(d->seen, "parts");
     d->has_begun = true;
+    d->has_attested = val_get(t->kase->doc, "attest") != NULL;
     d->is_fresh = false;
     d->seen = NULL;
     bool ok = run_part(t, DRILL_BREAK);
