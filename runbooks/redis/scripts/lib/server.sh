@@ -25,8 +25,9 @@ option() { printf '%s\n' "$lines" | sed -nE "s/^\s*$1\s+[\"']?([^\"']*[^\"' ])[\
 # Prints "UNIT FILE" for each unit that is in use. Without one, prints the units that are only installed.
 list_units() {
   set -- redis-server.service redis.service 'redis-server@*.service'
-  for file in /etc/systemd/system/redis-server@*.d/quorate-fence.conf; do # systemd forgets an instance that has stopped
-    [ ! -e "$file" ] || set -- "$@" "$(basename "${file%.d/*}")"
+  # A pattern can miss an instance that has stopped.
+  for file in /etc/systemd/system/*.wants/redis-server@*.service /etc/systemd/system/redis-server@*.d/quorate-fence.conf; do
+    [ ! -e "$file" ] || set -- "$@" "$(basename "${file%.d/quorate-fence.conf}")"
   done
   [ -z "$unit" ] || set -- "$unit"
   systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p ExecStart -p DropInPaths -- "$@" | awk -v RS= '
