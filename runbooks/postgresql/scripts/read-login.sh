@@ -34,6 +34,11 @@ data=$(realpath -m "$PGDATA").quorate-rewind own=''
 [ ! -e "$CONFIG/postgresql.conf" ] ||
   own=$("$BIN/postgres" -C primary_conninfo -D "$CONFIG" --data-directory="$data")
 [ "$login$own" ] || { echo "$owner has no primary_conninfo. Set 'login' under 'with'." >&2; exit 1; }
+# libpq has no variable for this setting, so it would be in the arguments of each program.
+if parse "${login:-$own}" | grep -q '^sslpassword=.'; then
+  echo "The login of $owner has sslpassword. Move it into a service file, and set 'login: service=NAME' under 'with'." >&2
+  exit 1
+fi
 
 {
   parse "${login:-$own}" | grep -vE '^(host|hostaddr|port|password|application_name)=|^dbname=replication$' || true
