@@ -2,7 +2,7 @@
 #include "lua_kit.h"
 
 #include "session/embedded.h"
-#include "runbook/runbook.h"
+#include "runbook/system.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -26,7 +26,7 @@ static struct shipped shipped_open(struct kit *k) {
 
 static const struct runbook *load(struct shipped *s, size_t i) {
     const struct runbook *rb = NULL;
-    if (!runbook_load(&s->loader, s->names[i], mark_none(), &rb, s->k->err))
+    if (!runbook_load_to_read(&s->loader, s->names[i], &rb, s->k->err))
         fail_msg("%s: %s", s->names[i], kit_errors(s->k));
     return rb;
 }
