@@ -318,12 +318,20 @@ static const struct val *state_of(const struct trial *x, struct arena *a, const 
     return m;
 }
 
+/* A rollback does not take back a promotion or a join. So its result depends on how far the run has come. */
+static bool has_lasting_change(const struct runbook *rb) {
+    for (size_t i = 0; i < rb->nall; i++)
+        if ((rb->all[i]->change && !rb->all[i]->nundo) || (rb->all[i]->sub && has_lasting_change(rb->all[i]->sub)))
+            return true;
+    return false;
+}
+
 static void judge(struct trial *x, struct matrix *mx, const struct mortal *m, const struct witness *w, int status, const struct err *err) {
     const struct val *state = state_of(x, mx->arena, w);
     struct changes diff = {0};
     if (status != mx->status)
         fault(mx, "the exit status is %d instead of %d: %s", status, mx->status, err->first ? err->first->message : m->n ? m->texts[m->n - 1] : "?");
-    if (!val_equal(state, mx->state)) {
+    if (!val_equal(state, mx->state) && !(mx->way == BACK && has_lasting_change(x->f->rb))) {
         struct buf b = BUF_INIT;
         compare_changes(mx->arena, "state", NULL, mx->state, state, &diff);
         for (size_t i = 0; diff.n && i < diff.list->nkeys; i++)
