@@ -240,7 +240,7 @@ static const struct val *add_system(struct loading *ld, struct site_cluster *c, 
     const char **names = arena_array(ld->arena, const char *, val_len(all) + 1);
     for (size_t i = 0; i < val_len(all); i++)
         names[i] = val_cstr(val_at(all, i));
-    struct diag *d = err_add(ld->err, name->mark, "unknown-system", "there is no system '%s'", val_cstr(name));
+    struct diag *d = err_add(ld->err, name->mark, "unknown-system", "unknown system '%s'", val_cstr(name));
     diag_accepted(ld->err, d, val_cstr(name), names, val_len(all));
     diag_note(ld->err, d, "your own system is a folder in 'library' whose system.yaml has keys such as 'leads' and 'follows'");
     return NULL;

@@ -94,7 +94,7 @@ const struct site_cluster *loading_cluster(struct loading *ld, struct mark at);
 void cluster_inherit(struct loading *ld, const struct runbook *used);
 
 /* ---- refs_cluster.c ---- */
-/* Binds `cluster` in the expression, and checks the references to its settings. Returns false if there is no cluster. */
+/* Binds `cluster` in the expression, and checks the references to its settings. Returns false if no cluster fits. */
 bool refs_bind_cluster(struct loading *ld, const struct expr *e);
 /* Returns the secret setting that the reference reads, or NULL. */
 const struct input *refs_secret_setting(const struct loading *ld, const struct expr_ref *r);

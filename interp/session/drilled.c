@@ -10,11 +10,6 @@ bool drill_is_foreign(const struct app *c, const struct event *first) {
     return drill_mark_of(first) && !val_get(c->site->doc, "drills");
 }
 
-static const struct event *parsed(struct arena *a, const char *json) {
-    struct event *e;
-    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
-}
-
 struct verdict {
     const char *drill; /* the ID of the newest drill of the runbook */
     const struct event *first; /* of its newest run */
@@ -25,10 +20,11 @@ struct verdict {
 static void judge_runs(struct arena *a, const struct store_run *runs, size_t n, struct map *verdicts) {
     struct val *passed = val_map_new(a); /* trial → time */
     for (size_t i = 0; i < n; i++) {
-        const struct event *first = runs[i].summary && strstr(runs[i].summary, "\"drill\"") ? parsed(a, runs[i].summary) : NULL;
+        const struct event *first = runs[i].summary && strstr(runs[i].summary, "\"drill\"")
+                                        ? event_of(a, runs[i].summary) : NULL;
         const struct val *mark = drill_mark_of(first);
         const char *part = val_get_str(mark, "part", ""), *trial = val_get_str(mark, "trial", "");
-        const struct event *last = strcmp(part, "verify") != 0 ? NULL : parsed(a, runs[i].last);
+        const struct event *last = strcmp(part, "verify") != 0 ? NULL : event_of(a, runs[i].last);
         if (last && last->type == EV_RUN_ENDED && val_get_int(last->data, "exit", -1) == EXIT_DONE)
             val_map_set(a, passed, trial, val_int(a, last->at));
         /* a refused plan leaves no run, so `break` stands for its runbook */

@@ -67,6 +67,11 @@ struct store *journal_if_readable(struct app *c, const char **ret_why) {
     return s;
 }
 
+const struct event *event_of(struct arena *a, const char *json) {
+    struct event *e;
+    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
+}
+
 bool run_is_of_site(const struct app *c, const struct event *first) {
     const char *trial = val_get_str(drill_mark_of(first), "trial", NULL);
     if (trial && (!c->drill || strcmp(trial, val_get_str(c->drill->mark, "trial", "")) != 0))

@@ -7,18 +7,13 @@
 /* Finds the facts of earlier runs in the journal (run/memory.h). The last record of a run has all facts that the run has changed.
  * So quorate reads the other records only if the run has no end. */
 
-static const struct event *parsed(struct arena *a, const char *json) {
-    struct event *e;
-    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
-}
-
 static void add_unended(struct memory *m, struct store *s, const char *id, struct arena *a) {
     struct store_record *records;
     size_t n;
     if (!s->ops->read(s, id, a, &records, &n, err_new(a)))
         return;
     for (size_t i = 0; i < n; i++) {
-        const struct event *e = strstr(records[i].json, "\"memory\"") ? parsed(a, records[i].json) : NULL;
+        const struct event *e = strstr(records[i].json, "\"memory\"") ? event_of(a, records[i].json) : NULL;
         if (e && e->type == EV_OBSERVED && val_get(e->data, "memory"))
             memory_add(m, val_get_str(e->data, "part", ""), val_get(e->data, "memory"));
     }
@@ -26,10 +21,10 @@ static void add_unended(struct memory *m, struct store *s, const char *id, struc
 
 static void add_run(struct app *c, struct store *s, const struct store_run *run) {
     struct arena *a = arena_new();
-    const struct event *last = parsed(a, run->last);
+    const struct event *last = event_of(a, run->last);
     const bool has_ended = last && last->type == EV_RUN_ENDED;
     const struct val *clusters = has_ended ? val_get(last->data, "memory") : NULL;
-    if ((!has_ended || val_is(clusters, VAL_MAP)) && run_is_of_site(c, parsed(a, run->summary))) {
+    if ((!has_ended || val_is(clusters, VAL_MAP)) && run_is_of_site(c, event_of(a, run->summary))) {
         for (size_t i = 0; i < val_len(clusters); i++)
             memory_add(c->runner->memory, clusters->map.pairs[i].key, clusters->map.pairs[i].val);
         if (!has_ended)

@@ -210,6 +210,8 @@ const char *journal_others(struct app *c);
  * times and outcomes of the steps. */
 const struct runbook *runbook_then(struct app *c, const struct event *first);
 
+/* Returns NULL if json is NULL or is not a valid record. */
+const struct event *event_of(struct arena *a, const char *json);
 /* Whether the record is the first record of a real run of this site. first can be NULL. The run of a drill counts only for the
  * other runs of its case. */
 bool run_is_of_site(const struct app *c, const struct event *first);

@@ -30,11 +30,6 @@ bool unfinished_is_abandoned(struct arena *a, const char *id, int64_t at) {
     return file_read(a, abandoned_path(a, id), NULL, 64, &time, err_new(a)) && strtoll(time->text, NULL, 10) >= at;
 }
 
-static struct event *parsed(struct arena *a, const char *json) {
-    struct event *e;
-    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
-}
-
 struct progress_made {
     bool has_changed; /* an action or a command has begun */
     bool can_retry;
@@ -48,7 +43,7 @@ static struct progress_made read_progress(struct app *c, struct store *s, const 
     const struct runbook *rb = runbook_then(c, first);
     struct run *r = rb ? run_new(c->arena, id, rb) : NULL;
     for (size_t i = 0; i < n; i++) {
-        const struct event *e = parsed(c->arena, records[i].json);
+        const struct event *e = event_of(c->arena, records[i].json);
         if (!e || (r && !run_apply(r, e, err_new(c->arena))))
             r = NULL;
         begun += e && e->type == EV_STARTED && val_get(e->data, "with");
@@ -59,7 +54,7 @@ static struct progress_made read_progress(struct app *c, struct store *s, const 
 
 static struct unfinished describe(struct app *c, struct store *s, const struct store_run *run, const struct event *first) {
     struct arena *a = c->arena;
-    const struct event *last = parsed(a, run->last);
+    const struct event *last = event_of(a, run->last);
     const bool has_ended = last && last->type == EV_RUN_ENDED;
     const int status = has_ended ? (int)val_get_int(last->data, "exit", EXIT_JOURNAL) : EXIT_JOURNAL;
     const int64_t age = last ? clock_system()->wall_ms(clock_system()) - last->at : 0;
@@ -99,7 +94,7 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
 static struct unfinished find_in(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
     struct map *is_routine = map_new(c->arena), *repaired = map_new(c->arena);
     for (size_t i = 0; i < n; i++) {
-        const struct event *first = parsed(c->arena, runs[i].summary);
+        const struct event *first = event_of(c->arena, runs[i].summary);
         const char *name = first ? val_get_str(first->data, "runbook", "?") : NULL;
         const char *cluster = first ? val_get_str(first->data, "cluster", NULL) : NULL;
         const char *key = arena_printf(c->arena, "%s %s", name ? name : "", cluster ? cluster : "");

@@ -21,7 +21,7 @@ struct drill_result {
     size_t manual_steps;       /* the drill has left them out */
     const struct val *runs;    /* a list of {run, runbook, part} */
     const struct val *crashes; /* a list of {record, step, repeated}. NULL in an undisturbed repetition */
-    const struct val *parts[MOMENT_COUNT]; /* lists of {title, picture, drawing}, or NULL */
+    const struct val *parts[MOMENT_COUNT]; /* lists of {title, drawing}, or NULL */
 };
 
 struct drill_report {

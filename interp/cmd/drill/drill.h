@@ -15,7 +15,7 @@
 /* A drill file with the cluster on which it works. */
 struct target {
     struct drill_file file;
-    const char *cluster; /* NULL: there is no choice */
+    const char *cluster; /* as --cluster. NULL: the runs need no --cluster */
     const char *runbook; /* the name of file.runbook in records, or NULL */
 };
 

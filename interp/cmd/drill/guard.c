@@ -137,13 +137,8 @@ int guard_site(struct app *c) {
 
 /* ---- locks ---- */
 
-static const struct event *parsed(struct arena *a, const char *json) {
-    struct event *e;
-    return json && event_parse(a, json, strlen(json), &e, err_new(a)) ? e : NULL;
-}
-
 static bool may_have_lock(struct app *c, struct store *s, const struct store_run *run) {
-    const struct event *first = parsed(c->arena, run->summary), *last = parsed(c->arena, run->last);
+    const struct event *first = event_of(c->arena, run->summary), *last = event_of(c->arena, run->last);
     const struct store_owner *owner = NULL;
     if (!drill_mark_of(first) || !last || strcmp(val_get_str(first->data, "site", ""), c->site->name) != 0)
         return false;

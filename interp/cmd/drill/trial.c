@@ -80,13 +80,17 @@ static struct child_spec spec_of_part(struct trial *t, enum drill_part part, int
                                .is_beside = part == DRILL_WORKS};
 }
 
+static bool prepare_part(struct app *c, bool may_change, struct prepared *ret) {
+    if (!app_language(c) || !app_world(c, may_change))
+        return false;
+    run_identify(c, exec_run_id(c->arena, c->clock));
+    return prepare(c, c->argv[0], ret);
+}
+
 /* In the child. The result is false if the case's `if` is false. */
 static int compute_values(struct app *c) {
     struct prepared p;
-    if (!app_language(c) || !app_world(c, false))
-        return app_report(c);
-    run_identify(c, exec_run_id(c->arena, c->clock));
-    if (!prepare(c, c->argv[0], &p))
+    if (!prepare_part(c, false, &p))
         return app_report(c);
     const struct plan_check *unmet = first_failed_check(p.plan->pre, p.plan->npre);
     const struct val *vars = bind_vars(p.bind);
@@ -134,10 +138,7 @@ static void note_time(void *ud) {
 /* In the child. Needs no lock and no journal, and keeps its logins from one attempt to the next. */
 static int repeat_works(struct app *c) {
     struct prepared p;
-    if (!app_language(c) || !app_world(c, true))
-        return app_report(c);
-    run_identify(c, exec_run_id(c->arena, c->clock));
-    if (!prepare(c, c->argv[0], &p))
+    if (!prepare_part(c, true, &p))
         return app_report(c);
     int status = check_runnable(c, p.plan, c->argv[0]);
     for (bool is_due = !status; is_due;) {
