@@ -1,5 +1,5 @@
 #include "cmd/cmd.h"
-#include "docker/site/unlisted.h"
+#include "cmd/new/unlisted.h"
 #include "session/observe.h"
 #include "session/picture.h"
 #include "session/unfinished.h"

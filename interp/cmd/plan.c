@@ -1,5 +1,5 @@
 #include "cmd/cmd.h"
-#include "docker/site/unlisted.h"
+#include "cmd/new/unlisted.h"
 #include "session/compare.h"
 #include "session/picture.h"
 #include "session/step_files.h"

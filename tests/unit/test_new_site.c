@@ -1,7 +1,7 @@
 /* `quorate new site` writes a site file from the answers of engines: /info of a manager without a leader, or /nodes of a manager with a leader. */
 #include "lua_kit.h"
 
-#include "docker/site/new_site.h"
+#include "cmd/new/new_site.h"
 #include "runbook/site.h"
 
 #include <stdio.h>

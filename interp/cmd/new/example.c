@@ -1,6 +1,6 @@
 #include "cmd/new/example.h"
 
-#include "docker/site/new_site.h"
+#include "cmd/new/new_site.h"
 #include "session/embedded.h"
 #include "session/new_repository.h"
 

@@ -1,6 +1,6 @@
 #include "cmd/new/inventory.h"
 
-#include "docker/site/new_site.h"
+#include "cmd/new/new_site.h"
 #include "session/session.h"
 #include "session/new_repository.h"
 #include "ui/out.h"

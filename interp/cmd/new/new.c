@@ -2,7 +2,7 @@
 
 #include "cmd/new/example.h"
 #include "cmd/new/inventory.h"
-#include "docker/site/new_site.h"
+#include "cmd/new/new_site.h"
 #include "runbook/drill.h"
 #include "session/embedded.h"
 #include "ui/out.h"

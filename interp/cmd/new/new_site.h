@@ -1,6 +1,6 @@
 /* new_site.h: collects the machines of a swarm and makes the text of the site file. search.c sends the requests to the engines. */
-#ifndef DOCKER_SITE_NEW_SITE_H
-#define DOCKER_SITE_NEW_SITE_H
+#ifndef CMD_NEW_NEW_SITE_H
+#define CMD_NEW_NEW_SITE_H
 
 #include "docker/endpoint.h"
 #include "runbook/site.h"

@@ -1,4 +1,4 @@
-#include "docker/site/search.h"
+#include "cmd/new/search.h"
 
 #include "ui/out.h"
 #include "value/file.h"

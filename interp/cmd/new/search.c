@@ -1,8 +1,8 @@
-#include "docker/site/search.h"
+#include "cmd/new/search.h"
 
 #include "base/redact.h"
+#include "cmd/new/machine_facts.h"
 #include "docker/engine_choice.h"
-#include "docker/site/machine_facts.h"
 #include "ui/out.h"
 #include "value/json.h"
 

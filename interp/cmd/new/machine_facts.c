@@ -1,5 +1,5 @@
 #define _GNU_SOURCE /* memmem */
-#include "docker/site/machine_facts.h"
+#include "cmd/new/machine_facts.h"
 
 #include "base/base64.h"
 #include "value/json.h"

@@ -1,4 +1,4 @@
-#include "docker/site/unlisted.h"
+#include "cmd/new/unlisted.h"
 
 #include "ui/out.h"
 

@@ -1,6 +1,6 @@
 /* machine_facts.h: reads through a shell what the API of an engine does not report. */
-#ifndef DOCKER_SITE_MACHINE_FACTS_H
-#define DOCKER_SITE_MACHINE_FACTS_H
+#ifndef CMD_NEW_MACHINE_FACTS_H
+#define CMD_NEW_MACHINE_FACTS_H
 
 #include "session/session.h"
 

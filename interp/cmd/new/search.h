@@ -1,8 +1,8 @@
 /* search.h: finds the machines of a swarm. Asks known engines for the other machines, and tries to reach each of them. */
-#ifndef DOCKER_SITE_SEARCH_H
-#define DOCKER_SITE_SEARCH_H
+#ifndef CMD_NEW_SEARCH_H
+#define CMD_NEW_SEARCH_H
 
-#include "docker/site/new_site.h"
+#include "cmd/new/new_site.h"
 #include "session/session.h"
 
 struct search {

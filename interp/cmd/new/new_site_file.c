@@ -1,4 +1,4 @@
-#include "docker/site/new_site.h"
+#include "cmd/new/new_site.h"
 
 #include "value/yaml_print.h"
 

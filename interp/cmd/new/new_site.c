@@ -1,4 +1,4 @@
-#include "docker/site/search.h"
+#include "cmd/new/search.h"
 
 #include "session/new_repository.h"
 #include "ui/out.h"

@@ -1,6 +1,6 @@
 /* unlisted.h: notices the nodes of a swarm that the site file lacks. */
-#ifndef DOCKER_SITE_UNLISTED_H
-#define DOCKER_SITE_UNLISTED_H
+#ifndef CMD_NEW_UNLISTED_H
+#define CMD_NEW_UNLISTED_H
 
 #include "session/session.h"
 
