@@ -334,12 +334,16 @@ struct shell_job *shell_start(struct shells *s, const struct shell_spec *spec) {
     j->timeout_ms = p->timeout_ms;
     set_deadline(j, spec->keeper ? prepare_ms : 0);
     const char *refusal = "the site has no way to run commands on this node. Add the key 'ssh' to the node";
+    const struct ssh_failure *known = spec->is_look && j->way && j->way->host ? ssh_host_watch(j->way->host) : NULL;
     if (!j->way || (!spec->attach && (refusal = take_process(j)))) {
         job_fail(j, SHELL_START, refusal);
     } else if (j->way->why_given_up) {
         const struct ssh_failure *failure = shells_failure(s, j->spec.node);
         j->failure.cause = failure ? failure->cause : SSH_OTHER;
         job_fail(j, SHELL_CONNECT, j->way->why_given_up);
+    } else if (known) {
+        j->failure = *known;
+        job_fail(j, SHELL_CONNECT, j->failure.text);
     } else if (spec->attach) {
         attach(j);
     } else if (spec->keeper) {

@@ -12,6 +12,8 @@
 enum { usual_sessions = 10 }; /* the default of MaxSessions in sshd_config(5) */
 enum { max_logins = 32, max_refusals = 8, max_losses = 3 };
 static const int64_t patience_ms = 1000; /* after this wait for a free session, another login is worth its cost */
+/* A failure is evidence for one more attempt, which lasts 5 s (ConnectTimeout in ssh_login.c). */
+static const int64_t evidence_ms = 6000, watch_ms = 30 * 1000;
 
 struct ssh_request {
     struct ssh_host *host;
@@ -62,6 +64,16 @@ struct ssh_host *ssh_host(struct ssh *s, const char *const *words, bool is_stric
 
 const struct ssh_failure *ssh_host_failure(const struct ssh_host *h) {
     return h->failure.cause != SSH_OK ? &h->failure : NULL;
+}
+
+static bool is_unreached(const struct ssh_failure *f) {
+    return f->cause == SSH_UNREACHABLE || f->cause == SSH_SILENT;
+}
+
+const struct ssh_failure *ssh_host_watch(struct ssh_host *h) {
+    const int64_t now = loop_now(h->ssh->loop);
+    h->watched_until = now + watch_ms;
+    return h->logins && h->logins->is_watch && is_unreached(&h->failure) && now - h->failed_at <= evidence_ms ? &h->failure : NULL;
 }
 
 /* ---- the end of a request ---- */
@@ -163,6 +175,8 @@ static void on_event(void *ud, enum mux_event event, int status, const char *tex
 
 void ssh_login_ended(struct ssh_login *g, const struct ssh_failure *failure) {
     struct ssh_host *h = g->host;
+    const int64_t now = loop_now(h->ssh->loop);
+    const bool was_slow = now - g->started >= patience_ms;
     for (struct ssh_request *r = h->first; r; r = r->next)
         if (r->login == g)
             r->login = NULL; /* the request still receives the end of its control connection */
@@ -174,6 +188,11 @@ void ssh_login_ended(struct ssh_login *g, const struct ssh_failure *failure) {
     if (h->is_crowded)
         return;
     h->failure = *failure;
+    h->failed_at = now;
+    if (was_slow && is_unreached(failure) && now < h->watched_until) {
+        ssh_login_start(h);
+        h->logins->is_watch = true;
+    }
     for (struct ssh_request *r = h->first; r; r = r->next)
         r->is_failing = !r->mux;
     for (struct ssh_request *r = h->first; r;) { /* a callback can start and drop other requests */
@@ -275,6 +294,8 @@ struct ssh_request *ssh_start(struct ssh_host *h, const struct ssh_spec *spec) {
     r->spec.command = spec->command ? r->text : NULL;
     *(h->last ? &h->last->next : &h->first) = r;
     h->last = r;
+    if (h->logins && h->logins->is_watch && !h->logins->is_ready) /* it may have begun before the machine was back */
+        ssh_login_close(h->logins);
     ssh_schedule(h, 0);
     return r;
 }

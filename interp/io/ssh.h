@@ -28,6 +28,9 @@ const char *ssh_new_socket(struct ssh *s);
 struct ssh_host *ssh_host(struct ssh *s, const char *const *words, bool is_strict);
 /* Returns the failure of the last login, or NULL. */
 const struct ssh_failure *ssh_host_failure(const struct ssh_host *h);
+/* A login to a machine without power fails only after seconds. For 30 s after this call, quorate repeats such a login without a
+ * pause. Returns the last failure while these attempts prove that the machine is still unreachable, and otherwise NULL. */
+const struct ssh_failure *ssh_host_watch(struct ssh_host *h);
 /* Returns a command line that runs `command` with a login of its own. */
 const char *const *ssh_host_argv(const struct ssh_host *h, const char *command, struct arena *a);
 

@@ -23,6 +23,7 @@ struct ssh_login {
     struct map *forwards; /* remote socket → local socket; or NULL. quorate never closes a login with forwards */
     bool is_ready;
     bool is_verbose;      /* a proxy has ended the last attempt without a reason */
+    bool is_watch;        /* see ssh_host_watch */
     int attempt;
     size_t sessions, opened; /* the requests that were sent to this login, and those of them that the server has accepted */
     int64_t started, last_used, paused_until;
@@ -41,6 +42,7 @@ struct ssh_host {
     bool has_refused;   /* the server has refused a session, so most_opened is its limit */
     bool is_crowded;    /* an additional login has failed, so the requests wait for the existing logins */
     struct ssh_failure failure; /* of the last login */
+    int64_t failed_at, watched_until; /* monotonic ms */
 };
 
 /* ---- ssh_login.c ---- */

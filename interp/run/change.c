@@ -114,12 +114,15 @@ static bool is_unconfirmed(struct live *l) {
     const struct site_cluster *c = g->owner->fan->step->change->cluster;
     const char *loss = val_cstr(cluster_call(c, "loss_to_confirm", map_get(x->run->state, c->name), g->change, x->scratch,
                                              err_new(x->scratch)));
-    if (!loss || !c->confirm_ms || (g->passing_ms >= 0 && g->look_ms - g->passing_ms >= c->confirm_ms))
+    if (!loss || !c->confirm_ms)
         return false;
     if (g->passing_ms < 0) {
         note_watching(l, c, loss);
-        g->passing_ms = g->look_ms;
+        /* the looks for the plan and between the earlier steps count too */
+        g->passing_ms = c->leaderless->is_seen && g->objecting_ms < 0 ? c->leaderless->since_ms : g->look_ms;
     }
+    if (g->look_ms - g->passing_ms >= c->confirm_ms)
+        return false;
     const int64_t left = g->passing_ms + c->confirm_ms - now_ms(x);
     live_timer(l, left < 0 ? 0 : left < look_every_ms ? left : look_every_ms, look);
     return true;

@@ -19,7 +19,8 @@ struct probe_call {
     const struct site_cluster *cluster; /* if the part is a cluster of the site */
     const struct val *change; /* for a cluster: the members that the step changes (steps/change.h), or NULL */
     bool asks_all;           /* for a cluster: also ask the members that could not be reached a moment ago */
-    bool keeps_failures;     /* for a reading: the value of each item is {is_observation, outputs, message} */
+    bool is_look;            /* for a reading: see shell_spec */
+    bool keeps_failures;     /* for a reading: the value of each item is {is_observation, outputs, message, ended_ms} */
     const struct val *hooks; /* the hook permissions that the runbook requests, or NULL */
     const struct val *with;
     int64_t timeout_ms;      /* 0: the default of the probe */
@@ -36,6 +37,7 @@ struct act_call {
     int64_t since;              /* see unfinished_since in struct item */
     int poll;                   /* for a step with `until`: the number of the try in this attempt, from 1 */
     bool reading;               /* the call changes nothing, so it may run during planning */
+    bool is_look;               /* with `reading`: see shell_spec */
     bool preview;               /* with `reading`: the runner calls the action's function `preview` */
     const struct val *with;     /* for a command: see command_words */
     const struct val *effect;   /* the step's evaluated `effect`, as a map from path to value. Can be NULL */

@@ -12,6 +12,8 @@
 /* A machine that does not react delays each look by seconds, while the cluster has no leader. So its last answer stays valid for
  * this time, except for a promotion, for a step that names this member, and with probe_call.asks_all. */
 static const int64_t unreached_ms = 30 * 1000;
+/* After a longer pause between two looks, a leader can have come and gone. */
+static const int64_t max_pause_ms = 5000;
 
 struct unreached {
     const struct val *answer; /* NULL: the machine has reacted since */
@@ -23,6 +25,7 @@ struct asking {
     struct runner *runner;
     struct probe_call call;
     struct val *answers, *calls; /* calls: those that are sent now */
+    int64_t began_ms, answered_ms; /* monotonic. answered_ms: the last answer of a machine that has reacted */
 };
 
 static const struct val *evaluate(struct arena *a, const struct site_cluster *c, const struct expr *e,
@@ -90,8 +93,18 @@ static const struct val *recall(const struct asking *q, const char *member) {
     return u->answer;
 }
 
+static void note_leader(const struct asking *q, const struct val *state) {
+    const struct site_cluster *c = q->call.cluster;
+    struct leaderless *seen = c->leaderless;
+    const bool continues = seen->is_seen && q->began_ms - seen->last_ms <= max_pause_ms;
+    const struct val *has_none = state ? cluster_call(c, "is_leaderless", state, NULL, q->arena, err_new(q->arena)) : NULL;
+    *seen = (struct leaderless){.is_seen = val_is(has_none, VAL_BOOL) && has_none->boolean,
+                                .since_ms = continues ? seen->since_ms : q->answered_ms, .last_ms = loop_now(q->runner->loop)};
+}
+
 static void pass_on(void *ud, bool ok, const struct val *value, const char *message) {
     struct asking *q = ud;
+    note_leader(q, ok ? value : NULL);
     q->call.done(q->call.ud, ok, value, message);
     arena_free(q->arena);
 }
@@ -117,6 +130,8 @@ static void answered(void *ud, bool ok, const struct val *results, const char *m
             q->runner->member_answered(q->runner->member_answered_ud, c->name, member, val_get(result, "outputs"));
         val_map_set(q->arena, q->answers, member, answer);
         remember(q, member, answer);
+        if (!is_unreached(answer) && val_get_int(result, "ended_ms", 0) > q->answered_ms)
+            q->answered_ms = val_get_int(result, "ended_ms", 0);
     }
     struct val *reached = val_list_new(q->arena);
     for (size_t i = 0; i < val_len(q->answers); i++) {
@@ -141,6 +156,7 @@ void runner_ask_members(struct runner *r, const struct probe_call *call) {
     struct arena *a = arena_new();
     struct asking *q = arena_new_of(a, struct asking);
     *q = (struct asking){.arena = a, .runner = r, .call = *call, .answers = val_map_new(a), .calls = val_list_new(a)};
+    q->began_ms = q->answered_ms = loop_now(r->loop);
     q->call.reading = c->asking->parts[0].reading;
     if (!c->calls) {
         loop_timer(r->loop, 0, refuse, q);
@@ -159,6 +175,6 @@ void runner_ask_members(struct runner *r, const struct probe_call *call) {
     }
     const struct probe_call read = {.def = c->asking->parts[0].probe, .part = c->name, .reading = q->call.reading,
                                     .with = val_map_with(a, c->calls, "calls", q->calls), .keeps_failures = true,
-                                    .done = answered, .ud = q};
+                                    .is_look = !call->asks_all, .done = answered, .ud = q};
     runner_read(r, c->ld->sandbox, &read);
 }

@@ -117,7 +117,7 @@ static void start_command(struct act *act) {
     struct arena *a = arena_new();
     struct shell_spec spec = {
         .process = {.timeout_ms = act->call.timeout_ms, .line = command_line, .ud = act}, .done = command_done,
-        .keeper = act->call.keeper, .attach = act->call.attach};
+        .keeper = act->call.keeper, .attach = act->call.attach, .is_look = act->call.is_look};
     if (spec.attach)
         spec.process.cwd = val_get_str(act->call.with, "cwd", NULL);
     else

@@ -99,7 +99,10 @@ static void begin_calls(struct observing *o);
 static void call_done(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
     const struct one_call *one = ud;
     struct observing *o = one->all;
-    o->values[one->index] = value_of(o, val_at(o->calls, one->index), outcome, outputs, message);
+    const struct val **value = &o->values[one->index];
+    *value = value_of(o, val_at(o->calls, one->index), outcome, outputs, message);
+    if (o->call.keeps_failures)
+        *value = val_map_with(o->arena, *value, "ended_ms", val_int(o->arena, loop_now(o->runner->loop)));
     o->ended++;
     if (o->runner->items_read)
         o->runner->items_read(o->runner->items_read_ud, o->call.def->name, o->ended, val_len(o->calls));
@@ -113,7 +116,7 @@ static void begin_calls(struct observing *o) {
         *one = (struct one_call){.all = o, .index = o->begun++};
         const struct act_call call = {.step = st, .def = st->def, .path = o->call.def->name, .attempt = 1, .reading = true,
                                       .with = val_get(val_at(o->calls, one->index), "with"),
-                                          .timeout_ms = o->call.reading->timeout_ms,
+                                      .timeout_ms = o->call.reading->timeout_ms, .is_look = o->call.is_look,
                                       .log = ignore_line, .done = call_done, .ud = one};
         o->runner->ops->act(o->runner, &call);
     }

@@ -256,7 +256,8 @@ static void read_cluster(struct loader *l, const struct val_pair *entry, const s
                          .asked = c};
     const size_t errors = err->nerrors;
     *rb = (struct runbook){.name = arena_printf(a, "the cluster %s", p->key), .src = l->site->src, .doc = p->val};
-    *c = (struct site_cluster){.name = p->key, .ld = l, .asking = rb, .site_val = site_val, .unreached = map_new(a)};
+    *c = (struct site_cluster){.name = p->key, .ld = l, .asking = rb, .site_val = site_val, .unreached = map_new(a),
+                               .leaderless = arena_new_of(a, struct leaderless)};
     name_check(&ld, p->mark, p->key, "the name of a cluster");
     c->alias.name = c->name;
     rb->doc = p->val = add_system(&ld, c, p->val);

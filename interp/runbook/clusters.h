@@ -13,6 +13,13 @@ struct cluster_fact { /* an expression about the answer of one member */
     struct expr *expr;
 };
 
+/* The looks of this process at a cluster without a leader (run/runner_cluster.c). The times are monotonic ms. */
+struct leaderless {
+    bool is_seen;     /* by the last look */
+    int64_t since_ms; /* the first of the looks that have seen it without a long pause */
+    int64_t last_ms;
+};
+
 struct site_cluster {
     const char *name;
     const struct system *system;  /* or NULL */
@@ -30,6 +37,7 @@ struct site_cluster {
     const struct val *site_val;   /* the value of `site` in expressions */
     const struct val *calls;      /* the result of reading_calls. NULL until the inputs are known */
     struct map *unreached;        /* member → its last answer, if its machine did not react (run/runner_cluster.c) */
+    struct leaderless *leaderless;
     const char *why_not_asked;    /* why `calls` could not be computed, or NULL */
 };
 

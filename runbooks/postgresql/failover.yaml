@@ -21,7 +21,8 @@ preconditions:
 steps:
   - id: fence
     title: Keep PostgreSQL on ${{ item }} from starting
-    for_each: ${{ cluster.down }}
+    # A host without an answer needs an attestation instead. A login would only delay the promotion.
+    for_each: ${{ filter(cluster.down, function(n) return not cluster.members[n].unreachable end) }}
     on: ${{ item }}
     fences: ${{ item }}
     become: true

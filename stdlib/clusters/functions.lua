@@ -77,6 +77,14 @@ functions.needed = func {
   call = members.needed,
 }
 
+functions.is_leaderless = func {
+  summary = "is_leaderless(cluster) → whether the answers show that no member leads, and that none can be elected",
+  call = function(c)
+    if any(c.members, function(m) return members.works(m) or m.role == "unknown" end) then return false end
+    return c.kind ~= "majority" or #members.voters(c, members.answers) < members.needed(c)
+  end,
+}
+
 functions.loss_to_confirm = func {
   summary = "loss_to_confirm(cluster, change) → the loss that must last for `confirm` before the step, or nil",
   call = function(c, with)

@@ -262,6 +262,31 @@ static void a_silent_connection_is_replaced_after_a_timeout(void **state) {
     assert_output(next, "");
 }
 
+static void a_look_does_not_wait_again_for_a_silent_machine(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const char *proxy = arena_printf(b->a, "-oProxyCommand=sh -c 'cd %s; if [ -e off ]; then echo >>tries; exec sleep 9; fi; "
+                                           "exec ssh -F %s -W %%h:%%p host'", b->dir, b->sshd.config);
+    for (const char *const *node = WORDS("-oBatchMode=yes", "-oCompression=no"); *node; node++)
+        shells_add(b->shells, *node, ssh_host(shells_ssh(b->shells),
+                                              WORDS("-F", b->sshd.config, proxy, "-oConnectTimeout=2", *node, "host"), false));
+    struct shell_spec look = {.node = "-oBatchMode=yes", .is_look = true, .process.argv = WORDS("echo", "seen")};
+    assert_true(holds(b, "touch off"));
+    assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
+    assert_true(holds(b, "rm off"));
+    assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
+    while (shells_failure(b->shells, look.node)) /* the watch logs in without a request */
+        assert_true(loop_once(b->loop));
+    assert_output(run(b, look), "seen\n");
+
+    look.node = "-oCompression=no";
+    assert_true(holds(b, "rm tries; touch off"));
+    assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
+    while (!holds(b, "[ $(wc -l <tries) = 2 ]"))
+        assert_true(loop_once(b->loop));
+    assert_true(holds(b, "rm off"));
+    assert_output(script(b, look.node, "echo a step"), "a step\n"); /* it does not fail with the attempt of the watch */
+}
+
 static void settings_for_interactive_use_do_no_harm(void **state) {
     struct bench *b = with_sshd(state, "");
     assert_true(holds(b, arena_printf(b->a,
@@ -338,6 +363,7 @@ int main(void) {
         test(a_timeout_during_the_login_starts_nothing),
         test(a_connection_that_breaks_later_is_reported_and_replaced),
         test(a_silent_connection_is_replaced_after_a_timeout),
+        test(a_look_does_not_wait_again_for_a_silent_machine),
         test(settings_for_interactive_use_do_no_harm),
         test(the_users_interval_replaces_the_default),
         test(parallel_commands_can_exceed_the_sessions_of_one_login),
