@@ -17,7 +17,7 @@ steps:
     become: true
     env: ${{ cluster.with }}
     script: scripts/fence.sh
-    programs: [systemctl]
+    programs: [systemctl, timeout]
     repeatable: true
     on_failure: continue
 

@@ -34,7 +34,7 @@ steps:
     become: true
     env: ${{ cluster.with }}
     script: scripts/fence.sh
-    programs: [systemctl]
+    programs: [systemctl, timeout]
     repeatable: true
 
   - id: keep
@@ -55,6 +55,6 @@ steps:
     env: ${{ cluster.with }}
     stdin: "${{ site.nodes[cluster.leader].address }}\n"
     script: scripts/start-replica.sh
-    programs: [systemctl]
+    programs: [systemctl, timeout]
     repeatable: true
     timeout: 30m

@@ -29,7 +29,7 @@ steps:
     become: true
     env: ${{ cluster.with }}
     script: scripts/fence.sh
-    programs: [systemctl]
+    programs: [systemctl, timeout]
     repeatable: true
 
   - id: rejoin

@@ -50,3 +50,17 @@ release_promotion() { on "$1" rm /usr/local/bin/redis-cli && promote_by_hand "$1
 	works node3
 	is_healthy
 }
+
+@test "the fence of a server that cannot save fails, and names the way out" {
+	cli node3 config set save '3600 1'
+	on node3 'rm -f /var/lib/redis/dump.rdb; mkdir /var/lib/redis/dump.rdb'
+	promote_by_hand node3
+	cli node3 set unsaved 1
+	quorate_as stuck run redis/rejoin --input node=node3 --discard node3 --yes
+	exits stuck 1
+	says stuck 'systemctl kill -s KILL'
+	on node3 "systemctl kill -s KILL $unit; rmdir /var/lib/redis/dump.rdb"
+	quorate_as resumed resume last --retry --yes
+	exits resumed 0
+	works node1 node2 node3
+}
