@@ -150,6 +150,17 @@ static const struct val *set_inputs(struct arena *a, const char *system, const s
     return all;
 }
 
+/* Like each path in a site, a setting of the type `path` is relative to the site file. */
+static const struct val *place_paths(struct arena *a, const struct val *inputs, const char *dir) {
+    for (size_t i = 0; i < val_len(inputs); i++) {
+        const struct val_pair *p = &inputs->map.pairs[i];
+        const char *path = val_get_str(p->val, "default", "");
+        if (!strcmp(val_get_str(p->val, "type", ""), "path") && *path && !strstr(path, "${{"))
+            inputs = val_map_with(a, inputs, p->key, val_map_with(a, p->val, "default", val_str(a, path_join(a, dir, path))));
+    }
+    return inputs;
+}
+
 const struct val *system_merge(struct loader *ld, const struct system *system, const struct val *written, struct err *err) {
     static const char *const of_site[] = {"system", "with", NULL}, *const forms[] = {"command", "shell", "script", "http", NULL};
     struct arena *a = ld->arena;
@@ -165,6 +176,8 @@ const struct val *system_merge(struct loader *ld, const struct system *system, c
         val_map_set_marked(a, all, p->key, p->mark, p->val);
     if (val_is(with, VAL_MAP))
         val_map_set(a, all, "inputs", set_inputs(a, system->name, val_get(all, "inputs"), with, err));
+    if (val_is(val_get(all, "inputs"), VAL_MAP))
+        val_map_set(a, all, "inputs", place_paths(a, val_get(all, "inputs"), ld->site->dir));
     all->mark = written->mark;
     return err->nerrors == errors ? all : NULL;
 }

@@ -60,6 +60,7 @@ steps:
           src: ${{ inputs.file }}
           dest: ${{ cluster.members[inputs.node].value.data }}/${{ vars.snapshot }}
           mode: "0600"
+        effect: {}
       - id: check
         title: Check the backup
         env: { SNAPSHOT: "${{ vars.snapshot }}" }

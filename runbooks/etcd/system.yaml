@@ -10,7 +10,7 @@ inputs:
   key: { type: string, description: The file with the key of this certificate }
   user: { type: string, description: "The user of etcd (default: root)" }
   password: { type: secret, required: false, description: The password of this user }
-  backups: { type: string, default: backups, description: The folder for backups on this machine }
+  backups: { type: path, default: backups, description: The folder for backups on this machine }
 kind: majority
 on: ${{ item }}
 become: true
