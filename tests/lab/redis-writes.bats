@@ -52,6 +52,7 @@ release_promotion() { on "$1" rm /usr/local/bin/redis-cli && promote_by_hand "$1
 }
 
 @test "the fence of a server that cannot save fails, and names the way out" {
+	kept=$(contents node1)
 	cli node3 config set save "'3600 1'"
 	on node3 'rm -f /var/lib/redis/dump.rdb; mkdir /var/lib/redis/dump.rdb'
 	promote_by_hand node3
