@@ -290,7 +290,10 @@ static void plan_and_collect(struct outline *o) {
         return;
     o->hides_state = !is_planned;
     if (!is_planned && row_verdict(o->row) != VERDICT_NOT_READY) {
-        add_unchecked(o->checker, o->row, "plan", "the plan, which fails in this state: %s", error);
+        if (applies)
+            add_unchecked(o->checker, o->row, "plan", "the plan, which fails in this state: %s", error);
+        else
+            add_unchecked(o->checker, o->row, "plan", "the plan, because the runbook does not apply in this state");
         o->row->lacks_facts = true;
     }
     if (is_planned || make_plan(o))

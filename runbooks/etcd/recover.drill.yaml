@@ -62,3 +62,20 @@ cases:
     inputs: { started: true }
     works: *works
     verify: *verify
+
+  - name: the machines of the followers lose power
+    vars: *vars
+    break:
+      - *write
+      - { for_each: "${{ vars.followers }}", uses: drill.power_off, with: { node: "${{ item }}" } }
+      - { wait_for: count(cluster.leading) == 0, every: 200ms, timeout: 1m }
+    attest: ["${{ vars.followers }}"]
+    works: *works
+    expect: { exit: 11, message: lacks members }
+    verify:
+      - title: The survivor has the keys
+        on: ${{ vars.leader }}
+        become: true
+        env: ${{ cluster.with }}
+        stdin: "${{ vars.tag }}\n"
+        script: drills/check-keys.sh

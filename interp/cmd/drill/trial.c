@@ -15,6 +15,7 @@
 
 /* A cluster needs time to notice a fault, and to settle after a repair. */
 enum { advice_patience_ms = 60000, works_patience_ms = 30000, pause_ms = 500, tick_ms = 100 };
+enum { max_repetitions = 3 }; /* with crashes */
 
 struct trial {
     struct drill *drill;
@@ -156,7 +157,7 @@ static int repeat_works(struct app *c) {
 
 /* Starts `works`, and starts it again if its plan was refused. */
 static void keep_working(struct trial *t) {
-    const bool is_wanted = t->kase->parts[DRILL_WORKS] && !val_get_int(t->expect, "exit", 0) && !drill_is_interrupted();
+    const bool is_wanted = t->kase->parts[DRILL_WORKS] && !drill_is_interrupted();
     if (!is_wanted || (t->works && (!t->works->has_ended || !t->works->status)))
         return;
     const struct child_spec spec = spec_of_part(t, DRILL_WORKS, repeat_works);
@@ -347,7 +348,7 @@ static bool judge_time(struct trial *t) {
             return fail_run(t, "`works` has not succeeded", &t->works, 1);
         keep_working(t);
     }
-    if (t->kills || last->status)
+    if (t->kills || (last->status && !t->works))
         return true;
     t->result.recovery_ms = (t->works ? t->works : last)->ended_ms - t->began_ms;
     return t->result.recovery_ms <= limit ||
@@ -390,9 +391,10 @@ static void carry_out(struct trial *t) {
         (void)look(t, MOMENT_END);
 }
 
-/* Returns whether the repetition has passed. */
+/* Returns whether the case needs another repetition with crashes. */
 static bool run_trial(struct drill *d, const struct target *target, const struct drill_case *k, struct crashes *crashes,
-                      bool kills) {
+                      int repetition) {
+    const bool kills = repetition > 0;
     struct trial t = {.drill = d, .target = target, .kase = k, .expect = val_get(k->doc, "expect"), .crashes = crashes,
                       .runs = val_list_new(d->arena), .kills = kills ? val_list_new(d->arena) : NULL};
     t.result = (struct drill_result){.file = target->file.src->name, .runbook = target->file.name, .name = k->name,
@@ -411,12 +413,19 @@ static bool run_trial(struct drill *d, const struct target *target, const struct
     t.result.repeat = t.result.fault ? repeat_command(&t) : NULL;
     if (drill_is_interrupted())
         return false;
+    /* The same fault can need other runbooks or steps, whose points were not chosen. */
+    const bool has_passed = !t.result.fault && !t.result.skipped, has_missed = has_passed && kills && !val_len(t.kills);
+    if (has_missed && repetition < max_repetitions)
+        return true;
+    if (has_missed)
+        t.result.skipped = "each run took another path, so none has crashed";
     drill_add_result(d, &t.result);
-    return !t.result.fault && !t.result.skipped;
+    return has_passed && !kills;
 }
 
 void drill_case(struct drill *d, const struct target *t, const struct drill_case *k) {
     struct crashes *points = d->ncrashes ? crashes_new(d->arena) : NULL;
-    if (run_trial(d, t, k, points, false) && points && (points = crashes_choose(d->arena, points, d->ncrashes, d->seed)))
-        (void)run_trial(d, t, k, points, true);
+    for (int repetition = 0; run_trial(d, t, k, points, repetition); repetition++)
+        if (!points || !(points = crashes_choose(d->arena, points, d->ncrashes, d->seed)))
+            return;
 }

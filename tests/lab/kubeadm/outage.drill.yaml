@@ -49,6 +49,7 @@ cases:
       - { wait_for: "cluster.leader == nil", every: 1s }
     attest: [node2, node3]
     follow: true
+    expect: { exit: 11, message: lacks members }
     verify: [*read]
 
   - name: all members lose their data
