@@ -51,21 +51,6 @@ void expr_bind_cluster(struct arena *a, struct library *lib, struct expr *e, con
     e->alias = c;
 }
 
-struct binding {
-    struct arena *arena;
-    struct library *lib;
-    const struct cluster_alias *cluster;
-};
-
-static void bind_one(void *ud, const struct expr *e) {
-    const struct binding *b = ud;
-    expr_bind_cluster(b->arena, b->lib, (struct expr *)(uintptr_t)e, b->cluster, true);
-}
-
-void tmpl_bind_cluster(struct arena *a, struct library *lib, const struct tmpl *t, const struct cluster_alias *c) {
-    tmpl_each(t, bind_one, &(struct binding){a, lib, c});
-}
-
 const char *alias_expand_path(struct arena *a, const struct cluster_alias *c, const char *path) {
     const size_t len = strcspn(path, ".");
     return len == strlen(CLUSTER_ALIAS) && !strncmp(path, CLUSTER_ALIAS, len) ? arena_printf(a, "%s%s", c->name, path + len)

@@ -21,7 +21,6 @@ bool ref_reads_alias(struct library *lib, const struct expr_ref *r);
 bool ref_reads_setting(const struct expr_ref *r, const char *name);
 /* with_family: clusters.NAME then also means the function or capability of this cluster. */
 void expr_bind_cluster(struct arena *a, struct library *lib, struct expr *e, const struct cluster_alias *c, bool with_family);
-void tmpl_bind_cluster(struct arena *a, struct library *lib, const struct tmpl *t, const struct cluster_alias *c);
 /* Replaces the alias at the beginning of a path below `state`, such as cluster.members.a. */
 const char *alias_expand_path(struct arena *a, const struct cluster_alias *c, const char *path);
 /* Returns {name, with, members}. `members` maps each name to an empty map. */

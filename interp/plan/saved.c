@@ -186,11 +186,6 @@ const struct val *saved_normal(struct arena *a, const struct val *v, const char 
     return out ? out : val_null(); /* a value that is nested too deeply for json_parse becomes null in both plans */
 }
 
-static void put(struct arena *a, struct val *m, const char *key, const char *s) {
-    if (s)
-        val_map_set(a, m, key, val_str(a, s));
-}
-
 const struct val *saved_lines(struct arena *a, const struct plan *p) {
     struct val *list = val_list_new(a);
     for (size_t i = 0; i < p->nlines; i++) {
@@ -198,11 +193,11 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         if (l->late)
             continue;
         struct val *m = val_map_new(a);
-        put(a, m, "path", l->path);
-        put(a, m, "will", will_name(l->will));
-        put(a, m, "known", known_name(l->known));
-        put(a, m, "title", l->title);
-        put(a, m, "why", l->why);
+        val_map_set_text(a, m, "path", l->path);
+        val_map_set_text(a, m, "will", will_name(l->will));
+        val_map_set_text(a, m, "known", known_name(l->known));
+        val_map_set_text(a, m, "title", l->title);
+        val_map_set_text(a, m, "why", l->why);
         /* The lines inside a helper have the inputs that matter. So a group can become a helper in a later release. */
         if (l->with && !(l->step->sub && l->step->sub->helper && !l->arrival))
             val_map_set(a, m, "with", l->with);
@@ -211,10 +206,10 @@ const struct val *saved_lines(struct arena *a, const struct plan *p) {
         const struct val *texts = shown_texts(a, l);
         if (val_len(texts))
             val_map_set(a, m, "values", texts);
-        put(a, m, "approve", pinned_question(l));
-        put(a, m, "destroys", l->destroys);
-        put(a, m, "digest", l->digest);
-        put(a, m, "discards", val_len(l->discards) ? discards_word(a, l->discards) : NULL);
+        val_map_set_text(a, m, "approve", pinned_question(l));
+        val_map_set_text(a, m, "destroys", l->destroys);
+        val_map_set_text(a, m, "digest", l->digest);
+        val_map_set_text(a, m, "discards", val_len(l->discards) ? discards_word(a, l->discards) : NULL);
         if (val_len(l->attests))
             val_map_set(a, m, "attests", attest_reasons(a, l->attests));
         val_list_add(a, list, m);

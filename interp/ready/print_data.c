@@ -10,11 +10,6 @@
 
 /* ---- JSON Lines ---- */
 
-static void set_text(struct arena *a, struct val *m, const char *key, const char *text) {
-    if (text)
-        val_map_set(a, m, key, val_str(a, text));
-}
-
 static const struct val *list_keys(struct arena *a, const struct val *map) {
     struct val *list = val_list_new(a);
     for (size_t i = 0; i < val_len(map); i++)
@@ -29,9 +24,9 @@ static const struct val *list_remarks(struct arena *a, const struct row *row, bo
         if (m->is_problem != problems)
             continue;
         struct val *one = val_map_new(a);
-        set_text(a, one, "code", m->code);
-        set_text(a, one, "message", remark_text(a, m));
-        set_text(a, one, "step", m->step);
+        val_map_set_text(a, one, "code", m->code);
+        val_map_set_text(a, one, "message", remark_text(a, m));
+        val_map_set_text(a, one, "step", m->step);
         val_map_set(a, one, m->lists_steps ? "steps" : "nodes", list_keys(a, m->nodes));
         val_list_add(a, list, one);
     }
@@ -44,22 +39,22 @@ void report_print_json(const struct report *r, FILE *out) {
     for (size_t i = 0; i < r->n; i++) {
         const struct row *row = r->rows[i];
         struct val *m = val_map_new(a);
-        set_text(a, m, "type", "readiness");
-        set_text(a, m, "check", row->id);
-        set_text(a, m, "cluster", row->part);
-        set_text(a, m, "title", row->title);
-        set_text(a, m, "runbook", row->runbook);
-        set_text(a, m, "result", verdict_name(row_verdict(row)));
-        set_text(a, m, "why", row->why_uncovered);
-        set_text(a, m, "drilled", row->drilled_at ? time_text(a, row->drilled_at) : NULL);
+        val_map_set_text(a, m, "type", "readiness");
+        val_map_set_text(a, m, "check", row->id);
+        val_map_set_text(a, m, "cluster", row->part);
+        val_map_set_text(a, m, "title", row->title);
+        val_map_set_text(a, m, "runbook", row->runbook);
+        val_map_set_text(a, m, "result", verdict_name(row_verdict(row)));
+        val_map_set_text(a, m, "why", row->why_uncovered);
+        val_map_set_text(a, m, "drilled", row->drilled_at ? time_text(a, row->drilled_at) : NULL);
         val_map_set(a, m, "promotes", list_keys(a, row->promoted));
         val_map_set(a, m, "problems", list_remarks(a, row, true));
         val_map_set(a, m, "unchecked", list_remarks(a, row, false));
         out_json(out, m, JSON_COMPACT);
     }
     struct val *m = val_map_new(a);
-    set_text(a, m, "type", "verdict");
-    set_text(a, m, "site", r->site);
+    val_map_set_text(a, m, "type", "verdict");
+    val_map_set_text(a, m, "site", r->site);
     val_map_set(a, m, "problems", val_int(a, (int64_t)report_count(r, true)));
     val_map_set(a, m, "unchecked", val_int(a, (int64_t)report_count(r, false)));
     val_map_set(a, m, "exit", val_int(a, report_count(r, true) > 0));

@@ -150,7 +150,6 @@ bool input_load(struct loading *ld, const struct val_pair *p, struct input *ret)
     }
     const struct val *v = p->val;
     in.type = val_get_str(v, "type", "any");
-    in.type_mark = val_get(v, "type")->mark;
     in.items = val_get_str(v, "items", NULL);
     in.keys = val_get_str(v, "keys", NULL);
     in.required = val_get_bool(v, "required", false);

@@ -125,7 +125,6 @@ struct input {
     double min, max;         /* the limits of a number, or of the length of a string or a list. Durations are in ms, sizes in bytes */
     const char *description;
     const struct val *from;  /* a list of sources such as "env:NAME" (input_sources), or NULL */
-    struct mark type_mark;
 };
 
 /* Whether `message` is the reason for a skip by `unless`. */

@@ -290,11 +290,6 @@ bool saved_sources(struct app *c, const struct runbook *rb) {
 
 /* ---- writing ---- */
 
-static void set_text(struct app *c, struct val *m, const char *key, const char *s) {
-    if (s)
-        val_map_set(c->arena, m, key, val_str(c->arena, s));
-}
-
 bool saved_writable(struct app *c) {
     if (!c->opt.out)
         return true;
@@ -325,15 +320,15 @@ bool saved_writable(struct app *c) {
 static void put_digest(struct app *c, struct val *m, const struct source *src) {
     char hex[65];
     sha256_hex(src->text, src->len, hex);
-    set_text(c, m, "digest", hex);
+    val_map_set_text(c->arena, m, "digest", hex);
 }
 
 static const struct val *runbook_doc(struct app *c, const struct runbook *rb) {
     struct val *m = val_map_new(c->arena);
-    set_text(c, m, "name", rb->name);
-    set_text(c, m, "asked", c->argv[0]);
-    set_text(c, m, "version", rb->version);
-    set_text(c, m, "digest", rb->digest);
+    val_map_set_text(c->arena, m, "name", rb->name);
+    val_map_set_text(c->arena, m, "asked", c->argv[0]);
+    val_map_set_text(c->arena, m, "version", rb->version);
+    val_map_set_text(c->arena, m, "digest", rb->digest);
     val_map_set(c->arena, m, "subs", saved_subs(c->arena, rb));
     return m;
 }
@@ -363,7 +358,7 @@ static const struct val *library_doc(struct app *c) {
     library_digest(c->lib, hex);
     val_map_set(c->arena, m, "folders", words_val(c->arena, &c->opt.library));
     val_map_set(c->arena, m, "files", add_systems(c, library_files(c->lib, c->arena)));
-    set_text(c, m, "digest", hex);
+    val_map_set_text(c->arena, m, "digest", hex);
     return m;
 }
 
@@ -374,7 +369,7 @@ static void put_step_files(struct app *c, struct val *m, const struct plan *p) {
         const struct step_file *file = i.value;
         if (!file->has_digest && /* an upgrade of a program of the system must not make the plan stale */
             (file->is_copied || file->is_relative || git_path_in_site(c, git_place_of(c->arena, file->path).dir)))
-            set_text(c, files, file->path, file_digest(c, file->path));
+            val_map_set_text(c->arena, files, file->path, file_digest(c, file->path));
     }
     if (val_len(scripts))
         val_map_set(c->arena, m, "scripts", scripts);
@@ -387,22 +382,22 @@ static const struct val *plan_doc(struct app *c, const struct prepared *p, const
     const struct val *git = git_of(c, p->rb);
     struct clock *wall = clock_system(); /* the real time, because c->clock has a fixed start time with --world */
     char *folder = realpath(".", NULL);
-    set_text(c, m, "quorate-plan", SAVED_FORMAT);
-    set_text(c, m, "id", id);
-    set_text(c, m, "quorate", QUORATE_VERSION);
-    set_text(c, m, "made", time_text(c->arena, wall->wall_ms(wall)));
-    set_text(c, m, "folder", folder ? folder : "?");
+    val_map_set_text(c->arena, m, "quorate-plan", SAVED_FORMAT);
+    val_map_set_text(c->arena, m, "id", id);
+    val_map_set_text(c->arena, m, "quorate", QUORATE_VERSION);
+    val_map_set_text(c->arena, m, "made", time_text(c->arena, wall->wall_ms(wall)));
+    val_map_set_text(c->arena, m, "folder", folder ? folder : "?");
     free(folder);
     val_map_set(c->arena, m, "runbook", runbook_doc(c, p->rb));
     val_map_set(c->arena, m, "library", library_doc(c));
     if (c->site_text) {
         struct val *site = val_map_new(c->arena);
-        set_text(c, site, "file", c->site_text->name);
-        set_text(c, site, "name", c->site->name);
+        val_map_set_text(c->arena, site, "file", c->site_text->name);
+        val_map_set_text(c->arena, site, "name", c->site->name);
         put_digest(c, site, c->site_text);
         val_map_set(c->arena, m, "site", site);
     }
-    set_text(c, m, "world", c->opt.world);
+    val_map_set_text(c->arena, m, "world", c->opt.world);
     if (git)
         val_map_set(c->arena, m, "git", git);
     val_map_set(c->arena, m, "inputs", redacted(c->arena, c->inputs_doc));
@@ -411,13 +406,13 @@ static const struct val *plan_doc(struct app *c, const struct prepared *p, const
         val_map_set(c->arena, m, "discarded", val_get(c->run_val, "discarded"));
     if (p->plan->limit)
         val_map_set(c->arena, m, "limit", p->plan->limit);
-    set_text(c, m, "cluster", runbook_recorded_cluster(p->rb));
+    val_map_set_text(c->arena, m, "cluster", runbook_recorded_cluster(p->rb));
     put_step_files(c, m, p->plan);
     val_map_set(c->arena, m, "accepted", words_val(c->arena, &c->opt.accept_risk));
     struct val *explored = val_map_new(c->arena);
-    set_text(c, explored, "events", c->opt.events);
-    set_text(c, explored, "max-states", c->opt.max_states);
-    set_text(c, explored, "max-seconds", c->opt.max_seconds);
+    val_map_set_text(c->arena, explored, "events", c->opt.events);
+    val_map_set_text(c->arena, explored, "max-states", c->opt.max_states);
+    val_map_set_text(c->arena, explored, "max-seconds", c->opt.max_seconds);
     val_map_set(c->arena, m, "explore", explored);
     val_map_set(c->arena, m, "lines", redacted(c->arena, saved_lines(c->arena, p->plan)));
     val_map_set(c->arena, m, "before", redacted(c->arena, p->plan->before));

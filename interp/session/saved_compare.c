@@ -61,30 +61,25 @@ static void tell_facts(struct buf *b, const struct saved_fact *facts, size_t n, 
     tell_rest(b, n, most);
 }
 
-static void set_text(struct app *c, struct val *m, const char *key, const char *s) {
-    if (s)
-        val_map_set(c->arena, m, key, val_str(c->arena, s));
-}
-
 static void print_json(struct app *c, const char *id, const struct saved_change *changes, size_t nchanges, const struct saved_fact *facts, size_t nfacts) {
     struct val *m = val_map_new(c->arena), *lines = val_list_new(c->arena), *list = val_list_new(c->arena);
     for (size_t i = 0; i < nchanges; i++) {
         struct val *one = val_map_new(c->arena);
-        set_text(c, one, "path", changes[i].path);
-        set_text(c, one, "then", changes[i].then);
-        set_text(c, one, "now", changes[i].now);
+        val_map_set_text(c->arena, one, "path", changes[i].path);
+        val_map_set_text(c->arena, one, "then", changes[i].then);
+        val_map_set_text(c->arena, one, "now", changes[i].now);
         val_list_add(c->arena, lines, one);
     }
     for (size_t i = 0; i < nfacts; i++) {
         struct val *one = val_map_new(c->arena);
-        set_text(c, one, "path", facts[i].path);
-        set_text(c, one, "then", facts[i].then);
-        set_text(c, one, "now", facts[i].now);
+        val_map_set_text(c->arena, one, "path", facts[i].path);
+        val_map_set_text(c->arena, one, "then", facts[i].then);
+        val_map_set_text(c->arena, one, "now", facts[i].now);
         val_map_set(c->arena, one, "evidence", val_bool(c->arena, facts[i].evidence));
         val_list_add(c->arena, list, one);
     }
-    set_text(c, m, "type", "moved");
-    set_text(c, m, "plan", id);
+    val_map_set_text(c->arena, m, "type", "moved");
+    val_map_set_text(c->arena, m, "plan", id);
     val_map_set(c->arena, m, "lines", lines);
     val_map_set(c->arena, m, "facts", list);
     json_version(stdout);

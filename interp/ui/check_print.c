@@ -62,11 +62,6 @@ static void text(const struct check_report *r, struct arena *a, struct buf *out)
 
 /* ---- JSON lines ---- */
 
-static void put(struct arena *a, struct val *m, const char *key, const char *s) {
-    if (s)
-        val_map_set(a, m, key, val_str(a, s));
-}
-
 static void json_line(const struct val *v, struct buf *out) {
     json_print(v, JSON_COMPACT, out);
     buf_addc(out, '\n');
@@ -74,20 +69,20 @@ static void json_line(const struct val *v, struct buf *out) {
 
 static struct val *record(struct arena *a, const char *type) {
     struct val *m = val_map_new(a);
-    put(a, m, "type", type);
-    put(a, m, "format", "1.0");
+    val_map_set_text(a, m, "type", type);
+    val_map_set_text(a, m, "format", "1.0");
     return m;
 }
 
 static void json(const struct check_report *r, struct arena *a, struct buf *out) {
     for (const struct diag *d = r->err->first; d; d = d->next) {
         struct val *m = record(a, "diagnostic"), *notes = val_list_new(a);
-        put(a, m, "severity", level(d));
-        put(a, m, "code", d->code);
-        put(a, m, "message", d->message);
-        put(a, m, "hint", d->hint);
+        val_map_set_text(a, m, "severity", level(d));
+        val_map_set_text(a, m, "code", d->code);
+        val_map_set_text(a, m, "message", d->message);
+        val_map_set_text(a, m, "hint", d->hint);
         if (d->mark.src)
-            put(a, m, "file", d->mark.src->name);
+            val_map_set_text(a, m, "file", d->mark.src->name);
         if (d->mark.src && d->mark.line) {
             val_map_set(a, m, "line", val_int(a, d->mark.line));
             val_map_set(a, m, "column", val_int(a, column(&d->mark, d->mark.col)));
@@ -101,7 +96,7 @@ static void json(const struct check_report *r, struct arena *a, struct buf *out)
     }
     for (size_t i = 0; i < r->n; i++) {
         struct val *m = record(a, "runbook");
-        put(a, m, "name", r->checked[i].name);
+        val_map_set_text(a, m, "name", r->checked[i].name);
         val_map_set(a, m, "valid", val_bool(a, is_valid(&r->checked[i])));
         if (r->checked[i].rb)
             val_map_set(a, m, "steps", val_int(a, (int64_t)r->checked[i].rb->nall));
@@ -193,12 +188,12 @@ static const char *without_links(struct arena *a, const char *s) {
  * (https://github.com/github/codeql-action/issues/1738). */
 static const struct val *sarif_result(const struct check_report *r, struct arena *a, const struct diag *d) {
     struct val *m = val_map_new(a), *at = val_map_new(a);
-    put(a, m, "ruleId", d->code);
-    put(a, m, "level", level(d));
-    put(a, map_in(a, m, "message"), "text", without_links(a, whole(a, d)));
+    val_map_set_text(a, m, "ruleId", d->code);
+    val_map_set_text(a, m, "level", level(d));
+    val_map_set_text(a, map_in(a, m, "message"), "text", without_links(a, whole(a, d)));
     const char *file = file_of(d);
     struct val *place = map_in(a, at, "physicalLocation");
-    put(a, map_in(a, place, "artifactLocation"), "uri", uri(a, file ? file : asked_for(r, d)));
+    val_map_set_text(a, map_in(a, place, "artifactLocation"), "uri", uri(a, file ? file : asked_for(r, d)));
     struct val *region = map_in(a, place, "region");
     const bool exact = file && d->mark.line;
     val_map_set(a, region, "startLine", val_int(a, exact ? d->mark.line : 1));
@@ -212,13 +207,13 @@ static const struct val *sarif_result(const struct check_report *r, struct arena
 
 static void sarif(const struct check_report *r, struct arena *a, struct buf *out) {
     struct val *log = val_map_new(a), *run = val_map_new(a);
-    put(a, log, "$schema", "https://json.schemastore.org/sarif-2.1.0.json");
-    put(a, log, "version", "2.1.0");
+    val_map_set_text(a, log, "$schema", "https://json.schemastore.org/sarif-2.1.0.json");
+    val_map_set_text(a, log, "version", "2.1.0");
     val_list_add(a, list_in(a, log, "runs"), run);
     struct val *driver = map_in(a, map_in(a, run, "tool"), "driver");
-    put(a, driver, "name", "quorate");
-    put(a, driver, "version", r->version);
-    put(a, run, "columnKind", "unicodeCodePoints");
+    val_map_set_text(a, driver, "name", "quorate");
+    val_map_set_text(a, driver, "version", r->version);
+    val_map_set_text(a, run, "columnKind", "unicodeCodePoints");
     struct val *results = list_in(a, run, "results");
     for (const struct diag *d = r->err->first; d; d = d->next)
         val_list_add(a, results, sarif_result(r, a, d));

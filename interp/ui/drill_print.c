@@ -148,22 +148,22 @@ const struct val *drill_records(struct arena *a, const struct drill_report *r) {
             {"output", one->output}, {"command", one->repeat}};
         struct val *m = val_map_new(a);
         for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
-            html_set(a, m, texts[i][0], texts[i][1]);
-        html_set_number(a, m, "took_ms", one->took_ms);
+            val_map_set_text(a, m, texts[i][0], texts[i][1]);
+        val_map_set(a, m, "took_ms", val_int(a, one->took_ms));
         if (one->recovery_ms >= 0)
-            html_set_number(a, m, "recovery_ms", one->recovery_ms);
-        html_set_number(a, m, "manual_steps", (int64_t)one->manual_steps);
+            val_map_set(a, m, "recovery_ms", val_int(a, one->recovery_ms));
+        val_map_set(a, m, "manual_steps", val_int(a, (int64_t)one->manual_steps));
         val_map_set(a, m, "runs", one->runs);
         if (one->crashes)
             val_map_set(a, m, "crashes", one->crashes);
         val_list_add(a, records, m);
     }
-    html_set(a, verdict, "type", "verdict");
-    html_set(a, verdict, "site", r->site);
-    html_set_number(a, verdict, "passed", (int64_t)drill_count_passed(r));
-    html_set_number(a, verdict, "failed", (int64_t)drill_count_failed(r));
-    html_set(a, verdict, "stopped", r->stop);
-    html_set(a, verdict, "state", r->state);
+    val_map_set_text(a, verdict, "type", "verdict");
+    val_map_set_text(a, verdict, "site", r->site);
+    val_map_set(a, verdict, "passed", val_int(a, (int64_t)drill_count_passed(r)));
+    val_map_set(a, verdict, "failed", val_int(a, (int64_t)drill_count_failed(r)));
+    val_map_set_text(a, verdict, "stopped", r->stop);
+    val_map_set_text(a, verdict, "state", r->state);
     val_list_add(a, records, verdict);
     return records;
 }

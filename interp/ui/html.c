@@ -15,8 +15,7 @@ static bool is_present(const struct val *v) {
 }
 
 void html_set(struct arena *a, struct val *map, const char *key, const char *text) {
-    if (text)
-        val_map_set(a, map, key, val_str(a, text));
+    val_map_set_text(a, map, key, text);
 }
 
 void html_set_number(struct arena *a, struct val *map, const char *key, int64_t n) {

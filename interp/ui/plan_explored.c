@@ -168,11 +168,6 @@ void plan_explored_print(const struct plan *p, struct style s, struct buf *out) 
 
 /* ---- JSON ---- */
 
-static void put(struct arena *a, struct val *m, const char *key, const char *s) {
-    if (s)
-        val_map_set(a, m, key, val_str(a, s));
-}
-
 static const struct val *texts(struct arena *a, const char *const *list, size_t n) {
     struct val *v = val_list_new(a);
     for (size_t i = 0; i < n; i++)
@@ -188,28 +183,28 @@ const struct val *plan_explored_val(struct arena *a, const struct explored *e) {
     val_map_set(a, m, "clusters", val_int(a, (int64_t)e->clusters));
     val_map_set(a, m, "events", val_int(a, e->events));
     val_map_set(a, m, "bounded", val_bool(a, e->bounded));
-    put(a, m, "limit", e->limit);
+    val_map_set_text(a, m, "limit", e->limit);
     val_map_set(a, m, "left_out", texts(a, e->left_out, e->nleft_out));
     for (size_t i = 0; i < e->nbreaches; i++) {
         const struct explore_breach *b = &e->breaches[i];
         struct val *v = val_map_new(a);
-        put(a, v, "rule", b->rule->name);
-        put(a, v, "message", b->message);
+        val_map_set_text(a, v, "rule", b->rule->name);
+        val_map_set_text(a, v, "message", b->message);
         val_map_set(a, v, "finally", val_bool(a, b->finally));
         val_map_set(a, v, "accepted", val_bool(a, b->accepted));
-        put(a, v, "step", b->step);
+        val_map_set_text(a, v, "step", b->step);
         val_map_set(a, v, "path", texts(a, b->path, b->npath));
-        put(a, v, "before", b->before);
-        put(a, v, "after", b->after);
+        val_map_set_text(a, v, "before", b->before);
+        val_map_set_text(a, v, "after", b->after);
         val_list_add(a, breaches, v);
     }
     for (size_t i = 0; i < e->nfails; i++) {
         const struct explore_fail *f = &e->fails[i];
         struct val *v = val_map_new(a);
-        put(a, v, "step", f->step);
-        put(a, v, "outcome", f->outcome);
-        put(a, v, "how", f->how);
-        put(a, v, "leaves", f->picture);
+        val_map_set_text(a, v, "step", f->step);
+        val_map_set_text(a, v, "outcome", f->outcome);
+        val_map_set_text(a, v, "how", f->how);
+        val_map_set_text(a, v, "leaves", f->picture);
         val_map_set(a, v, "runbooks", texts(a, f->runbooks, f->nrunbooks));
         val_list_add(a, fails, v);
     }

@@ -4,21 +4,16 @@
 #include "plan/fixes.h"
 #include "plan/wording.h"
 
-static void put(struct arena *a, struct val *m, const char *key, const char *s) {
-    if (s)
-        val_map_set(a, m, key, val_str(a, s));
-}
-
 static const struct val *checks_val(struct arena *a, const struct plan_check *checks, size_t n) {
     struct val *list = val_list_new(a);
     for (size_t i = 0; i < n; i++) {
         struct val *c = val_map_new(a);
-        put(a, c, "id", checks[i].id);
-        put(a, c, "check", checks[i].text);
+        val_map_set_text(a, c, "id", checks[i].id);
+        val_map_set_text(a, c, "check", checks[i].text);
         val_map_set(a, c, "held", val_bool(a, checks[i].held));
-        put(a, c, "known", known_name(checks[i].known));
+        val_map_set_text(a, c, "known", known_name(checks[i].known));
         if (!checks[i].held)
-            put(a, c, "message", checks[i].message);
+            val_map_set_text(a, c, "message", checks[i].message);
         if (val_len(checks[i].fixes))
             val_map_set(a, c, "fix", fixes_with_commands(a, checks[i].fixes));
         val_list_add(a, list, c);
@@ -28,18 +23,18 @@ static const struct val *checks_val(struct arena *a, const struct plan_check *ch
 
 static const struct val *line_val(struct arena *a, const struct plan_line *l) {
     struct val *m = val_map_new(a);
-    put(a, m, "path", l->path);
-    put(a, m, "step", l->step->id);
+    val_map_set_text(a, m, "path", l->path);
+    val_map_set_text(a, m, "step", l->step->id);
     val_map_set(a, m, "depth", val_int(a, l->depth));
-    put(a, m, "will", will_name(l->will));
-    put(a, m, "known", known_name(l->known));
-    put(a, m, "title", l->title);
-    put(a, m, "note", wording_note(a, l->wording));
-    put(a, m, "why", l->why);
-    put(a, m, "uses", l->step->def ? l->step->def->name : l->step->wait_def ? l->step->wait_def->name : NULL);
-    put(a, m, "destroys", l->destroys);
-    put(a, m, "approve", l->approve);
-    put(a, m, "preview", l->preview);
+    val_map_set_text(a, m, "will", will_name(l->will));
+    val_map_set_text(a, m, "known", known_name(l->known));
+    val_map_set_text(a, m, "title", l->title);
+    val_map_set_text(a, m, "note", wording_note(a, l->wording));
+    val_map_set_text(a, m, "why", l->why);
+    val_map_set_text(a, m, "uses", l->step->def ? l->step->def->name : l->step->wait_def ? l->step->wait_def->name : NULL);
+    val_map_set_text(a, m, "destroys", l->destroys);
+    val_map_set_text(a, m, "approve", l->approve);
+    val_map_set_text(a, m, "preview", l->preview);
     if (l->with)
         val_map_set(a, m, "with", l->with);
     if (l->change)
@@ -66,9 +61,9 @@ static const struct val *images_val(struct arena *a, const struct plan *p) {
     for (size_t i = 0; i < p->nimages; i++) {
         const struct plan_image *im = &p->images[i];
         struct val *m = val_map_new(a);
-        put(a, m, "node", im->node);
-        put(a, m, "image", im->image);
-        put(a, m, "for", im->path);
+        val_map_set_text(a, m, "node", im->node);
+        val_map_set_text(a, m, "image", im->image);
+        val_map_set_text(a, m, "for", im->path);
         val_map_set(a, m, "there", im->there == IMAGE_UNTOLD ? val_null() : val_bool(a, im->there == IMAGE_THERE));
         if (im->there == IMAGE_LOADED)
             val_map_set(a, m, "loaded", val_bool(a, true));
@@ -79,11 +74,11 @@ static const struct val *images_val(struct arena *a, const struct plan *p) {
 
 const struct val *plan_val(struct arena *a, const struct plan *p, const struct site *site) {
     struct val *m = val_map_new(a);
-    put(a, m, "type", "plan");
-    put(a, m, "runbook", p->rb->name);
-    put(a, m, "version", p->rb->version);
-    put(a, m, "digest", p->rb->digest);
-    put(a, m, "site", site ? site->name : "local");
+    val_map_set_text(a, m, "type", "plan");
+    val_map_set_text(a, m, "runbook", p->rb->name);
+    val_map_set_text(a, m, "version", p->rb->version);
+    val_map_set_text(a, m, "digest", p->rb->digest);
+    val_map_set_text(a, m, "site", site ? site->name : "local");
     val_map_set(a, m, "inputs", p->inputs);
     if (p->limit)
         val_map_set(a, m, "limit", p->limit);
@@ -107,7 +102,7 @@ const struct val *plan_val(struct arena *a, const struct plan *p, const struct s
         val_map_set(a, m, "modelled", val_int(a, (int64_t)p->modelled));
         val_map_set(a, m, "fidelity", p->acts ? val_double(a, (double)p->modelled / (double)p->acts) : val_null());
         if (p->no_return)
-            put(a, m, "last_safe_exit", p->exit ? p->exit->path : "");
+            val_map_set_text(a, m, "last_safe_exit", p->exit ? p->exit->path : "");
         val_map_set(a, m, "after", p->after);
         if (p->explored)
             val_map_set(a, m, "explored", plan_explored_val(a, p->explored));

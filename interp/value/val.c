@@ -164,6 +164,11 @@ void val_map_set(struct arena *a, struct val *map, const char *key, const struct
     val_map_set_marked(a, map, key, mark_none(), v);
 }
 
+void val_map_set_text(struct arena *a, struct val *map, const char *key, const char *text) {
+    if (text)
+        val_map_set(a, map, key, val_str(a, text));
+}
+
 const struct val *val_map_with(struct arena *a, const struct val *map, const char *key, const struct val *v) {
     struct val *m = val_map_new(a);
     if (map) {

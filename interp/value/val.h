@@ -112,6 +112,7 @@ struct val *val_list_new(struct arena *a);
 void val_list_add(struct arena *a, struct val *list, const struct val *v);
 struct val *val_map_new(struct arena *a);
 void val_map_set(struct arena *a, struct val *map, const char *key, const struct val *v);
+void val_map_set_text(struct arena *a, struct val *map, const char *key, const char *text); /* does nothing if text is NULL */
 void val_map_set_marked(struct arena *a, struct val *map, const char *key, struct mark keymark, const struct val *v);
 /* Returns a copy of map with one key changed. Both maps share the other values. */
 const struct val *val_map_with(struct arena *a, const struct val *map, const char *key, const struct val *v);

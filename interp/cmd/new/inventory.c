@@ -169,11 +169,6 @@ static bool is_true(const char *text) {
 
 /* ---- nodes ---- */
 
-static void put(struct arena *a, struct val *m, const char *key, const char *text) {
-    if (text)
-        val_map_set(a, m, key, val_str(a, text));
-}
-
 /* Returns the options for ssh, each with a space after it. The variables and their order are those of Ansible 2.10
  * (https://docs.ansible.com/ansible/2.10/collections/ansible/builtin/ssh_connection.html). */
 static const char *options_of(struct reader *r, const char *host) {
@@ -212,12 +207,12 @@ static const struct val *ssh_of(struct reader *r, const char *name, const char *
     if (!port && !key && !*options)
         return user ? val_printf(a, "%s@%s", user, host) : val_str(a, host);
     struct val *ssh = val_map_new(a);
-    put(a, ssh, "host", arena_printf(a, "%s%s", options, host));
-    put(a, ssh, "user", user);
+    val_map_set_text(a, ssh, "host", arena_printf(a, "%s%s", options, host));
+    val_map_set_text(a, ssh, "user", user);
     if (port)
         val_map_set(a, ssh, "port", strlen(port) < 6 && !port[strspn(port, "0123456789")] ? val_int(a, strtol(port, NULL, 10))
                                                                                          : val_str(a, port));
-    put(a, ssh, "key", key && *key != '~' ? path_join(a, r->folder, key) : key);
+    val_map_set_text(a, ssh, "key", key && *key != '~' ? path_join(a, r->folder, key) : key);
     return ssh;
 }
 
@@ -252,7 +247,7 @@ static const struct val *node_of(struct reader *r, const char *name, const struc
     else if (host)
         val_map_set(a, node, "ssh", ssh_of(r, name, host));
     if (host && (inet_pton(AF_INET, host, &ignored) == 1 || inet_pton(AF_INET6, host, &ignored) == 1))
-        put(a, node, "address", host);
+        val_map_set_text(a, node, "address", host);
     for (size_t i = 0; i < h->ngroups; i++)
         if (strcmp(h->groups[i]->name, "all") && strcmp(h->groups[i]->name, "ungrouped"))
             val_list_add(a, groups, val_str(a, h->groups[i]->name));
