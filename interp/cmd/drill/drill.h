@@ -30,13 +30,15 @@ struct drill {
     const char *id;
     struct target *targets;
     size_t ntargets, captargets;
+    bool has_whole_name; /* --case is the whole name of a case, so it does not also select longer names */
+    size_t nselected;    /* cases */
     size_t ncrashes; /* 0: none. SIZE_MAX: all */
     uint64_t seed;
     struct child *children[most_children];
     int forwarded;          /* the interrupts that the children have got */
     const char *activity;   /* for the line of progress */
     bool has_line;          /* this line is on the terminal */
-    bool is_fresh;          /* nothing has changed since the site was seen healthy */
+    bool is_fresh;          /* nothing has changed since a look has found no fault */
     bool has_begun;         /* a run was started */
     bool has_attested;      /* the last case has attested machines. They can stay off, although the site has no fault */
     const struct val *seen; /* the result of the last look, or NULL after a run */
@@ -112,6 +114,8 @@ const struct val *crashes_note(struct crashes *c, const struct val *point);
 
 /* For a child: checks the marks of all machines, and keeps other drills out until it is ended. Sends a result after the check. */
 int guard_site(struct app *c);
+/* For a child: checks the marks again. A machine that does not answer passes, because a case can have switched it off. */
+int guard_marks(struct app *c);
 /* For a child: removes the locks that the runs of drills have kept. */
 int guard_unlock(struct app *c);
 /* Names the machines, and asks for the name of the site. Returns 0 or the exit status. */
@@ -123,7 +127,7 @@ int guard_confirm(struct drill *d);
 const struct val *site_look(struct drill *d, struct arena *a, const struct val *mark);
 /* Returns the first fault of a look, or NULL. */
 const char *look_fault(const struct val *seen);
-/* Runs `reset`, and waits until the site is healthy. Otherwise sets d->report.stop. */
+/* Runs `reset`, waits until a look finds no fault, and checks the marks. After a failure, sets d->report.stop. */
 bool site_prepare(struct drill *d);
 /* After the last case: removes locks, resets the site if that hides no failure, and sets d->report.state. */
 void site_leave(struct drill *d, bool may_reset);

@@ -2,8 +2,9 @@
 
 #include "run/step_name.h"
 #include "runbook/system.h"
-#include "value/file.h"
+#include "session/observe.h"
 #include "session/syntax.h"
+#include "value/file.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -15,11 +16,15 @@ static const char folder[] = "runbooks/", ending[] = ".drill.yaml";
 
 bool drill_selects(const struct drill *d, const struct drill_case *k) {
     const char *wanted = d->app->opt.only_case;
-    for (const struct target *t = d->targets; wanted && t < d->targets + d->ntargets; t++)
-        for (size_t i = 0; i < t->file.ncases; i++)
-            if (!strcmp(t->file.cases[i].name, wanted)) /* a whole name does not also select longer names */
-                return !strcmp(k->name, wanted);
-    return !wanted || strstr(k->name, wanted);
+    return !wanted || (d->has_whole_name ? !strcmp(k->name, wanted) : strstr(k->name, wanted) != NULL);
+}
+
+static size_t count_selected(const struct drill *d) {
+    size_t n = 0;
+    for (size_t t = 0; t < d->ntargets; t++)
+        for (size_t i = 0; i < d->targets[t].file.ncases; i++)
+            n += drill_selects(d, &d->targets[t].file.cases[i]);
+    return n;
 }
 
 /* A name that fits no step would make `never` pass. */
@@ -88,10 +93,18 @@ static void add_file(struct drill *d, const char *name, bool is_named) {
                 c->opt.cluster ? "the cluster of --cluster" : "a cluster of the site");
 }
 
-/* Whether a shipped drill is for this site. */
+/* Whether the site has the system of a shipped drill, or else the family of each part that its runbook reads. */
 static bool is_for_site(struct app *c, const char *name) {
     const struct system *system = system_named(&c->loader, arena_strndup(c->arena, name, strcspn(name, "/")));
-    return system ? site_uses_system(c->site, system->name) : site_has_engines(c->site) && !c->opt.cluster;
+    const struct runbook *rb;
+    if (system)
+        return site_uses_system(c->site, system->name);
+    if (c->opt.cluster || !runbook_load_head(&c->loader, name, mark_none(), &rb, err_new(c->arena)))
+        return false;
+    for (size_t i = 0; i < rb->nparts; i++)
+        if (!rb->parts[i].reading && family_absence(c, rb->parts[i].probe->family))
+            return false;
+    return true;
 }
 
 /* Adds the drills of the library whose names begin with the prefix. Returns their number. */
@@ -140,18 +153,19 @@ bool drill_find(struct drill *d) {
         if (name && !runbook_load(&c->loader, name, val_get(val_get(c->site->doc, "drills"), keys[i])->mark, &rb, c->err))
             return false;
     }
+    c->site_val = site_seen(c->arena, c->site, site_nodes_val(c->site, c->arena)); /* for family_absence */
     for (int i = 0; i < c->argc; i++)
         add_word(d, c->argv[i]);
     if (!c->argc)
         (void)add_library(d, "");
-    size_t selected = 0;
-    for (const struct target *t = d->targets; t && t < d->targets + d->ntargets; t++)
-        for (size_t i = 0; i < t->file.ncases; i++)
-            selected += drill_selects(d, &t->file.cases[i]);
+    d->has_whole_name = true;
+    if (!count_selected(d))
+        d->has_whole_name = false;
+    d->nselected = count_selected(d);
     if (!c->err->nerrors && !d->ntargets)
         diag_hint(c->err, err_add(c->err, mark_none(), "no-drills", "the site's library and its systems have no drills"),
                   "name a file, or see quorate doc drill");
-    else if (!c->err->nerrors && !selected)
+    else if (!c->err->nerrors && !d->nselected)
         err_add(c->err, mark_none(), "no-drills", "no case has '%s' in its name", c->opt.only_case);
     return !c->err->nerrors;
 }

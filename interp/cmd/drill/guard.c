@@ -18,19 +18,26 @@ enum { mark_timeout_ms = 30000 };
 
 /* ---- the marks ---- */
 
-struct mark_check {
+struct mark_round {
     struct app *app;
+    size_t pending;
+    bool needs_answers; /* a machine that does not answer fails the check */
+};
+
+struct mark_check {
+    struct mark_round *round;
     const char *node;
-    size_t *pending;
 };
 
 static struct diag *refuse(const struct mark_check *m, const char *why) {
-    return err_add(m->app->err, mark_none(), "not-disposable", "%s: %s", m->node, why);
+    return err_add(m->round->app->err, mark_none(), "not-disposable", "%s: %s", m->node, why);
 }
 
 static void refuse_unreached(const struct mark_check *m, const char *why) {
-    struct app *c = m->app;
+    struct app *c = m->round->app;
     const char *reset = drill_site_runbook(c->arena, c->site, "reset");
+    if (!m->round->needs_answers)
+        return;
     struct diag *d = refuse(m, arena_printf(c->arena, "quorate cannot read its mark: %s", why));
     if (reset)
         diag_hint(c->err, d, "only if it is disposable, and an earlier drill has left it off: %s",
@@ -39,14 +46,14 @@ static void refuse_unreached(const struct mark_check *m, const char *why) {
 
 static void on_file(void *ud, const struct shell_result *r) {
     const struct mark_check *m = ud;
-    struct app *c = m->app;
+    struct app *c = m->round->app;
     const struct process_result *p = &r->process;
     const char *name = p->out.len ? p->out.data + strspn(p->out.data, " \t\r\n") : "";
     size_t len = strlen(name);
     while (len && strchr(" \t\r\n", name[len - 1]))
         len--;
     name = arena_strndup(c->arena, name, len);
-    --*m->pending;
+    m->round->pending--;
     if (p->error || p->timed_out || r->is_broken)
         refuse_unreached(m, shell_wire_failure(c->arena, r));
     else if (p->exit_status)
@@ -58,10 +65,10 @@ static void on_file(void *ud, const struct shell_result *r) {
 
 static void on_info(void *ud, const struct http_result *r) {
     const struct mark_check *m = ud;
-    struct app *c = m->app;
+    struct app *c = m->round->app;
     const char *label = arena_printf(c->arena, MARK_LABEL "=%s", c->site->name);
     const struct val *info = NULL;
-    --*m->pending;
+    m->round->pending--;
     if (r->status != 200 || !json_parse(c->arena, "the engine's answer", r->body, r->len, &info, err_new(c->arena)))
         refuse_unreached(m, r->failure ? r->message : arena_printf(c->arena, "its engine answers with status %ld", r->status));
     else if (!names_has(val_get(info, "Labels"), label))
@@ -69,41 +76,53 @@ static void on_info(void *ud, const struct http_result *r) {
                   "only if a drill may destroy this machine, add it to `labels` in daemon.json, and reload the engine");
 }
 
-static struct mark_check *begin_check(struct app *c, const char *node, size_t *pending) {
-    struct mark_check *m = arena_new_of(c->arena, struct mark_check);
-    *m = (struct mark_check){.app = c, .node = node, .pending = pending};
-    ++*pending;
+static struct mark_check *begin_check(struct mark_round *round, const char *node) {
+    struct mark_check *m = arena_new_of(round->app->arena, struct mark_check);
+    *m = (struct mark_check){.round = round, .node = node};
+    round->pending++;
     return m;
 }
 
 /* When a drill has broken one URL of a node, quorate uses the next one. So each URL must lead to an engine with the label. */
-static void check_labels(struct app *c, const struct site_node *n, size_t *pending) {
+static void check_labels(struct mark_round *round, const struct site_node *n) {
+    struct app *c = round->app;
     for (const char **url = n->engines; *url; url++) {
         const char *name = n->engines[1] ? arena_printf(c->arena, "%s at %s", n->name, *url) : n->name;
         if (!engines_has(c->engines, name))
             engines_add(c->engines, &(struct engine_spec){.name = name, .endpoints = (const char *const[]){*url, NULL},
                                                           .tls = n->tls, .ssh_config = n->ssh_config});
         engines_call(c->engines, &(struct engine_call){.node = name, .method = "GET", .path = "/info", .done = on_info,
-                                                       .timeout_ms = mark_timeout_ms, .ud = begin_check(c, name, pending)});
+                                                       .timeout_ms = mark_timeout_ms, .ud = begin_check(round, name)});
     }
 }
 
-static void check_file(struct app *c, const struct site_node *n, size_t *pending) {
+static void check_file(struct mark_round *round, const struct site_node *n) {
     static const char *const argv[] = {"cat", MARK_FILE, NULL};
     const struct process_spec process = {.argv = argv, .timeout_ms = mark_timeout_ms, .max_output = 4096,
-                                         .ud = begin_check(c, n->name, pending)};
-    shell_start(c->task_world.shells, &(struct shell_spec){.node = n->name, .process = process, .done = on_file});
+                                         .ud = begin_check(round, n->name)};
+    shell_start(round->app->task_world.shells, &(struct shell_spec){.node = n->name, .process = process, .done = on_file});
 }
 
-static void check_marks(struct app *c) {
-    size_t pending = 0;
+/* Returns 0 or the exit status. */
+static int check_marks(struct app *c, bool needs_answers) {
+    struct mark_round round = {.app = c, .needs_answers = needs_answers};
+    if (!app_language(c) || !app_engines(c))
+        return app_report(c);
     for (const struct site_node *n = c->site->nodes; n < c->site->nodes + c->site->nnodes; n++) {
         if (n->ssh)
-            check_file(c, n, &pending);
-        check_labels(c, n, &pending);
+            check_file(&round, n);
+        check_labels(&round, n);
     }
-    while (pending && loop_once(c->loop)) {
+    while (round.pending && loop_once(c->loop)) {
     }
+    if (!c->err->nerrors)
+        return 0;
+    (void)app_report(c);
+    return EXIT_REFUSED;
+}
+
+int guard_marks(struct app *c) {
+    return check_marks(c, false);
 }
 
 static void note_signal(void *ud, int signo) {
@@ -113,13 +132,9 @@ static void note_signal(void *ud, int signo) {
 
 int guard_site(struct app *c) {
     struct store *s;
-    if (!app_language(c) || !app_engines(c))
-        return app_report(c);
-    check_marks(c);
-    if (c->err->nerrors) {
-        (void)app_report(c);
-        return EXIT_REFUSED;
-    }
+    const int status = check_marks(c, true);
+    if (status)
+        return status;
     if (!journal_open(c, JOURNAL_WRITE, &s))
         return app_report(c);
     const bool is_alone = s->ops->own(s, arena_printf(c->arena, "drill-%s", store_site_id(c->arena, c->site->name)), c->err);
@@ -190,10 +205,7 @@ static void add_machine(struct arena *a, const struct site *site, const struct s
 
 int guard_confirm(struct drill *d) {
     const struct site *site = d->app->site;
-    size_t ncases = 0;
-    for (const struct target *t = d->targets; t < d->targets + d->ntargets; t++)
-        for (size_t i = 0; i < t->file.ncases; i++)
-            ncases += drill_selects(d, &t->file.cases[i]);
+    const size_t ncases = d->nselected;
     struct buf b = BUF_INIT;
     for (const struct site_node *n = site->nodes; n < site->nodes + site->nnodes; n++)
         add_machine(d->arena, site, n, &b);

@@ -103,7 +103,17 @@ static void unlock(struct drill *d) {
     (void)child_run(d, d->arena, &(struct child_spec){.run = guard_unlock, .role = {.mark = drill_mark(d, "unlock")}});
 }
 
-bool site_prepare(struct drill *d) {
+/* A reset can replace machines, and the owner of a machine can remove its mark. */
+static bool has_marks(struct drill *d) {
+    const struct child_spec spec = {.run = guard_marks, .role = {.mark = drill_mark(d, "guard")}};
+    const struct child *k = child_run(d, d->arena, &spec);
+    const char *why = last_lines(d->arena, k->output);
+    if (k->status && !drill_is_interrupted())
+        d->report.stop = arena_printf(d->arena, "a machine may now belong to production%s%s", why ? "\n" : "", why ? why : "");
+    return !k->status;
+}
+
+static bool reset_site(struct drill *d) {
     struct arena *a = d->arena;
     const char *reset = drill_site_runbook(a, d->app->site, "reset"), *output;
     d->ntrials++; /* from now on, the records of the last case count no longer */
@@ -124,12 +134,16 @@ bool site_prepare(struct drill *d) {
     }
     if (drill_is_interrupted())
         return false;
-    drill_show_activity(d, "wait until the site is healthy");
+    drill_show_activity(d, "wait until diagnose finds no fault");
     d->is_fresh = wait_for_health(d, reset ? reset_patience_ms : d->has_begun ? repair_patience_ms : 0);
     if (!d->is_fresh && !drill_is_interrupted())
         d->report.stop = reset ? "the site is not healthy after its reset"
             : "the site is not healthy, and `drills` has no `reset`";
     return d->is_fresh;
+}
+
+bool site_prepare(struct drill *d) {
+    return reset_site(d) && has_marks(d);
 }
 
 void site_leave(struct drill *d, bool may_reset) {
@@ -141,13 +155,16 @@ void site_leave(struct drill *d, bool may_reset) {
         if (!d->seen)
             (void)wait_for_health(d, may_reset && !reset ? repair_patience_ms : 0);
         if ((look_fault(d->seen) || d->has_attested) && reset && may_reset && !drill_is_interrupted())
-            (void)site_prepare(d);
+            (void)reset_site(d);
     }
     const char *way = reset ? suggest(a, "run", reset, NULL) : suggest(a, "diagnose", NULL, NULL);
     if (look_fault(d->seen))
         d->report.state = arena_printf(a, "The site %s is NOT healthy: %s\nTo repair it: %s", name, look_fault(d->seen), way);
     else if (val_len(val_get(d->seen, "parts")))
         d->report.state = arena_printf(a, "The site %s is healthy.", name);
-    else if (d->has_begun && (!d->seen || !may_reset))
+    else if (d->has_begun && !d->is_fresh && (!d->seen || !may_reset))
         d->report.state = arena_printf(a, "quorate does not know the state of the site %s. To repair it: %s", name, way);
+    else if (d->has_begun)
+        d->report.state = arena_printf(a, "quorate has observed no cluster, so it has not checked the health of the site %s.",
+                                       name);
 }
