@@ -12,58 +12,75 @@ enum { LANGUAGE = OPT_SITE | OPT_LIBRARY, DECISIONS = OPT_ATTEST | OPT_DISCARD }
 enum { SELECTION = OPT_LIMIT | OPT_CLUSTER };
 enum { BINDING = LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_WORLD | OPT_EXPLORE | SELECTION };
 
+const char *const command_group_titles[] = {
+    [GROUP_CLUSTER] = "repair or change a cluster",
+    [GROUP_PREPARE] = "write runbooks, and prove that they work",
+    [GROUP_JOURNAL] = "read and move the records of runs",
+    [GROUP_REFERENCE] = "reference",
+};
+
 /* The commands for an emergency come first. `quorate --help` lists only the first sentence of each text. */
 const struct command_info command_infos[] = {
     {"diagnose", "", "Show the faults of the cluster, and how to repair them. The exit status is 1 if there is a fault. With -v, also show all "
                      "runbooks and capabilities.",
-     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose},
-    {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.", BINDING | OPT_SAVE, 1, 1, cmd_plan},
+     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_WORLD | OPT_VERBOSE | OPT_STORE | OPT_UNFINISHED, 0, 0, cmd_diagnose, GROUP_CLUSTER},
+    {"plan", "RUNBOOK|PLAN", "Show what a run would do. The command reads the state of the cluster and changes nothing.",
+     BINDING | OPT_SAVE, 1, 1, cmd_plan, GROUP_CLUSTER},
     {"run", "RUNBOOK|PLAN", "Make a plan and carry it out, or carry out a saved plan. A saved plan is refused if a new plan would be different.",
-     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_run},
+     (BINDING & ~OPT_WORLD) | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_DRY_RUN | OPT_ANSWER | OPT_BECAUSE,
+     1, 1, cmd_run, GROUP_CLUSTER},
     {"resume", "RUN", "Continue a run that has not finished or has failed. RUN is the ID of the run, or 'last' for the site's newest run.",
      LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_EXPLORE | OPT_RESUME | OPT_ANSWER |
-         OPT_BECAUSE, 1, 1, cmd_resume},
+         OPT_BECAUSE, 1, 1, cmd_resume, GROUP_CLUSTER},
     {"report", "RUN", "Print a report of a run in Markdown or HTML. The report is for people who were not there. With -v, it includes the output of the steps. RUN is the "
-                      "ID of the run, or 'last' for the site's newest run.", LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_report},
+                      "ID of the run, or 'last' for the site's newest run.",
+     LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_report, GROUP_JOURNAL},
     {"unlock", "[RUN]", "Show who holds the lock of the cluster, or remove the lock. With RUN, the command removes the lock of this run. Do this only if the run "
                         "will never continue.",
-     OPT_SITE | OPT_STORE | OPT_YES, 0, 1, cmd_unlock},
+     OPT_SITE | OPT_STORE | OPT_YES, 0, 1, cmd_unlock, GROUP_CLUSTER},
     {"undo", "RUN", "Roll back a run with the 'undo' steps of its runbook. The rollback starts with the last step. quorate lists the steps that it will undo, and "
                     "asks first. RUN is the ID of the run, or 'last' for the site's newest run.",
-     LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_ANSWER, 1, 1, cmd_undo},
-    {"runs", "", "List the runs of the site in the journal, the newest first.", OPT_SITE | OPT_STORE | OPT_OUTPUT, 0, 0, cmd_runs},
+     LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_ANSWER,
+     1, 1, cmd_undo, GROUP_CLUSTER},
+    {"runs", "", "List the runs of the site in the journal, the newest first.",
+     OPT_SITE | OPT_STORE | OPT_OUTPUT, 0, 0, cmd_runs, GROUP_JOURNAL},
     {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the site's newest run.",
-     LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show},
-    {"doc", "[NAME]", "Explain an action, a probe, a function or a runbook. Without a name, print a list.", LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc},
+     LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE, 1, 1, cmd_show, GROUP_JOURNAL},
+    {"doc", "[NAME]", "Explain a runbook, a finding, an action or a file format. Without a name, print a list.",
+     LANGUAGE | OPT_SOURCE, 0, 1, cmd_doc, GROUP_REFERENCE},
     {"check", "RUNBOOK... | --live", "Check runbooks, or with --live whether the site's recovery would work. Without --live, "
                                      "the command needs no access to the cluster.",
-     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER | OPT_LIVE | OPT_STORE | OPT_VERBOSE, 0, -1, cmd_check},
+     LANGUAGE | OPT_REV | OPT_OUTPUT | OPT_CLUSTER | OPT_LIVE | OPT_STORE | OPT_VERBOSE, 0, -1, cmd_check, GROUP_PREPARE},
     {"rehearse", "RUNBOOK|PLAN --world FILE", "Run a runbook or a plan in a simulated cluster. FILE describes the cluster. Waits take no real time.",
-     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_SAVE_WORLD | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE, 1, 1, cmd_rehearse},
+     BINDING | OPT_YES | OPT_PARALLEL | OPT_SEED | OPT_SAVE_WORLD | OPT_INJECT | OPT_ANSWER | OPT_BECAUSE,
+     1, 1, cmd_rehearse, GROUP_PREPARE},
     {"test", "[DIR|FILE|RUNBOOK...]", "Run the test cases of runbooks. Each case has its own simulated cluster. The result also lists the branches that no case has "
                                       "reached.",
-     LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test},
+     LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_COVERAGE, 0, -1, cmd_test, GROUP_PREPARE},
     {"drill", "[DIR|FILE|RUNBOOK...] --site FILE",
      "Break a disposable site, run the real runbooks, and verify the result. Without a name, run the drills of the site's "
      "library and of its systems. See quorate doc drill.",
-     LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_YES | OPT_STORE | OPT_CLUSTER | OPT_SEED | OPT_DRILL, 0, -1, cmd_drill},
+     LANGUAGE | OPT_OUTPUT | OPT_VERBOSE | OPT_YES | OPT_STORE | OPT_CLUSTER | OPT_SEED | OPT_DRILL,
+     0, -1, cmd_drill, GROUP_PREPARE},
     {"capture", "[RUNBOOK]", "Print the state of the cluster as a world file. Rehearsals and tests can use this file. quorate "
                              "leaves out all secrets that it knows. "
                              "With RUNBOOK, the file also has the readings of this runbook.",
-     LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT | OPT_CLUSTER, 0, 1, cmd_capture},
+     LANGUAGE | OPT_OUTPUT | OPT_WORLD | OPT_INPUT | OPT_CLUSTER, 0, 1, cmd_capture, GROUP_PREPARE},
     {"new", "FILE.yaml | site [DIR|FILE.yaml]",
      "Create a runbook with tests and a drill, or a site file. 'new site' asks an engine which machines its cluster has, "
                                                 "or reads an inventory of Ansible. "
                                                 "With DIR, it creates a git repository that also has a runbook, a hook, tests and a CI file.",
-     OPT_FROM | OPT_SITE, 1, 2, cmd_new},
+     OPT_FROM | OPT_SITE, 1, 2, cmd_new, GROUP_PREPARE},
     {"export", "RUN", "Print a run as a file for quorate import. The file has a checksum. RUN is the ID of the run, or 'last' for the site's newest run.",
-     OPT_SITE | OPT_STORE, 1, 1, cmd_export},
+     OPT_SITE | OPT_STORE, 1, 1, cmd_export, GROUP_JOURNAL},
     {"import", "FILE", "Add an exported run to the journal. If the journal has the run already, the records must be the same.",
-     OPT_SITE | OPT_STORE, 1, 1, cmd_import},
-    {"completion", "bash|zsh|fish", "Print a completion script for a shell. To load the script: source <(quorate completion bash)", 0, 1, 1, cmd_completion},
+     OPT_SITE | OPT_STORE, 1, 1, cmd_import, GROUP_JOURNAL},
+    {"completion", "bash|zsh|fish",
+     "Print a completion script for a shell. To load the script: source <(quorate completion bash)",
+     0, 1, 1, cmd_completion, GROUP_REFERENCE},
     {"schema", "[runbook|test|drill|site]", "Print the JSON Schema of runbooks, tests, drills or site files. Editors can use it.",
-     0, 0, 1, cmd_schema},
-    {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man},
+     0, 0, 1, cmd_schema, GROUP_REFERENCE},
+    {"man", "[COMMAND]", "Print a manual page. To read the page: quorate man | man -l -", 0, 0, 1, cmd_man, GROUP_REFERENCE},
     {0},
 };
 

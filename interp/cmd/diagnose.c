@@ -124,6 +124,16 @@ static void print_advice(struct app *c, const struct diagnosis *d, const char *l
     }
 }
 
+/* Whether the layer already has a line for this code, as a capability or as an earlier finding. */
+static bool is_listed(const struct diagnosis *d, const struct finding *f) {
+    bool has = false;
+    for (size_t i = 0; i < d->found.nconditions; i++)
+        has |= !strcmp(d->found.conditions[i].def->name, f->code);
+    for (const struct finding *earlier = d->found.list; earlier < f; earlier++)
+        has |= !strcmp(earlier->code, f->code);
+    return has;
+}
+
 static void print_layer(struct app *c, const struct diagnosis *d, const struct seen *s, struct buf *b) {
     static const char *const how[] = {[SEEN_UNOBSERVED] = "could not be probed", [SEEN_UNASKED] = "not probed", [SEEN_ABSENT] = "not part of this "};
     bool advice = false;
@@ -146,6 +156,10 @@ static void print_layer(struct app *c, const struct diagnosis *d, const struct s
             line(c, b, f->holds ? LOOK_GOOD : f->unneeded ? LOOK_DIM : LOOK_BAD, f->holds ? "holds" : f->unneeded ? "absent" : f->unchecked ? "unknown" : "WRONG", f->def->name,
                  f->holds ? val_get_str(f->def->decl, "summary", NULL) : f->why);
     }
+    for (const struct finding *f = d->found.list; f && f < d->found.list + d->found.n; f++)
+        if (!strcmp(f->layer, s->part.name) && !is_listed(d, f))
+            line(c, b, f->fault ? LOOK_BAD : LOOK_WARN, "found", f->code,
+                 arena_printf(c->arena, "see %s", suggest(c->arena, "doc", f->code, NULL)));
     if (s->how != SEEN_ABSENT)
         print_advice(c, d, s->part.name, b);
 }
@@ -237,11 +251,6 @@ static struct val *record_new(struct arena *a, const char *type) {
     return m;
 }
 
-static void set_text(struct arena *a, struct val *m, const char *key, const char *text) {
-    if (text)
-        val_map_set(a, m, key, val_str(a, text));
-}
-
 static void set_fixes(struct arena *a, struct val *m, const struct val *fixes) {
     if (val_len(fixes))
         val_map_set(a, m, "fix", fixes_with_commands(a, fixes));
@@ -250,31 +259,31 @@ static void set_fixes(struct arena *a, struct val *m, const struct val *fixes) {
 static void print_finding(struct app *c, const struct diagnosis *d, const struct finding *f) {
     struct arena *a = c->arena;
     struct val *m = record_new(a, "finding");
-    set_text(a, m, "finding", f->code);
-    set_text(a, m, "layer", f->layer);
-    set_text(a, m, "severity", f->fault ? "fault" : "warning");
-    set_text(a, m, "what", f->what);
+    val_map_set_text(a, m, "finding", f->code);
+    val_map_set_text(a, m, "layer", f->layer);
+    val_map_set_text(a, m, "severity", f->fault ? "fault" : "warning");
+    val_map_set_text(a, m, "what", f->what);
     if (f->evidence)
         val_map_set(a, m, "evidence", f->evidence);
     const struct remedy advice = d->run.is_midway ? (struct remedy){0} : finding_advice(f);
-    set_text(a, m, "advice", advice.text ? message_with_fixes(a, advice.text, advice.fixes) : NULL);
-    set_text(a, m, f->refusal.text ? "refused" : "runbook", val_get_str(f->repair, "runbook", NULL));
+    val_map_set_text(a, m, "advice", advice.text ? message_with_fixes(a, advice.text, advice.fixes) : NULL);
+    val_map_set_text(a, m, f->refusal.text ? "refused" : "runbook", val_get_str(f->repair, "runbook", NULL));
     if (val_len(val_get(f->repair, "inputs")))
         val_map_set(a, m, "inputs", val_get(f->repair, "inputs"));
     struct val *fixes = val_list_new(a);
     for (size_t i = 0, own = val_len(f->advice.fixes); advice.text && i < own + val_len(f->refusal.fixes); i++)
         val_list_add(a, fixes, i < own ? val_at(f->advice.fixes, i) : val_at(f->refusal.fixes, i - own));
     set_fixes(a, m, fixes);
-    set_text(a, m, "command", repair_command(c, d, f));
+    val_map_set_text(a, m, "command", repair_command(c, d, f));
     record(m);
 }
 
 static void set_holder(struct arena *a, struct val *m, const struct lock_holder *h) {
     struct buf since = BUF_INIT;
     time_print(&since, h->since);
-    set_text(a, m, "user", h->user);
-    set_text(a, m, "host", h->host);
-    set_text(a, m, "since", h->since ? since.data : NULL);
+    val_map_set_text(a, m, "user", h->user);
+    val_map_set_text(a, m, "host", h->host);
+    val_map_set_text(a, m, "since", h->since ? since.data : NULL);
     buf_done(&since);
 }
 
@@ -283,18 +292,18 @@ static void print_json(struct app *c, const struct diagnosis *d) {
     for (size_t i = 0; i < d->seen.n; i++) {
         const struct seen *s = &d->seen.parts[i];
         struct val *m = record_new(a, "layer"), *capabilities = val_map_new(a);
-        set_text(a, m, "layer", s->part.name);
-        set_text(a, m, "probe", s->part.probe->name);
-        set_text(a, m, "seen", seen_name(s->how));
-        set_text(a, m, "why", s->why);
-        set_text(a, m, "picture", s->val ? label_picture(c->arena, NULL, picture_of(c, d->seen.state, s)) : NULL);
+        val_map_set_text(a, m, "layer", s->part.name);
+        val_map_set_text(a, m, "probe", s->part.probe->name);
+        val_map_set_text(a, m, "seen", seen_name(s->how));
+        val_map_set_text(a, m, "why", s->why);
+        val_map_set_text(a, m, "picture", s->val ? label_picture(c->arena, NULL, picture_of(c, d->seen.state, s)) : NULL);
         for (size_t k = 0; k < d->found.nconditions; k++) {
             const struct condition *f = &d->found.conditions[k];
             if (strcmp(f->layer, s->part.name))
                 continue;
             struct val *one = val_map_new(a);
             val_map_set(a, one, "holds", val_bool(a, f->holds));
-            set_text(a, one, "why", f->why);
+            val_map_set_text(a, one, "why", f->why);
             val_map_set(a, capabilities, f->def->name, one);
         }
         val_map_set(a, m, "capabilities", capabilities);
@@ -303,12 +312,12 @@ static void print_json(struct app *c, const struct diagnosis *d) {
     for (size_t i = 0; i < d->nadvice; i++) {
         const struct advice *ad = &d->advice[i];
         struct val *m = record_new(a, "runbook");
-        set_text(a, m, "runbook", ad->name);
-        set_text(a, m, "title", ad->title);
-        set_text(a, m, "layer", ad->layer);
-        set_text(a, m, "advice", advice_kind_name(ad->kind));
-        set_text(a, m, "message", ad->message);
-        set_text(a, m, "command", d->commands[i]);
+        val_map_set_text(a, m, "runbook", ad->name);
+        val_map_set_text(a, m, "title", ad->title);
+        val_map_set_text(a, m, "layer", ad->layer);
+        val_map_set_text(a, m, "advice", advice_kind_name(ad->kind));
+        val_map_set_text(a, m, "message", ad->message);
+        val_map_set_text(a, m, "command", d->commands[i]);
         set_fixes(a, m, ad->fixes);
         record(m);
     }
@@ -316,17 +325,17 @@ static void print_json(struct app *c, const struct diagnosis *d) {
         print_finding(c, d, &d->found.list[i]);
     if (d->run.id) {
         struct val *run = record_new(a, "unfinished");
-        set_text(a, run, "run", d->run.id);
-        set_text(a, run, "runbook", d->run.runbook);
-        set_text(a, run, "state", d->run.state);
-        set_text(a, run, "command", d->run.command);
+        val_map_set_text(a, run, "run", d->run.id);
+        val_map_set_text(a, run, "runbook", d->run.runbook);
+        val_map_set_text(a, run, "state", d->run.state);
+        val_map_set_text(a, run, "command", d->run.command);
         if (d->run.holder)
             set_holder(a, run, d->run.holder);
         val_map_set(a, run, "holds_advice", val_bool(a, d->run.is_midway));
         record(run);
     }
     struct val *m = record_new(a, "verdict");
-    set_text(a, m, "site", c->site->name);
+    val_map_set_text(a, m, "site", c->site->name);
     val_map_set(a, m, "wrong", d->wrong);
     if (val_len(d->found.unchecked))
         val_map_set(a, m, "unchecked", d->found.unchecked);
@@ -378,7 +387,7 @@ static const struct val *list_parts(struct app *c, const struct diagnosis *d, bo
     for (const struct seen *s = d->seen.parts; s < d->seen.parts + d->seen.n; s++) {
         const struct val *drawing = has_drawings ? html_drawing(c, s->part.name, s->val) : NULL;
         struct val *part = val_map_new(c->arena);
-        set_text(c->arena, part, "title", layer_name(c->lib, s->part.name));
+        val_map_set_text(c->arena, part, "title", layer_name(c->lib, s->part.name));
         if (drawing)
             val_map_set(c->arena, part, "drawing", drawing);
         if (s->how == SEEN_PROBED && !is_unneeded(d, s->part.name))
@@ -397,9 +406,9 @@ const struct val *diagnose_summary(struct app *c, bool has_drawings) {
     const struct finding *f = d.first && d.first->fault ? d.first : NULL;
     val_map_set(a, m, "parts", list_parts(c, &d, has_drawings));
     if (d.anything && val_len(d.wrong))
-        set_text(a, m, "fault", f ? f->what : arena_printf(a, "quorate cannot confirm %s", val_cstr(val_at(d.wrong, 0))));
+        val_map_set_text(a, m, "fault", f ? f->what : arena_printf(a, "quorate cannot confirm %s", val_cstr(val_at(d.wrong, 0))));
     if (f)
-        set_text(a, m, "advice", finding_advice(f).text);
+        val_map_set_text(a, m, "advice", finding_advice(f).text);
     if (f && f->is_accepted)
         val_map_set(a, m, "fix", val_copy(a, f->repair));
     vetter_free(vetter);

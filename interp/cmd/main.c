@@ -32,9 +32,13 @@ static void print_help(FILE *out, const struct command_info *cmd) {
         print_options(out, cmd);
         return;
     }
-    out_adds(out, "usage: quorate COMMAND [WORD...] [OPTION...]\n\nRunbooks for clusters that have lost their quorum.\n\n");
-    for (const struct command_info *i = command_infos; i->name; i++)
-        out_printf(out, "  %-10s %.*s\n", i->name, (int)command_summary_len(i), i->text);
+    out_adds(out, "quorate is " QUORATE_PURPOSE ".\n\nusage: quorate COMMAND [WORD...] [OPTION...]\n");
+    for (enum command_group group = 0; group < command_groups; group++) {
+        out_printf(out, "\n%s:\n", command_group_titles[group]);
+        for (const struct command_info *i = command_infos; i->name; i++)
+            if (i->group == group)
+                out_printf(out, "  %-10s %.*s\n", i->name, (int)command_summary_len(i), i->text);
+    }
     out_adds(out, "\nFor the options of a command: quorate COMMAND --help. For the version: quorate --version.\n\nexit status:\n");
     for (const struct exit_info *e = exits; e->text; e++)
         out_printf(out, "  %3d  %s\n", e->status, e->text);

@@ -39,15 +39,22 @@ static void add_head(struct arena *a, struct buf *b, const char *page, const cha
 }
 
 static void add_main_page(struct arena *a, struct buf *b) {
-    add_head(a, b, "quorate", "runbooks for clusters that have lost their quorum", "COMMAND [WORD...] [OPTION...]");
-    buf_adds(b, "quorate checks runbooks against a cluster, shows their plan, and runs them. Its library recovers Docker "
-                "clusters.\n"
+    add_head(a, b, "quorate", QUORATE_PURPOSE, "COMMAND [WORD...] [OPTION...]");
+    buf_adds(b, "quorate checks runbooks against a cluster, shows their plan, and runs them. It includes runbooks for "
+                "PostgreSQL, Redis, etcd, Docker Swarm, UCP and DTR, and runs your own.\n"
                 "It shows a plan before it changes anything, and records each step in a journal.\n"
-                ".PP\nIf a cluster is down, begin with these commands. They change nothing in the cluster.\n.PP\n.RS\n.EX\n");
-    add_line(b, "", "quorate new site --from ssh://root@MANAGER\nquorate diagnose");
+                ".PP\nIf a cluster is down, begin with this command. It changes nothing in the cluster.\n.PP\n.RS\n.EX\n");
+    add_line(b, "", "quorate diagnose --site FILE");
+    buf_adds(b, ".EE\n.RE\n.PP\nIf you have no site file, copy an example, or ask a Docker engine for its machines.\n"
+                ".PP\n.RS\n.EX\n");
+    add_line(b, "", "quorate new site DIR --example postgresql|redis|etcd\nquorate new site --from ssh://root@MANAGER");
     buf_adds(b, ".EE\n.RE\n.SH COMMANDS\n");
-    for (const struct command_info *cmd = command_infos; cmd->name; cmd++)
-        add_entry(b, arena_printf(a, "%s%s%s", cmd->name, *cmd->args ? " " : "", cmd->args), cmd->text);
+    for (enum command_group group = 0; group < command_groups; group++) {
+        add_line(b, ".SS ", command_group_titles[group]);
+        for (const struct command_info *cmd = command_infos; cmd->name; cmd++)
+            if (cmd->group == group)
+                add_entry(b, arena_printf(a, "%s%s%s", cmd->name, *cmd->args ? " " : "", cmd->args), cmd->text);
+    }
     add_entry(b, "--version", "Print the version, the commit and the versions of the libraries.");
     buf_adds(b, ".SH EXIT STATUS\n");
     for (const struct exit_info *e = exits; e->text; e++)

@@ -203,6 +203,8 @@ static const char *const words_severity[] = {"fault", "warning", NULL};
 static const struct field finding_fields[] = {
     COMMON,
     {"severity", F_STRING, true, "fault: something does not work. warning: something works, but can soon fail", NULL, words_severity},
+    {"causes", F_LIST, false, "the usual causes, for quorate doc", NULL, NULL},
+    {"remedy", F_STRING, false, "what a person can do, for quorate doc", NULL, NULL},
     {"is_cause", F_BOOL, false, "true: this fault causes others in its layer, so diagnose suggests its runbook first", NULL,
      NULL},
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},

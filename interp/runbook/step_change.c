@@ -59,7 +59,7 @@ const char *cluster_capability(struct loading *ld, const struct val *name) {
         return own;
     struct diag *d = err_add(ld->err, name->mark, "no-cluster", "'%s' needs a site with exactly one cluster", val_cstr(name));
     if (own)
-        diag_hint(ld->err, d, "write the name of the cluster, as in %s", own);
+        diag_hint(ld->err, d, "choose the cluster with --cluster NAME, or write its name, as in %s", own);
     else
         diag_hint(ld->err, d, "add 'clusters' to the site file. See quorate doc cluster");
     return NULL;

@@ -12,6 +12,7 @@
 #include <stdio.h>
 
 #define QUORATE_VERSION "0.4.0"
+#define QUORATE_PURPOSE "a runbook interpreter for the recovery and upkeep of clusters"
 
 struct words { /* the values of an option that users can give several times */
     const char **items;
@@ -102,11 +103,15 @@ struct app {
     const char *saved_digest;     /* SHA-256 of the plan's file */
 };
 
+enum command_group { GROUP_CLUSTER, GROUP_PREPARE, GROUP_JOURNAL, GROUP_REFERENCE, command_groups };
+extern const char *const command_group_titles[command_groups];
+
 struct command_info {
     const char *name, *args, *text;
     unsigned options;
     int min_args, max_args; /* max_args -1: any number of arguments */
     int (*run)(struct app *c);
+    enum command_group group;
 };
 extern const struct command_info command_infos[]; /* ends with {0} */
 
@@ -153,6 +158,7 @@ const char *app_store(struct app *c, struct mark *ret_mark);
 bool world_parse(struct arena *a, const struct source *src, const struct val **ret, struct err *err);
 /* Checks the content of a world file, or a simulated cluster that a test file contains. named: the key `world` with the cluster's name is required. */
 bool world_check(const struct val *world, bool named, struct err *err);
+extern const struct field world_fields[];
 /* Returns a site that has the nodes of a simulated cluster and no engines. The inputs, the library and the settings come from the real site, which can be NULL. */
 struct site *world_site(struct arena *a, const struct val *world, const struct site *real);
 /* These functions return the values of `site` and `run` for expressions. */

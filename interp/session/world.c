@@ -2,6 +2,8 @@
 
 #include "value/yaml.h"
 
+#include <string.h>
+
 static bool is_time(const char *s) {
     static const char form[] = "0000-00-00T00:00:00Z";
     size_t i = 0;
@@ -10,14 +12,20 @@ static bool is_time(const char *s) {
     return !form[i] && !s[i];
 }
 
+const struct field world_fields[] = {
+    {"world", F_STRING, true, "the name of the world", NULL, NULL},
+    {"description", F_STRING, false, "a description for people", NULL, NULL},
+    {"at", F_STRING, false, "the time at which the state was observed, such as 2026-03-01T12:00:00Z (default: now)", NULL, NULL},
+    {"nodes", F_MAP, true, "the nodes: node name → {address, groups, labels, engine}", NULL, NULL},
+    {"state", F_MAP, true, "the results of the probes, by part", NULL, NULL},
+    {"mock", F_MAP, false, "the answers of the members of clusters, as in a test", NULL, NULL},
+    {0},
+};
+
 bool world_check(const struct val *world, bool named, struct err *err) {
-    const struct field fields[] = {{"world", F_STRING, named, "the name of the world", NULL, NULL},
-                                   {"description", F_STRING, false, "a description for people", NULL, NULL},
-                                   {"at", F_STRING, false, "the time at which the state was observed, such as 2026-03-01T12:00:00Z (default: now)", NULL, NULL},
-                                   {"nodes", F_MAP, true, "the nodes: node name → {address, groups, labels, engine}", NULL, NULL},
-                                   {"state", F_MAP, true, "the results of the probes, by part", NULL, NULL},
-                                   {"mock", F_MAP, false, "the answers of the members of clusters, as in a test", NULL, NULL},
-                                   {0}};
+    struct field fields[sizeof world_fields / sizeof *world_fields];
+    memcpy(fields, world_fields, sizeof fields);
+    fields[0].required = named;
     const struct val *at = val_get(world, "at");
     if (!schema_check(world, fields, NULL, "the world", err))
         return false;

@@ -45,15 +45,25 @@ faults:
   - if: value.stray
     message: A member has started without data, and has formed a new cluster of its own.
     repair: etcd/isolate
+    causes: The member has lost its data folder, and its settings describe a new cluster.
+    remedy: Stop it with etcd/isolate. Then run quorate diagnose again.
   - if: value.nospace
     message: The database has reached its quota, so etcd refuses writes (alarm NOSPACE).
     repair: etcd/free-space
+    causes: The data or its old revisions have filled the quota.
+    remedy: Run etcd/free-space. If the data itself is too large, raise the quota.
   - if: value.corrupt
     message: The members have different data, so etcd refuses writes (alarm CORRUPT).
     repair: etcd/compare
+    causes: A damaged disk or a bug of etcd has changed the data of a member.
+    remedy: Find the member that differs with etcd/compare, and replace it with etcd/replace.
   - if: value.unread and value.role == "leader"
     message: etcdctl gets no status from the leader, so quorate cannot read the alarms.
+    causes: The login or the client certificate is wrong, or the leader is too slow.
+    remedy: Correct the settings user, password, ca, cert and key, or read the leader's log.
   - if: (value.unstarted or 0) > 0
     message: >-
       A member was added, but has never started. As a voter, it raises the quorum. Start it, or
       remove it with `etcdctl member remove`. `etcdctl member list` shows it as unstarted.
+    causes: The replacement of a member has not finished.
+    remedy: If a run has added the member, resume it. Otherwise start or remove the member.

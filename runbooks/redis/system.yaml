@@ -38,14 +38,26 @@ faults:
   - if: value.refusal == "MISCONF"
     message: >-
       the primary refuses writes, because it cannot save its data (MISCONF). Its log shows why
+    causes: The disk is full or read-only, or the server cannot fork to save its data.
+    remedy: Repair the cause in the log. Do not restart the server, because this loses unsaved data.
   - if: value.refusal == "NOREPLICAS"
     message: a primary refuses writes, because it has fewer replicas than min-replicas-to-write
+    causes: Replicas are down, disconnected or too far behind.
+    remedy: Run redis/rejoin for these replicas, or lower min-replicas-to-write.
   - if: value.refusal == "OOM"
     message: the primary refuses writes, because it has reached maxmemory
+    causes: The data has reached maxmemory, and maxmemory-policy frees too little.
+    remedy: Raise maxmemory on all members, or delete keys that you do not need.
   - if: value.refusal and not contains({ "MISCONF", "NOREPLICAS", "OOM" }, value.refusal)
     message: the primary refuses or delays writes. To see why, send it a write with redis-cli
+    causes: Clients are paused, a script blocks the server, or it refuses for another reason.
+    remedy: Read the answer to a write and the log of the server, and repair that cause.
   - if: value.can_follow == false
     message: a member needs a login but has no masterauth, so it cannot follow another member
+    causes: The login was set up for clients, but not for replication.
+    remedy: Set masterauth on each member, also in its configuration file.
   - if: value.role == "slave" and value.replicas > 0
     message: a replica has replicas of its own, which would prevent a failover
     repair: redis/rejoin
+    causes: A replica follows another replica, for example after a manual promotion.
+    remedy: Run redis/rejoin, so that the replicas follow the primary.

@@ -52,6 +52,13 @@ findings.healthy = capability {
 
 findings.two_leaders = finding {
   summary = "Several members lead",
+  causes = {
+    "An old leader has started again after the promotion of another member.",
+    "A member was promoted while the leader still ran.",
+    "A member has started without its data or settings, and leads a new cluster.",
+  },
+  remedy = "Each leader can have writes that the others lack. Choose the leader that stays, and run the cluster's runbook " ..
+    "under `resolve`. Without one, stop the other leaders, and keep a copy of their data.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -168,6 +175,13 @@ end
 
 findings.no_leader = finding {
   summary = "No member leads",
+  causes = {
+    "The leader or its machine has stopped.",
+    "With kind majority: too few members run, or they do not reach each other.",
+    "The leader runs, but quorate cannot read it, the site lacks it, or `leads` is wrong.",
+  },
+  remedy = "If no other member was promoted, first try to start the stopped members, or repair the network. This loses " ..
+    "nothing. Otherwise run the cluster's runbook under `repair`. A promotion can lose the newest writes.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -184,6 +198,10 @@ findings.no_leader = finding {
 
 findings.replaced_leader = finding {
   summary = "The only leader is a member that a promotion has replaced",
+  causes = { "After a promotion, the new leader has stopped, and the old leader has started again." },
+  remedy = "Keep clients away, because the old leader can lack the writes since the promotion. To keep these writes, stop the " ..
+    "old leader and its followers, and start the member that has the writes. To give them up, let that member join the old " ..
+    "leader.",
   severity = "fault",
   is_cause = true,
   needs = { name },
@@ -202,6 +220,9 @@ findings.replaced_leader = finding {
 
 findings.member_fault = finding {
   summary = "An entry of the site's `faults` holds for a member",
+  causes = { "A member reports a problem other than its role, such as refused writes." },
+  remedy = "Follow the message, or run the entry's runbook under `repair`. For a cluster with a system, quorate doc SYSTEM " ..
+    "explains each entry.",
   severity = "fault",
   is_cause = true,
   needs = { name },
@@ -249,6 +270,13 @@ end
 
 findings.member_alone = finding {
   summary = "A member answers, but neither leads nor follows",
+  causes = {
+    "The member is still starting, or is copying the data of the leader.",
+    "It cannot reach the leader or log in there, or it still follows a former leader.",
+    "Its data has diverged, or is too old to catch up.",
+  },
+  remedy = "Read the log of the member, and repair the network or the login. If it still does not follow, run the cluster's " ..
+    "runbook under `rejoin`.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -260,6 +288,12 @@ findings.member_alone = finding {
 
 findings.member_down = finding {
   summary = "A member is down",
+  causes = {
+    "The server has stopped, or a run has fenced it.",
+    "The machine is off, or quorate cannot reach it.",
+  },
+  remedy = "Run the cluster's runbook under `rejoin`. Start the member by hand only if it was a follower, and the cluster was " ..
+    "not rebuilt without it. A former leader can lead again with its old data and settings.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -277,6 +311,12 @@ findings.member_down = finding {
 
 findings.member_unknown = finding {
   summary = "quorate cannot find out the role of a member",
+  causes = {
+    "ssh, sudo or the server refuses the login of quorate.",
+    "The member does not answer in time.",
+    "The command of the cluster fails, or its answer is empty.",
+  },
+  remedy = "Repair the cause that quorate diagnose names. Until then, quorate promotes no member, because this one may lead.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -287,6 +327,8 @@ findings.member_unknown = finding {
 
 findings.pending_promotion = finding {
   summary = "A member follows, but its promotion in an earlier run can still take effect",
+  causes = { "A run has begun to promote the member, and has ended before it saw the result." },
+  remedy = "Restart the member in a step with `stops` and `joins`. Until then, quorate promotes no other member.",
   severity = "warning",
   needs = { name },
   when = function(state)
@@ -301,6 +343,11 @@ findings.pending_promotion = finding {
 
 findings.foreign_follower = finding {
   summary = "A member follows, but has data of a history that the leader lacks",
+  causes = {
+    "The member follows a second leader outside the site.",
+    "The leader has just changed, and the member has not caught up.",
+  },
+  remedy = "Run quorate diagnose again in a minute. If the finding stays, check which server the member follows.",
   severity = "warning",
   needs = { name },
   when = function(state)
@@ -320,6 +367,8 @@ findings.foreign_follower = finding {
 
 findings.managed_elsewhere = finding {
   summary = "Another program manages the cluster",
+  causes = { "A program such as Patroni or Sentinel chooses the leader. It would work against a run." },
+  remedy = "Change roles with that program. quorate changes them only after you have removed it from the cluster.",
   severity = "warning",
   needs = { name },
   when = function(state)
@@ -331,6 +380,8 @@ findings.managed_elsewhere = finding {
 
 findings.no_reserve = finding {
   summary = "The cluster cannot lose another member",
+  causes = { "Other members are down or do not follow, or the cluster has too few members." },
+  remedy = "Repair the other members, or add a member. Stop no member until then.",
   severity = "warning",
   needs = { name },
   when = function(state)

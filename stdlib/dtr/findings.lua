@@ -4,6 +4,8 @@ local findings = {}
 
 findings.two_clusters = finding {
   summary = "Two groups of DTR's replicas each have a quorum",
+  causes = { "An emergency repair has made a new cluster, and a majority of the old replicas has returned." },
+  remedy = "Both groups accept changes. Choose the group to keep, and stop the replicas of the other group.",
   severity = "fault",
   needs = { "dtr" },
   when = function(state)
@@ -16,6 +18,12 @@ findings.two_clusters = finding {
 
 findings.no_quorum = finding {
   summary = "DTR has no quorum",
+  causes = {
+    "Half of the replicas or more are off, or their databases do not run.",
+    "The overlay network between the replicas is broken.",
+  },
+  remedy = "First start the replicas, or repair their network. This loses nothing. If they cannot return, use " ..
+    "dtr/emergency-repair. If no replica has its data, use dtr/restore-from-backup.",
   severity = "fault",
   needs = { "dtr" },
   when = function(state)
@@ -28,6 +36,11 @@ findings.no_quorum = finding {
 
 findings.replica_unhealthy = finding {
   summary = "A replica of DTR is not healthy",
+  causes = {
+    "The machine of the replica is off, or one of its containers fails.",
+    "The overlay network separates the replica from the others.",
+  },
+  remedy = "Start the machine, or repair the network. If the fault stays, dtr/repair-replicas replaces the replica.",
   severity = "fault",
   needs = { "dtr" },
   when = function(state)
@@ -49,6 +62,8 @@ findings.replica_unhealthy = finding {
 
 findings.even_replicas = finding {
   summary = "DTR has only one replica, or an even number of replicas",
+  causes = { "DTR was installed with this number, or a repair had too few machines for new replicas." },
+  remedy = "Add replicas with the `join` command of DTR's tool until their number is odd.",
   severity = "warning",
   needs = { "dtr" },
   when = function(state)
@@ -64,6 +79,8 @@ findings.even_replicas = finding {
 
 findings.certificate = finding {
   summary = "The certificate that DTR presents to its clients has expired or expires soon",
+  causes = { "The certificate was not renewed in time, or the clock of this machine is wrong." },
+  remedy = "Install a new certificate in DTR. Clients refuse an expired certificate.",
   severity = "fault",
   needs = { "dtr" },
   when = function(state, now)
@@ -78,6 +95,8 @@ findings.certificate = finding {
 findings.backup_missing = finding {
   summary = "DTR has no recent backup that can be read",
   description = "The key `backups` of the site sets the folder and the maximum age in days.",
+  causes = { "The backup folder has no backup of DTR, or the newest one is too old or damaged." },
+  remedy = "Run dtr/backup now, and then regularly.",
   severity = "warning",
   needs = { "swarm", "dtr", "backup_folder" },
   when = function(state, now)

@@ -24,6 +24,8 @@ end
 
 findings.two_swarms = finding {
   summary = "Two swarms have the same ID",
+  causes = { "A new cluster was forced on one manager, and the other managers have started again with their old state." },
+  remedy = "Both swarms accept changes. Choose the swarm to keep, and run swarm/merge. The state of the other swarm is lost.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
@@ -44,6 +46,8 @@ findings.two_swarms = finding {
 
 findings.clones = finding {
   summary = "Several machines have the same node ID",
+  causes = { "A machine or its Docker folder was copied after it had joined the swarm." },
+  remedy = "Switch off all copies except one. Then run quorate diagnose again.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
@@ -98,6 +102,14 @@ end
 
 findings.no_quorum = finding {
   summary = "The swarm has lost its quorum",
+  causes = {
+    "Half of the managers or more are off, or have lost their state.",
+    "The managers of an autolocked swarm have restarted, and are locked.",
+    "The managers run, but the network, a firewall or new addresses separate them.",
+  },
+  remedy = "First start the missing managers, unlock them with swarm/unlock, or repair their network. This loses nothing. If " ..
+    "they cannot return, use swarm/recover-quorum. If a majority runs but elects no leader, the last resort is swarm/rebuild. " ..
+    "If no manager has its state, use swarm/restore.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state, now)
@@ -133,6 +145,13 @@ local too_large = "The store of the swarm is too large, so the answers of this e
 
 findings.quorum_unknown = finding {
   summary = "quorate cannot find out whether the swarm has its quorum",
+  causes = {
+    "No manager answers at its URL in the site file, or the site file lacks the managers.",
+    "The machines refuse quorate, for example because of an ssh key or a certificate.",
+    "The answers of a very large swarm exceed the size limit of the engine.",
+  },
+  remedy = "Make sure that docker node ls works through the URLs in the site file. Do not force a new cluster, because the " ..
+    "swarm may have its quorum.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state, now)
@@ -159,6 +178,8 @@ findings.even_managers = finding {
   summary = "The number of managers does not protect the swarm well",
   description = "A swarm works as long as a majority of its managers is available. With 3 or 4 managers, it can lose one. With 5, it can lose two.",
   see = { "https://docs.docker.com/engine/swarm/admin_guide/#add-manager-nodes-for-fault-tolerance" },
+  causes = { "The swarm has only one manager, or an even number of managers. This is common after a recovery." },
+  remedy = "Add managers with swarm/add-managers until their number is odd. The site file must have enough machines.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)
@@ -211,6 +232,13 @@ local in_doubt = "So it is not known whether the swarm has its quorum"
 
 findings.engine_error = finding {
   summary = "An engine cannot take part in the swarm",
+  causes = {
+    "The machine has lost the address with which it joined.",
+    "A firewall closes the port of the managers (TCP 2377 by default).",
+    "The engine cannot read or write its swarm state, for example on a full disk.",
+  },
+  remedy = "Repair the cause that the engine reports, and restart the engine. If this fails and the swarm has its quorum, use " ..
+    "swarm/replace-manager for a manager, and swarm/reset-node for another node.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state, now)
@@ -245,6 +273,9 @@ findings.locked = finding {
   summary = "Managers are locked",
   description = "In an autolocked swarm, each manager is locked after a restart of its engine, until an operator enters the unlock key.",
   see = { "https://docs.docker.com/engine/swarm/swarm_manager_locking/" },
+  causes = { "The swarm is autolocked, and the engine of a manager has restarted." },
+  remedy = "Run swarm/unlock. Without a quorum, it needs a file with the unlock key. If only a minority of the managers can " ..
+    "run, give this file to swarm/recover-quorum.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
@@ -263,6 +294,13 @@ findings.locked = finding {
 
 findings.manager_unavailable = finding {
   summary = "A manager is not available",
+  causes = {
+    "The machine or its engine is off.",
+    "The network or a firewall separates the manager from the leader.",
+    "The leader cannot send its snapshot to a new manager, because it is too large.",
+  },
+  remedy = "Start the manager, or repair its network and restart its engine. If the machine is lost, use " ..
+    "swarm/replace-manager. If it runs but stays unreachable, use swarm/reset-node.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
@@ -303,6 +341,12 @@ findings.manager_unavailable = finding {
 
 findings.worker_unavailable = finding {
   summary = "Workers are not available",
+  causes = {
+    "The machine or its engine is off.",
+    "The worker cannot reach the port of the managers (TCP 2377 by default).",
+  },
+  remedy = "Start the worker, or repair its network and restart its engine. If it stays down, use swarm/reset-node. If the " ..
+    "machine does not exist any more, use swarm/clean-nodes.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)

@@ -18,6 +18,12 @@ findings.wrong_address = finding {
   description = "Other machines do not find this node. This happens if its machine has a new address, or after a backup was " ..
     "restored on another machine.",
   see = { "https://github.com/moby/moby/issues/34306" },
+  causes = {
+    "The machine has a new address, for example from DHCP.",
+    "A backup was restored on a machine with another address.",
+  },
+  remedy = "If you can, give the machine its old address again. Otherwise write its new URL into the site file, and run " ..
+    "swarm/change-address.",
   severity = "fault",
   is_cause = true,
   needs = { "swarm" },
@@ -63,6 +69,9 @@ findings.wrong_address = finding {
 findings.wrong_source = finding {
   summary = "A machine sends its overlay traffic from a wrong address",
   description = "The machine has its address in the swarm only as a second address. Other nodes drop its overlay packets.",
+  causes = { "The old address was added to a machine that has another first address, for example for a restore." },
+  remedy = "Make the address in the swarm the source address of the machine's traffic. Or move the node to its first address " ..
+    "with swarm/change-address.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
@@ -87,6 +96,8 @@ findings.wrong_source = finding {
 findings.site_address = finding {
   summary = "The site file has an address that the machine does not have",
   description = "A machine joins a swarm with its address in the site file.",
+  causes = { "The machine has a new address, or the site file has a typing error." },
+  remedy = "Correct the key `address` of the node in the site file.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)

@@ -73,6 +73,12 @@ m.unreadable_log = finding {
   description = "The swarm folder of this engine may be the last copy of the swarm's services, secrets and configs. " ..
     "While another manager is intact, swarm.engine_error reports the engine instead.",
   see = { "https://github.com/moby/swarmkit/issues/3188" },
+  causes = {
+    "A power cut or a full disk has left an incomplete record at the end of the log.",
+    "The disk has damaged the log or the snapshot.",
+  },
+  remedy = "First copy the swarm folder of the engine. If another manager can start, start it. swarm/repair-log cuts off an " ..
+    "incomplete last record. For other damage, use swarm/restore with a backup.",
   severity = "fault",
   is_cause = true,
   needs = { "swarm" },

@@ -16,6 +16,12 @@ end
 
 findings.certificate = finding {
   summary = "The certificate of a node has expired or expires soon",
+  causes = {
+    "The node was off or could not reach the managers when it had to renew its certificate.",
+    "The clock of a machine is wrong.",
+  },
+  remedy = "Correct the clocks and the network, and restart the engine. If the certificate is still too old, use " ..
+    "swarm/renew-certificates.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state, now)
@@ -58,6 +64,9 @@ local most_apart = 5000 -- ms
 
 findings.clock = finding {
   summary = "The clocks of the machines differ",
+  causes = { "The clock of a machine differs by more than 5 s from the others, usually because it has no time server." },
+  remedy = "Set the clock, and synchronize it with a time server (NTP). An engine with a wrong clock can refuse valid " ..
+    "certificates.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)
@@ -83,6 +92,8 @@ findings.clock = finding {
 
 findings.disk = finding {
   summary = "The disk of an engine is nearly full",
+  causes = { "Less than 10 % of the disk is free. Images, logs of containers and volumes often fill it." },
+  remedy = "Delete unneeded files, or enlarge the disk. An engine with a full disk cannot store its state.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)

@@ -109,6 +109,13 @@ end
 
 findings.other_swarm = finding {
   summary = "An engine belongs to another swarm",
+  causes = {
+    "A former manager has started with its old state after a recovery.",
+    "A new swarm was created on the machine, or the machine has joined another one.",
+    "The site file has machines of two swarms.",
+  },
+  remedy = "If the machine belongs to another swarm that you need, remove it from the site file. Otherwise use swarm/merge if " ..
+    "the other swarm has a leader, and swarm/reset-node if it has none.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)
@@ -145,6 +152,12 @@ end
 
 findings.stale_record = finding {
   summary = "The swarm has a record of a node that does not exist any more",
+  causes = {
+    "A machine has left the swarm, was installed again, or has joined with a new node ID.",
+    "The promotion of a node has not finished.",
+  },
+  remedy = "Use swarm/replace-manager if the record still counts for the quorum. Use swarm/reset-node to let an empty machine " ..
+    "take the place of its record. swarm/clean-nodes deletes the other records.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state)

@@ -89,6 +89,14 @@ end
 findings.tasks_missing = finding {
   summary = "Services lack tasks",
   description = "The finding also covers crash loops, failed jobs and updates that hang.",
+  causes = {
+    "No node meets the constraints of the service, or has the resources that it needs.",
+    "A node cannot pull the image, or lacks a network or a volume.",
+    "The program in the container fails.",
+    "Tasks wait although nothing is missing, for example after a recovery.",
+  },
+  remedy = "Repair the cause that quorate diagnose names for each service. docker service ps --no-trunc SERVICE shows the " ..
+    "errors of its tasks. If tasks still wait, use swarm/repair-services.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state, now)
@@ -129,6 +137,12 @@ local change_headings = {
 
 findings.services_changing = finding {
   summary = "Services are starting, or their last update is not complete",
+  causes = {
+    "A service has just been created, scaled or updated.",
+    "Tasks of an update have failed, so the swarm has paused the update or rolled it back.",
+  },
+  remedy = "Wait for a start or an update. After a failed update, read the errors (docker service ps --no-trunc SERVICE), " ..
+    "correct the service, and update it again.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state, now)
@@ -149,6 +163,8 @@ findings.services_changing = finding {
 findings.global_tasks_missing = finding {
   summary = "Paused or drained nodes keep global services from running",
   description = "Docker does not count these tasks, so docker service ls shows no missing task.",
+  causes = { "A node was paused or drained, for example for maintenance." },
+  remedy = "If the node should run tasks, activate it: docker node update --availability active NODE.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)
@@ -172,6 +188,8 @@ findings.global_tasks_missing = finding {
 
 findings.uneven_tasks = finding {
   summary = "The tasks of a service are unevenly distributed",
+  causes = { "Nodes have joined or returned. The swarm does not move running tasks to them." },
+  remedy = "Run swarm/rebalance. It restarts the tasks of these services.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)
@@ -191,6 +209,8 @@ findings.mixed_versions = finding {
   summary = "The engines of the swarm have different major versions",
   description = "Some combinations lose traffic while all tasks run, such as 28 and 29 on an encrypted overlay network.",
   see = { "https://github.com/moby/moby/issues/51798" },
+  causes = { "An upgrade has not reached all machines, or a new machine has another version." },
+  remedy = "Upgrade all engines to one version. Until then, test the traffic between the nodes.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)

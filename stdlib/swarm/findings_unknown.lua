@@ -53,6 +53,13 @@ findings.instability = func {
 findings.unstable = finding {
   summary = "The swarm is settling, its leader keeps changing, or the leader does not know the state of nodes",
   see = { "https://github.com/moby/moby/issues/35109" },
+  causes = {
+    "An election or a forced cluster has just happened.",
+    "A manager has a slow or full disk, or its machine is overloaded.",
+    "The network between the managers loses packets, or their engine versions differ.",
+  },
+  remedy = "Wait a minute, and run quorate diagnose again. If the finding stays, look for the cause in the logs of the " ..
+    "managers' engines. Do not force a new cluster, because this repairs none of these causes.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state) return list{ instability(state.swarm) } end,
@@ -88,6 +95,12 @@ end
 findings.not_asked = finding {
   summary = "quorate could not ask the engine of a machine",
   description = "quorate does not know which swarm this machine is in, and runbooks cannot change it.",
+  causes = {
+    "The engine is off, or its URL in the site file is wrong.",
+    "The machine refuses quorate, for example because of an ssh key or a certificate.",
+  },
+  remedy = "Start the engine, correct its URL, or give quorate access. If the machine does not exist any more, remove it from " ..
+    "the site file.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)

@@ -7,6 +7,12 @@ local function has_quorum(u) return lib.installed(u) and u.quorum.held and u.aut
 
 findings.missing = finding {
   summary = "The site names UCP, but quorate has not found a complete installation",
+  causes = {
+    "UCP was uninstalled, or an installation or a restore has not finished.",
+    "quorate cannot ask the engines of the managers.",
+  },
+  remedy = "Make sure that quorate reaches the managers. If UCP is gone, use ucp/restore-from-backup. If the swarm should " ..
+    "have no UCP, remove the key `ucp` from the site file.",
   severity = "fault",
   needs = { "ucp" },
   when = function(state)
@@ -20,6 +26,12 @@ findings.missing = finding {
 
 findings.no_quorum = finding {
   summary = "A database of UCP has lost its quorum",
+  causes = {
+    "Half of the managers or more are off, or ucp-kv or ucp-auth-store does not run on them.",
+    "A new swarm cluster was forced, and UCP still counts the former managers.",
+  },
+  remedy = "First start the missing managers or their containers. This loses nothing. If they cannot return, use " ..
+    "ucp/restore-from-backup. Without a backup, use ucp/recover-without-backup.",
   severity = "fault",
   needs = { "ucp" },
   when = function(state)
@@ -33,6 +45,11 @@ findings.no_quorum = finding {
 
 findings.unhealthy = finding {
   summary = "UCP has its quorum, but a manager is not healthy",
+  causes = {
+    "The machine of the manager is off.",
+    "A container of UCP fails on this manager, or is still starting.",
+  },
+  remedy = "Start the machine, or read the logs of UCP's containers on it. If the fault stays, use ucp/replace-manager.",
   severity = "fault",
   needs = { "ucp" },
   when = function(state)
@@ -82,6 +99,12 @@ findings.missing_part = func {
 
 findings.incomplete = finding {
   summary = "UCP answers, but one of its parts is missing",
+  causes = {
+    "The container ucp-kv or ucp-auth-store is stopped or missing on a manager.",
+    "The service that sets up UCP on the managers was removed.",
+  },
+  remedy = "Read the log of a stopped container, and start it. If this fails, use ucp/replace-manager. If the service is " ..
+    "missing, run ucp/backup, and ask the vendor how to create the service again.",
   severity = "fault",
   needs = { "ucp" },
   when = function(state) return missing_parts(state.ucp) end,
@@ -89,6 +112,8 @@ findings.incomplete = finding {
 
 findings.login_refused = finding {
   summary = "UCP refuses the account of the site",
+  causes = { "The name or the password is wrong, or the account was disabled." },
+  remedy = "Correct ucp.username and ucp.password in the site file. A repair of DTR needs them.",
   severity = "warning",
   needs = { "ucp" },
   when = function(state)
@@ -99,6 +124,8 @@ findings.login_refused = finding {
 
 findings.certificate = finding {
   summary = "The certificate that UCP presents to its clients has expired or expires soon",
+  causes = { "The certificate was not renewed in time, or the clock of this machine is wrong." },
+  remedy = "Install a new certificate in UCP. Clients refuse an expired certificate.",
   severity = "fault",
   needs = { "ucp" },
   when = function(state, now)
@@ -110,6 +137,8 @@ findings.certificate = finding {
 findings.backup_missing = finding {
   summary = "UCP has no recent backup that can be read",
   description = "The key `backups` of the site sets the folder and the maximum age in days.",
+  causes = { "The backup folder has no backup of UCP, or the newest one is too old or damaged." },
+  remedy = "Run ucp/backup now, and then regularly.",
   severity = "warning",
   needs = { "swarm", "ucp", "backup_folder" },
   when = function(state, now)

@@ -76,24 +76,29 @@ static void doc_family(void) {
     doc_kind("family");
 }
 
+static void doc_findings(struct app *c), doc_worlds(struct app *c);
+
 static const struct topic {
     const char *name, *text;
     void (*print)(void);
+    void (*print_library)(struct app *c); /* instead of `print`, for a topic that depends on the library */
 } topics[] = {
-    {"runbook", "the keys of a runbook", doc_runbook_keys},
-    {"step", "the keys of a step", doc_step_keys},
-    {"input", "the keys and types of an input", doc_inputs},
-    {"expressions", "what expressions can read and call", doc_expressions},
-    {"test", "the keys of a runbook's tests", doc_test_keys},
-    {"drill", "the keys of a runbook's drills, and what a site needs for them", doc_drill_keys},
-    {"site", "the keys of a site file", NULL},
-    {"cluster", "how a site describes a cluster, and what quorate then refuses", doc_cluster_keys},
-    {"family", "how a family describes its system", doc_family},
-    {"schema", "what a probe can return", doc_schema},
-    {"ctx", "how probes and actions reach the cluster", doc_ctx},
-    {"permissions", "the permissions of a site's own Lua files", doc_permissions},
-    {"exit", "what to do after each exit status", doc_exit},
-    {"worlds", "simulated clusters, for plan and rehearse --world", NULL},
+    {"findings", "the faults that diagnose finds, with causes and remedies", NULL, doc_findings},
+    {"runbook", "the keys of a runbook", doc_runbook_keys, NULL},
+    {"step", "the keys of a step", doc_step_keys, NULL},
+    {"input", "the keys and types of an input", doc_inputs, NULL},
+    {"expressions", "what expressions can read and call", doc_expressions, NULL},
+    {"test", "the keys of a runbook's tests", doc_test_keys, NULL},
+    {"drill", "the keys of a runbook's drills, and what a site needs for them", doc_drill_keys, NULL},
+    {"site", "the keys of a site file", NULL, doc_site_keys},
+    {"cluster", "how a site describes a cluster, and what quorate then refuses", doc_cluster_keys, NULL},
+    {"family", "how a family describes its system", doc_family, NULL},
+    {"schema", "what a probe can return", doc_schema, NULL},
+    {"ctx", "how probes and actions reach the cluster", doc_ctx, NULL},
+    {"permissions", "the permissions of a site's own Lua files", doc_permissions, NULL},
+    {"exit", "what to do after each exit status", doc_exit, NULL},
+    {"world", "the keys of a world file", doc_world_keys, NULL},
+    {"worlds", "simulated clusters, for plan and rehearse --world", NULL, doc_worlds},
 };
 enum { ntopics = sizeof topics / sizeof *topics };
 
@@ -114,7 +119,8 @@ static void doc_worlds(struct app *c) {
     static const char folder[] = "runbooks/";
     const char *const *names;
     const size_t n = files_list(c->files, folder, ".yaml", &names);
-    doc_text("Each file describes a cluster. With --world FILE, plan and rehearse use this cluster instead of the real one. quorate capture writes a world file.");
+    doc_text("Each file describes a cluster. With --world FILE, plan and rehearse use this cluster instead of the real one. "
+             "quorate doc world explains the format.");
     out_adds(stdout, "\n");
     for (size_t i = 0; i < n; i++)
         if (strstr(names[i], "/worlds/"))
@@ -127,7 +133,7 @@ static bool print_topic(struct app *c, const char *name) {
             if (topics[i].print)
                 topics[i].print();
             else
-                (strcmp(name, "site") ? doc_worlds : doc_site_keys)(c);
+                topics[i].print_library(c);
             return true;
         }
     for (int k = DEF_ACTION; k <= DEF_FUNC; k++)
@@ -233,6 +239,23 @@ static size_t list(struct app *c, const char *family) {
     return listed;
 }
 
+static void doc_findings(struct app *c) {
+    const char *const *names;
+    const size_t n = library_names(c->lib, NULL, &names);
+    const struct val *systems = system_names(&c->loader);
+    doc_text("quorate diagnose looks for these findings, and names them with -v. quorate doc NAME explains the causes of a "
+             "finding, and what to do.");
+    out_adds(stdout, "\n");
+    for (size_t i = 0; i < n; i++) {
+        const struct def *d = library_get(c->lib, names[i], DEF_FINDING, mark_none(), err_new(c->arena));
+        if (d && !strcmp(d->name, names[i]))
+            list_entry(c->arena, d->name, val_get_str(d->decl, "summary", ""));
+    }
+    doc_heading("further faults of systems");
+    for (size_t i = 0; i < val_len(systems); i++)
+        doc_entry(2, "quorate doc ", val_cstr(val_at(systems, i)), "");
+}
+
 /* Reports an unknown name, with the most similar runbook, definition or topic. */
 static void unknown(struct app *c, const char *name) {
     const char *const *runbooks, *const *names;
@@ -287,6 +310,7 @@ static bool print_system(struct app *c, const char *name) {
         doc_beside(29, arena_printf(c->arena, "  %s (%s)", in->name, in->type), in->description ? in->description : "");
     out_adds(stdout, "\n");
     (void)list_runbooks(c, name);
+    doc_cluster_findings(c->arena, &trial->site->clusters[0]);
     return true;
 }
 

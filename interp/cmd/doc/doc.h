@@ -27,6 +27,9 @@ void doc_inputs(void);
 void doc_schema(void);
 void doc_step_keys(void);
 void doc_cluster_keys(void);
+/* Prints the findings of a cluster that has a system, with the runbooks of this system. */
+void doc_cluster_findings(struct arena *a, const struct site_cluster *cluster);
+void doc_world_keys(void);
 void doc_test_keys(void);
 void doc_drill_keys(void);
 void doc_site_keys(struct app *c);
@@ -38,6 +41,8 @@ void doc_exit(void);
 /* Prints the keys that a Lua file of this kind can declare. kind: "action", "probe", … */
 void doc_kind(const char *kind);
 
+/* Prints a text beside a title, or each text of a list after a dash. */
+void doc_texts(const char *title, const struct val *texts);
 /* Prints the declaration of a definition of the library. */
 void doc_def(struct arena *a, const struct def *d);
 

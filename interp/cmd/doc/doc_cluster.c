@@ -57,3 +57,28 @@ void doc_cluster_keys(void) {
     doc_text("To write a site: quorate new site DIR --example etcd|postgresql|redis");
     doc_example("example", "interp/cmd/doc/doc_cluster.yaml");
 }
+
+void doc_cluster_findings(struct arena *a, const struct site_cluster *cluster) {
+    static const char *const repaired[][2] = {
+        {"no_leader", "repair"}, {"two_leaders", "resolve"}, {"member_down", "rejoin"}, {"member_alone", "rejoin"}};
+    static const char *const keys[][2] = {
+        {"fault", "message"}, {"causes", "causes"}, {"remedy", "remedy"}, {"runbook", "repair"}};
+    const struct val *runbooks = val_get(cluster->description, "runbooks"), *faults = val_get(cluster->description, "faults");
+    doc_heading("findings of each cluster, and their runbooks. See quorate doc findings");
+    for (size_t i = 0; i < sizeof repaired / sizeof *repaired; i++) {
+        const struct val *names = val_get(runbooks, repaired[i][1]);
+        struct buf b = BUF_INIT;
+        buf_adds(&b, val_cstr(names) ? val_cstr(names) : "");
+        for (size_t k = 0; val_at(names, k); k++) {
+            buf_adds(&b, k ? ", " : "");
+            val_show(val_at(names, k), &b, 0);
+        }
+        doc_beside(29, arena_printf(a, "  clusters.%s", repaired[i][0]), b.len ? b.data : "no runbook");
+        buf_done(&b);
+    }
+    for (size_t i = 0; i < val_len(faults); i++) {
+        doc_text("");
+        for (size_t k = 0; k < sizeof keys / sizeof *keys; k++)
+            doc_texts(keys[k][0], val_get(val_at(faults, i), keys[k][1]));
+    }
+}

@@ -69,6 +69,21 @@ static void value(const char *title, const struct val *v, const char *more) {
     buf_done(&b);
 }
 
+void doc_texts(const char *title, const struct val *texts) {
+    if (val_len(texts) < 2) {
+        const char *only = val_cstr(val_at(texts, 0) ? val_at(texts, 0) : texts);
+        if (only)
+            doc_beside(beside, title, only);
+        return;
+    }
+    for (size_t i = 0; i < val_len(texts); i++) {
+        struct buf left = BUF_INIT;
+        buf_printf(&left, "%-*s-", beside, i ? "" : title);
+        doc_beside(left.len + 2, left.data, val_cstr(val_at(texts, i)) ? val_cstr(val_at(texts, i)) : "");
+        buf_done(&left);
+    }
+}
+
 /* Prints the outcomes of an action other than success and failure. */
 static void outcomes(const struct def *d) {
     const struct val *texts = val_get(d->decl, "outcome_texts");
@@ -89,6 +104,7 @@ void doc_def(struct arena *a, const struct def *d) {
     out_printf(stdout, "%s %s: %s\n", def_kind_name(d->kind), d->name, val_get_str(v, "summary", ""));
     out_printf(stdout, "%-*s%s\n", beside, "from", d->src->name);
     value("changes", val_get(v, "changes"), "");
+    value("severity", val_get(v, "severity"), "");
     value("reads", val_get(v, "needs"), "");
     value("destroys", val_get(v, "destroys"), val_get_bool(v, "no_return", false) ? ", permanently" : "");
     for (size_t i = 0; i < sizeof unknown / sizeof *unknown; i++)
@@ -99,6 +115,10 @@ void doc_def(struct arena *a, const struct def *d) {
     value("every", val_get(v, "every"), "");
     value("timeout", val_get(v, "timeout"), "");
     value("why", val_get(v, "why"), "");
+    doc_texts("details", val_get(v, "description"));
+    doc_texts("causes", val_get(v, "causes"));
+    doc_texts("remedy", val_get(v, "remedy"));
+    doc_texts("see", val_get(v, "see"));
     if (val_get_bool(v, "planned", false))
         doc_text("This action can only be planned and rehearsed.");
     section(a, "inputs", val_get(v, "inputs"));

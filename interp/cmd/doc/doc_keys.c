@@ -78,15 +78,32 @@ void doc_test_keys(void) {
     doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new/new.test.yaml");
 }
 
+void doc_world_keys(void) {
+    doc_text("A world file describes a cluster. With --world FILE, diagnose, plan and rehearse use this cluster instead of the "
+             "real one. Tests name the file under `world`. quorate capture writes a world file, and so does "
+             "quorate rehearse --save-world FILE.");
+    doc_heading("keys");
+    doc_fields(2, world_fields);
+    doc_heading("each node");
+    doc_entry(2, "address, groups, labels", "", "as in the site file");
+    doc_entry(2, "engine", ": true|false", "whether the node has an engine (default: true)");
+    doc_heading("each part of `state`");
+    doc_text("A part has the keys that its probe returns. quorate doc PROBE lists them, and quorate doc clusters.members lists "
+             "those of a cluster. A rehearsal changes the parts by the effects of its steps. Clusters, inputs and settings "
+             "come from the site file.");
+    doc_example("example, for the site in `quorate doc cluster`", "interp/cmd/doc/doc_world.yaml");
+}
+
 void doc_drill_keys(void) {
     doc_text("The keys of NAME.drill.yaml, which drills the runbook NAME.yaml beside it. `quorate drill --site FILE` breaks a "
-             "disposable site. For each case, it runs `reset`, waits until the site is healthy, and then runs `break`, the "
-             "runbook and `verify`. A drill approves each step, leaves out manual steps, and has no terminal.");
+             "disposable site. For each case, it runs `reset`, waits until diagnose finds no fault, and then runs `break`, "
+             "the runbook and `verify`. A drill approves each step, leaves out manual steps, and has no terminal. If the "
+             "site describes no cluster, quorate cannot check its health, so `reset` must wait for it.");
     doc_heading("keys");
     doc_fields(2, drill_fields);
     doc_heading("in the site file");
     doc_field(2, field_named(site_fields, "drills"));
-    doc_heading("marks, which quorate never creates");
+    doc_heading("marks, which quorate never creates, and reads again before each case");
     doc_entry(2, "a node with ssh", "", "the file /etc/quorate/disposable has the name of the site");
     doc_entry(2, "an engine", "", "has the label quorate.disposable=NAME, with the name of the site");
     doc_example("example, for the runbook that `quorate new` writes", "interp/cmd/new/new.drill.yaml");
