@@ -67,6 +67,11 @@ static bool add_folder(struct tester *t, const char *dir, struct mark at, size_t
     return ok;
 }
 
+static bool add_from_library(struct tester *t, const char *name) {
+    const char *path = files_on_disk(t->c->files, name);
+    return path ? add_disk(t, path) : add_embedded(t, t->c->files, name);
+}
+
 /* Adds the tests of a system. Returns false after an error. */
 static bool add_system(struct tester *t, const struct system *system, size_t *ret_found) {
     struct app *c = t->c;
@@ -74,8 +79,7 @@ static bool add_system(struct tester *t, const struct system *system, size_t *re
     const size_t n = files_list(c->files, arena_printf(c->arena, "runbooks/%s/", system->name), suffix, &names);
     bool ok = true;
     for (size_t i = 0; i < n; i++)
-        ok &= files_on_disk(c->files, names[i]) ? add_disk(t, files_on_disk(c->files, names[i]))
-            : add_embedded(t, c->files, names[i]);
+        ok &= add_from_library(t, names[i]);
     *ret_found += n;
     return ok;
 }
@@ -108,7 +112,7 @@ static bool add_word(struct tester *t, const char *word) {
     if (beside && !stat(beside, &st))
         return add_disk(t, beside);
     if (files_has(c->files, named))
-        return add_embedded(t, c->files, named);
+        return add_from_library(t, named);
     const struct system *system = system_named(&c->loader, strncmp(word, "runbooks/", 9) ? word : word + 9);
     if (system && !add_system(t, system, &found))
         return false;

@@ -193,6 +193,20 @@ static void add_figures(struct canvas *canvas, const struct drill_result *r, str
     }
 }
 
+static void add_case(struct canvas *canvas, const struct drill_result *one, struct val *page) {
+    struct arena *a = canvas->arena;
+    struct val *section = html_add(a, page, "cases", word_of(one), arena_printf(a, "%s: %s", one->runbook, name_of(a, one)));
+    const struct val *lines = fault_lines(a, one);
+    html_set(a, section, "look", one->fault ? "bad" : one->skipped ? "warn" : "good");
+    html_set(a, section, "remark", one->skipped ? one->skipped : remark_of(a, one));
+    for (size_t i = 0; i < val_len(lines); i++)
+        html_add(a, section, "lines", NULL, val_cstr(val_at(lines, i)));
+    for (size_t i = 0; i < val_len(one->runs); i++)
+        html_add(a, section, "runs", val_get_str(val_at(one->runs, i), "run", ""),
+                 val_get_str(val_at(one->runs, i), "runbook", ""));
+    add_figures(canvas, one, section);
+}
+
 const struct val *drill_page(struct arena *a, const struct drill_report *r) {
     struct canvas canvas = {.arena = a};
     struct val *page = val_map_new(a);
@@ -208,18 +222,12 @@ const struct val *drill_page(struct arena *a, const struct drill_report *r) {
     if (r->state)
         html_add(a, page, "summary", NULL, r->state);
     html_add(a, page, "facts", "Ended", time_text(a, clock_system()->wall_ms(clock_system())));
-    for (const struct drill_result *one = r->results; one && one < r->results + r->n; one++) {
-        struct val *section = html_add(a, page, "cases", word_of(one), arena_printf(a, "%s: %s", one->runbook, name_of(a, one)));
-        const struct val *lines = fault_lines(a, one);
-        html_set(a, section, "look", one->fault ? "bad" : one->skipped ? "warn" : "good");
-        html_set(a, section, "remark", one->skipped ? one->skipped : remark_of(a, one));
-        for (size_t i = 0; i < val_len(lines); i++)
-            html_add(a, section, "lines", NULL, val_cstr(val_at(lines, i)));
-        for (size_t i = 0; i < val_len(one->runs); i++)
-            html_add(a, section, "runs", val_get_str(val_at(one->runs, i), "run", ""),
-                     val_get_str(val_at(one->runs, i), "runbook", ""));
-        add_figures(&canvas, one, section);
-    }
+    for (size_t i = 0; i < r->n; i++) /* the failed cases come first, because each case fills a part of the screen */
+        if (r->results[i].fault)
+            add_case(&canvas, &r->results[i], page);
+    for (size_t i = 0; i < r->n; i++)
+        if (!r->results[i].fault)
+            add_case(&canvas, &r->results[i], page);
     figure_add_legend(&canvas, page);
     return page;
 }
