@@ -40,8 +40,8 @@ static void add_head(struct arena *a, struct buf *b, const char *page, const cha
 
 static void add_main_page(struct arena *a, struct buf *b) {
     add_head(a, b, "quorate", QUORATE_PURPOSE, "COMMAND [WORD...] [OPTION...]");
-    buf_adds(b, "quorate checks runbooks against a cluster, shows their plan, and runs them. It includes runbooks for "
-                "PostgreSQL, Redis, etcd, Docker Swarm, UCP and DTR, and runs your own.\n"
+    buf_adds(b, "quorate checks runbooks against a cluster, shows their plan, and runs them. It runs your own runbooks, "
+                "and includes runbooks for databases and Docker clusters, which quorate doc lists.\n"
                 "It shows a plan before it changes anything, and records each step in a journal.\n"
                 ".PP\nIf a cluster is down, begin with this command. It changes nothing in the cluster.\n.PP\n.RS\n.EX\n");
     add_line(b, "", "quorate diagnose --site FILE");

@@ -73,7 +73,8 @@ static bool is_unreached(const struct ssh_failure *f) {
 const struct ssh_failure *ssh_host_watch(struct ssh_host *h) {
     const int64_t now = loop_now(h->ssh->loop);
     h->watched_until = now + watch_ms;
-    return h->logins && h->logins->is_watch && is_unreached(&h->failure) && now - h->failed_at <= evidence_ms ? &h->failure : NULL;
+    const bool is_watched = h->logins && h->logins->is_watch;
+    return is_watched && is_unreached(&h->failure) && now - h->failed_at <= evidence_ms ? &h->failure : NULL;
 }
 
 /* ---- the end of a request ---- */

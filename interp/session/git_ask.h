@@ -25,9 +25,6 @@ struct git_place {
     const char *dir, *rest;
 };
 struct git_place git_place_of(struct arena *a, const char *path);
-
-/* Returns the absolute path of the work tree that contains the folder, or NULL. */
-const char *git_top(struct arena *a, const char *dir);
 /* Returns the path of the folder's work tree inside that of the site file: "" for the same work tree, NULL for one outside. */
 const char *git_path_in_site(struct app *c, const char *dir);
 /* If the folder is in a submodule of the site's repository, returns the commit that `site_commit` pins, or else NULL. */

@@ -17,8 +17,9 @@ struct git_place git_place_of(struct arena *a, const char *path) {
     return (struct git_place){dir, rest};
 }
 
-/* Looks for .git itself, so that a site without submodules needs no further process. */
-const char *git_top(struct arena *a, const char *dir) {
+/* Returns the absolute path of the work tree that contains the folder, or NULL. Looks for .git itself, so that a site without
+ * submodules needs no further process. */
+static const char *git_top(struct arena *a, const char *dir) {
     char *real = realpath(dir, NULL), *top = real ? arena_strdup(a, real) : NULL;
     free(real);
     while (top && access(arena_printf(a, "%s/.git", top), F_OK) != 0) {

@@ -2,18 +2,11 @@
 
 #include "session/embedded.h"
 #include "ui/out.h"
+#include "ui/style.h"
 
 #include <string.h>
 
 enum { width = 80, beside = 24 /* columns */ };
-
-/* Returns the number of characters. In the texts of this reference, each character takes one column. */
-static size_t columns(const char *s, size_t len) {
-    size_t n = 0;
-    for (size_t i = 0; i < len; i++)
-        n += ((unsigned char)s[i] & 0xc0) != 0x80;
-    return n;
-}
 
 /* Appends a text in lines of at most 80 columns. The first line continues at column `at`, and further lines begin at column `indent`. */
 static void add_wrapped(struct buf *b, const char *raw, size_t at, size_t indent) {
@@ -21,7 +14,7 @@ static void add_wrapped(struct buf *b, const char *raw, size_t at, size_t indent
     buf_add_visible(&visible, raw, strlen(raw));
     const char *text = visible.data;
     while (*text) {
-        const size_t len = strcspn(text, " "), n = columns(text, len);
+        const size_t len = strcspn(text, " "), n = style_columns(text, len);
         if (at > indent && at + 1 + n > width) {
             buf_addc(b, '\n');
             buf_addrep(b, ' ', indent);
@@ -55,7 +48,7 @@ void doc_text(const char *text) {
 
 void doc_beside(size_t column, const char *left, const char *text) {
     struct buf b = BUF_INIT;
-    size_t at = columns(left, strlen(left));
+    size_t at = style_columns(left, strlen(left));
     buf_adds(&b, left);
     if (*text && at + 2 > column) {
         buf_addc(&b, '\n');
