@@ -84,6 +84,11 @@ struct ssh_failure ssh_failure_of(const char *output) {
     return f;
 }
 
+/* With a proxy, ssh prints only the second line (OpenSSH 9.2: sshconnect.c, kex.c). */
+bool ssh_shows_contact(const char *line, size_t len) {
+    return contains(line, len, "Connection established") || contains(line, len, "Remote protocol version");
+}
+
 const char *ssh_cause_name(enum ssh_cause c) {
     static const char *const names[] = {"ok", "resolve", "unreachable", "refused", "host_key", "login", "other", "silent"};
     return names[c];

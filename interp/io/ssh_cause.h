@@ -3,6 +3,7 @@
 #define IO_SSH_CAUSE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 enum ssh_cause {
     SSH_OK,
@@ -25,6 +26,8 @@ struct ssh_failure {
 
 /* `output` is the complete error output of ssh. If it is empty, so is the text of the result. */
 struct ssh_failure ssh_failure_of(const char *output);
+/* Whether a line of ssh with LogLevel DEBUG1 shows that the machine has accepted the connection. */
+bool ssh_shows_contact(const char *line, size_t len);
 const char *ssh_cause_name(enum ssh_cause c); /* "unreachable", "host_key", … */
 
 #endif

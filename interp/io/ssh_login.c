@@ -14,9 +14,9 @@ enum { max_attempts = 4, max_idle_logins = 64, max_kept_logins = 256 };
 
 /* ssh uses the first value of each option, and prefers the command line to its files (ssh_config(5)). So the site can replace
  * only the defaults. ClearAllForwardings removes the user's LocalForward, whose port may be taken. The causes of failures need
- * the level INFO. */
+ * the level INFO, and a watch needs DEBUG1. */
 static const char *const required[] = {
-    "ssh", "-T", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oControlPersist=no", "-oLogLevel=INFO", NULL};
+    "ssh", "-T", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oControlPersist=no", NULL};
 
 static const char *const *command_line(const struct ssh_host *h, const char *const *options, const char *command,
                                        struct arena *a) {
@@ -25,6 +25,7 @@ static const char *const *command_line(const struct ssh_host *h, const char *con
     const char *const *word;
     for (word = required; *word; word++)
         *arena_push(a, argv, n, cap) = *word;
+    *arena_push(a, argv, n, cap) = h->logins && h->logins->is_watch ? "-oLogLevel=DEBUG1" : "-oLogLevel=INFO";
     for (word = options; *word; word++)
         *arena_push(a, argv, n, cap) = *word;
     for (word = h->words; word[1]; word++)
@@ -80,6 +81,11 @@ static void on_end(void *ud, const struct process_result *r) {
     }
 }
 
+static void on_line(void *ud, bool is_err, const char *line, size_t len) {
+    struct ssh_login *g = ud;
+    g->is_watch &= !(is_err && ssh_shows_contact(line, len));
+}
+
 /* ssh creates its control socket after it has logged in. */
 static void look_for_socket(void *ud) {
     struct ssh_login *g = ud;
@@ -108,7 +114,7 @@ static void start_process(void *ud) {
     struct arena *a = arena_new();
     const char *const options[] = {"-N", "-oControlMaster=yes", "-S", g->control, g->is_verbose ? "-v" : NULL, NULL};
     const struct process_spec spec = {
-        .argv = command_line(g->host, options, NULL, a), .max_output = 64 << 10, .done = on_end, .ud = g};
+        .argv = command_line(g->host, options, NULL, a), .max_output = 64 << 10, .line = on_line, .done = on_end, .ud = g};
     g->attempt++;
     g->started = loop_now(s->loop);
     g->process = process_start(s->loop, &spec);

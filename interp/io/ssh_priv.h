@@ -23,7 +23,7 @@ struct ssh_login {
     struct map *forwards; /* remote socket → local socket; or NULL. quorate never closes a login with forwards */
     bool is_ready;
     bool is_verbose;      /* a proxy has ended the last attempt without a reason */
-    bool is_watch;        /* see ssh_host_watch */
+    bool is_watch;        /* see ssh_host_watch. It ends as soon as the machine reacts */
     int attempt;
     size_t sessions, opened; /* the requests that were sent to this login, and those of them that the server has accepted */
     int64_t started, last_used, paused_until;

@@ -19,6 +19,7 @@ static void send_request(struct lock_node *e) {
     struct lock_holder who = k->who;
     struct lock_call call = {.node = k->spec.nodes[e->via], .request = LOCK_READ, .done = on_answer, .ud = e,
                              .expects_marker = ans->seen == LOCK_OURS || ans->seen == LOCK_OTHERS};
+    call.is_first = e->op == OP_LOOK && !call.expects_marker;
     if (e->op == OP_CREATE || e->op == OP_EXTEND) {
         who.node = k->spec.nodes[e->at];
         call.request = LOCK_CREATE;

@@ -26,6 +26,7 @@ struct lock_call {
     const char *node;
     enum lock_request request;
     const struct lock_holder *holder; /* the labels to create, or the holder to remove. NULL with LOCK_READ */
+    bool is_first;                    /* a first look, which need not wait for a node that is known to be unreachable */
     bool expects_marker;              /* the node had a marker at its last answer */
     void (*done)(void *ud, const struct lock_reply *r);
     void *ud;

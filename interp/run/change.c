@@ -100,10 +100,10 @@ static bool needs_answer(struct live *l, const struct val *with) {
     return missing && refuse(l, arena_printf(x->scratch, "%s is down now, and needs an attestation", missing->map.pairs[0].key));
 }
 
-static void note_watching(struct live *l, const struct site_cluster *c, const char *fact) {
+static void note_watching(struct live *l, const struct site_cluster *c, const char *fact, const char *bound) {
     struct buf b = BUF_INIT;
     duration_print(&b, c->confirm_ms);
-    live_note(l, arena_printf(l->x->scratch, "watching for %s to confirm that %s", b.data, fact));
+    live_note(l, arena_printf(l->x->scratch, "watching for %s%s to confirm that %s", bound, b.data, fact));
     buf_done(&b);
 }
 
@@ -116,10 +116,10 @@ static bool is_unconfirmed(struct live *l) {
                                              err_new(x->scratch)));
     if (!loss || !c->confirm_ms)
         return false;
-    if (g->passing_ms < 0) {
-        note_watching(l, c, loss);
-        /* the looks for the plan and between the earlier steps count too */
-        g->passing_ms = c->leaderless->is_seen && g->objecting_ms < 0 ? c->leaderless->since_ms : g->look_ms;
+    if (g->passing_ms < 0) { /* the looks for the plan and between the earlier steps count too */
+        const bool has_seen = c->leaderless->is_seen && g->objecting_ms < 0 && c->leaderless->since_ms < g->look_ms;
+        g->passing_ms = has_seen ? c->leaderless->since_ms : g->look_ms;
+        note_watching(l, c, loss, "up to ");
     }
     if (g->look_ms - g->passing_ms >= c->confirm_ms)
         return false;
@@ -288,7 +288,7 @@ int64_t change_confirmation_left(struct live *l) {
     if (!result || !c->confirm_ms)
         return 0;
     if (l->visible_ms < 0) {
-        note_watching(l, c, result);
+        note_watching(l, c, result, "");
         l->visible_ms = l->look_ms;
     }
     if (l->look_ms - l->visible_ms >= c->confirm_ms)

@@ -10,10 +10,12 @@
  * probe compute the state. */
 
 /* A machine that does not react delays each look by seconds, while the cluster has no leader. So its last answer stays valid for
- * this time, except for a promotion, for a step that names this member, and with probe_call.asks_all. */
+ * this time, except for a promotion, for a step that names this member, and with probe_call.asks_all. A promotion relies on
+ * ssh_host_watch instead, which notices the return of a machine as fast as a new login. */
 static const int64_t unreached_ms = 30 * 1000;
-/* After a longer pause between two looks, a leader can have come and gone. */
-static const int64_t max_pause_ms = 5000;
+/* After a longer pause between the answers of two looks, a leader can have come and gone. The first look waits 5 s for a machine
+ * without power. */
+static const int64_t max_pause_ms = 7000;
 
 struct unreached {
     const struct val *answer; /* NULL: the machine has reacted since */
@@ -25,7 +27,7 @@ struct asking {
     struct runner *runner;
     struct probe_call call;
     struct val *answers, *calls; /* calls: those that are sent now */
-    int64_t began_ms, answered_ms; /* monotonic. answered_ms: the last answer of a machine that has reacted */
+    int64_t answered_ms;         /* monotonic: the last answer of a machine that has reacted */
 };
 
 static const struct val *evaluate(struct arena *a, const struct site_cluster *c, const struct expr *e,
@@ -96,10 +98,12 @@ static const struct val *recall(const struct asking *q, const char *member) {
 static void note_leader(const struct asking *q, const struct val *state) {
     const struct site_cluster *c = q->call.cluster;
     struct leaderless *seen = c->leaderless;
-    const bool continues = seen->is_seen && q->began_ms - seen->last_ms <= max_pause_ms;
+    const int64_t pause_ms = q->answered_ms - seen->last_ms;
+    const int64_t at = pause_ms < 0 ? seen->last_ms : q->answered_ms; /* the looks of parallel steps end in any order */
+    const bool continues = seen->is_seen && pause_ms <= max_pause_ms && pause_ms < c->confirm_ms;
     const struct val *has_none = state ? cluster_call(c, "is_leaderless", state, NULL, q->arena, err_new(q->arena)) : NULL;
     *seen = (struct leaderless){.is_seen = val_is(has_none, VAL_BOOL) && has_none->boolean,
-                                .since_ms = continues ? seen->since_ms : q->answered_ms, .last_ms = loop_now(q->runner->loop)};
+                                .since_ms = continues ? seen->since_ms : at, .last_ms = at};
 }
 
 static void pass_on(void *ud, bool ok, const struct val *value, const char *message) {
@@ -156,7 +160,7 @@ void runner_ask_members(struct runner *r, const struct probe_call *call) {
     struct arena *a = arena_new();
     struct asking *q = arena_new_of(a, struct asking);
     *q = (struct asking){.arena = a, .runner = r, .call = *call, .answers = val_map_new(a), .calls = val_list_new(a)};
-    q->began_ms = q->answered_ms = loop_now(r->loop);
+    q->answered_ms = loop_now(r->loop);
     q->call.reading = c->asking->parts[0].reading;
     if (!c->calls) {
         loop_timer(r->loop, 0, refuse, q);

@@ -150,7 +150,7 @@ static const struct val *set_inputs(struct arena *a, const char *system, const s
     return all;
 }
 
-/* Like each path in a site, a setting of the type `path` is relative to the site file. */
+/* Like each path in a site, a literal setting of the type `path` is relative to the site file. */
 static const struct val *place_paths(struct arena *a, const struct val *inputs, const char *dir) {
     for (size_t i = 0; i < val_len(inputs); i++) {
         const struct val_pair *p = &inputs->map.pairs[i];

@@ -1,6 +1,7 @@
 #include "session/picture.h"
 #include "run/step_name.h"
 #include "session/drilled.h"
+#include "session/remaining.h"
 #include "session/replan.h"
 #include "session/vet.h"
 
@@ -156,15 +157,19 @@ static void remember_parts(struct app *c, const struct runbook *rb, const struct
 }
 
 /* The executor calls this function from the event loop, so the vetter cannot wait for probes. */
-static struct remedy vet_after_run(void *ud, struct remedy r) {
-    struct run_vetting *v = ud;
+static struct vetter *vetter_after_run(struct run_vetting *v) {
     struct app *c = v->app;
     if (!v->vetter) {
         c->runner->answers = NULL; /* they describe the cluster before the run */
         remember_parts(c, v->execution->plan->rb, v->execution->state);
         v->vetter = vetter_new(c, (struct vet_spec){.may_probe = false});
     }
-    return vet_remedy(c->arena, v->vetter, (struct remedy){r.text, val_copy(c->arena, r.fixes)});
+    return v->vetter;
+}
+
+static struct remedy vet_after_run(void *ud, struct remedy r) {
+    struct run_vetting *v = ud;
+    return vet_remedy(v->app->arena, vetter_after_run(v), (struct remedy){r.text, val_copy(v->app->arena, r.fixes)});
 }
 
 int execute(struct app *c, struct execution *e) {
@@ -193,6 +198,9 @@ int execute(struct app *c, struct execution *e) {
                                    .plan_id = c->saved ? c->saved->id : NULL, .plan_digest = c->saved_digest};
     free(folder);
     const int status = exec_run(c->arena, &spec, c->err);
+    const bool is_for_person = c->runner->real && !c->drill && !prints_json(c) && !prints_html(c);
+    if (status == EXIT_DONE && is_for_person && remaining_is_known(e->plan->rb))
+        remaining_print(c, vetter_after_run(&vetting), e->state);
     vetter_free(vetting.vetter);
     const char *code = status == EXIT_JOURNAL && c->err->first ? c->err->first->code : "";
     return !strcmp(code, "plan-used") ? EXIT_REFUSED /* another process has used the plan since saved_begin */ : !strcmp(code, "usage") ? EXIT_USAGE : status;

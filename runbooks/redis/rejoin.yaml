@@ -55,6 +55,6 @@ steps:
     env: ${{ cluster.with }}
     stdin: "${{ site.nodes[cluster.leader].address }}\n"
     script: scripts/start-replica.sh
-    programs: [systemctl, timeout]
+    programs: [systemctl]
     repeatable: true
     timeout: 30m

@@ -266,19 +266,22 @@ static void a_look_does_not_wait_again_for_a_silent_machine(void **state) {
     struct bench *b = with_sshd(state, "");
     const char *proxy = arena_printf(b->a, "-oProxyCommand=sh -c 'cd %s; if [ -e off ]; then echo >>tries; exec sleep 9; fi; "
                                            "exec ssh -F %s -W %%h:%%p host'", b->dir, b->sshd.config);
-    for (const char *const *node = WORDS("-oBatchMode=yes", "-oCompression=no"); *node; node++)
-        shells_add(b->shells, *node, ssh_host(shells_ssh(b->shells),
-                                              WORDS("-F", b->sshd.config, proxy, "-oConnectTimeout=2", *node, "host"), false));
-    struct shell_spec look = {.node = "-oBatchMode=yes", .is_look = true, .process.argv = WORDS("echo", "seen")};
+    struct ssh_host *hosts[2];
+    for (int i = 0; i < 2; i++) {
+        const char *const *words = WORDS("-F", b->sshd.config, proxy, "-oConnectTimeout=2", i ? "-a" : "-x", "host");
+        shells_add(b->shells, i ? "two" : "one", hosts[i] = ssh_host(shells_ssh(b->shells), words, false));
+    }
+    struct shell_spec look = {.node = "one", .is_look = true, .process.argv = WORDS("echo", "seen")};
     assert_true(holds(b, "touch off"));
     assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
     assert_true(holds(b, "rm off"));
     assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
-    while (shells_failure(b->shells, look.node)) /* the watch logs in without a request */
+    while (ssh_host_watch(hosts[0]))
         assert_true(loop_once(b->loop));
+    assert_non_null(shells_failure(b->shells, look.node)); /* the watch has ended before its login is complete */
     assert_output(run(b, look), "seen\n");
 
-    look.node = "-oCompression=no";
+    look.node = "two";
     assert_true(holds(b, "rm tries; touch off"));
     assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
     while (!holds(b, "[ $(wc -l <tries) = 2 ]"))

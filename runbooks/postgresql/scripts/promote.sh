@@ -10,5 +10,6 @@ select pg_create_physical_replication_slot(name, true) from (
   select unnest(string_to_array(:'slots', ' ')) except select ''
   except select slot_name from pg_replication_slots) as missing (name);
 set statement_timeout = 0;
-select pg_promote(true, 3600) where pg_is_in_recovery();
+select 'The promotion has not ended.' where case when pg_is_in_recovery()
+  then not pg_promote(true, 3600) end;
 SQL

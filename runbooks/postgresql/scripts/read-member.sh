@@ -8,7 +8,7 @@ PGDATA=$(realpath -m "$PGDATA")
 # A copy would go below the mount point, and the old data would start when the disk returns.
 folder=$PGDATA
 while [ "$folder" ]; do
-  if findmnt --fstab -M "$folder" >/dev/null && ! mountpoint -q "$folder"; then
+  if [ -e /etc/fstab ] && findmnt --fstab -M "$folder" >/dev/null && ! mountpoint -q "$folder"; then
     echo "$folder is in /etc/fstab, but is not mounted. Mount it, or remove its line." >&2
     exit 1
   fi

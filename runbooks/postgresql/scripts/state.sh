@@ -152,4 +152,5 @@ checkpoint=$(control "Latest checkpoint location")
 [ -z "$checkpoint" ] || add "\"position\": $(bytes "$checkpoint")"
 [ "$(control "Database cluster state")" = "shut down" ] || add '"at_least": true'
 add_history
+echo "The server of the unit $unit does not run." >&2
 finish 3

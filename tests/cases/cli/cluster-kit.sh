@@ -34,10 +34,10 @@ roles() {
     done
 }
 
-# q ARGUMENT...: runs quorate, and removes times and the IDs of runs from its output.
+# q ARGUMENT...: runs quorate, and removes times, the IDs of runs and the remaining fault from its output.
 q() {
     quorate "$@" 2>&1 | sed -E -e 's/^[0-9:]{8}  //; s/ +[0-9-]{10} [0-9:]{5} UTC//; s/[0-9]{8}-[0-9]{6}-[0-9a-f]{4}/ID/g' \
-        -e 's/ +\([0-9.]+m?s\)$//; /^lock /d; s/^resumed .*/resumed/'
+        -e 's/ +\([0-9.]+m?s\)$//; /^lock /d; /^LEFT /,/^NEXT /d; s/^resumed .*/resumed/'
     return "${PIPESTATUS[0]}"
 }
 
