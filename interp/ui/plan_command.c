@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { most_script_lines = 5, most_block_lines = 40 };
+enum { most_script_lines = 5, most_block_lines = 40, most_repeated_bytes = 60 };
 
 bool add_place(struct arena *a, struct phrase *p, const struct wording *w) {
     static const char *const words[][2] = {{"on", " on "}, {"become", " as "}, {"cwd", " in "}};
@@ -89,6 +89,7 @@ static struct phrase *find_environment(struct arena *a, struct instance *in, siz
             return &in->sayings[i].phrase;
     struct phrase *p = say(a, in, TEXT_DETAIL, "env: ");
     in->sayings[in->nsayings - 1].group = group;
+    in->sayings[in->nsayings - 1].variables_at = p->n;
     return p;
 }
 
@@ -107,6 +108,8 @@ static void say_environment(struct tree_builder *b, struct instance *in, const s
             phrase_append(a, find_environment(a, in, first, group), &variable, false);
         } else if (variable.n > 2 || end[-1].kind != PIECE_UNKNOWN) {
             phrase_add_text(a, &in->sayings[first - 1].phrase, opening);
+            if (*opening)
+                in->sayings[first - 1].variables_at = in->sayings[first - 1].phrase.n;
             phrase_append(a, &in->sayings[first - 1].phrase, &variable, false);
             opening = "";
         }
@@ -137,6 +140,45 @@ bool environment_is_repeated(struct tree_builder *b, const struct node *n, size_
     }
     *arena_push(a, e->rows, e->nrows, e->cap) = row;
     return is_repeated;
+}
+
+/* Returns a text that is equal only for equal variables. Returns "" unless each value is known, public and has one line. */
+static const char *variables_key(struct arena *a, const struct phrase *p, size_t from) {
+    struct buf b = BUF_INIT;
+    bool is_known = true;
+    for (const struct piece *x = p->pieces + from; is_known && x < p->pieces + p->n; x++) {
+        const struct val *v = x->kind == PIECE_VALUE && !val_is_null(x->value) && !x->value->secret ? x->value : NULL;
+        const char *text = x->kind == PIECE_TEXT ? x->text : val_cstr(v);
+        if (is_variable_name(x))
+            buf_printf(&b, "\n%s=", x->name);
+        else if (text && !strchr(text, '\n'))
+            buf_adds(&b, text);
+        else if (v && !text && !val_is(v, VAL_LIST) && !val_is(v, VAL_MAP))
+            val_show(v, &b, 0);
+        else
+            is_known = false;
+    }
+    const char *key = is_known && b.len ? arena_strdup(a, b.data) : "";
+    buf_done(&b);
+    return key;
+}
+
+const struct plan_row *environment_find_same(struct tree_builder *b, const struct node *n, size_t saying, struct plan_row *row) {
+    struct arena *a = b->arena;
+    const size_t from = n->instances[0].sayings[saying].variables_at;
+    const char *key = from && b->form == TREE_SHORT ? variables_key(a, &n->instances[0].sayings[saying].phrase, from) : "";
+    bool is_whole = true;
+    if (strlen(key) <= most_repeated_bytes)
+        return NULL;
+    for (const struct instance *in = n->instances; in < n->instances + n->ninstances; in++) {
+        if (strcmp(key, variables_key(a, &in->sayings[saying].phrase, from)) != 0)
+            return NULL;
+        is_whole &= !strcmp(key, variables_key(a, wording_input(in->line->wording, "env"), 0));
+    }
+    const struct plan_row *earlier = map_get(b->listed_variables, key);
+    if (!earlier && is_whole)
+        map_put(b->listed_variables, key, row);
+    return earlier;
 }
 
 void environment_keep(struct tree_builder *b, const struct val *words) {
@@ -205,6 +247,15 @@ static bool say_script(struct tree_builder *b, struct instance *in) {
     return true;
 }
 
+static void say_stdin(struct tree_builder *b, struct instance *in) {
+    const struct val *known = val_get(in->line->with, "stdin");
+    const bool is_blank = val_cstr(known) && !known->secret && strspn(val_cstr(known), " \t\r\n") == known->string.len;
+    const size_t first = in->nsayings;
+    say_text_input(b, in, "stdin");
+    for (size_t i = first; i < in->nsayings; i++)
+        in->sayings[i].is_blank = is_blank && b->form == TREE_SHORT;
+}
+
 void say_command(struct tree_builder *b, struct instance *in) {
     struct arena *a = b->arena;
     const struct wording *w = in->line->wording;
@@ -221,5 +272,5 @@ void say_command(struct tree_builder *b, struct instance *in) {
     }
     if (wording_input(w, "env"))
         say_environment(b, in, wording_input(w, "env"), is_named);
-    say_text_input(b, in, "stdin");
+    say_stdin(b, in);
 }

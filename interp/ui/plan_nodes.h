@@ -28,6 +28,8 @@ struct saying {
     struct phrase phrase;
     const struct step *group; /* for the variables of `env`: the group that sets them, or NULL */
     size_t most_lines;        /* TEXT_VERBATIM: the short form shows only so many lines. 0: all */
+    size_t variables_at;      /* the index of the piece from which the phrase lists variables of `env`. 0: it has none */
+    bool is_blank;            /* a row omits the saying if this holds for all its instances */
 };
 
 /* The texts of a node for one turn. */
@@ -81,6 +83,7 @@ struct tree_builder {
     struct map *restorers; /* see plan_find_restorer */
     struct map *skips;     /* a loop and a reason → struct skip * (plan_omitted.c) */
     struct map *environments; /* a group and the text of its variables → struct environment * (plan_command.c) */
+    struct map *listed_variables; /* the text of a whole environment → the first row that lists it (plan_command.c) */
 };
 
 /* ---- plan_say.c, plan_losses.c ---- */
@@ -114,6 +117,9 @@ void say_block(struct tree_builder *b, struct instance *in, const char *name, co
 void say_text_input(struct tree_builder *b, struct instance *in, const char *name);
 /* Whether an earlier row shows the variables of this saying already, for all instances. If not, the row must show them. */
 bool environment_is_repeated(struct tree_builder *b, const struct node *n, size_t saying, struct plan_row *row);
+/* Returns an earlier row whose whole environment has the same long list of variables as this saying, or NULL. Only the short form
+ * refers to such a row. */
+const struct plan_row *environment_find_same(struct tree_builder *b, const struct node *n, size_t saying, struct plan_row *row);
 /* Call this after the row has got the text of the variables. */
 void environment_keep(struct tree_builder *b, const struct val *words);
 /* Names the steps to which each environment applies. */

@@ -461,11 +461,20 @@ static void write_block(struct tree_builder *b, struct node *n, size_t saying, s
         add_line(a, row, TEXT_DETAIL, arena_printf(a, "... and other changes for %zu items (plan -v shows them)", left));
 }
 
+static bool is_blank(const struct node *n, size_t saying) {
+    for (size_t i = 0; i < n->ninstances; i++)
+        if (!n->instances[i].sayings[saying].is_blank)
+            return false;
+    return true;
+}
+
 void pattern_write(struct tree_builder *b, struct node *n, struct plan_row *row) {
     struct pattern p = {.b = b, .node = n};
     const struct instance *first = n->instances;
     for (size_t i = 0; i < first->nsayings; i++) {
         const struct phrase *phrase = &first->sayings[i].phrase;
+        if (is_blank(n, i))
+            continue;
         if (first->sayings[i].role == TEXT_VERBATIM) {
             write_block(b, n, i, row);
             continue;
@@ -473,8 +482,11 @@ void pattern_write(struct tree_builder *b, struct node *n, struct plan_row *row)
         if (first->sayings[i].group && environment_is_repeated(b, n, i, row))
             continue;
         struct writer w = begin_text(b->arena);
-        for (size_t k = 0; k < phrase->n; k++)
+        const struct plan_row *same = environment_find_same(b, n, i, row);
+        for (size_t k = 0; k < (same ? first->sayings[i].variables_at : phrase->n); k++)
             add_shown(&w, merge_piece(&p, i, k), phrase->pieces[k].is_shell);
+        if (same)
+            add_prose(&w, arena_printf(b->arena, "the environment of step %s", same->number));
         end_text(&w, row, first->sayings[i].role);
         if (first->sayings[i].group)
             environment_keep(b, w.words);

@@ -439,7 +439,8 @@ static void add_node(struct layout *y, struct level *at, struct node *n) {
 
 const struct plan_tree *plan_tree_make(struct arena *a, const struct plan *p, enum tree_form form) {
     struct plan_tree *t = arena_new_of(a, struct plan_tree);
-    struct tree_builder b = {.arena = a, .plan = p, .form = form, .tree = t, .skips = map_new(a), .environments = map_new(a)};
+    struct tree_builder b = {.arena = a, .plan = p, .form = form, .tree = t, .skips = map_new(a), .environments = map_new(a),
+                             .listed_variables = map_new(a)};
     struct layout y = {.b = &b, .lost = map_new(a)};
     struct level top = {0};
     t->nodes = map_new(a);
