@@ -3,6 +3,7 @@
 #include "session/embedded.h"
 #include "ui/out.h"
 #include "value/file.h"
+#include "value/yaml_print.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -49,7 +50,24 @@ static bool create_parents(struct app *c, const char *path, struct val *created)
     return true;
 }
 
-bool repository_write(struct app *c, const char *dir, const char *site_head) {
+/* Replaces the line `site: NAME`. */
+static const char *rename_site(struct arena *a, const char *text, const char *name) {
+    const char *line = text;
+    while (*line && strncmp(line, "site:", strlen("site:")) != 0) {
+        line += strcspn(line, "\n");
+        line += *line == '\n';
+    }
+    struct buf b = BUF_INIT;
+    buf_printf(&b, "%.*ssite: ", (int)(line - text), text);
+    yaml_print(val_str(a, name), &b);
+    line += strcspn(line, "\n");
+    buf_adds(&b, line + (*line && b.data[b.len - 1] == '\n'));
+    text = arena_strdup(a, b.data);
+    buf_done(&b);
+    return text;
+}
+
+bool repository_write(struct app *c, const char *dir, const char *site_head, const char *site_name) {
     struct val *created = val_list_new(c->arena);
     for (const struct embedded_file *f = embedded_files; f->name; f++) {
         const char *name = repository_path(c, f);
@@ -57,6 +75,8 @@ bool repository_write(struct app *c, const char *dir, const char *site_head) {
             continue;
         const char *path = path_join(c->arena, dir, name);
         const char *text = arena_printf(c->arena, "%s%s", strcmp(name, "site.yaml") ? "" : site_head, (const char *)f->data);
+        if (site_name && !strcmp(name, "site.yaml"))
+            text = rename_site(c->arena, text, site_name);
         if (!create_parents(c, path, created) || !file_write_there(path, 0644, text, strlen(text), c->err)) {
             for (size_t i = val_len(created); i-- > 0;)
                 (void)remove(val_cstr(val_at(created, i)));
@@ -67,17 +87,23 @@ bool repository_write(struct app *c, const char *dir, const char *site_head) {
     return true;
 }
 
-/* diagnose can say nothing about an example without a cluster, so the user then begins with the plan of its first runbook. */
-static const char *first_command(struct app *c) {
-    const char *runbook = NULL;
-    for (const struct embedded_file *f = embedded_files; c->opt.example && f->name; f++) {
+/* Returns the name of the first runbook of the new repository, or NULL. */
+static const char *first_runbook(struct app *c) {
+    for (const struct embedded_file *f = embedded_files; f->name; f++) {
         const char *path = repository_path(c, f), *suffix = path ? strchr(path, '.') : NULL;
-        if (path && !strcmp(path, "site.yaml") && strstr((const char *)f->data, "\nclusters:"))
-            return "diagnose";
-        if (!runbook && suffix && !strcmp(suffix, ".yaml") && !strncmp(path, "runbooks/", 9))
-            runbook = arena_strndup(c->arena, path + 9, (size_t)(suffix - path) - 9);
+        if (suffix && !strcmp(suffix, ".yaml") && !strncmp(path, "runbooks/", 9))
+            return arena_strndup(c->arena, path + 9, (size_t)(suffix - path) - 9);
     }
-    return runbook ? arena_printf(c->arena, "plan %s", runbook) : "diagnose";
+    return NULL;
+}
+
+static void print_commands(struct app *c) {
+    const char *runbook = first_runbook(c);
+    if (runbook || !c->opt.example)
+        out_adds(stdout, "  quorate test\n");
+    out_adds(stdout, c->opt.example ? "  quorate check --live\n" : "  quorate diagnose\n");
+    if (runbook && c->opt.example)
+        out_printf(stdout, "  quorate plan %s\n", runbook);
 }
 
 /* cron mails each output, has a short PATH, and reads % as a line end (crontab(5)). */
@@ -106,7 +132,6 @@ void repository_finish(struct app *c, const char *dir) {
     out_adds(stdout, c->opt.example ? "Read README.md, and put your nodes and settings in site.yaml. Then run:\n"
                                     : "Check the nodes in site.yaml. Then run:\n");
     out_printf(stdout, "  cd %s%s\n", *dir == '-' ? "./" : "", arena_shell_word(c->arena, dir));
-    out_adds(stdout, "  quorate test\n");
-    out_printf(stdout, "  quorate %s\n", first_command(c));
+    print_commands(c);
     repository_print_cron(c, path_join(c->arena, dir, "site.yaml"));
 }

@@ -7,9 +7,9 @@
 
 /* Checks that no new file would replace an existing one. On failure, returns false with an error in c->err. */
 bool repository_check_folder(struct app *c, const char *dir);
-/* Writes all files. site_head: the beginning of site.yaml, with the name and the nodes. On failure, removes the new files and folders, and returns false with
- * an error in c->err. */
-bool repository_write(struct app *c, const char *dir, const char *site_head);
+/* Writes all files. site_head: the beginning of site.yaml, with the name and the nodes. site_name: replaces the name in
+ * site.yaml, or NULL. On failure, removes the new files and folders, and returns false with an error in c->err. */
+bool repository_write(struct app *c, const char *dir, const char *site_head, const char *site_name);
 /* Makes the folder a git repository if possible. Prints the files and the next commands. */
 void repository_finish(struct app *c, const char *dir);
 /* Prints the line for cron that checks this site file each day. */

@@ -35,7 +35,8 @@ static int write_site(struct search *s, const char *target) {
     if (piped)
         out_buf(stdout, &text);
     else
-        ok = (is_folder ? repository_write(c, target, text.data) : file_write_there(file, 0644, text.data, text.len, c->err)) &&
+        ok = (is_folder ? repository_write(c, target, text.data, NULL)
+                        : file_write_there(file, 0644, text.data, text.len, c->err)) &&
              site_load(c->arena, file, engines_check_url, &site, c->err);
     if (ok) {
         FILE *to = piped ? stderr : stdout;
@@ -61,7 +62,7 @@ static int write_example(struct app *c, const char *dir) {
                                "  node1: {}                    # such as { engine: \"ssh://root@10.0.0.1\", address: 10.0.0.1 }\n"
                                "  node2: {}\n"
                                "  node3: {}\n";
-    if (repository_write(c, dir, head)) {
+    if (repository_write(c, dir, head, NULL)) {
         out_adds(stdout, "The nodes are examples, because you did not name an engine with --from.\n");
         repository_finish(c, dir);
     }
