@@ -17,9 +17,9 @@ static const struct val *list_keys(struct arena *a, const struct val *map) {
     return list;
 }
 
-static const struct val *list_remarks(struct arena *a, const struct row *row, bool problems) {
+static const struct val *list_remarks(struct arena *a, const struct map *remarks, bool problems) {
     struct val *list = val_list_new(a);
-    for (struct map_iter i = map_iter(row->remarks); map_next(&i);) {
+    for (struct map_iter i = map_iter(remarks); map_next(&i);) {
         const struct remark *m = i.value;
         if (m->is_problem != problems)
             continue;
@@ -48,8 +48,9 @@ void report_print_json(const struct report *r, FILE *out) {
         val_map_set_text(a, m, "why", row->why_uncovered);
         val_map_set_text(a, m, "drilled", row->drilled_at ? time_text(a, row->drilled_at) : NULL);
         val_map_set(a, m, "promotes", list_keys(a, row->promoted));
-        val_map_set(a, m, "problems", list_remarks(a, row, true));
-        val_map_set(a, m, "unchecked", list_remarks(a, row, false));
+        val_map_set(a, m, "problems", list_remarks(a, row->remarks, true));
+        val_map_set(a, m, "unchecked", list_remarks(a, row->remarks, false));
+        val_map_set(a, m, "warnings", list_remarks(a, row->warnings, false));
         out_json(out, m, JSON_COMPACT);
     }
     struct val *m = val_map_new(a);
@@ -57,13 +58,14 @@ void report_print_json(const struct report *r, FILE *out) {
     val_map_set_text(a, m, "site", r->site);
     val_map_set(a, m, "problems", val_int(a, (int64_t)report_count(r, true)));
     val_map_set(a, m, "unchecked", val_int(a, (int64_t)report_count(r, false)));
+    val_map_set(a, m, "warnings", val_int(a, (int64_t)report_count_warnings(r)));
     val_map_set(a, m, "exit", val_int(a, report_count(r, true) > 0));
     out_json(out, m, JSON_COMPACT);
 }
 
 /* ---- JUnit ---- */
 
-static void add_element(struct buf *out, const char *name, const char *message, const struct val *remarks) {
+static void add_element(struct buf *out, const char *name, const char *message, const char *prefix, const struct val *remarks) {
     buf_printf(out, "      <%s", name);
     if (message) {
         buf_adds(out, " message=\"");
@@ -72,7 +74,7 @@ static void add_element(struct buf *out, const char *name, const char *message, 
     }
     buf_addc(out, '>');
     for (size_t i = 0; i < val_len(remarks); i++) {
-        buf_adds(out, message ? "" : "not checked: ");
+        buf_adds(out, prefix);
         xml_add(out, val_get_str(val_at(remarks, i), "message", ""));
         buf_addc(out, '\n');
     }
@@ -90,18 +92,20 @@ void report_print_junit(const struct report *r, struct buf *out) {
                n[VERDICT_NOT_CHECKED] + n[VERDICT_NOT_COVERED]);
     for (size_t i = 0; i < r->n; i++) {
         const struct row *row = r->rows[i];
-        const struct val *problems = list_remarks(a, row, true), *unchecked = list_remarks(a, row, false);
+        const struct val *problems = list_remarks(a, row->remarks, true), *unchecked = list_remarks(a, row->remarks, false);
         buf_adds(out, "    <testcase classname=\"");
         xml_add(out, row->part ? row->part : r->site);
         buf_adds(out, "\" name=\"");
         xml_add(out, row->title ? row->id : row->runbook);
         buf_adds(out, "\">\n");
         if (val_len(problems))
-            add_element(out, "failure", val_get_str(val_at(problems, 0), "message", ""), problems);
+            add_element(out, "failure", val_get_str(val_at(problems, 0), "message", ""), "", problems);
         else if (row_verdict(row) != VERDICT_READY)
-            add_element(out, "skipped", row->why_uncovered ? "not covered" : "not checked", NULL);
+            add_element(out, "skipped", row->why_uncovered ? "not covered" : "not checked", "", NULL);
         if (val_len(unchecked))
-            add_element(out, "system-out", NULL, unchecked);
+            add_element(out, "system-out", NULL, "not checked: ", unchecked);
+        if (map_count(row->warnings))
+            add_element(out, "system-err", NULL, "warning: ", list_remarks(a, row->warnings, false));
         buf_adds(out, "    </testcase>\n");
     }
     buf_adds(out, "  </testsuite>\n</testsuites>\n");
@@ -143,6 +147,7 @@ static void add_total(const struct report *r, const char *name, const char *help
 void report_print_prometheus(const struct report *r, struct buf *out) {
     add_total(r, "problems", "The number of problems.", (double)report_count(r, true), out);
     add_total(r, "unchecked", "The number of things that quorate could not check.", (double)report_count(r, false), out);
+    add_total(r, "warnings", "The number of warnings.", (double)report_count_warnings(r), out);
     add_total(r, "timestamp_seconds", "The time at which the check ended.", (double)r->ended_at / 1000, out);
     add_total(r, "duration_seconds", "The duration of the check.", (double)(r->ended_at - r->began_at) / 1000, out);
     begin_metric(out, "result", "1 for the result of a check, and 0 for the other results.");

@@ -47,11 +47,13 @@ static void measure(struct printer *p) {
         p->verdict_column = wider(p->verdict_column, describe_subject(p, r->rows[i]), style_width(p->style));
 }
 
+/* A drill of the runbook may have had other faults than the fault of this row. */
 static const char *describe_drill(const struct printer *p, const struct row *row) {
     const long long days = (p->report->ended_at - row->drilled_at) / (24 * 3600 * 1000);
     if (!row->drilled_at)
         return "";
-    return days < 1 ? "; drilled today" : arena_printf(p->arena, "; drilled %lld day%s ago", days, days == 1 ? "" : "s");
+    const char *when = days < 1 ? "today" : arena_printf(p->arena, "%lld day%s ago", days, days == 1 ? "" : "s");
+    return arena_printf(p->arena, "; %sdrilled %s", row->title ? "its runbook was " : "", when);
 }
 
 static void print_remarks(const struct printer *p, const struct row *row, bool problems, struct buf *out) {
@@ -85,6 +87,9 @@ static const char *describe_result(const struct printer *p, const struct row *ro
     if (v == VERDICT_NOT_COVERED && p->is_verbose)
         para_line(&b, p->style, remark_indent, remark_indent + 2, LOOK_DIM, row->why_uncovered);
     print_remarks(p, row, true, &b);
+    for (struct map_iter i = map_iter(row->warnings); map_next(&i);)
+        para_line(&b, p->style, remark_indent, remark_indent + 2, LOOK_WARN,
+                  arena_printf(p->arena, "warning: %s", remark_text(p->arena, i.value)));
     print_remarks(p, row, false, &b);
     const char *text = arena_strdup(p->arena, b.data);
     buf_done(&b);
@@ -101,9 +106,11 @@ static void print_row(const struct printer *p, const char *subject, const char *
 void report_print_text(const struct report *r, struct style style, bool is_verbose, struct buf *out) {
     struct arena *a = r->arena;
     struct printer p = {.report = r, .arena = a, .style = style, .is_verbose = is_verbose, .out = out};
-    const size_t problems = report_count(r, true), unchecked = report_count(r, false);
+    const size_t problems = report_count(r, true), unchecked = report_count(r, false), warnings = report_count_warnings(r);
     const char *count = problems ? arena_printf(a, "%zu problem%s", problems, problems == 1 ? "" : "s") : "no problem found";
     style_add(out, style, problems ? LOOK_BAD : LOOK_GOOD, arena_printf(a, "%s: %s", r->site, count), 0);
+    if (warnings)
+        style_add(out, style, LOOK_WARN, arena_printf(a, "; %zu warning%s", warnings, warnings == 1 ? "" : "s"), 0);
     buf_adds(out, unchecked ? arena_printf(a, "; %zu thing%s not checked\n", unchecked, unchecked == 1 ? "" : "s") : "\n");
     measure(&p);
     struct map *alike = map_new(a);

@@ -179,7 +179,7 @@ const struct report *ready_check(struct app *c) {
     model_free(k->seen.state);
     const struct val *drilled = drilled_times(c);
     for (size_t i = 0; i < k->report.n; i++)
-        if (k->report.rows[i]->runbook)
+        if (k->report.rows[i]->runbook && !k->report.rows[i]->why_uncovered)
             k->report.rows[i]->drilled_at = val_get_int(drilled, k->report.rows[i]->runbook, 0);
     k->report.ended_at = c->clock->wall_ms(c->clock);
     return &k->report;

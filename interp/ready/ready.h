@@ -75,7 +75,7 @@ void needs_ask(struct checker *k);
 
 /* ---- site.c ---- */
 
-/* Checks the logins, the secrets and the scripts of the site, its journal and its lock. */
+/* Checks the logins, the secrets and the scripts of the site, its journal, its lock, and the marks for drills. */
 void site_check(struct checker *k, struct row *row, const struct err *credentials);
 
 #endif

@@ -9,6 +9,7 @@ struct row *report_add_row(struct report *r, struct row row) {
     *kept = row;
     kept->promoted = val_map_new(r->arena);
     kept->remarks = map_new(r->arena);
+    kept->warnings = map_new(r->arena);
     return *arena_push(r->arena, r->rows, r->n, r->cap) = kept;
 }
 
@@ -23,11 +24,12 @@ void row_add_remark(struct report *r, struct row *row, struct remark remark, con
     struct arena *a = r->arena;
     struct buf key = BUF_INIT;
     buf_printf(&key, "%d %s\n%s", remark.is_problem, remark.before, remark.after ? remark.after : "");
-    struct remark *kept = map_get(row->remarks, key.data);
+    struct map *all = remark.is_warning ? row->warnings : row->remarks;
+    struct remark *kept = map_get(all, key.data);
     if (!kept) {
-        map_put(row->remarks, key.data, kept = arena_new_of(a, struct remark));
+        map_put(all, key.data, kept = arena_new_of(a, struct remark));
         *kept = (struct remark){.is_problem = remark.is_problem, .code = remark.code, .nodes = val_map_new(a),
-                                .lists_steps = remark.lists_steps,
+                                .lists_steps = remark.lists_steps, .is_warning = remark.is_warning,
                                 .before = node ? arena_strdup(a, remark.before) : without_period(a, remark.before),
                                 .after = without_period(a, remark.after ? remark.after : ""),
                                 .step = remark.step ? arena_strdup(a, remark.step) : NULL};
@@ -73,4 +75,11 @@ size_t report_count(const struct report *r, bool problems) {
             if (((const struct remark *)i.value)->is_problem == problems)
                 map_put(texts, problems ? i.key : remark_text(r->arena, i.value), texts);
     return map_count(texts);
+}
+
+size_t report_count_warnings(const struct report *r) {
+    size_t n = 0;
+    for (size_t i = 0; i < r->n; i++)
+        n += map_count(r->rows[i]->warnings);
+    return n;
 }

@@ -6,7 +6,7 @@
 #include "ui/style.h"
 #include "value/val.h"
 
-/* A problem, or something that quorate could not check. */
+/* A problem, a warning, or something that quorate could not check. */
 struct remark {
     bool is_problem;
     const char *code;           /* such as "login" */
@@ -14,6 +14,7 @@ struct remark {
     struct val *nodes;          /* keys: the names */
     bool lists_steps;           /* `nodes` has the IDs of steps instead */
     const char *step;           /* the path of the first step that has this remark, or NULL */
+    bool is_warning;            /* a danger that does not affect a recovery, so it changes neither verdict nor exit status */
 };
 
 enum verdict { VERDICT_READY, VERDICT_NOT_READY, VERDICT_NOT_CHECKED, VERDICT_NOT_COVERED, VERDICT_COUNT };
@@ -26,6 +27,7 @@ struct row {
     const char *runbook;  /* or NULL */
     struct val *promoted; /* keys: the members that the plans promote */
     struct map *remarks;  /* struct remark */
+    struct map *warnings; /* struct remark */
     const char *why_uncovered; /* NULL: a runbook applies, or none is needed */
     bool lacks_facts;     /* too much is unknown for the verdict "ready" */
     int64_t drilled_at;   /* when a drill of the runbook has last passed, in ms since 1970; or 0 */
@@ -51,6 +53,7 @@ enum verdict row_verdict(const struct row *row);
 const char *verdict_name(enum verdict v);
 /* Counts each text once. */
 size_t report_count(const struct report *r, bool problems);
+size_t report_count_warnings(const struct report *r);
 
 /* ---- print_text.c, print_data.c ---- */
 

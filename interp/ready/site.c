@@ -1,5 +1,6 @@
 #include "ready/ready.h"
 
+#include "session/drilled.h"
 #include "session/lock.h"
 #include "session/syntax.h"
 #include "session/unfinished.h"
@@ -46,6 +47,28 @@ static void check_journal_and_lock(struct checker *k, struct row *row) {
         add_problem(k, row, "lock", "%s %s", u.text, u.command);
 }
 
+/* The mark permits a drill from any site file with that name, so it must not stay on a machine in production. */
+static void check_marks(struct checker *k, struct row *row) {
+    struct arena *a = k->arena;
+    struct map *readings = map_new(a);
+    struct val *words = val_list_new(a), *with = val_map_new(a);
+    val_list_add(a, words, val_str(a, "cat"));
+    val_list_add(a, words, val_str(a, MARK_FILE));
+    val_map_set(a, with, "command", words);
+    for (struct map_iter i = map_iter(k->logins); map_next(&i);)
+        if (!((const struct request *)i.value)->failure)
+            map_put(readings, i.key, requests_add_command(k->requests, i.key, val_map_with(a, with, "on", val_str(a, i.key))));
+    requests_run(k->requests);
+    const struct remark marked = {.is_warning = true, .code = "disposable", .before = "a drill may destroy ",
+                                  .after = ". The site has no `drills`, so remove the mark there: sudo rm " MARK_FILE};
+    const struct remark unread = {.code = "disposable", .before = "the file " MARK_FILE " on "};
+    for (struct map_iter i = map_iter(readings); map_next(&i);) {
+        const struct request *q = i.value;
+        if (!q->failure || !q->outputs || val_get_str(q->outputs, "error", NULL))
+            row_add_remark(&k->report, row, q->failure ? unread : marked, i.key);
+    }
+}
+
 void site_check(struct checker *k, struct row *row, const struct err *credentials) {
     const struct site *site = k->app->site;
     for (const struct site_node *n = site->nodes; n < site->nodes + site->nnodes; n++)
@@ -59,4 +82,6 @@ void site_check(struct checker *k, struct row *row, const struct err *credential
     syntax_check_site(site, scripts);
     add_errors(k, row, "script", scripts);
     check_journal_and_lock(k, row);
+    if (!val_get(site->doc, "drills"))
+        check_marks(k, row);
 }

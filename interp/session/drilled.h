@@ -4,6 +4,9 @@
 
 #include "session/session.h"
 
+/* A drill breaks a machine with ssh only if this file has the name of the site. */
+#define MARK_FILE "/etc/quorate/disposable"
+
 /* What a drill gives to the command that it starts. All pointers except `mark` and `site` can be NULL. */
 struct drill_role {
     /* {id, trial, case, runbook, part}, for `about` in the first record. `trial` names one repetition of one case. The part of a

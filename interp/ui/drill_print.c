@@ -42,7 +42,9 @@ static const char *figures_of(struct arena *a, const struct drill_result *r) {
         const char *kills = arena_printf(a, "%zu crash%s", val_len(r->crashes), plural(val_len(r->crashes), "es"));
         return repeated ? arena_printf(a, "%s, %zu repeated step%s", kills, repeated, plural(repeated, "s")) : kills;
     }
-    return r->recovery_ms < 0 ? NULL : arena_printf(a, "works after %.1f s", (double)r->recovery_ms / 1000);
+    if (r->recovery_ms < 0)
+        return NULL;
+    return arena_printf(a, "%s %.1f s", r->has_works ? "works after" : "the run took", (double)r->recovery_ms / 1000);
 }
 
 /* Returns the figures of a case, or NULL. */

@@ -18,6 +18,7 @@ struct drill_result {
     const char *repeat;  /* with `fault`: the command that repeats the case */
     int64_t took_ms;
     int64_t recovery_ms;       /* -1: not measured */
+    bool has_works;            /* false: recovery_ms is the duration of the run, which says nothing about an outage */
     size_t manual_steps;       /* the drill has left them out */
     const struct val *runs;    /* a list of {run, runbook, part} */
     const struct val *crashes; /* a list of {record, step, repeated}. NULL in an undisturbed repetition */

@@ -153,7 +153,7 @@ drill() {
 	local crashes=(--crashes "${CRASHES:-3}" --seed "${SEED:-$((EPOCHSECONDS % 1000000))}")
 	[[ ${CRASHES-} != 0 && " $* " != *' --crashes '* ]] || crashes=()
 	LIMIT=${LIMIT:-3000} quorate_as drill drill --yes "${crashes[@]}" "$@"
-	said drill | sed -n '/works after/s/^/# /p' >&3
+	said drill | sed -En '/works after|the run took/s/^/# /p' >&3
 	exits drill 0 && says drill '(^|[^0-9])[1-9][0-9]* passed' && return
 	echo "--- quorate drill ${crashes[*]} $*"
 	said drill

@@ -11,7 +11,6 @@
 
 /* Keeps a drill away from production, and from other drills. */
 
-#define MARK_FILE "/etc/quorate/disposable"
 #define MARK_LABEL "quorate.disposable"
 
 enum { mark_timeout_ms = 30000 };

@@ -350,9 +350,10 @@ static bool judge_time(struct trial *t) {
     }
     if (t->kills || (last->status && !t->works))
         return true;
+    t->result.has_works = t->works != NULL;
     t->result.recovery_ms = (t->works ? t->works : last)->ended_ms - t->began_ms;
     return t->result.recovery_ms <= limit ||
-           fail(t, arena_printf(t->arena, "the recovery took %.1f s, but the case allows %s",
+           fail(t, arena_printf(t->arena, "the %s took %.1f s, but the case allows %s", t->works ? "recovery" : "run",
                                 (double)t->result.recovery_ms / 1000,
                                 val_get_str(t->expect, "within", "")), NULL);
 }
