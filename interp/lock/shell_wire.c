@@ -116,7 +116,8 @@ static void send_call(struct lock_wire *wire, const struct lock_call *call) {
     const char *const env[] = {variable.data, "LC_ALL=C", NULL};
     const int64_t timeout_ms = call->request == LOCK_REMOVE ? lock_remove_ms : shell_wire_timeout(w->shells, call->node);
     const struct process_spec process = {.argv = argv, .env = env, .timeout_ms = timeout_ms, .grace_ms = grace_ms, .ud = q};
-    shell_start(w->shells, &(struct shell_spec){.node = call->node, .process = process, .done = on_end, .is_look = call->is_first});
+    const struct shell_spec spec = {.node = call->node, .is_look = call->is_first, .process = process, .done = on_end};
+    shell_start(w->shells, &spec);
     buf_done(&variable);
     arena_free(a);
 }

@@ -92,8 +92,8 @@ image_create() (
 
 image_load() {
 	! engine_get "$1" /images/$image/json >/dev/null || return 0
-	# Without a handler, a PID 1 ignores TERM (pid_namespaces(7)). `docker stop` would then wait ten seconds before it kills the container
-	# (https://docs.docker.com/reference/cli/docker/container/stop/).
+	# Without a handler, a PID 1 ignores TERM (pid_namespaces(7)). `docker stop` would then wait ten seconds before
+	# it kills the container (https://docs.docker.com/reference/cli/docker/container/stop/).
 	engine "$1" import -c 'CMD ["sh", "-c", "trap exit TERM; sleep infinity & wait"]' "$home/image.tar" $image >/dev/null
 	# The drills of Swarm use the image `busybox`.
 	curl -sf -m 30 -X POST --unix-socket "$(socket "$1")" "http://engine/images/$image/tag?repo=busybox"

@@ -193,7 +193,8 @@ diagnose() {
 	exits "$screen" "$1"
 }
 
-# repair RUNBOOK [STATUS]: follows the commands from the diagnosis on. The last one must run RUNBOOK. Then diagnose has STATUS or 0.
+# repair RUNBOOK [STATUS]: follows the commands from the diagnosis on. The last one must run RUNBOOK.
+# Then diagnose has STATUS or 0.
 repair() {
 	diagnose 1
 	follow '^quorate run'

@@ -42,7 +42,8 @@ net_create() {
 
 net_destroy() { links_delete "$lab" "${lab}p" "${lab}n"{1..9}; }
 
-# The kernel deletes a link together with its namespace, but only some time later (cleanup_net in the kernel's net/core/net_namespace.c).
+# The kernel deletes a link together with its namespace, but only some time later
+# (cleanup_net in the kernel's net/core/net_namespace.c).
 links_delete() {
 	local link
 	for link; do

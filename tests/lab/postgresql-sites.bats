@@ -114,7 +114,8 @@ is_left_to() {
 		on "$node" "echo 'host postgres repmgr samenet trust' >>$config/pg_hba.conf; systemctl restart $unit"
 		printf '%s\n' "node_id=${node#node}" "node_name=$node" "data_directory='$data'" failover=automatic reconnect_attempts=600 \
 			"conninfo='host=$(address_of "$node") user=repmgr dbname=postgres connect_timeout=2'" replication_user=replicator \
-			"promote_command='repmgr standby promote'" "follow_command='repmgr standby follow'" | on "$node" 'cat >/etc/repmgr.conf'
+			"promote_command='repmgr standby promote'" "follow_command='repmgr standby follow'" |
+			on "$node" 'cat >/etc/repmgr.conf'
 	done
 	until_ 30 led_by node1
 	on node1 "cd /; runuser -u postgres -- $bin/repmgr primary register"
@@ -141,8 +142,8 @@ is_left_to() {
 			restapi: { listen: "$(address_of "$node"):8008", connect_address: "$(address_of "$node"):8008" }
 			bootstrap: { dcs: { loop_wait: 2, postgresql: { use_slots: false } } }
 			postgresql:
-			  { listen: "*:5432", connect_address: "$(address_of "$node"):5432", data_dir: $data, config_dir: $config, bin_dir: $bin,
-			    use_unix_socket: true, pgpass: /tmp/pgpass,
+			  { listen: "*:5432", connect_address: "$(address_of "$node"):5432", data_dir: $data, config_dir: $config,
+			    bin_dir: $bin, use_unix_socket: true, pgpass: /tmp/pgpass,
 			    authentication: { superuser: { username: postgres }, replication: { username: replicator, password: s3cret } } }
 		END
 		on "$node" 'systemd-run --quiet --uid=postgres --unit=manager -p KillSignal=SIGKILL patroni /etc/patroni.yaml'

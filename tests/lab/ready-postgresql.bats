@@ -13,7 +13,8 @@ load ready
 
 # The folder `data` has each file that a host has changed. The servers write to their data and logs, and sudo to its time stamps.
 files() {
-	find "$QUORATE_LAB"/node?/data -regex '.*/data/var/\(log\|lib/postgresql\|lib/sudo\|lib/systemd\)' -prune -o ! -type d -printf '%p %s %T@\n' | sort
+	find "$QUORATE_LAB"/node?/data -regex '.*/data/var/\(log\|lib/postgresql\|lib/sudo\|lib/systemd\)' -prune \
+		-o ! -type d -printf '%p %s %T@\n' | sort
 	each 'find /tmp /dev/shm /run -xdev -iname "*quorate*"'
 }
 logins() { each 'journalctl --no-pager | grep -c "Accepted publickey" || true'; }

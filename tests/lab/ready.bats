@@ -36,7 +36,8 @@ objects() {
 		done
 	done
 	# The engines themselves write to their databases and logs.
-	(cd "$QUORATE_LAB" && find node?/data* node?/etc backups journal.db -type f ! -name '*.db' ! -name '*.wal' -exec md5sum {} + | sort)
+	(cd "$QUORATE_LAB" &&
+		find node?/data* node?/etc backups journal.db -type f ! -name '*.db' ! -name '*.wal' -exec md5sum {} + | sort)
 }
 
 @test "a healthy swarm is ready, and nothing changes" {

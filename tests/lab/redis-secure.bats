@@ -15,7 +15,8 @@ second=redis-server@second
 # The second server has only a TLS port, and its user `default` is off.
 install_second() {
 	local rights='~quorate:* +ping +info +client|list +config|get +config|rewrite +replicaof +failover +set'
-	on "$1" 'install -o redis -m 600 /dev/stdin /etc/redis/tls.pem; install -d -o redis /var/lib/redis/second' <"$QUORATE_LAB/tls.pem"
+	on "$1" 'install -o redis -m 600 /dev/stdin /etc/redis/tls.pem; install -d -o redis /var/lib/redis/second' \
+		<"$QUORATE_LAB/tls.pem"
 	{
 		printf '%s\n' 'port 0' 'tls-port 6380' 'tls-replication yes' tls-{cert,key,ca-cert}'-file /etc/redis/tls.pem' \
 			'dir /var/lib/redis/second' 'user default off' 'user admin on >admin-secret ~* &* +@all' \
@@ -34,7 +35,8 @@ second_cli() {
 	for node in $(hosts); do install_second "$node"; done
 	echo second-secret >"$QUORATE_LAB/password"
 	sed -i -e 's/^    # with:.*/    with: { unit: redis-server }/' -e '/^clusters:/a\
-  second: { system: redis, members: [node1, node2, node3], with: { port: 6380, user: quorate, password: { from: "file:password" } } }' \
+  second: { system: redis, members: [node1, node2, node3],\
+    with: { port: 6380, user: quorate, password: { from: "file:password" } } }' \
 		"$QUORATE_SITE"
 	until_ 30 eval 'second_cli node1 info replication | grep -c state=online | grep -x 2'
 	second_cli node1 set key value

@@ -147,8 +147,8 @@ exits() { [[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(st
 says() { said "$1" | grep -qiE -- "$2" || { echo "$1: no line has '$2'"; return 1; }; }
 says_not() { ! said "$1" | grep -iE -- "$2"; }
 
-# drill ARGUMENT...: runs `quorate drill` under the name `drill`. Fails and prints the output, unless a case has passed and none has
-# failed. Without --crashes among the arguments, the drill gets CRASHES crashes (default: 3), which SEED selects.
+# drill ARGUMENT...: runs `quorate drill` under the name `drill`. Fails and prints the output, unless a case has passed and
+# none has failed. Without --crashes among the arguments, the drill gets CRASHES crashes (default: 3), which SEED selects.
 drill() {
 	local crashes=(--crashes "${CRASHES:-3}" --seed "${SEED:-$((EPOCHSECONDS % 1000000))}")
 	[[ ${CRASHES-} != 0 && " $* " != *' --crashes '* ]] || crashes=()

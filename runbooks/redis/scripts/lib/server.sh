@@ -68,7 +68,8 @@ find_server() {
   host=$(option bind)
   case " $host " in '  ' | *' 127.0.0.1 '* | *' * '* | *' 0.0.0.0 '*) host=127.0.0.1 ;; *) host=${host%% *} host=${host#-} ;; esac
   [ "$port" = "$tls_port" ] || return 0
-  : "${tls_ca:=$(option tls-ca-cert-file)}" "${tls_cert:=$(option tls-client-cert-file)}" "${tls_key:=$(option tls-client-key-file)}"
+  : "${tls_ca:=$(option tls-ca-cert-file)}" "${tls_cert:=$(option tls-client-cert-file)}"
+  : "${tls_key:=$(option tls-client-key-file)}"
   : "${tls_cert:=$(option tls-cert-file)}" "${tls_key:=$(option tls-key-file)}"
   tls_ca_dir=$(option tls-ca-cert-dir)
 }
