@@ -11,3 +11,6 @@ cases:
   - name: without a leader, there is no revision to compare
     set: { etcd.members.etcd1.role: alone }
     expect: { verdict: refused, message: exactly one leader }
+  - name: a machine without power is left out
+    set: { etcd.members.etcd3: { role: down, unreachable: true } }
+    expect: { order: [hash] }

@@ -14,7 +14,7 @@ steps:
     env: ${{ cluster.with }}
     stdin: >-
       ${{ table.concat(map(concat(cluster.leading, cluster.following),
-        function(n) return cluster.members[n].value.peer .. "\n" end)) }}
+        function(n) return ((cluster.members[n].value or {}).peer or "") .. "\n" end)) }}
     script: scripts/compare.sh
     programs: [curl]
     retry: { attempts: 3, delay: 3s }      # a member can lag, or a compaction can fall in between

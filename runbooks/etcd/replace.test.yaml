@@ -44,3 +44,9 @@ cases:
   - name: a member with a cluster of its own is stopped first
     set: { etcd.members.etcd1.value.stray: true }
     expect: { verdict: refused, fix: { runbook: etcd/isolate } }
+  - name: another machine can be unreachable
+    set: { etcd.members.etcd2: { role: down, unreachable: true }, etcd.members.etcd3.role: down }
+    expect: { order: [remove, vote] }
+  - name: the member's own machine must answer
+    set: { etcd.members.etcd3: { role: down, unreachable: true } }
+    expect: { verdict: refused, message: prepare a new one }

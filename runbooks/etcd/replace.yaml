@@ -20,6 +20,9 @@ preconditions:
   - id: all-readable
     check: count(cluster.unknown) == 0
     message: quorate cannot read ${{ table.concat(cluster.unknown, ", ") }}. Run diagnose.
+  - id: reachable
+    check: cluster.members[inputs.node].value ~= nil
+    message: quorate cannot read ${{ inputs.node }}. Start its machine, or prepare a new one.
   - id: no-stray
     check: not any(cluster.members, function(m) return (m.value or {}).stray end)
     message: A member has formed a new cluster of its own.
@@ -51,7 +54,7 @@ steps:
         env: { PEER: "${{ cluster.members[inputs.node].value.peer }}" }
         stdin: >-
           ${{ table.concat(map(sorted(concat(cluster.leading, cluster.following)),
-            function(n) return cluster.members[n].value.peer end), " ") }}
+            function(n) return (cluster.members[n].value or {}).peer or "" end), " ") }}
         destroys: the membership of each missing member. It can return only through etcd/replace
         script: scripts/remove-members.sh
         until: outputs.status == 0

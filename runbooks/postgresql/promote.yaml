@@ -8,7 +8,7 @@ steps:
     vars:
       slots: >-
         ${{ map(concat(cluster.alone, cluster.following), function(n)
-          return n ~= inputs.node and cluster.members[n].value.slot or "" end) }}
+          return n ~= inputs.node and (cluster.members[n].value or {}).slot or "" end) }}
     on: ${{ inputs.node }}
     promotes: ${{ inputs.node }}
     become: postgres

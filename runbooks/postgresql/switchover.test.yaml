@@ -47,3 +47,8 @@ cases:
       nodes: { db1: {}, db2: {}, db3: {} }
       state: {}
     expect: { verdict: refused, check: address }
+
+  - name: the host of the other replica can be off
+    set: { cluster.members.db3: { role: down, unreachable: true } }
+    attest: [db3]
+    expect: { state: cluster.leader == "db2" }
