@@ -16,6 +16,13 @@ cases:
   - name: the operator chooses the primary
     expect: { verdict: refused, check: choice }
 
+  - name: a replica that was read after its primary does not hide this primary
+    set:
+      redis.members.cache1: { role: leading, position: 0, history: first }
+      redis.members.cache2: { role: following, position: 814, history: second }
+      redis.members.cache2.value: { source: 192.0.2.3 }
+    expect: { state: state.redis.leader == "cache3" }
+
   - name: the other members keep their writes until the operator gives them up
     inputs: { primary: cache3 }
     expect: { exit: 5, message: Both have led, never: [start] }

@@ -120,6 +120,15 @@ function lib.best(c, names)
   return best and not (c.has_history and any(names, rules_out)) and best or nil
 end
 
+-- The members answer at different moments, so a follower can seem to be ahead of its leader. Among several leaders, the history
+-- tells which one it follows.
+local function leader_instead(c, name)
+  local m = name and c.members[name]
+  if not m or m.role ~= "following" or not m.history or #c.leading < 2 then return name end
+  local own = filter(c.leading, function(leader) return c.members[leader].history == m.history end)
+  return #own == 1 and c.members[own[1]].eligible ~= false and own[1] or name
+end
+
 -- ---- texts ----
 
 -- Returns a text such as "position 95 or later in the history t2".
@@ -167,7 +176,7 @@ function lib.summarize(c)
   c.faulty = lib.names(c, function(m) return m.faults ~= nil and #m.faults > 0 end)
   c.fenced = lib.names(c, function(m) return m.fenced end)
   c.leader = #c.leading == 1 and c.leading[1] or nil
-  c.best = lib.best(c, sorted(keys(c.members)))
+  c.best = leader_instead(c, lib.best(c, sorted(keys(c.members))))
   return c
 end
 
