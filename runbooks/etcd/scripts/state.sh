@@ -22,7 +22,11 @@ listed() { echo "$list" | grep -o "$1" | wc -l; }
 peer_answers() { get "$peer/version" "$peer_ca" "$peer_cert" "$peer_key" >/dev/null 2>&1; }
 
 read_members() {
-  list=$(get "$peer/members" "$peer_ca" "$peer_cert" "$peer_key")
+  # A firewall can block the peer port also on its own machine. The gateway can need a login.
+  option listen-client-http-urls "$url"
+  list=$(get "$peer/members" "$peer_ca" "$peer_cert" "$peer_key" ||
+    get "$value/v3/cluster/member/list" "$ca" "$cert" "$key" '{}') ||
+    fail "etcd runs, but does not answer at $peer. Check the firewall and the peer certificates"
   all=$(listed '"peerURLs"') named=$(listed '"clientURLs"')
   [ "$named" -le "$MEMBERS" ] || fail "etcd has more members than the $MEMBERS in the site file"
   add voters $((all - $(listed '"isLearner":true')))

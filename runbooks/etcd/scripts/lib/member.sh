@@ -84,10 +84,11 @@ revision_of() {
 }
 can_bump() { snapshot restore --help 2>&1 | grep -q bump-revision; }
 
-# get URL CA CERT KEY. The paths /metrics and /members need neither a quorum nor a login.
+# get URL CA CERT KEY [BODY]. The paths /metrics and /members need neither a quorum nor a login.
 # With TLS, the peer port breaks each answer in HTTP/2 (seen on 3.5.30).
 get() {
-  curl -qsSf --http1.1 -m 2 --noproxy "*" ${2:+--cacert "$2"} ${3:+--cert "$3" --key "$4"} "$1"
+  curl -qsSf --http1.1 -m 2 --noproxy "*" ${2:+--cacert "$2"} ${3:+--cert "$3" --key "$4"} \
+    ${5:+-d "$5"} "$1"
 }
 metrics() {
   option listen-client-http-urls "$url"
