@@ -1,8 +1,9 @@
 # node1 runs kube-apiserver. Its manifest is that of `kubeadm init`, so without its data it leads
-# an empty cluster. The other members have joined, and crash or rejoin without their data.
+# an empty cluster, or follows the others again if they have just held an election. The other
+# members have joined, and crash without their data. So only their loss is always a fault.
 cases:
   - name: one member loses its data
-    vars: { tag: "${{ run.id }}", lost: [node1] }
+    vars: { tag: "${{ run.id }}", lost: [node3] }
     break:
       - &write
         on: node1
@@ -35,7 +36,7 @@ cases:
         script: drills/members.sh
 
   - name: two members lose their data
-    vars: { tag: "${{ run.id }}", lost: [node1, node2] }
+    vars: { tag: "${{ run.id }}", lost: [node2, node3] }
     break: [*write, *lose, *restart]
     follow: true
     verify: [*read, *members]
