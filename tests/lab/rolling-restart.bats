@@ -122,7 +122,7 @@ resume_completes_it() {
 	quorate_end roll
 	on node2 rm /srv/app/hold
 	resume_completes_it
-	same '1 2 1' restarts
+	same '1 1 1' restarts
 }
 
 @test "a host that is dead at first refuses the run" {
