@@ -52,3 +52,4 @@ steps:
 always:
   - id: notify
     http: { url: "${{ inputs.webhook }}", method: POST, body: { text: "Restart: ${{ outcome }}" } }
+    repeatable: true                       # a second message is better than none
