@@ -23,9 +23,8 @@ peer_answers() { get "$peer/version" "$peer_ca" "$peer_cert" "$peer_key" >/dev/n
 
 read_members() {
   # A firewall can block the peer port also on its own machine. The gateway can need a login.
-  option listen-client-http-urls "$url"
   list=$(get "$peer/members" "$peer_ca" "$peer_cert" "$peer_key" ||
-    get "$value/v3/cluster/member/list" "$ca" "$cert" "$key" '{}') ||
+    get_as_client /v3/cluster/member/list '{}') ||
     fail "etcd runs, but does not answer at $peer. Check the firewall and the peer certificates"
   all=$(listed '"peerURLs"') named=$(listed '"clientURLs"')
   [ "$named" -le "$MEMBERS" ] || fail "etcd has more members than the $MEMBERS in the site file"

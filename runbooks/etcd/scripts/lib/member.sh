@@ -90,10 +90,12 @@ get() {
   curl -qsSf --http1.1 -m 2 --noproxy "*" ${2:+--cacert "$2"} ${3:+--cert "$3" --key "$4"} \
     ${5:+-d "$5"} "$1"
 }
-metrics() {
+# get_as_client PATH [BODY]
+get_as_client() {
   option listen-client-http-urls "$url"
-  get "$value/metrics" "$ca" "$cert" "$key"
+  get "$value$1" "$ca" "$cert" "$key" "${2-}"
 }
+metrics() { get_as_client /metrics; }
 
 # Keeps the data as member.before-RUN. An empty member with the state `new` can form a cluster of
 # its own, so the state comes first.
