@@ -81,6 +81,8 @@ functions.is_leaderless = func {
   summary = "is_leaderless(cluster) → whether the answers show that no member leads, and that none can be elected",
   call = function(c)
     if any(c.members, function(m) return members.works(m) or m.role == "unknown" end) then return false end
+    -- If quorate reaches no machine, its own network can be the cause.
+    if not any(c.members, function(m) return not m.unreachable end) then return false end
     return c.kind ~= "majority" or #members.voters(c, members.answers) < members.needed(c)
   end,
 }

@@ -212,6 +212,18 @@ test("replaced members stay replaced in their own old cluster, and a plan names 
   same(nil, observe("leading", "following", "down"))
 end)
 
+test("a look that reaches no machine does not show the loss of the leader", function()
+  local lost = { role = "down", unreachable = true }
+  for _, kind in ipairs { "primary", "majority" } do
+    local function is_leaderless(c)
+      return functions.is_leaderless.call(functions.refresh.call { kind = kind, members = { a = lost, b = lost, c = c } })
+    end
+    same(false, is_leaderless(lost))
+    same(true, is_leaderless { role = "alone" })
+    same(true, is_leaderless { role = "down" })
+  end
+end)
+
 test("a member that stops during an unconfirmed promotion can have more data than it has shown", function()
   local function stopped(memory)
     local earlier = with_history { a = { role = "alone", position = 7, history = "first", memory = memory } }
