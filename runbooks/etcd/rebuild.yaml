@@ -14,7 +14,7 @@ steps:
         for_each: >-
           ${{ filter(concat(cluster.down, cluster.alone),
             function(n) return n ~= inputs.node and not cluster.members[n].unreachable end) }}
-        parallel: 4
+        parallel: 2                        # with 4, seven members exceed 100,000 states
         on: ${{ item }}
         fences: ${{ item }}
         script: scripts/fence.sh
