@@ -628,6 +628,32 @@ cases:
       order: [autolocked.rebuild, "replace[node2].leave", "replace[node2].join"]
       state: swarm.is_working_manager(state.swarm, "node2")
 
+  - name: a locked manager that has joined again needs no attestation for its old node ID
+    world: worlds/locked-survivor.yaml
+    inputs: &first { key_file: unlock-key, survivor: node1 }
+    attest: [node3]
+    set: &joined_again
+      swarm.quorum.voters: 4
+      swarm.quorum.needed: 3
+      swarm.engines.node2: { answers: true, local_state: locked, control: false, host: node2,
+        stored_id: dddd2, address: 10.0.0.2, swarm_dir: present, members: {} }
+      swarm.managers.dddd2: { <<: *absent, name: node2, addr: "10.0.0.2:2377" }
+    expect: { exit: 0, state: 'swarm.is_working_manager(state.swarm, "node2")' }
+
+  - name: a locked manager needs an attestation if quorate cannot read its node ID
+    world: worlds/locked-survivor.yaml
+    inputs: *first
+    attest: [node3]
+    set: { <<: *joined_again, swarm.engines.node2.stored_id: null }
+    expect: { exit: 5, message: node2, never: [autolocked.decrypt] }
+
+  - name: a locked manager with another address in its files does not replace the old member
+    world: worlds/locked-survivor.yaml
+    inputs: *first
+    attest: [node3]
+    set: { <<: *joined_again, swarm.engines.node2.address: 10.0.0.9 }
+    expect: { exit: 5, message: node2, never: [autolocked.decrypt] }
+
   - name: if the restart fails, the key is encrypted again, and nothing is forced
     world: worlds/locked-survivor.yaml
     inputs: *key

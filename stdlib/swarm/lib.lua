@@ -192,7 +192,8 @@ function lib.absent(s, keep)
   for id, m in pairs(s.managers) do
     local e = m.name and s.engines[m.name] or {}
     local is_locked = e.local_state == "locked" and e.stored_id == id -- it cannot start its old swarm by itself
-    if id ~= keep and not m.answers and not is_locked and not lib.is_replaced(s, id, m) then
+    local is_replaced = lib.is_replaced(s, id, m) or library "swarm/identity".has_locked_successor(s, id, m)
+    if id ~= keep and not (m.answers or is_locked or is_replaced) then
       r[lib.label(m, id)] = lib.attest_reason(s, m, "a manager")
     end
   end

@@ -54,6 +54,7 @@ return action {
     local e = n and n.name and s.engines[n.name]
     if with.left or not n or lib.engine_of(s, with.node_id) then return {} end
     if not with.may_return and (n.ghost or e and e.answers and e.local_state == "inactive") then return {} end
+    if not with.may_return and library "swarm/identity".has_locked_successor(s, with.node_id, n) then return {} end
     local reason = lib.attest_reason(s, n, "quorate will delete its record. It is a " .. tostring(n.role))
     return { [lib.label(n, with.node_id)] = reason }
   end,

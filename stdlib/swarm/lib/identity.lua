@@ -1,5 +1,6 @@
 -- Helpers that find out which node an engine is, even if the engine does not report its node ID.
 
+local address = library "common/address"
 local lib = {}
 
 -- The node ID of an engine, or nil if it is not known. `e`: an engine of the state. An engine with an expired certificate reports
@@ -25,6 +26,13 @@ function lib.may_be(s, e, id)
   if own then return own == id end
   local host = (s.nodes[id] or s.managers[id] or {}).host
   return host == nil or e.host == nil or host == e.host
+end
+
+-- Whether the machine of the record `id` has joined again, and is locked now. Its files then have another node ID at the same
+-- address, so the old node cannot return. With another address in the files, the engine may run on another machine.
+function lib.has_locked_successor(s, id, record)
+  local e = record.name and s.engines[record.name] or {}
+  return e.local_state == "locked" and e.stored_id ~= nil and e.stored_id ~= id and address.same_host(e.address, record.addr)
 end
 
 -- Whether an engine answers, but cannot take part in its swarm now.
