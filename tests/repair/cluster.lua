@@ -86,8 +86,14 @@ local function describe_engine(c, m)
   end
   e.local_state, e.error, e.host, e.version, e.root_dir = m.state, m.error, m.name, "20.10.24", "/var/lib/docker"
   e.swarm_dir, e.key_locked, e.cert_expires, e.joined_through = m.id and "present" or "empty", c.autolock and M.is_manager(m), m.expires, m.through
-  if m.state ~= "active" then return e end
-  e.node_id, e.control, e.members = m.id, M.is_manager(m), map(M.members(m.swarm), function(r) return r.address .. ":2377" end)
+  if m.state ~= "active" and m.state ~= "locked" then return e end
+  e.members = map(M.members(m.swarm), function(r) return r.address .. ":2377" end)
+  if m.state == "locked" then
+    -- The probe can read the files of each machine in this model. It finds the node ID and the members of a locked engine there.
+    e.stored_id = m.id
+    return e
+  end
+  e.node_id, e.control = m.id, M.is_manager(m)
   if e.control then
     e.leader = M.leader(m.swarm)
     e.cluster_id, e.error = e.leader and m.swarm.id, not e.leader and no_leader or nil

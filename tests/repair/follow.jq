@@ -20,8 +20,11 @@ def is_named($plan):
 
 def unnamed(tasks): plan as $plan | [tasks | select(is_named($plan) | not) | "\(.service) on \(.node)"] | unique | join(", ");
 
+# If the runbook of a finding is refused because it needs the unlock key, diagnose prints a command that has the key file.
+def command: .command // first(select(.refused) | .fix[]? | select(.inputs.key_file == "FILE") | .command);
+
 def answer($question):
-  if $question == "command" then findings | map(select(.command)) | sort_by(.severity != "fault") | .[0].command // ""
+  if $question == "command" then findings | sort_by(.severity != "fault") | map(command) | .[0] // ""
   elif $question == "refused runbook" then (tojson | length) as $any | map(select(.type == "runbook" and .fix)) | .[$any % ([length, 1] | max)].runbook // ""
   elif $question == "faults" then findings | map(select(.severity == "fault") | "\(.what) (\(.advice))") | join("; ")
   elif $question == "advice" then findings | map(select(.severity == "fault").advice) | if all then unique | join(" ") else "" end

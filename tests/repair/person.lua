@@ -50,17 +50,14 @@ local jobs = {
   end },
 }
 
--- → "done", "by hand" or nil. "by hand": the advice names a new swarm or a manual restore, and quorate has no other way. The
--- model cannot do this work.
+-- → "done", "by hand" or nil. "by hand": the advice names a new swarm, and no backup exists. The model cannot do this work.
 function person.follow(c, advice)
   for _, job in ipairs(jobs) do
     local changed = false
     for _, m in pairs(advice:find(job.pattern) and c.machines or {}) do changed = job.work(c, m, advice) or changed end
     if changed then return "done" end
   end
-  local has_way = c.backup and not c.autolock
-  return (advice:find("docker swarm init", 1, true) or advice:find("Restore the backups of a majority", 1, true)) and
-    not has_way and "by hand" or nil
+  return advice:find("docker swarm init", 1, true) and not c.backup and "by hand" or nil
 end
 
 return person
