@@ -1,9 +1,16 @@
 # shellcheck shell=bash disable=SC2154
 # actions.bash: runs single actions of the library, and records each successful action with its inputs. The list of actions and inputs comes from
-# `quorate doc`, so the last test of actions.bats fails until each new action or input has a test.
+# `quorate doc`, so the last test of actions.bats or actions-folder.bats fails until each new action or input has a test.
 
 # The family `host` needs no engine. tests/cases/cli/host-*.case and rolling-restart.bats test its actions.
 actions() { "$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ && !/^  host\./ { print $1 }'; }
+
+# actions-folder.bats tests these actions. actions.bats tests all others, so a new action always belongs to one of the two files.
+folder_actions() {
+	printf 'swarm.%s\n' archive check_disk_space check_log copy_directory cut_log decrypt_key encrypt_key extract put_in_place \
+		start_engine start_last_manager stop_engine unpack
+}
+other_actions() { actions | grep -vxF "$(folder_actions)"; }
 
 # inputs_of ACTION: prints the name of each input, followed by "required" if it is required.
 inputs_of() {
@@ -13,11 +20,11 @@ inputs_of() {
 		END { for (i = 1; i <= n; i++) print names[i] required[i] }'
 }
 
-# Prints the calls that the tests must make. Each action needs one call with only its required inputs.
+# Reads names of actions, and prints the calls that the tests must make. Each action needs one call with only its required inputs.
 # Each input needs a call too. One call cannot have all inputs, because some exclude each other.
 to_run() {
 	local action
-	for action in $(actions); do
+	while read -r action; do
 		echo "$action fewest"
 		inputs_of "$action" | awk -v action="$action" '{ print action, "with", $1 }'
 	done | sort
@@ -54,3 +61,6 @@ act() {
 	exits act "$status" || { cat "$BATS_TEST_TMPDIR/act.yaml"; return 1; }
 	[[ $status != 0 ]] || ran "$action" "${names[@]}"
 }
+
+managers_are() { until_ 60 same "$*" eval 'reachable_managers | xargs'; }
+encrypted_keys() { grep -l ENCRYPTED "$QUORATE_LAB"/node[123]/data/swarm/certificates/swarm-node.key; }

@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # Runs every action of the library in a runbook of its own, with only its required inputs, and with each other input. The tests
-# read the results from the engines. The last test fails if an action or an input is missing from this file.
+# read the results from the engines. actions-folder.bats tests the actions that `folder_actions` lists. The last test fails if
+# any other action or one of its inputs is missing from this file.
 
 bats_require_minimum_version 1.5.0
 load scenario
@@ -31,7 +32,6 @@ record_of() { docker_on node1 node inspect "$1" --format '{{.Spec.Role}} {{.Spec
 hosts() { nodes_of node1 .Description.Hostname | sort | xargs; }
 is_down() { [[ $(nodes_of node1 "select(.ID == \"$1\") | .Status.State") = down ]]; }
 ping_of() { curl -sk -m 8 -o /dev/null -w '%{http_code}' "https://10.99.$QUORATE_LAB_NET.${1#node}/_ping" || true; }
-managers_are() { until_ 60 same "$*" eval 'reachable_managers | xargs'; }
 addresses_of() { jq -r '"\(.ListenAddr) \(.DataPathAddr)"' "$QUORATE_LAB/$1/data/swarm/docker-state.json"; }
 
 # tool_got NODE COMMAND [WORDS]: checks that the last call of this command of UCP's or DTR's tool on the node ended with these words. The default is the
@@ -190,52 +190,8 @@ ended() {
 	docker_on node1 node update --availability active node5
 }
 
-# ---- swarm: the folder of a manager
-
-@test "swarm.check_disk_space and swarm.copy_directory work" {
-	act 0 swarm.check_disk_space node=node3 "root=$root" "file=$work/swarm.tgz"
-	act 0 swarm.copy_directory node=node3 "root=$root"
-	cmp "$root/swarm/docker-state.json" "$root"/swarm.quorate-*/docker-state.json
-	act 0 swarm.copy_directory node=node3 "root=$root" "to=$root/copy"
-	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
-}
-
-# A run that ends while an engine is stopped cannot release its lock on this engine. The output names the run for `quorate unlock`.
-unlock_later() { left=$(said act | sed -n 's/.*To remove it later: quorate unlock \([^ ]*\).*/\1/p'); }
-unlock_now() {
-	quorate_as unlock unlock "$left" --yes
-	exits unlock 0
-}
-
-@test "swarm.stop_engine, swarm.archive, swarm.extract and swarm.start_engine work" {
-	local about
-	about=("root=$root" "engine='$(docker_on node3 version --format '{{.Server.Version}}')'" "address=10.99.$QUORATE_LAB_NET.3")
-	act 0 swarm.stop_engine node=node3
-	unlock_later
-	same "node1 node2 node4 node5" eval 'engines_up | xargs'
-	act 0 swarm.archive node=node3 "file=$work/swarm.tgz" "${about[@]}"
-	tar -tzf "$work/swarm.tgz" | grep -qx swarm/docker-state.json
-	act 0 swarm.extract node=node3 "file=$work/swarm.tgz" "root=$root"
-	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
-	act 0 swarm.unpack node=node3 "file=$work/swarm.tgz" "root=$root"
-	act 0 swarm.put_in_place node=node3 "root=$root"
-	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
-	act 0 swarm.start_engine node=node3
-	managers_are node1 node2 node3
-	unlock_now
-	act 0 swarm.stop_engine node=node3 "command=['$lab', stop, '{node}']" "start_command=['$lab', start, '{node}']" only_manager=false
-	unlock_later
-	same "node1 node2 node4 node5" eval 'engines_up | xargs'
-	act 0 swarm.archive node=node3 "file=$work/other.tgz" "${about[@]}" cluster_id=abc autolock=true
-	same "abc true" jq -r '"\(.cluster_id) \(.autolock)"' "$work/other.tgz.json"
-	act 0 swarm.start_engine node=node3 "command=['$lab', start, '{node}']" "root=$root" locked=false restored=false
-	managers_are node1 node2 node3
-	unlock_now
-}
-
 # ---- swarm: certificates and keys
 
-encrypted_keys() { grep -l ENCRYPTED "$QUORATE_LAB"/node[123]/data/swarm/certificates/swarm-node.key; }
 key_requests() { grep -h /swarm/unlockkey "$QUORATE_LAB"/node?/log; }
 
 lock_node3() {
@@ -442,5 +398,5 @@ ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
 }
 
 @test "each action was tested with only its required inputs, and with each input" {
-	same "$(to_run)" sort -u "$BATS_FILE_TMPDIR/ran"
+	same "$(other_actions | to_run)" sort -u "$BATS_FILE_TMPDIR/ran"
 }
