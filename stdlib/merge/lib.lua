@@ -164,8 +164,9 @@ end
 -- Limits the `ctx` of an action to the nodes `via` and `node`, so that quorate asks no manager of another swarm. Without `via`, the result is `ctx` itself.
 function lib.ctx_of_one(ctx, via, node)
   if not via then return ctx end
-  local r = { nodes = filter(ctx.nodes, function(_, name) return name == via or name == node end) }
-  for _, name in ipairs{ "all", "disk", "docker", "fail", "list", "log", "now", "progress", "read", "sleep" } do r[name] = ctx[name] end
+  local r = {}
+  for name, member in pairs(ctx) do r[name] = member end
+  r.nodes = filter(ctx.nodes, function(_, name) return name == via or name == node end)
   return r
 end
 

@@ -22,6 +22,13 @@ test("the probe describes the swarm with more managers first, and the other one 
   same("", merge.obstacle(s, "node3"))
 end)
 
+test("an action in one of two swarms sees two nodes, and all other parts of ctx", function()
+  local ctx = engines.world(split(), three)
+  local limited = E.library("merge").ctx_of_one(ctx, "node1", "node3")
+  same("node1 node3", table.concat(E.keys(limited.nodes), " "))
+  for name, member in E.pairs(ctx) do assert(name == "nodes" or limited[name] == member, name) end
+end)
+
 test("one swarm has no others", function()
   same(nil, engines.probe({ node1 = manager(1, m3, nodes(m3, 1)), node2 = manager(2, m3, nodes(m3, 1)) }, three).others)
 end)
