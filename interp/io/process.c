@@ -155,8 +155,11 @@ static bool read_some(struct stream *s, bool *ret_ended) {
     char block[16384];
     const ssize_t n = read(s->fd, block, sizeof block);
     *ret_ended = n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR);
-    if (n < 0 && *ret_ended)
+    if (n < 0 && *ret_ended) {
         capture_lose(&s->output, errno);
+        if (s->process->spec.holds_input) /* the rest of the input waits for this output */
+            close_input(s->process);
+    }
     if (n <= 0)
         return false;
     if (s->process->spec.data)

@@ -10,6 +10,7 @@ struct receipt_folder {
     struct shells *shells;
     const char *node, *user;
     bool is_known;
+    bool has_answered, was_silent;    /* whether q_open has finished this time; whether it has ever ended without an answer */
     const char *path, *memory, *boot; /* path and memory can be NULL */
     const char *stored;               /* see shell_command.stored */
     struct shell_session *session;
@@ -74,6 +75,7 @@ static void on_word(void *ud, bool is_err, const char *word, const char *rest) {
         f->boot = arena_strdup(f->shells->arena, rest);
         f->timer = loop_timer(f->shells->loop, open_ms, on_too_slow, f);
     } else {
+        f->has_answered |= !strcmp(word, "folder");
         *(!strcmp(word, "memory") ? &f->memory : &f->path) = copy_text(f->shells->arena, rest);
     }
 }
@@ -82,7 +84,10 @@ static void on_opened(void *ud, const struct session_end *end) {
     struct receipt_folder *f = ud;
     struct session_end failure = *end;
     f->session = NULL;
-    if (!end->stage && end->is_cut && !f->path) {
+    /* No answer is no proof of a full disk, so quorate asks once more. After that, the command runs without a receipt. */
+    if (!end->stage && !f->has_answered && !f->was_silent)
+        failure.is_cut = f->was_silent = true;
+    if (!end->stage && failure.is_cut && !f->path) {
         failure.stage = SHELL_CONNECT;
         failure.failure = (struct ssh_failure){.cause = SSH_OTHER, .text = "ssh: the connection was closed after the login"};
     }
@@ -103,6 +108,7 @@ bool folder_wait(struct shells *s, const char *run, const char *node, const char
         return false;
     struct arena *a = arena_new();
     f->path = f->memory = f->boot = f->stored = NULL;
+    f->has_answered = false;
     const struct session_spec spec = {.become = user, .label = w->label, .on_word = on_word, .on_end = on_opened, .ud = f};
     f->session = call(s, node, spec, arena_printf(a, "q_open %s%s", folder_prefix(a, run), shells_new_id(a)));
     arena_free(a);

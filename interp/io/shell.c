@@ -12,6 +12,7 @@
 
 /* How long quorate connects again after a broken connection: for a command that may have started, and for another command. */
 static const int64_t reconnect_ms = 5 * 60 * 1000, restart_ms = 60 * 1000;
+static const int64_t local_ms = 3000;  /* replaces both on the operator's machine, where no network can come back */
 static const int64_t pause_ms = 1000;  /* between two connections */
 static const int64_t prepare_ms = 2000; /* for the folder and the journal, in addition to the timeout */
 enum { max_false_starts = 3, max_held_input = 1 << 20 /* bytes. A larger file is streamed to the running command */ };
@@ -93,7 +94,7 @@ static bool connect_again(struct shell_job *j, int64_t limit_ms, loop_fn *next) 
             after(j, pause_ms, next);
         return now < j->connect_until;
     }
-    j->connect_until = now + limit_ms;
+    j->connect_until = now + (j->way->host ? limit_ms : local_ms);
     if (j->way->host)
         j->spec.keeper->note(j->spec.keeper->ud,
                              arena_printf(j->arena, "the connection to %s is broken. quorate connects again for up to %d min",
