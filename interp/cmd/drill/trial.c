@@ -147,9 +147,11 @@ static int repeat_works(struct app *c) {
                               .state = p.state, .asker = asker_of(c)};
         status = execute(c, &e);
         is_due = false;
-        if (status == EXIT_STEP || status == EXIT_UNKNOWN)
-            for (loop_timer(c->loop, tick_ms, note_time, &is_due); !is_due;)
-                (void)loop_once(c->loop);
+        if (status != EXIT_STEP && status != EXIT_UNKNOWN)
+            break;
+        loop_timer(c->loop, tick_ms, note_time, &is_due);
+        while (!is_due)
+            (void)loop_once(c->loop);
     }
     prepared_free(&p);
     return status;
