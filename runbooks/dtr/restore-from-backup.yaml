@@ -148,6 +148,7 @@ preconditions:
       - advice: To restore a backup anyway
         runbook: dtr/restore-from-backup
         inputs: { though_repairable: true }
+        accept: [dtr.held_quorum, dtr.last_copy]
   - id: no-replica-usable
     check: count(dtr.repair_candidates(state.dtr)) == 0 or inputs.though_repairable
     message: DTR can still be repaired from a replica.
@@ -157,6 +158,7 @@ preconditions:
       - advice: To restore a backup anyway
         runbook: dtr/restore-from-backup
         inputs: { though_repairable: true }
+        accept: [dtr.last_copy]
   - id: same-version
     check: dtr.same_release(inputs.image, state.backup.version)
     message: >-
