@@ -116,7 +116,7 @@ check_archive() {
 	tar -cf good.tar zone
 	run -4 check_archive /normal good.tar
 	[[ ${lines[0]} = *libarchive13* ]]
-	same 2 grep -c 'install the package' <(chroot . /normal --version)
+	same 'libcurl4 libarchive13 libssl3 libsodium23' xargs < <(chroot . /normal --version | grep -oP 'install the package \K\w+')
 	chroot . /normal "${rehearsal[@]}"
 }
 

@@ -24,11 +24,13 @@ unchanged() {
 	exits "$1" "$2"
 }
 
-# Waits until all nodes and tasks are back. After that, `diagnose` must find no problem.
+# Waits until all nodes and tasks are back. After that, `diagnose` must find no problem. A repaired link can cause an
+# election, and `diagnose` then asks the operator to wait a minute.
 well() {
 	until_ 60 same "ready ready ready" eval 'nodes_of node1 .Status.State | xargs'
 	until_ 60 tasks_run web 3
-	unchanged well 0 diagnose
+	until_ 60 unchanged well 0 diagnose
+	same "" "$lab" changes
 }
 
 @test "two managers that cannot reach each other: quorate names the link and forces no new cluster" {

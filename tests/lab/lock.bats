@@ -93,7 +93,7 @@ volumes_made() { "$lab" changes | grep -c 'POST .*/volumes/create' || true; }
 	exits two 8
 	says two "run $(holders | cut -d' ' -f1) of .* on $(hostname) \(process [0-9]+\), since .*; on node1, node2, node3"
 	says two 'Its process still runs. Wait for its end'
-	says two 'quorate show '
+	says two 'This run is not in your journal. Ask .* what it does'
 	quorate_end one
 	exits one 0
 	same "- - -" holders

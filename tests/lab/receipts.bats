@@ -279,7 +279,7 @@ write_stubborn_book() {
 
 # Call this directly after quorate has ended.
 both_were_ended() {
-	same '' each 'pgrep -a -x sleep || true'
+	same '' each 'pgrep -a -x -f "sleep 601" || true' # quorate's own script can sleep for another second
 	same 'start term start term' each 'cat /srv/count/starts /srv/count/signals'
 	until_ 5 same '' processes
 }

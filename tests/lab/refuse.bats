@@ -16,12 +16,14 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-# refused NAME: the command must have ended with status 4 and asked for no change. One line must name the reason and the next step. The next
+# refused NAME: the command must have ended with status 4 and asked for no change. It must name the reason and the next step. The next
 # step is another runbook, or the repair of a network link.
 refused() {
 	exits "$1" 4
 	same "" "$lab" changes
-	said "$1" | grep -iE -A 3 'quorum' | grep -oE '(swarm|ucp|dtr)/[a-z-]+|repair the network between .*' | grep -v '^swarm/recover-quorum$' ||
+	says "$1" quorum
+	said "$1" | grep -iE -A 3 'quorum|^NEXT' |
+		grep -oE '(swarm|ucp|dtr)/[a-z-]+|repair the network between .*' | grep -v '^swarm/recover-quorum$' ||
 		{ echo "$1: no line names the reason and the next step"; return 1; }
 }
 

@@ -50,8 +50,9 @@ site() {
 	wrong repair 4 'nothing to repair' run dtr/repair-replicas --input replicas=1 --yes
 	wrong emergency 4 'quorate plan dtr/repair-replicas' run dtr/emergency-repair --input replicas=1 --yes
 	wrong dtr_restore 4 'quorate plan dtr/repair-replicas' run dtr/restore-from-backup --input file=dtr.tar --yes
+	says dtr_restore 'anyway: quorate run dtr/restore-from-backup .*though_repairable=true .*--accept-risk .*dtr.last_copy'
 	wrong ucp_restore 4 'UCP is healthy .*though_healthy=true' run ucp/restore-from-backup --input file=ucp.tar --yes
-	wrong without 4 'UCP has its quorum.* quorate plan ucp/replace-manager' run ucp/recover-without-backup --input file=x.tar --yes
+	wrong without 4 'UCP has its quorum.* there is nothing to replace' run ucp/recover-without-backup --input file=x.tar --yes
 	wrong recover 4 'nothing to recover' run docker-enterprise/recover --yes
 	wrong swarm_restore 4 'swarm' run swarm/restore --input file=dtr.tar --yes
 }
@@ -66,7 +67,8 @@ site() {
 	wrong dtr 4 'not a backup of DTR' run dtr/restore-from-backup --input file=ucp.tar --yes
 	printf '\205\001\014\003secret' >"$home/ucp.tar.gpg"
 	wrong encrypted 4 'gpg --decrypt' run ucp/restore-from-backup --input file=ucp.tar.gpg --yes
-	wrong version 4 'only the version of the backup' run dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6 --input though_repairable=true --yes
+	wrong version 4 'only the version of the backup' run dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6 \
+		--input though_repairable=true --accept-risk dtr.held_quorum --accept-risk dtr.last_copy --yes
 }
 
 @test "images of another version, and images that a node does not have, are refused" {
