@@ -2,6 +2,7 @@
 
 #include "runbook/step_keys.h"
 
+#include <assert.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -10,7 +11,8 @@
 
 enum use_flag {
     INSIDE = 1, /* the value is a part of the key's map or list, where expressions are always allowed */
-    ALONE = 2   /* the step can fail or stop the run, so only the step that the trial is about has this key */
+    ALONE = 2,  /* the step can fail or stop the run, so only the step that the trial is about has this key */
+    STRING = 4  /* the value goes to an input of the type `string`, which converts a number but refuses a boolean */
 };
 
 /* How to build a step with a key. In the patterns, @ is the value, $R a command that records, $S another random step, $T the
@@ -29,7 +31,7 @@ static const struct use {
     {"shell", "shell: @", "\"true\"", 0},
     {"script", "script: @", "\"script.sh\"", 0},
     {"http", "http: { url: \"http://127.0.0.1:$P/$T\", method: PUT, body: @ }", "{\"a\": null, \"b\": [[], {}]}", INSIDE},
-    {"copy", "copy: { dest: $T.file, content: @ }", NULL, INSIDE},
+    {"copy", "copy: { dest: $T.file, content: @ }", NULL, INSIDE | STRING},
     {"copy", "copy: { dest: $T.file, json: @ }", "[1, null, {\"a\": null}]", INSIDE},
     {"fetch", "fetch: { src: @, dest: $T.fetched }", "\"script.sh\"", INSIDE | ALONE},
     {"sleep", "sleep: @", "\"2ms\"", 0},
@@ -160,7 +162,9 @@ static const char *build(struct maker *m, const char *id, const char *pattern, c
 
 static const char *fit_for(const struct use *u) {
     const char *text = PICK(texts);
-    return u->fit ? u->fit : u->flags & INSIDE || *text == '"' ? text : texts[0];
+    const bool is_boolean = !strcmp(text, "true");
+    const bool fits = *text == '"' || (u->flags & INSIDE && !(u->flags & STRING && is_boolean));
+    return u->fit ? u->fit : fits ? text : texts[0];
 }
 
 static const char *random_step(struct maker *m, int depth) {
@@ -250,6 +254,7 @@ static size_t count_keys(void) {
     size_t n = 0;
     while (step_keys[n].field)
         n++;
+    assert(n > 0);
     return n;
 }
 
