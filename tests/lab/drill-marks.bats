@@ -33,3 +33,18 @@ refused() {
 	"$lab" ssh node1 mv /etc/quorate/disposable /etc/quorate/away
 	refused lab "$keys" 'has no readable file /etc/quorate/disposable'
 }
+
+@test "no further case begins while a host stays silent" {
+	"$lab" ssh node1 'echo lab >/etc/quorate/disposable'
+	echo "{ site: lab, nodes: { node1: { ssh: -F $QUORATE_LAB/ssh_config root@node1 } }, drills: {} }" >"$QUORATE_LAB/other.yaml"
+	cat >"$QUORATE_LAB/own/touch.drill.yaml" <<-END
+		cases:
+		  - { name: one, verify: [{ shell: "rm $QUORATE_LAB/touched && QUORATE_LAB=$QUORATE_LAB $lab kill node1" }] }
+		  - { name: two, verify: [{ command: ["true"] }] }
+	END
+	SITE=$QUORATE_LAB/other.yaml quorate_as silent drill --yes "$QUORATE_LAB/own/touch.yaml"
+	exits silent 1
+	says silent '1 case, 1 passed'
+	says silent 'node1: quorate cannot read its mark'
+	[ ! -e "$QUORATE_LAB/touched" ]
+}

@@ -114,7 +114,7 @@ const struct val *crashes_note(struct crashes *c, const struct val *point);
 
 /* For a child: checks the marks of all machines, and keeps other drills out until it is ended. Sends a result after the check. */
 int guard_site(struct app *c);
-/* For a child: checks the marks again. A machine that does not answer passes, because a case can have switched it off. */
+/* For a child: checks the marks again. Sends a result if the check has failed only because machines did not answer. */
 int guard_marks(struct app *c);
 /* For a child: removes the locks that the runs of drills have kept. */
 int guard_unlock(struct app *c);

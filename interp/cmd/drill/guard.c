@@ -19,8 +19,7 @@ enum { mark_timeout_ms = 30000 };
 
 struct mark_round {
     struct app *app;
-    size_t pending;
-    bool needs_answers; /* a machine that does not answer fails the check */
+    size_t pending, nunreached;
 };
 
 struct mark_check {
@@ -35,8 +34,7 @@ static struct diag *refuse(const struct mark_check *m, const char *why) {
 static void refuse_unreached(const struct mark_check *m, const char *why) {
     struct app *c = m->round->app;
     const char *reset = drill_site_runbook(c->arena, c->site, "reset");
-    if (!m->round->needs_answers)
-        return;
+    m->round->nunreached++;
     struct diag *d = refuse(m, arena_printf(c->arena, "quorate cannot read its mark: %s", why));
     if (reset)
         diag_hint(c->err, d, "only if it is disposable, and an earlier drill has left it off: %s",
@@ -102,9 +100,10 @@ static void check_file(struct mark_round *round, const struct site_node *n) {
     shell_start(round->app->task_world.shells, &(struct shell_spec){.node = n->name, .process = process, .done = on_file});
 }
 
-/* Returns 0 or the exit status. */
-static int check_marks(struct app *c, bool needs_answers) {
-    struct mark_round round = {.app = c, .needs_answers = needs_answers};
+/* Returns 0 or the exit status. ret_may_pass: whether each refused machine has only failed to answer. */
+static int check_marks(struct app *c, bool *ret_may_pass) {
+    struct mark_round round = {.app = c};
+    *ret_may_pass = false;
     if (!app_language(c) || !app_engines(c))
         return app_report(c);
     for (const struct site_node *n = c->site->nodes; n < c->site->nodes + c->site->nnodes; n++) {
@@ -116,12 +115,17 @@ static int check_marks(struct app *c, bool needs_answers) {
     }
     if (!c->err->nerrors)
         return 0;
+    *ret_may_pass = c->err->nerrors == round.nunreached;
     (void)app_report(c);
     return EXIT_REFUSED;
 }
 
 int guard_marks(struct app *c) {
-    return check_marks(c, false);
+    bool may_pass;
+    const int status = check_marks(c, &may_pass);
+    if (may_pass)
+        child_send_result(val_bool(c->arena, true));
+    return status;
 }
 
 static void note_signal(void *ud, int signo) {
@@ -131,7 +135,8 @@ static void note_signal(void *ud, int signo) {
 
 int guard_site(struct app *c) {
     struct store *s;
-    const int status = check_marks(c, true);
+    bool may_pass;
+    const int status = check_marks(c, &may_pass);
     if (status)
         return status;
     if (!journal_open(c, JOURNAL_WRITE, &s))

@@ -103,10 +103,18 @@ static void unlock(struct drill *d) {
     (void)child_run(d, d->arena, &(struct child_spec){.run = guard_unlock, .role = {.mark = drill_mark(d, "unlock")}});
 }
 
-/* A reset can replace machines, and the owner of a machine can remove its mark. */
+/* A reset can replace machines, and the owner of a machine can remove its mark. A silent machine can still be booting. */
 static bool has_marks(struct drill *d) {
     const struct child_spec spec = {.run = guard_marks, .role = {.mark = drill_mark(d, "guard")}};
+    const bool has_reset = drill_site_runbook(d->arena, d->app->site, "reset");
+    const int64_t end = drill_now() + (has_reset ? reset_patience_ms : repair_patience_ms);
     const struct child *k = child_run(d, d->arena, &spec);
+    if (k->result)
+        drill_show_activity(d, "wait until each machine answers");
+    while (k->result && drill_now() < end && !drill_is_interrupted()) {
+        children_wait(d, pause_ms);
+        k = child_run(d, d->arena, &spec);
+    }
     const char *why = last_lines(d->arena, k->output);
     if (k->status && !drill_is_interrupted())
         d->report.stop = arena_printf(d->arena, "a machine may now belong to production%s%s", why ? "\n" : "", why ? why : "");
