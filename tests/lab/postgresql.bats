@@ -51,6 +51,29 @@ load postgresql
 	same uri sql node3 'select application_name from pg_stat_replication'
 }
 
+@test "the other replica follows although the primary has died in the middle of a WAL record" {
+	local is_cut="select (pg_last_wal_receive_lsn() - '0/0') % 8192 = 0
+		and pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() > 50000"
+	sql node3 'select from pg_wal_replay_pause()'
+	put node1 second
+	kept=$(contents node1)
+	# The WAL writer flushes only full pages, until another process ends a transaction or logs a snapshot.
+	on node1 kill -STOP "$(sql node1 "select string_agg(pid::text, ' ') from pg_stat_activity
+		where backend_type in ('background writer', 'autovacuum launcher', 'autovacuum worker')")"
+	sql node1 "select pg_logical_emit_message(true, 'a', repeat('a', 100000)), pg_sleep(60)" &>/dev/null 3>&- &
+	until_ 30 same t sql node2 "$is_cut"
+	crash node1
+	until_ 10 same 'down alone alone' roles
+	same t sql node2 "$is_cut"
+	same t sql node3 "$is_cut"
+	# node3 has not replayed its WAL, but must not seem to be ahead.
+	quorate_as plan plan postgresql/failover --input new=node2
+	exits plan 0
+	sql node3 'select from pg_wal_replay_resume()'
+	repair failover
+	works node2 node3
+}
+
 @test "a primary whose last checkpoint is ahead of all replicas is not replaced" {
 	"$lab" part node2 node3
 	put node1 second

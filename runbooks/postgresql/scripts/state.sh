@@ -99,21 +99,44 @@ add_history() {
   add "\"history\": \"$system:$((0x$timeline))$begin\", \"forks\": {$forks}"
 }
 
-# ---- the role
+# ---- the position
 #
 # A promotion replays all WAL that a replica has received, so received WAL counts. After a
 # restart, the received position is null until the replica has replayed the WAL on its disk.
+#
+# A lost primary can have sent a part of a record. The next timeline begins before this part, so a
+# position after it would look diverged. If pg_waldump finds no record, all received WAL counts.
+
+lsn() { printf %X/%X $(($1 >> 32)) $(($1 & 0xFFFFFFFF)); }
+segment() { printf %s%08X%08X "$timeline" $(($1 >> 32)) $((($1 & 0xFFFFFFFF) / size)); }
+omit_incomplete_record() {
+  size=$(control "Bytes per WAL segment")
+  [ "$size" ] && [ "$timeline" ] || return 0
+  start=$((position - 16 * 1024 * 1024))
+  # WAL before the checkpoint can be missing, and WAL before the fork is in other files.
+  for limit in $(control "Latest checkpoint's REDO location") ${begin#@}; do
+    [ "$start" -ge "$(bytes "$limit")" ] || start=$(bytes "$limit")
+  done
+  # Without file names, pg_waldump takes the segment size from any file, even one that is still empty.
+  end=$("$bin/pg_waldump" --stats -p "$data/pg_wal" -s "$(lsn "$start")" -e "$(lsn "$position")" \
+    "$(segment "$start")" "$(segment $((position - 1)))" 2>/dev/null | sed -nE 's,.* ([0-9A-F]+/[0-9A-F]+):$,\1,p')
+  if [ "$end" ] && [ "$(bytes "$end")" -ge "$replayed" ]; then position=$(bytes "$end"); fi
+}
+
+# ---- the role
 
 export PGHOST="$socket" PGPORT="$port" PGDATABASE=postgres
 if [ "$port" ] && answer=$("$bin/psql" -XAtw -v ON_ERROR_STOP=1 <<'SQL'
 show data_directory;
-select btrim(json_build_object(
-  'primary', not pg_is_in_recovery(),
-  'streaming', exists (select from pg_stat_wal_receiver where status = 'streaming'),
-  'position', case
+select case
     when not pg_is_in_recovery() then pg_current_wal_lsn()
     when pg_last_wal_receive_lsn() is not null
       then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) end - '0/0',
+  case when pg_is_in_recovery() and not streaming
+    and pg_last_wal_replay_lsn() < pg_last_wal_receive_lsn() then pg_last_wal_replay_lsn() - '0/0' end,
+  btrim(json_build_object(
+  'primary', not pg_is_in_recovery(),
+  'streaming', streaming,
   'started', pg_postmaster_start_time(),
   'delayed', pg_is_in_recovery() and current_setting('recovery_min_apply_delay') <> '0',
   'read_only', current_setting('default_transaction_read_only')::boolean,
@@ -130,14 +153,19 @@ select btrim(json_build_object(
     where application_name not in ('pg_basebackup', 'pg_receivewal')
     and pid not in (select active_pid from pg_replication_slots
       where slot_type = 'logical' and active)))::text, '{}')
-from current_setting('synchronous_standby_names') as names
+from current_setting('synchronous_standby_names') as names,
+  (select exists (select from pg_stat_wal_receiver where status = 'streaming')) as receiver (streaming)
 SQL
 ); then
   folder=$(echo "$answer" | head -n 1)
   [ "$(realpath -m "$folder")" = "$(realpath -m "$data")" ] ||
     refuse "The server on the port $port has the data folder $folder, but $unit has $data."
-  add "$(printf '%s\n' "$answer" | tail -n +2)"
+  IFS='|' read -r position replayed others <<END
+$(printf '%s\n' "$answer" | tail -n +2)
+END
   add_history
+  [ -z "$replayed" ] || omit_incomplete_record
+  add "$others, \"position\": ${position:-null}"
   finish 0
 fi
 
