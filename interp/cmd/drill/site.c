@@ -116,8 +116,9 @@ static bool has_marks(struct drill *d) {
         k = child_run(d, d->arena, &spec);
     }
     const char *why = last_lines(d->arena, k->output);
+    const char *what = k->result ? "a machine does not answer" : "a machine may now belong to production";
     if (k->status && !drill_is_interrupted())
-        d->report.stop = arena_printf(d->arena, "a machine may now belong to production%s%s", why ? "\n" : "", why ? why : "");
+        d->report.stop = arena_printf(d->arena, "%s%s%s", what, why ? "\n" : "", why ? why : "");
     return !k->status;
 }
 
