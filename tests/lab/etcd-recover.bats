@@ -50,6 +50,9 @@ teardown() { hosts_evidence; }
 	until_ 10 has_no_leader node1
 	refused 'behind' 'quorate run etcd/recover --input survivor=node1'
 	heal_peers node1
+	# Late messages of the former leader can make node1 a follower for a moment (seen with etcd 3.5).
+	sleep 5
+	until_ 10 has_no_leader node1
 	repair etcd/recover
 	repaired "$keys" node1 node2 node3 node4 node5
 	kept_old_data node1 node2

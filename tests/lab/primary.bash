@@ -246,7 +246,8 @@ primary_returns_early() {
 	power_on node1
 	quorate_end early
 	exits early 4
-	says early 'refused.*node1'
+	# The replicas can reach node1 before quorate does.
+	says early 'refused.*(node1|the old leader still runs)'
 	until_ 30 led_by node1
 	works node1
 }
