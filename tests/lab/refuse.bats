@@ -21,7 +21,7 @@ teardown() { lab_evidence; }
 refused() {
 	exits "$1" 4
 	same "" "$lab" changes
-	says "$1" quorum
+	says "$1" 'The swarm has its quorum'
 	said "$1" | grep -iE -A 3 'quorum|^NEXT' |
 		grep -oE '(swarm|ucp|dtr)/[a-z-]+|repair the network between .*' | grep -v '^swarm/recover-quorum$' ||
 		{ echo "$1: no line names the reason and the next step"; return 1; }
