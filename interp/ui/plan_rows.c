@@ -301,6 +301,20 @@ static void add_always(struct layout *y, struct level *at, const struct node *ow
     add_list(y, &inner, first, end);
 }
 
+/* The row of a group that changes members is the heading of its steps, which are those from `first` up to `end`. If the items of
+ * a loop have different rows, each row applies only to some items, so the steps need a heading of their own. */
+static struct level open_change(struct layout *y, struct level *at, const struct node *group, const struct node *first,
+                                const struct node *end) {
+    struct arena *a = y->b->arena;
+    const struct plan_row *from = group->first->first_row;
+    while (first != end && !first->is_shown)
+        first = first->next;
+    if (first == end || from == at->last || y->b->form == TREE_FULL)
+        return (struct level){.heading = at->last, .loops = at->loops};
+    const char *text = arena_printf(a, "the steps of %s-%s", from->number, at->last->number);
+    return open_heading(y, at, make_heading(a, text), group->step->id);
+}
+
 static void add_step(struct layout *y, struct level *at, struct node *n) {
     struct plan_row *before = at->last;
     struct node *first = n->first, *rescue;
@@ -309,8 +323,11 @@ static void add_step(struct layout *y, struct level *at, struct node *n) {
     for (rescue = first; rescue && !node_is_rescue(rescue);)
         rescue = rescue->next;
     struct node *work = skip_role(first, rescue, ROLE_SETUP), *always = skip_role(work, rescue, ROLE_WORK);
-    /* the row of a group that changes members is the heading of its steps */
-    struct level inner = {.heading = at->last, .loops = at->loops}, *body = n->step->change && at->last != before ? &inner : at;
+    struct level inner, *body = at;
+    if (n->step->change && at->last != before) {
+        inner = open_change(y, at, n, first, always);
+        body = &inner;
+    }
     add_list(y, body, first, work);
     (n->step->kind == STEP_FIRST_OF ? add_alternatives : add_list)(y, body, work, always);
     set_rows(n, at, before, y->b->tree->first);
