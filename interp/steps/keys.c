@@ -13,18 +13,27 @@ static const struct evaluated absent = {.status = CALL_OK, .ok = true};
 
 /* ---- expressions and templates ---- */
 
+struct step_reader {
+    struct origin origin;
+    bool has_empty_output; /* the last step that an expression has read is a command without output */
+};
+
 static const struct val *scope_step(void *ud, struct arena *a, const char *id) {
-    return origin_step_value(a, *(const struct origin *)ud, id);
+    struct step_reader *reader = ud;
+    const struct val *step = origin_step_value(a, reader->origin, id);
+    const char *output = val_get_str(val_get(step, "outputs"), "stdout", NULL);
+    reader->has_empty_output = output && !*output;
+    return step;
 }
 
 struct scope eval_scope(const struct evaluator *ev, struct origin o) {
     const struct item *element = origin_element(o);
-    struct origin *kept = arena_new_of(ev->arena, struct origin);
+    struct step_reader *kept = arena_new_of(ev->arena, struct step_reader);
     const struct item *guard = fan_cleaned_guard(o.fan);
     const struct val *outcome = !guard                   ? NULL
                                 : guard->cleanup_outcome ? val_str(ev->arena, guard->cleanup_outcome)
                                                          : val_unknown(ev->arena, "outcome");
-    *kept = o;
+    kept->origin = o;
     const struct val *names = outcome ? val_map_with(ev->arena, val_map_new(ev->arena), "outcome", outcome) : NULL;
     return (struct scope){.names = vars_add_name(ev->arena, names, origin_vars(ev->arena, o)),
                           .lib = ev->ld->lib, .state = ev->state, .inputs = origin_home(o)->inputs, .site = ev->site, .run = ev->run, .lasting = ev->lasting,
@@ -65,13 +74,22 @@ static struct evaluated call_end(const struct evaluator *ev, const struct call *
     return (struct evaluated){.status = status, .detail = detail, .why = key ? arena_printf(ev->arena, "its '%s' cannot be evaluated: %s", key, why) : why};
 }
 
+/* Without this sentence, the error looks like a mistake in the runbook. */
+static struct evaluated explain_empty_output(const struct evaluator *ev, const struct scope *sc, struct evaluated r) {
+    const struct step_reader *reader = sc->ud;
+    if (r.status == CALL_ERROR && reader->has_empty_output && val_get_bool(ev->run, "rehearsal", false))
+        r.why = arena_printf(ev->arena, "%s. A rehearsal runs no command, so the output that it reads is empty. "
+                             "A test can give this output with `mock`", r.why);
+    return r;
+}
+
 static struct evaluated test_condition(const struct evaluator *ev, struct origin o, const char *key, const struct expr *e) {
     const struct scope sc = eval_scope(ev, o);
     struct call c = call_begin(ev, ev->err);
     bool holds = false;
     struct evaluated r = call_end(ev, &c, expr_test(ev->ld->sandbox, e, &sc, ev->arena, &holds, &c.sig, c.err), key, NULL);
     r.ok &= holds;
-    return r;
+    return explain_empty_output(ev, &sc, r);
 }
 
 static struct evaluated fill_template(const struct evaluator *ev, struct origin o, const char *key, const struct tmpl *t) {
@@ -79,7 +97,7 @@ static struct evaluated fill_template(const struct evaluator *ev, struct origin 
     struct call c = call_begin(ev, ev->err);
     const struct val *v = NULL;
     const enum call_result status = tmpl_eval(ev->ld->sandbox, t, &sc, ev->predicts, ev->arena, &v, &c.sig, c.err);
-    return call_end(ev, &c, status, key, v);
+    return explain_empty_output(ev, &sc, call_end(ev, &c, status, key, v));
 }
 
 /* Evaluates e or t. See evaluator.readings_assumed. */

@@ -32,8 +32,10 @@ steps:
       - id: compact
         title: Delete the old revisions
         destroys: the history of all keys. Clients that watch old revisions must read again
+        # In a rehearsal, commands have no output.
         stdin: compaction --physical --command-timeout 10m
-          ${{ steps.status.outputs.value[1].Status.header.revision }}
+          ${{ run.rehearsal and not steps.status.outputs.value and 0 or
+          steps.status.outputs.value[1].Status.header.revision }}
         script: scripts/etcdctl.sh
         until: outputs.status == 0 or outputs.stderr:match("has been compacted")
         timeout: 15m

@@ -78,25 +78,33 @@ steps:
         title: Reserve WAL on the primary, and read its history
         on: ${{ vars.primary }}
         env: ${{ vars.source }}
-        stdin: >-
-          ${{ steps.member.outputs.value.timeline }} ${{ steps.member.outputs.value.past }}
-          ${{ steps.member.outputs.value.slot }}
+        # In a rehearsal, commands have no output.
+        vars:
+          own: &own >-
+            ${{ steps.member.outputs.value or
+              run.rehearsal and { timeline = 0, past = "", slot = "" } }}
+        stdin: ${{ vars.own.timeline }} ${{ vars.own.past }} ${{ vars.own.slot }}
         script: scripts/read-primary.sh
         repeatable: true
         timeout: 1h
         effect: {}
 
       - id: sync
+        vars:
+          own: *own
+          history: >-
+            ${{ steps.primary.outputs.value or run.rehearsal and
+              { system = 0, timeline = 0, shared = 0, oldest = 0, kilobytes = 0 } }}
         first_of:
           - id: rewind
             title: Rewind ${{ inputs.node }} if it has WAL that the primary lacks
             env:
-              TIMELINE: ${{ steps.member.outputs.value.timeline }}
+              TIMELINE: ${{ vars.own.timeline }}
               COPY: ${{ inputs.copy }}
-              SYSTEM: ${{ steps.primary.outputs.value.system }}
-              CURRENT: ${{ steps.primary.outputs.value.timeline }}
-              SHARED: ${{ steps.primary.outputs.value.shared }}
-              OLDEST: ${{ steps.primary.outputs.value.oldest }}
+              SYSTEM: ${{ vars.history.system }}
+              CURRENT: ${{ vars.history.timeline }}
+              SHARED: ${{ vars.history.shared }}
+              OLDEST: ${{ vars.history.oldest }}
             stdin: &login "${{ vars.address }}\n${{ steps.login.outputs.stdout }}"
             script: scripts/rewind.sh
             repeatable: true
@@ -106,7 +114,7 @@ steps:
           - id: copy
             title: Copy the primary to ${{ inputs.node }}, and keep the old data folder
             env:
-              KILOBYTES: ${{ steps.primary.outputs.value.kilobytes }}
+              KILOBYTES: ${{ vars.history.kilobytes }}
               RUN: ${{ run.id }}
             stdin: *login
             script: scripts/copy.sh
