@@ -87,6 +87,8 @@ local function read_rows(screen)
     if parent and #indent < 30 and tonumber(number:match("%d+$")) == #parent + 1 then
       row = { number = number, text = text, more = {} }
       parent[#parent + 1], rows[number] = row, row
+      local first_heading = tonumber(text:match("^the steps of [%d.]-(%d+)%-"))
+      for i = first_heading or #parent, #parent - 1 do parent[i].is_heading = true end
     elseif row and not line:match("^ *%-+ NO WAY BACK") then
       table.insert(row.more, (line:gsub("^ +", "")))
     end
@@ -136,11 +138,16 @@ local function expand_step(row, turn)
   step.is_optional = find_remark(row, "decided during the run") or find_remark(row, "not expected to run")
   local command, sentence = row.text:match("^run      (.*)"), row.text
   for _, line in ipairs(row.more) do command = line:match("^%$ (.*)") or line:match("^on .*") or command end
+  for _, line in ipairs(row.more) do
+    local file, node = line:match("^script (%S+) on ([^ ,]+)")
+    node = node or line:match("^this script on ([^ ,:]+)")
+    command = node and ("on %s: %s"):format(node, file or "sh -e -c <text>") or command
+  end
   local is_wait = find_remark(row, "up to %d+ [smh][^)]*") or find_remark(row, "no delay expected")
   if not command and is_wait then return {} end
   local values = values_for(row, turn, function(name) return command and command:find("<" .. name .. ">", 1, true) end)
   if command then
-    local node, rest = command:match("^on (%S+): (.*)")
+    local node, rest = command:match("^on ([^ :,]+).-: (.*)")
     step.words = join({ node and read_word(node, 1, "", values) or "" }, read_command(rest or command, values))
   end
   if not command or not row.text:match("^run      ") then
@@ -167,7 +174,7 @@ end
 local function expand_row(row, turn)
   -- No step fails in the rehearsal, so this is the only heading whose condition is true.
   local is_spare = row.text:match("^only if ") and not row.text:match('^only if outcome == "ok"')
-  if is_spare or not applies(row, turn) then return {} end
+  if is_spare or row.is_heading or not applies(row, turn) then return {} end
   if #row == 0 then return expand_step(row, turn) end
   local name, rest = row.text:match("^for each <(%w+)> of (.*)")
   rest = rest or row.text:match("^for (.*)")
