@@ -78,8 +78,8 @@ static struct evaluated call_end(const struct evaluator *ev, const struct call *
 static struct evaluated explain_empty_output(const struct evaluator *ev, const struct scope *sc, struct evaluated r) {
     const struct step_reader *reader = sc->ud;
     if (r.status == CALL_ERROR && reader->has_empty_output && val_get_bool(ev->run, "rehearsal", false))
-        r.why = arena_printf(ev->arena, "%s. A rehearsal runs no command, so the output that it reads is empty. "
-                             "A test can give this output with `mock`", r.why);
+        r.why = arena_printf(ev->arena, "%s. In a rehearsal, commands have no output. "
+                             "If the expression needs one, write a test with `mock`", r.why);
     return r;
 }
 

@@ -45,6 +45,7 @@ refused() {
 	SITE=$QUORATE_LAB/other.yaml quorate_as silent drill --yes "$QUORATE_LAB/own/touch.yaml"
 	exits silent 1
 	says silent '1 case, 1 passed'
+	says silent 'a machine does not answer'
 	says silent 'node1: quorate cannot read its mark'
 	[ ! -e "$QUORATE_LAB/touched" ]
 }
