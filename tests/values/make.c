@@ -12,7 +12,8 @@
 enum use_flag {
     INSIDE = 1, /* the value is a part of the key's map or list, where expressions are always allowed */
     ALONE = 2,  /* the step can fail or stop the run, so only the step that the trial is about has this key */
-    STRING = 4  /* the value goes to an input of the type `string`, which converts a number but refuses a boolean */
+    STRING = 4, /* the value goes to an input of the type `string`, which converts a number but refuses a boolean */
+    COMPUTED = 8 /* the value is valid only as the result of an expression */
 };
 
 /* How to build a step with a key. In the patterns, @ is the value, $R a command that records, $S another random step, $T the
@@ -26,7 +27,7 @@ static const struct use {
     {"note", "note: @, $R", NULL, 0},
     {"uses", "uses: @, with: { duration: 1ms }", "\"host.sleep\"", 0},
     {"command", "command: [record, $T, @, last]", NULL, INSIDE},
-    {"command", "command: [record, $T, @, last]", "[\"a b\", \"\", 7]", INSIDE | ALONE},
+    {"command", "command: [record, $T, @, last]", "[\"a b\", \"\", 7]", INSIDE | ALONE | COMPUTED},
     {"command", "command: @", "[\"record\", \"whole\", \"a b\"]", ALONE},
     {"shell", "shell: @", "\"true\"", 0},
     {"script", "script: @", "\"script.sh\"", 0},
@@ -193,6 +194,8 @@ static const char *whole_pattern(struct maker *m, const struct use *u) {
 
 static const char *target_step(struct maker *m, const char *key, size_t kind, struct trial *t) {
     const struct use *u = use_of(key);
+    while (kind == FIXED && u->flags & COMPUTED)
+        u = use_of(key);
     const bool has_place = strchr(u->pattern, '@') != NULL;
     if (kind < nsources) {
         /* the rules of a cluster can refuse a plan that does not know the member */
