@@ -13,7 +13,7 @@ return {
   { check = "two stopped members must be read", finds = "unnamed loss", seed = 91, file = "lib/losses.lua",
     text = "count(c.members, is_stopped_unread) > 1", by = "false" },
   { check = "an empty member needs a discard", finds = "unnamed loss", seed = 41, file = "lib/losses.lua",
-    text = "if members.is_empty(c, own) then return true end", by = "" },
+    text = "if members.was_empty(c, own) then return true end", by = "" },
   { check = "a join keeps the data that the leader lacks", finds = "unnamed loss", seed = 3, file = "lib/losses.lua",
     text = "local function judge_join(c, leader, m)", by = "local function judge_join(c, leader, m) if c then return nil end" },
   { check = "an unconfirmed promotion prevents another one", finds = "second leader", seed = 48, file = "lib/checks.lua",

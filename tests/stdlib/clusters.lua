@@ -120,6 +120,16 @@ test("a member contains another one along its forks, and two leaders contain eac
   same(true, contains(at(9, "old", "leading"), at(0, "old", "leading")))
 end)
 
+test("a crashed member that may be empty is promoted only if the lost members are discarded", function()
+  local function discards(position)
+    local c = with_history { a = { role = "down", position = position, at_least = true, history = "new" },
+                             b = { role = "down", unreachable = true } }
+    return table.concat(E.library("clusters/losses").members_with(c, { promotes = "a" }, "discard"), " ")
+  end
+  same("b", discards(0))
+  same("", discards(1))
+end)
+
 test("the best member is eligible, has data, and has not diverged", function()
   local function best(a, b)
     a.role, b.role = "alone", "alone"

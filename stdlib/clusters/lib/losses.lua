@@ -29,7 +29,7 @@ local function has_run(m) return members.answers(m) or m.was_running end
 -- One stopped member without an exact position is the old leader of an ordinary failover. With more, or with no running member,
 -- nothing shows that the promoted member has the writes that the cluster has confirmed. An empty member has none of them.
 local function needs_reading(c, own, m)
-  if members.is_empty(c, own) then return true end
+  if members.was_empty(c, own) then return true end -- "0 or later" does not prove any data
   if not is_stopped_unread(m) then return false end
   if not m.position and not any(c.members, has_run) then return true end
   return (c.has_history or c.has_bounds) and count(c.members, is_stopped_unread) > 1
