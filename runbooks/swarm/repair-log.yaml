@@ -51,7 +51,12 @@ preconditions:
   - id: offset
     check: swarm.obstacle_to_cutting(state.swarm, inputs.node) == ""
     message: ${{ swarm.obstacle_to_cutting(state.swarm, inputs.node) }}.
-    fix: { advice: If you have a backup, runbook: swarm/restore, inputs: { file: FILE } }
+    fix:
+      advice: If you have a backup, make sure that the engine of the backed-up machine runs. Then
+      runbook: swarm/restore
+      inputs: { file: FILE }
+      # Only the backup names its machine.
+      later: ${{ any(state.swarm.engines, function(e) return not e.answers end) }}
   - id: shell
     check: swarm.can_copy_directory(state.swarm, inputs.node)
     message: >-

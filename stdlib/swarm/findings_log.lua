@@ -108,6 +108,9 @@ m.unreadable_log = finding {
     local found = { what = text.few_names(names) .. " cannot read " .. text.plural(#names, "its", "their") ..
                       " Raft log or snapshot, and quorate found no intact manager", evidence = evidence }
     evidence[#evidence + 1], restore = backup, backup and restore
+    if restore and #silent > 0 then
+      steps[#steps + 1] = "To restore the backup of a lost machine, first set up an empty machine at its address"
+    end
     if restore and #fixes == 0 then
       found.advice, found.fix = table.concat(steps, ". "), restore
     else
