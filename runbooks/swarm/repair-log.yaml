@@ -52,11 +52,11 @@ preconditions:
     check: swarm.obstacle_to_cutting(state.swarm, inputs.node) == ""
     message: ${{ swarm.obstacle_to_cutting(state.swarm, inputs.node) }}.
     fix:
-      advice: If you have a backup, make sure that the engine of the backed-up machine runs. Then
+      advice: If you have a backup, make sure that an engine runs at the address of the backup. Then
       runbook: swarm/restore
       inputs: { file: FILE }
-      # Only the backup names its machine.
-      later: ${{ any(state.swarm.engines, function(e) return not e.answers end) }}
+      # Only the backup names this address.
+      later: true
   - id: shell
     check: swarm.can_copy_directory(state.swarm, inputs.node)
     message: >-
