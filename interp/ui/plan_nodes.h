@@ -5,7 +5,8 @@
  *   plan_rows.c        chooses the rows and their numbers. plan_conditions.c describes their conditions
  *   plan_pattern.c     writes the phrases of all items of a node as one text
  *   plan_names.c       explains the names in conditions, such as steps.check
- *   plan_omitted.c     describes the lines that have no row */
+ *   plan_omitted.c     describes the lines that have no row
+ *   plan_lookup.c      finds rows and their effects in the finished tree */
 #ifndef UI_PLAN_NODES_H
 #define UI_PLAN_NODES_H
 

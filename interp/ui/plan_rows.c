@@ -284,13 +284,16 @@ static struct node *skip_role(struct node *n, const struct node *end, enum step_
     return n;
 }
 
+static bool is_any_shown(const struct node *n, const struct node *end) {
+    while (n != end && !n->is_shown)
+        n = n->next;
+    return n != end;
+}
+
 /* Adds the steps from `first` up to `end`, which are the always steps of `owner`. */
 static void add_always(struct layout *y, struct level *at, const struct node *owner, struct node *first, const struct node *end) {
     struct arena *a = y->b->arena;
-    const struct node *shown = first;
-    while (shown != end && !shown->is_shown)
-        shown = shown->next;
-    if (shown == end)
+    if (!is_any_shown(first, end))
         return;
     const struct plan_row *from = y->b->form != TREE_FULL ? owner->first_row : NULL, *to = owner->last_row;
     const char *after = !from        ? ""
@@ -307,9 +310,7 @@ static struct level open_change(struct layout *y, struct level *at, const struct
                                 const struct node *end) {
     struct arena *a = y->b->arena;
     const struct plan_row *from = group->first->first_row;
-    while (first != end && !first->is_shown)
-        first = first->next;
-    if (first == end || from == at->last || y->b->form == TREE_FULL)
+    if (!is_any_shown(first, end) || from == at->last || y->b->form == TREE_FULL)
         return (struct level){.heading = at->last, .loops = at->loops};
     const char *text = arena_printf(a, "the steps of %s-%s", from->number, at->last->number);
     return open_heading(y, at, make_heading(a, text), group->step->id);
@@ -469,36 +470,4 @@ const struct plan_tree *plan_tree_make(struct arena *a, const struct plan *p, en
     names_write(&b, root);
     omitted_write(&b, root);
     return t;
-}
-
-const char *row_own_id(const struct plan_row *row) {
-    const struct step *st = row->line ? row->line->step : NULL;
-    return st ? val_get_str(st->parent && st->parent->wrapped == st ? st->parent->doc : st->doc, "id", NULL) : NULL;
-}
-
-const struct plan_row *plan_tree_find(const struct plan_tree *t, const char *path) {
-    const struct node *n = map_get(t->nodes, path);
-    return n && n->kind == NODE_ROW ? n->first_row : NULL;
-}
-
-struct change {
-    const char *part;
-    bool is_found;
-};
-
-static void note_change(void *ud, const struct step *st) {
-    struct change *c = ud;
-    const size_t len = strlen(c->part);
-    for (size_t i = 0; i < st->neffects; i++)
-        c->is_found |= !strncmp(st->effects[i].path, c->part, len) && strchr(".", st->effects[i].path[len]);
-    c->is_found |= st->kind == STEP_ACTION && def_changes(st->def, c->part);
-    c->is_found |= st->change && def_changes(st->change->model, c->part);
-}
-
-bool plan_tree_may_change(const struct plan_tree *t, const char *part) {
-    struct change c = {.part = part};
-    for (size_t i = 0; i < t->nrows; i++)
-        if (t->rows[i]->unsure)
-            each_hidden_step(t->rows[i]->line->step, note_change, &c);
-    return c.is_found;
 }
