@@ -50,7 +50,7 @@ teardown() { hosts_evidence; }
 	until_ 10 has_no_leader node1
 	refused 'behind' 'quorate run etcd/recover --input survivor=node1'
 	heal_peers node1
-	# Late messages of the former leader can make node1 a follower for a moment (seen with etcd 3.5).
+	# node1 can now report a leader for a moment (seen once with etcd 3.5). The likely cause is a late heartbeat.
 	sleep 5
 	until_ 10 has_no_leader node1
 	repair etcd/recover

@@ -117,7 +117,7 @@ omit_incomplete_record() {
   for limit in $(control "Latest checkpoint's REDO location") ${begin#@}; do
     [ "$start" -ge "$(bytes "$limit")" ] || start=$(bytes "$limit")
   done
-  # Without file names, pg_waldump takes the segment size from any file, even one that is still empty.
+  # Without file names, pg_waldump takes the segment size from any file, even one that is still empty (seen on 15).
   end=$("$bin/pg_waldump" --stats -p "$data/pg_wal" -s "$(lsn "$start")" -e "$(lsn "$position")" \
     "$(segment "$start")" "$(segment $((position - 1)))" 2>/dev/null | sed -nE 's,.* ([0-9A-F]+/[0-9A-F]+):$,\1,p')
   if [ "$end" ] && [ "$(bytes "$end")" -ge "$replayed" ]; then position=$(bytes "$end"); fi
