@@ -273,5 +273,8 @@ const struct finding *findings_first(const struct findings *all) {
     for (const struct finding *f = all->list; f < all->list + all->n; f++)
         if (f->is_accepted && findings_can_be_first(all, f) && (!first || (f->is_cause && !first->is_cause)))
             first = f;
+    for (const struct finding *f = all->list; !first && f < all->list + all->n; f++)
+        if (f->fault && f->is_cause && f->advice.text && findings_can_be_first(all, f))
+            first = f;
     return first ? first : first_fault(all);
 }

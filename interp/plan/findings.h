@@ -46,6 +46,7 @@ struct remedy finding_advice(const struct finding *f);
 /* Whether the finding is a fault in the lowest faulty layer. Without a fault, each finding can be the first. */
 bool findings_can_be_first(const struct findings *all, const struct finding *f);
 /* Returns the finding to repair first. Chooses a fault in the lowest faulty layer, and prefers faults for which a runbook applies.
+ * If no runbook applies, prefers a cause that has advice, because the advice for a symptom cannot help.
  * If there is no fault, returns the first warning whose runbook applies. Returns NULL if no finding qualifies. */
 const struct finding *findings_first(const struct findings *all);
 

@@ -48,7 +48,8 @@ findings.wrong_address = finding {
                     evidence = #names > 1 and take(sorted(places), 10) or list{}, fix = fix }
     local changes = swarm.address_changes(s, (fix.inputs or {}).addresses)
     local lost = swarm.unattested_managers(changes.lost, {}).names
-    if #lost > 0 and changes.blocker == "" then
+    local is_refused = changes.blocker ~= "" or s.others ~= nil -- swarm/change-address needs a site with one swarm
+    if #lost > 0 and not is_refused then
       fix.attest = lost
       found.advice = "If you can, start " .. names_text(lost) .. ", write " .. plural(#lost, "its new URL", "their new URLs") ..
         " into the site file, and run quorate diagnose again. The other command attests that " ..
@@ -56,9 +57,14 @@ findings.wrong_address = finding {
     end
     if #managers == 0 then
       found.evidence[#found.evidence + 1] = "Containers there cannot reach containers on other machines"
-    elseif changes.blocker ~= "" then
+    elseif is_refused then
       found.advice = "Give " .. names_text(managers) .. plural(#managers, " its old address", " their old addresses") ..
         ". Until then, no machine can join through " .. plural(#managers, "this manager", "these managers")
+    end
+    if s.others then
+      found.advice = (found.advice and found.advice .. ". " or "") .. "To keep the new " ..
+        plural(#names, "address", "addresses") ..
+        ", run quorate diagnose with a site file that has only the machines of the swarm of " .. swarm.leader_name(s)
     end
     if not is_certain then found.advice = lib.sentences{ moves.other_network_advice, found.advice } end
     found.evidence = #found.evidence > 0 and found.evidence or nil

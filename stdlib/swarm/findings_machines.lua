@@ -14,6 +14,9 @@ local function is_ready(s, name)
   return any(s.nodes, function(n) return n.name == name and not n.ghost and n.state == "ready" end)
 end
 
+-- Whether the only swarm with a quorum has no record of this engine.
+local function is_stranger(s, e) return swarm.has_quorum(s) and not s.others and e.node_id ~= nil and s.nodes[e.node_id] == nil end
+
 findings.certificate = finding {
   summary = "The certificate of a node has expired or expires soon",
   causes = {
@@ -50,6 +53,10 @@ findings.certificate = finding {
                       advice = "Check that " .. name .. " reaches the managers, and that the clocks are right. Then restart the engine of " .. name,
                       fix = { runbook = "swarm/renew-certificates",
                               inputs = over and not is_ready(s, name) and { expired = list{ name } } or nil } }
+        if is_stranger(s, e) then
+          r[#r].advice, r[#r].fix = "This swarm cannot renew it, because " .. name .. " is not one of its nodes. " .. name ..
+            " gets a new certificate when it joins", nil
+        end
       elseif e.answers and e.local_state ~= "inactive" and not ends then
         blind[#blind + 1] = name
       end

@@ -98,4 +98,10 @@ test("if the runbook cannot help, the advice is to keep the old address", functi
        found(function(s) only_manager(s) s.engines.node4, s.nodes.id4, s.engines.node1.address = nil, nil, "10.0.1.1" end))
 end)
 
+test("in a site with two swarms, the advice is the old address, or a site file for one swarm", function()
+  same("node1 is at 10.0.1.1, but the swarm advertises it at 10.0.0.1; Give node1 its old address. Until then, no machine can " ..
+       "join through this manager. To keep the new address, run quorate diagnose with a site file that has only the machines " ..
+       "of the swarm of node1", found(function(s) only_manager(s) s.nodes.id4.state, s.others = "down", { id9 = {} } end))
+end)
+
 H.run()

@@ -49,6 +49,14 @@ test("a certificate that expires soon is a risk, and an expired one is a fault",
   same("certificate fault: The certificate of node2 has expired", only(function(s) s.engines.node2.cert_expires = "2026-02-28T00:00:00Z" end))
 end)
 
+test("the swarm renews only the certificates of its own nodes", function()
+  local function old(s) s.engines.node2.cert_expires = "2026-03-10T00:00:00Z" end
+  same("swarm/renew-certificates", swarm.certificate.when(state(old), now)[1].fix.runbook)
+  local f = swarm.certificate.when(state(function(s) old(s) s.engines.node2.node_id = "other" end), now)[1]
+  same(nil, f.fix)
+  same("This swarm cannot renew it, because node2 is not one of its nodes. node2 gets a new certificate when it joins", f.advice)
+end)
+
 test("certificates that quorate cannot read are named", function()
   local _, unchecked = swarm.certificate.when(state(function(s) s.engines.node3.cert_expires = nil end), now)
   same("when the certificate of node3 expires, because quorate cannot read files there", unchecked[1])
