@@ -120,6 +120,16 @@ test("a member contains another one along its forks, and two leaders contain eac
   same(true, contains(at(9, "old", "leading"), at(0, "old", "leading")))
 end)
 
+test("a member without a position joins a leader that may be empty only if it is discarded", function()
+  local function discards(position)
+    local c = with_history { a = { role = "leading", position = position, at_least = true, history = "new" },
+                             b = { role = "down" } }
+    return table.concat(E.library("clusters/losses").members_with(c, { joins = "b" }, "discard"), " ")
+  end
+  same("b", discards(0))
+  same("", discards(1))
+end)
+
 test("a crashed member that may be empty is promoted only if the lost members are discarded", function()
   local function discards(position)
     local c = with_history { a = { role = "down", position = position, at_least = true, history = "new" },

@@ -50,7 +50,7 @@ local function judge_join(c, leader, m)
   if m.role == "following" and (m.history == leader.history or not m.position) then return nil end
   if m.position and not members.contains(c, leader, m) then return "discard" end
   if members.is_exact(m) then return nil end
-  local is_suspect = members.is_empty(c, leader) or members.are_rivals(c, leader, m)
+  local is_suspect = members.was_empty(c, leader) or members.are_rivals(c, leader, m)
   return (members.answers(m) or is_suspect and not m.position) and "discard" or "possible"
 end
 
