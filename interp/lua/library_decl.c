@@ -205,8 +205,8 @@ static const struct field finding_fields[] = {
     {"severity", F_STRING, true, "fault: something does not work. warning: something works, but can soon fail", NULL, words_severity},
     {"causes", F_LIST, false, "the usual causes, for quorate doc", NULL, NULL},
     {"remedy", F_STRING, false, "what a person can do, for quorate doc", NULL, NULL},
-    {"is_cause", F_BOOL, false, "true: this fault causes others in its layer, so diagnose suggests its runbook first", NULL,
-     NULL},
+    {"is_cause", F_BOOL, false, "true: this fault causes others in its layer, so diagnose suggests its runbook or advice first",
+     NULL, NULL},
     {"needs", F_LIST, true, "the parts of the state that the finding reads", NULL, NULL},
     {"when", F_ANY, true, "function(state, now): returns a list with an entry for each cause that it finds, or nothing. `now` is a time such as "
      "2026-03-01T12:00:00Z. The keys of an entry: `what` (the problem, in one line), `evidence` (a list of texts), "

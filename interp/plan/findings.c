@@ -146,6 +146,7 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     }
     if (!f.what || (f.evidence && !val_is(f.evidence, VAL_LIST)) || !take_fixes(k, val_get(v, "fix"), d, &f.fixes))
         return false;
+    f.has_own_advice = f.advice.text != NULL;
     add(k, d, f);
     return true;
 }
@@ -274,7 +275,7 @@ const struct finding *findings_first(const struct findings *all) {
         if (f->is_accepted && findings_can_be_first(all, f) && (!first || (f->is_cause && !first->is_cause)))
             first = f;
     for (const struct finding *f = all->list; !first && f < all->list + all->n; f++)
-        if (f->fault && f->is_cause && f->advice.text && findings_can_be_first(all, f))
+        if (f->fault && f->is_cause && f->has_own_advice && findings_can_be_first(all, f))
             first = f;
     return first ? first : first_fault(all);
 }

@@ -22,6 +22,7 @@ struct finding {
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */
     struct remedy advice;     /* advice for the operator. `text` can be NULL */
+    bool has_own_advice;      /* the definition gave `advice`. Otherwise vet_findings can put a note there */
     const struct val *fixes;  /* a list of repairs, the best first; or NULL */
     /* set by vet_findings (session/vet.h) */
     const struct val *repair; /* the first repair that quorate would accept, or else the last repair; or NULL */
@@ -46,7 +47,7 @@ struct remedy finding_advice(const struct finding *f);
 /* Whether the finding is a fault in the lowest faulty layer. Without a fault, each finding can be the first. */
 bool findings_can_be_first(const struct findings *all, const struct finding *f);
 /* Returns the finding to repair first. Chooses a fault in the lowest faulty layer, and prefers faults for which a runbook applies.
- * If no runbook applies, prefers a cause that has advice, because the advice for a symptom cannot help.
+ * If no runbook applies, prefers a cause with its own advice, because the advice for a symptom cannot help.
  * If there is no fault, returns the first warning whose runbook applies. Returns NULL if no finding qualifies. */
 const struct finding *findings_first(const struct findings *all);
 

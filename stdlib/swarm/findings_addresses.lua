@@ -8,9 +8,31 @@ local findings = {}
 
 local function has_quorum(s) return swarm.has_quorum(s) and not s.split end
 
--- The workers whose machines have lost their address in the swarm: { [name] = new address }
+-- A copy of a machine has another address, although the node has not moved. swarm.clones reports it.
+local function is_copied(s, id) return (s.clones or {})[id] ~= nil end
+
+-- The workers of this swarm whose machines have lost their address in it: { [name] = new address }
 local function find_moved_workers(s)
-  return map(filter(s.engines, function(e) return e.machine and e.node_id and not e.control end), own_addresses.new_address)
+  local workers = filter(s.engines, function(e)
+    return e.machine and e.node_id and not e.control and not is_copied(s, e.node_id) and (not s.others or s.nodes[e.node_id])
+  end)
+  return map(workers, own_addresses.new_address)
+end
+
+-- The advice for a state that swarm/change-address refuses. `names`: the nodes with new addresses
+local function advise_old_addresses(s, names, managers)
+  local needed = #managers > 0 and managers or names
+  local steps = list{ "Give " .. names_text(needed) .. plural(#needed, " its old address", " their old addresses") }
+  if not has_quorum(s) then
+    steps[#steps + 1] = "Do not force a new cluster"
+  elseif #managers > 0 then
+    steps[#steps + 1] = "Until then, no machine can join through " .. plural(#managers, "this manager", "these managers")
+  end
+  if s.others then
+    steps[#steps + 1] = "To keep the new " .. plural(#names, "address", "addresses") ..
+      ", run quorate diagnose with a site file that has only the machines of the swarm of " .. swarm.leader_name(s)
+  end
+  return lib.sentences(steps)
 end
 
 findings.wrong_address = finding {
@@ -32,7 +54,7 @@ findings.wrong_address = finding {
     if not has_quorum(s) and (s.split or seen(s.quorum, "held") ~= false or not leaderless.majority(s)) then return nil end
     local addresses, is_certain = {}, has_quorum(s)
     for id, m in pairs(s.managers) do
-      local move = moves.likely(s, id)
+      local move = not is_copied(s, id) and moves.likely(s, id)
       if move then
         local _, name = lib.engine_of(s, id)
         names[#names + 1], places[#places + 1] = lib.label(m, id), moves.describe(lib.label(m, id), move)
@@ -55,17 +77,8 @@ findings.wrong_address = finding {
         " into the site file, and run quorate diagnose again. The other command attests that " ..
         plural(#lost, "this manager", "these managers") .. " can never start again with the old data"
     end
-    if #managers == 0 then
-      found.evidence[#found.evidence + 1] = "Containers there cannot reach containers on other machines"
-    elseif is_refused then
-      found.advice = "Give " .. names_text(managers) .. plural(#managers, " its old address", " their old addresses") ..
-        ". Until then, no machine can join through " .. plural(#managers, "this manager", "these managers")
-    end
-    if s.others then
-      found.advice = (found.advice and found.advice .. ". " or "") .. "To keep the new " ..
-        plural(#names, "address", "addresses") ..
-        ", run quorate diagnose with a site file that has only the machines of the swarm of " .. swarm.leader_name(s)
-    end
+    if #managers == 0 then found.evidence[#found.evidence + 1] = "Containers there cannot reach containers on other machines" end
+    if is_refused and (#managers > 0 or s.others) then found.advice = advise_old_addresses(s, names, managers) end
     if not is_certain then found.advice = lib.sentences{ moves.other_network_advice, found.advice } end
     found.evidence = #found.evidence > 0 and found.evidence or nil
     return list{ found }

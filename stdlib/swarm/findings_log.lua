@@ -108,13 +108,13 @@ m.unreadable_log = finding {
     local found = { what = text.few_names(names) .. " cannot read " .. text.plural(#names, "its", "their") ..
                       " Raft log or snapshot, and quorate found no intact manager", evidence = evidence }
     evidence[#evidence + 1], restore = backup, backup and restore
-    if restore and #silent > 0 then
-      steps[#steps + 1] = "To restore the backup of a lost machine, first set up an empty machine at its address"
-    end
+    local origin = restore and #silent > 0 and "If the machine of the backup is lost, set up an empty machine at its address"
     if restore and #fixes == 0 then
+      steps[#steps + 1] = origin and origin .. ", and run quorate diagnose again" or nil
       found.advice, found.fix = table.concat(steps, ". "), restore
     else
-      fixes[#fixes + 1] = { advice = "To restore a backup instead", runbook = "swarm/restore",
+      fixes[#fixes + 1] = { advice = origin and "You can also restore a backup. " .. origin .. ". Then" or
+                              "To restore a backup instead", runbook = "swarm/restore",
                             inputs = restore and restore.inputs or { file = "FILE" } }
       found.advice = { text = table.concat(steps, ". ") .. ".", fix = fixes }
     end

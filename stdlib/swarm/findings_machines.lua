@@ -54,8 +54,7 @@ findings.certificate = finding {
                       fix = { runbook = "swarm/renew-certificates",
                               inputs = over and not is_ready(s, name) and { expired = list{ name } } or nil } }
         if is_stranger(s, e) then
-          r[#r].advice, r[#r].fix = "This swarm cannot renew it, because " .. name .. " is not one of its nodes. " .. name ..
-            " gets a new certificate when it joins", nil
+          r[#r].advice, r[#r].fix = name .. " is not a node of this swarm. Only its own swarm can renew the certificate", nil
         end
       elseif e.answers and e.local_state ~= "inactive" and not ends then
         blind[#blind + 1] = name

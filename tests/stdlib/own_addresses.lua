@@ -107,6 +107,12 @@ test("a worker with a new address is ready, but has a fault", function()
   same("swarm/change-address", f.fix.runbook)
 end)
 
+test("beside a second swarm, only the workers of this swarm count as moved", function()
+  local function moved(s) s.engines.node4.machine, s.others = machine("10.0.0.24"), { id9 = {} } end
+  has(found("wrong_address", moved).advice, "Give node4 its old address. To keep the new address")
+  same(nil, found("wrong_address", function(s) moved(s) s.engines.node4.node_id = "id8" end))
+end)
+
 test("a second address as the source is a fault if a service uses an overlay network", function()
   local function second(s) s.engines.node2.machine = machine("10.0.0.22", "10.0.0.2") end
   local f = found("wrong_source", second)

@@ -104,4 +104,8 @@ test("in a site with two swarms, the advice is the old address, or a site file f
        "of the swarm of node1", found(function(s) only_manager(s) s.nodes.id4.state, s.others = "down", { id9 = {} } end))
 end)
 
+test("a copy of a manager has not moved", function()
+  same("", found(function(s) only_manager(s) s.nodes.id4.state, s.clones = "down", { id1 = { "node1", "node5" } } end))
+end)
+
 H.run()

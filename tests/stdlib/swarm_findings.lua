@@ -54,7 +54,7 @@ test("the swarm renews only the certificates of its own nodes", function()
   same("swarm/renew-certificates", swarm.certificate.when(state(old), now)[1].fix.runbook)
   local f = swarm.certificate.when(state(function(s) old(s) s.engines.node2.node_id = "other" end), now)[1]
   same(nil, f.fix)
-  same("This swarm cannot renew it, because node2 is not one of its nodes. node2 gets a new certificate when it joins", f.advice)
+  same("node2 is not a node of this swarm. Only its own swarm can renew the certificate", f.advice)
 end)
 
 test("certificates that quorate cannot read are named", function()
