@@ -153,6 +153,8 @@ local function run_once(w, session, runbook, node)
   for _, s in ipairs(w.servers) do -- the plan assumes that each fence succeeds
     local is_attested = attested[s.name] or runbook == "failover" and s.status == "lost"
     s.is_attested, attest[#attest + 1] = is_attested or s.is_attested, is_attested and s.name or nil
+    -- The operator attests only what is true: a stopped server stays stopped, so a late promotion cannot start it.
+    if is_attested and not servers.runs(s) then s.promotion = nil end
   end
   local options = option("attest", table.concat(attest, ",")) .. option("discard", discard)
   servers.note(w, "run" .. options)
