@@ -63,7 +63,7 @@ nothing_is_left() {
 
 # run_with_kills: runs the book under the name `first`. Kills quorate whenever it has made progress, and resumes the run.
 run_with_kills() {
-	local kills=0 words=(run "$book" --yes) next=1
+	local kills=0 words=(run "$book" --yes) next=1 stalls=0 ended=0 before
 	while :; do
 		quorate_start first "${words[@]}"
 		until quorate_ended first || journal_has "$next" 2>/dev/null; do sleep 0.01; done
@@ -71,8 +71,11 @@ run_with_kills() {
 		slay first all
 		quorate_end first
 		[[ $(status_of first) = 137 ]] && ! run_is_over || break
-		# A resume writes two records before it continues.
-		kills=$((kills + 1)) words=(resume last) next=$(($(records) + 3))
+		# A resume writes at least two records before it continues, and more if it reads a receipt. So each kill before a
+		# further step has succeeded gives the next resume one more record.
+		before=$ended ended=$(journal | jq -s 'map(select(.type == "step.ended" and .outcome == "ok")) | length')
+		stalls=$((ended > before ? 0 : stalls + 1))
+		kills=$((kills + 1)) words=(resume last) next=$(($(records) + 3 + stalls))
 		((kills < 200))
 	done
 	echo "# $kills kills" >&3
