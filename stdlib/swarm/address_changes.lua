@@ -4,6 +4,7 @@
 -- record (seen on Docker Engine 20.10.24 and 28.5.2). So each manager has to leave the swarm and join again. Until then, its old address has to work.
 
 local address, own_addresses = library "common/address", library "swarm/own_addresses"
+local leaderless, moves = library "swarm/leaderless", library "swarm/moves"
 
 local function new_item(s, name, id, old, new) return lib.node_item(s, name, id, { old = old, address = address.host(new) }) end
 
@@ -101,7 +102,7 @@ local function find_obstacle(s, changes, managers, addresses, substitute)
     end
   end
   for id, m in pairs(s.managers) do
-    local move = library "swarm/moves".certain(s, id)
+    local move = moves.certain(s, id)
     local is_changed = any(managers, function(x) return x.node_id == id end)
     if move and not is_changed and next(addresses) == nil then
       return lib.label(m, id) .. " has the address " .. move.new .. " now. Write the new addresses of the managers into the " ..
@@ -119,7 +120,9 @@ local function find_obstacle(s, changes, managers, addresses, substitute)
       return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". The other managers are too few for a " ..
         "quorum. If you cannot start it, use swarm/recover-quorum first"
     elseif not is_lost and not m.answers and m.reachability ~= "reachable" then
-      return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". Repair it first: " .. suggest("diagnose")
+      local way = (s.engines[m.name or ""] or {}).refuses and leaderless.access_advice(list{ m.name }) or
+        "Repair it first: " .. suggest("diagnose")
+      return "The manager " .. lib.label(m, id) .. " is " .. lib.last_seen(s, m) .. ". " .. way
     end
   end
   for _, x in ipairs(managers) do

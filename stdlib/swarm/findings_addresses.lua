@@ -8,13 +8,11 @@ local findings = {}
 
 local function has_quorum(s) return swarm.has_quorum(s) and not s.split end
 
--- A copy of a machine has another address, although the node has not moved. swarm.clones reports it.
-local function is_copied(s, id) return (s.clones or {})[id] ~= nil end
-
 -- The workers of this swarm whose machines have lost their address in it: { [name] = new address }
 local function find_moved_workers(s)
   local workers = filter(s.engines, function(e)
-    return e.machine and e.node_id and not e.control and not is_copied(s, e.node_id) and (not s.others or s.nodes[e.node_id])
+    return e.machine and e.node_id and not e.control and not moves.is_copied(s, e.node_id) and
+      (not s.others or s.nodes[e.node_id])
   end)
   return map(workers, own_addresses.new_address)
 end
@@ -54,7 +52,7 @@ findings.wrong_address = finding {
     if not has_quorum(s) and (s.split or seen(s.quorum, "held") ~= false or not leaderless.majority(s)) then return nil end
     local addresses, is_certain = {}, has_quorum(s)
     for id, m in pairs(s.managers) do
-      local move = not is_copied(s, id) and moves.likely(s, id)
+      local move = moves.likely(s, id)
       if move then
         local _, name = lib.engine_of(s, id)
         names[#names + 1], places[#places + 1] = lib.label(m, id), moves.describe(lib.label(m, id), move)

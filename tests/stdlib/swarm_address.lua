@@ -106,6 +106,30 @@ end)
 
 test("a copy of a manager has not moved", function()
   same("", found(function(s) only_manager(s) s.nodes.id4.state, s.clones = "down", { id1 = { "node1", "node5" } } end))
+  local s = state(function(s) s.engines.node1.address = "10.0.1.1" end)
+  same("swarm/change-address", swarm.repair_fix(s).runbook)
+  s.clones = { id1 = { "node1", "node5" } }
+  same(nil, swarm.repair_fix(s))
+  same("", swarm.obstacle_to_joining(s))
+end)
+
+test("moved managers without a quorum need their old addresses if the runbook cannot help", function()
+  same("The swarm advertises node1, node2 and node3 at wrong addresses; Give node1, node2 and node3 their old addresses. " ..
+       "Do not force a new cluster", found(function(s)
+    s.quorum.held, s.leader, s.engines.node4.site_address = false, nil, "10.0.0.2"
+    for i = 1, 3 do
+      local e = s.engines["node" .. i]
+      e.address, e.leader = e.site_address, nil
+      e.members = { id1 = "10.0.0.1:2377", id2 = "10.0.0.2:2377", id3 = "10.0.0.3:2377" }
+    end
+  end))
+end)
+
+test("a manager that refuses the login needs access, not another diagnosis", function()
+  refused("Give quorate access to the engine of node3, or switch it off", function(s)
+    s.engines.node3 = { answers = false, refuses = true, members = {}, site_address = "10.0.1.3" }
+    s.managers.id3.answers, s.managers.id3.reachability = false, "unreachable"
+  end)
 end)
 
 H.run()

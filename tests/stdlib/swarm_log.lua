@@ -84,6 +84,14 @@ test("the newest backup is the alternative", function()
   has(find(s).advice, "First copy")
 end)
 
+test("beside a cut, the empty machine belongs to the restore", function()
+  local s = state{ m1 = broken(torn), m2 = { answers = false, members = {} } }
+  s.backup_folder = { files = E.list{ { kind = "swarm", file = "/backups/a.tgz", made = 0 } } }
+  same("swarm/repair-log swarm/restore", runbooks(find(s)))
+  same(nil, find(s).advice.text:find("empty machine"))
+  has(find(s).advice.fix[2].advice, "set up an empty machine at its address")
+end)
+
 test("a damaged manager is not the last copy while another manager is intact, locked or refuses quorate", function()
   for _, other in ipairs{ { answers = true, control = true }, { answers = true, local_state = "locked" }, { refuses = true } } do
     same(nil, find(state{ m1 = broken(torn), m2 = other }))

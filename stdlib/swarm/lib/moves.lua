@@ -18,9 +18,12 @@ local function is_reached(s, id)
   return not missed and nil
 end
 
--- The engine and the advertised address of a manager that answers.
+-- A copy of a machine has another address, although the node has not moved. swarm.clones reports it.
+function lib.is_copied(s, id) return (s.clones or {})[id] ~= nil end
+
+-- The engine and the advertised address of a manager that answers, and has no copy.
 local function find_manager(s, id)
-  local m = id and s.managers[id]
+  local m = id and not lib.is_copied(s, id) and s.managers[id]
   local e, old = m and swarm_lib.engine_of(s, id), m and address.host(m.addr)
   if e and e.control and old then return e, old end
   return nil
