@@ -86,6 +86,7 @@ local function find_cut_off(s, substitute, lost)
 end
 
 local function find_obstacle(s, changes, managers, addresses, substitute)
+  if moves.clones_advice(s) then return moves.clones_advice(s) end -- a copy would replace the record of its original
   for name, new in pairs(addresses) do
     local e = s.engines[name]
     if not e or not e.answers or not e.node_id then

@@ -8,11 +8,13 @@ local findings = {}
 
 local function has_quorum(s) return swarm.has_quorum(s) and not s.split end
 
+-- A copy of a machine has another address, although the node has not moved. swarm.clones reports it.
+local function is_copied(s, id) return (s.clones or {})[id] ~= nil end
+
 -- The workers of this swarm whose machines have lost their address in it: { [name] = new address }
 local function find_moved_workers(s)
   local workers = filter(s.engines, function(e)
-    return e.machine and e.node_id and not e.control and not moves.is_copied(s, e.node_id) and
-      (not s.others or s.nodes[e.node_id])
+    return e.machine and e.node_id and not e.control and not is_copied(s, e.node_id) and (not s.others or s.nodes[e.node_id])
   end)
   return map(workers, own_addresses.new_address)
 end

@@ -1,6 +1,6 @@
 -- Functions that describe a swarm and its problems as texts for people.
 
-local address = library "common/address"
+local address, moves = library "common/address", library "swarm/moves"
 local leaderless, text = library "swarm/leaderless", library "common/text"
 local observation = {}
 
@@ -38,11 +38,7 @@ observation.describe_engine = func {
 observation.obstacle_to_forcing = func {
   summary = "obstacle_to_forcing(swarm) → the problem to repair instead of forcing a new cluster, or \"\" if a new cluster can be forced",
   call = function(s)
-    local shared_id, copies = next(s.clones or {})
-    if shared_id then
-      return text.names(copies) .. " seem to be clones, because they have the same node ID " .. shared_id ..
-        ". Switch off the copies, and leave the original on"
-    end
+    if moves.clones_advice(s) then return moves.clones_advice(s) end
     local locked = swarm.locked_engines(s)
     if #locked > 0 and not swarm.needs_unlock_key(s) then return lib.unlock_advice(locked) end
     if swarm.has_quorum(s) then return "" end

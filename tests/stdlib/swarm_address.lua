@@ -104,14 +104,29 @@ test("in a site with two swarms, the advice is the old address, or a site file f
        "of the swarm of node1", found(function(s) only_manager(s) s.nodes.id4.state, s.others = "down", { id9 = {} } end))
 end)
 
-test("a copy of a manager has not moved", function()
-  same("", found(function(s) only_manager(s) s.nodes.id4.state, s.clones = "down", { id1 = { "node1", "node5" } } end))
-  local s = state(function(s) s.engines.node1.address = "10.0.1.1" end)
-  same("swarm/change-address", swarm.repair_fix(s).runbook)
-  s.clones = { id1 = { "node1", "node5" } }
-  same(nil, swarm.repair_fix(s))
-  same("", swarm.obstacle_to_joining(s))
+-- node1 is at 10.0.1.1, and node5 has the same node ID. Either can be the original.
+local function with_copy(at)
+  return function(s)
+    local e = s.engines.node1
+    e.address = e.site_address
+    s.engines.node5 = { answers = true, local_state = "active", control = true, node_id = "id1", leader = "id1", members = {},
+                        address = at, site_address = at }
+    s.clones = { id1 = { "node1", "node5" } }
+  end
+end
+
+test("a manager has not moved if one of its copies has the advertised address", function()
+  same("", found(with_copy("10.0.0.1")))
+  same(nil, swarm.repair_fix(state(with_copy("10.0.0.1"))))
+  same("", swarm.obstacle_to_joining(state(with_copy("10.0.0.1"))))
 end)
+
+test("a copy does not hide the move of the leader", function()
+  same("No machine can join, because the swarm advertises its leader at 10.0.0.1. Give node1 this old address",
+       swarm.obstacle_to_joining(state(with_copy("10.0.1.5"))))
+end)
+
+test("no address changes while a machine has a copy", function() refused("Switch off the copies", with_copy("10.0.0.1")) end)
 
 test("moved managers without a quorum need their old addresses if the runbook cannot help", function()
   same("The swarm advertises node1, node2 and node3 at wrong addresses; Give node1, node2 and node3 their old addresses. " ..

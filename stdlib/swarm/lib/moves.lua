@@ -3,7 +3,7 @@
 -- `s` is state.swarm, and `id` is the node ID of a manager.
 
 local address, swarm_lib = library "common/address", library "swarm"
-local own_addresses = library "swarm/own_addresses"
+local own_addresses, text = library "swarm/own_addresses", library "common/text"
 local lib = {}
 
 -- Whether other nodes reach this manager at its advertised address: true, false, or nil if this is not known.
@@ -18,20 +18,17 @@ local function is_reached(s, id)
   return not missed and nil
 end
 
--- A copy of a machine has another address, although the node has not moved. swarm.clones reports it.
-function lib.is_copied(s, id) return (s.clones or {})[id] ~= nil end
-
--- The engine and the advertised address of a manager that answers, and has no copy.
-local function find_manager(s, id)
-  local m = id and not lib.is_copied(s, id) and s.managers[id]
-  local e, old = m and swarm_lib.engine_of(s, id), m and address.host(m.addr)
+-- The engine and the advertised address of a manager that answers. `name` selects one of several engines with this node ID.
+local function find_manager(s, id, name)
+  local m = id and s.managers[id]
+  local e, old = m and (s.engines[name or ""] or swarm_lib.engine_of(s, id)), m and address.host(m.addr)
   if e and e.control and old then return e, old end
   return nil
 end
 
 -- The same, but nil if the machine or the site confirms this address. An engine can also report a second address of its machine.
-local function in_doubt(s, id)
-  local e, old = find_manager(s, id)
+local function in_doubt(s, id, name)
+  local e, old = find_manager(s, id, name)
   if e and not own_addresses.has(e, old) and not address.same_host(old, e.site_address) then return e, old end
   return nil
 end
@@ -44,13 +41,22 @@ local function site_has_other_network(s)
   end)
 end
 
+-- A copy of a machine has another address, although the node has not moved. So a move counts only if `find_move` finds it on
+-- each manager with this node ID.
+local function on_each_copy(find_move, s, id)
+  for _, name in ipairs((s.clones or {})[id or ""] or {}) do
+    if find_manager(s, id, name) and not find_move(s, id, name) then return nil end
+  end
+  return find_move(s, id)
+end
+
 -- { old, new, is_certain = true } if the manager's machine lacks the address, or its engine reports another one; otherwise nil.
 -- If other nodes reach the manager, the advertised address is right all the same, for example behind NAT.
-function lib.certain(s, id)
-  local e, old = find_manager(s, id)
+local function certain(s, id, name)
+  local e, old = find_manager(s, id, name)
   local instead = e and own_addresses.has(e, old) == false and own_addresses.instead_of(e, old)
   if instead and not is_reached(s, id) then return { old = old, new = instead, is_certain = true } end
-  e, old = in_doubt(s, id)
+  e, old = in_doubt(s, id, name)
   local new = e and address.host(e.address)
   if not new or address.same_host(old, new) or id ~= s.leader and is_reached(s, id) then return nil end
   return { old = old, new = new, is_certain = true }
@@ -58,13 +64,16 @@ end
 
 -- Like `certain`, but also { old, new } if only the site has another address, and no node reaches the manager. quorate assumes
 -- that an engine can still report its old address after its machine got a new one.
-function lib.likely(s, id)
-  local move = lib.certain(s, id)
+local function likely(s, id, name)
+  local move = certain(s, id, name)
   if move then return move end
-  local e, old = in_doubt(s, id)
+  local e, old = in_doubt(s, id, name)
   local new = e and address.host(e.site_address)
   return new and is_reached(s, id) == false and not site_has_other_network(s) and { old = old, new = new } or nil
 end
+
+function lib.certain(s, id) return on_each_copy(certain, s, id) end
+function lib.likely(s, id) return on_each_copy(likely, s, id) end
 
 -- Sentences about the managers that answer only at another address, according to their URLs. The URLs can also belong to a
 -- network for administration. `names`: a list
@@ -80,6 +89,13 @@ function lib.describe_urls(s, names)
 end
 
 function lib.describe(name, move) return name .. " is at " .. move.new .. ", but the swarm advertises it at " .. move.old end
+
+-- What to do about machines with the same node ID, or nil if there are none.
+function lib.clones_advice(s)
+  local shared_id, copies = next(s.clones or {})
+  return shared_id and text.names(copies) .. " seem to be clones, because they have the same node ID " .. shared_id ..
+    ". Switch off the copies, and leave the original on"
+end
 
 -- Without a leader, a cut network looks like a move if the site lists another network.
 lib.other_network_advice = "If the machines have not moved, write the addresses that the swarm uses into the site file, and " ..
