@@ -15,6 +15,7 @@
 #   ID.stop      quorate has signalled the command. It has the list q_inner
 #   ID.1, ID.2   stdout and stderr
 #   init-TIME    a command has started in the PID namespace whose first process has this start time
+#   tee-option   tee knows --output-error, so q_keep needs no process for a second attempt
 # shellcheck disable=SC2154,SC3067 # quorate sets the variables. dash, bash, BusyBox, ksh and the BSD shells have `test -O`
 
 q_say() { printf '\036%s %s\n' "$q_id" "$*"; }
@@ -104,7 +105,11 @@ q_open() {
         for q_base in /var/tmp /tmp $q_lasting /dev/shm /run; do
             [ "$q_base" = "$q_lasting" ] || q_has_room "$q_base" "$q_least" || continue
             mkdir -m 700 "$q_base/$1" || continue
-            if echo >"$q_base/$1/tried"; then q_say folder "$q_base/$1"; return; fi
+            if echo >"$q_base/$1/tried"; then
+                tee --output-error=warn </dev/null && true >"$q_base/$1/tee-option"
+                q_say folder "$q_base/$1"
+                return
+            fi
             rm -rf "${q_base:?}/$1"
         done
     done
@@ -183,6 +188,7 @@ q_keep() {
         command -v tee >/dev/null || exec cat
         export LC_ALL=C
         set -- -a ${q_output:+"$q_output/$q_id.$1"} /dev/null
+        [ -z "$q_folder" ] || [ ! -e "$q_folder/tee-option" ] || exec tee --output-error=warn "$@"
         tee --output-error=warn "$@" || [ $? -gt 128 ] || exec tee "$@"
     } <&5 3>&- 4>&- 5<&- &
 } 5<&0

@@ -136,6 +136,7 @@ static void on_session_end(void *ud, const struct session_end *end) {
     struct shell_job *j = ud;
     const bool is_start = j->phase == PHASE_STARTING;
     const bool is_whole = j->streams[0].is_complete && j->streams[1].is_complete;
+    const bool has_read_receipt = !is_start && !end->is_cut && !end->stage; /* ssh can hide a cut after the exit status */
     j->session = NULL;
     j->was_cut |= end->is_cut;
     j->result.process.in_errno = is_start ? end->in_errno : j->result.process.in_errno;
@@ -147,7 +148,7 @@ static void on_session_end(void *ud, const struct session_end *end) {
         on_unstarted(j);
     } else if (!j->receipt.folder && !j->has_begun && !end->is_cut && !j->is_stopping) {
         job_fail(j, SHELL_START, "sh has ended before it had read the command");
-    } else if (!j->receipt.folder || (j->state && (is_whole || !(end->is_cut || end->stage)))) {
+    } else if (!j->receipt.folder || (j->state && (is_whole || has_read_receipt))) {
         job_conclude(j);
     } else if (is_start && !end->is_cut) {
         j->phase = PHASE_FOLLOWING;

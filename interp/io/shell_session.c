@@ -26,6 +26,8 @@ struct shell_session {
     struct ssh_request *request;
     struct stream streams[2];
     bool has_own_login; /* `process` is an ssh process */
+    char held[1024];    /* see on_data */
+    size_t held_len;
     bool has_sent;
     bool has_sent_early; /* the request has gone out with the command for ssh */
     bool is_dropped;    /* see session_drop */
@@ -117,15 +119,20 @@ static bool is_unread(const struct shell_session *n, const struct process_result
     return !n->has_sent && (!n->has_sent_early || (!n->end.is_cut && r->exit_status > 0 && r->exit_status < 128));
 }
 
+static void take_data(struct shell_session *n, bool is_err, const char *data, size_t len);
+
 static void on_process_end(void *ud, const struct process_result *r) {
     struct shell_session *n = ud;
+    const bool has_ssh_failed = n->has_own_login && (r->exit_status == 255 || r->signal); /* ssh(1), EXIT STATUS */
+    if (!has_ssh_failed && !r->error)
+        take_data(n, true, n->held, n->held_len);
     n->process = NULL;
     n->end.in_errno = r->in_errno;
     if (r->error)
         set_failure(n, SHELL_START, r->error);
     else if (is_unread(n, r) && !n->end.stage)
         explain_early_end(n, r);
-    else if (n->has_own_login && (r->exit_status == 255 || r->signal)) /* ssh(1), EXIT STATUS */
+    else if (has_ssh_failed)
         n->end.is_cut = true;
     finish(n);
 }
@@ -226,14 +233,40 @@ static size_t take_answer(struct shell_session *n, bool is_err, const char *data
     return 1;
 }
 
-static void on_data(void *ud, bool is_err, const char *data, size_t len) {
-    struct shell_session *n = ud;
+static void take_data(struct shell_session *n, bool is_err, const char *data, size_t len) {
     struct stream *s = &n->streams[is_err];
     for (size_t at = 0; at < len && !n->end.stage;)
         if (s->is_ready)
             at += take_answer(n, is_err, data + at, len - at);
         else
             take_early_byte(n, s, data[at++]);
+}
+
+/* Returns the length of the text without its last lines that end in CR LF. */
+static size_t length_before_crlf_lines(const char *text, size_t len) {
+    while (len >= 2 && !memcmp(text + len - 2, "\r\n", 2))
+        for (len--; len && text[len - 1] != '\n';)
+            len--;
+    return len;
+}
+
+/* An ssh process writes its own last words to the stderr of the command. They end in CR LF (log.c and quit_message in
+ * clientloop.c of OpenSSH 9.2). So such lines wait for further output, or for the exit status of ssh. */
+static void on_data(void *ud, bool is_err, const char *data, size_t len) {
+    struct shell_session *n = ud;
+    if (!n->has_own_login || !is_err) {
+        take_data(n, is_err, data, len);
+        return;
+    }
+    const size_t certain = length_before_crlf_lines(data, len);
+    if (certain || n->held_len + len > sizeof n->held) {
+        take_data(n, true, n->held, n->held_len);
+        n->held_len = 0;
+    }
+    const size_t held = len - certain < sizeof n->held ? len - certain : sizeof n->held;
+    take_data(n, true, data, len - held);
+    memcpy(n->held + n->held_len, data + len - held, held);
+    n->held_len += held;
 }
 
 /* ---- starting ---- */

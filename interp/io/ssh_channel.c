@@ -359,8 +359,11 @@ static void disconnect(struct proxy *p) {
     loop_fd_stop(p->watch);
     close(p->fd);
     p->fd = -1;
-    for (struct channel *c = p->channels; c; c = c->next)
+    for (struct channel *c = p->channels; c; c = c->next) {
+        if (!c->is_closed && !c->has_eof) /* the exit status can come before the last output */
+            c->status = -1;
         c->is_closed = c->has_sent_close = true;
+    }
 }
 
 static void receive(struct proxy *p) {

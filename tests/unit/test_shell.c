@@ -387,6 +387,49 @@ static void a_request_with_a_receipt_needs_no_mark_and_runs_once(void **state) {
     assert_true(holds(b, "[ ! -s count ]"));
 }
 
+static void ignore_note(void *ud, const char *text) {
+    (void)ud, (void)text;
+}
+
+/* Runs two changing commands on the node "n", and returns the result of the second one. */
+static struct call run_with_receipts(struct bench *b, const char *first, const char *second) {
+    struct receipt_keeper keeper = {.run = arena_printf(b->a, "%x", getpid()), .record = record_receipt,
+                                    .has_reached = has_not_reached, .note = ignore_note, .ud = b};
+    struct shell_spec spec = {.node = "n", .keeper = &keeper,
+                              .process = {.argv = WORDS("sh", "-c", first), .cwd = b->dir, .timeout_ms = 60000}};
+    assert_output(run(b, spec), "");
+    spec.process.argv = WORDS("sh", "-c", second);
+    const struct call c = run(b, spec);
+    int pending = 0;
+    receipts_remove(b->shells, keeper.run, &(struct receipt){.node = "n"}, &pending);
+    while (pending)
+        assert_true(loop_once(b->loop));
+    return c;
+}
+
+static void output_that_is_missing_after_the_exit_status_comes_from_the_receipt(void **state) {
+    struct bench *b = with_sshd(state, "ForceCommand sh $HOME/session");
+    assert_true(holds(b, "echo 'rm $HOME/armed 2>/dev/null || exec sh -c \"$SSH_ORIGINAL_COMMAND\"; "
+                         "{ sh -c \"$SSH_ORIGINAL_COMMAND\" 2>&1 >&3 | sed -u 2q >&2; } 3>&1' >session"));
+    const struct call c = run_with_receipts(b, "touch armed", "echo ran >>count; echo out; echo err >&2");
+    assert_true(holds(b, "[ ! -e armed ] && [ \"$(cat count)\" = ran ]"));
+    assert_string_equal(c.out, "out\n");
+    assert_string_equal(c.err, "err\n");
+    assert_int_equal(c.r.process.err_errno, 0);
+}
+
+static void the_last_words_of_an_own_ssh_are_no_output_of_the_command(void **state) {
+    struct bench *b = with_sshd(state, "ForceCommand echo $PPID >$HOME/server; eval \"$SSH_ORIGINAL_COMMAND\"");
+    const char *path = arena_strdup(b->a, getenv("PATH"));
+    assert_true(holds(b, "printf '#!/bin/sh\\ncase \"$*\" in *ControlMaster=yes*) exit 1 ;; esac\\nexec %s \"$@\"\\n' "
+                         "\"$(command -v ssh)\" >ssh && chmod +x ssh"));
+    setenv("PATH", arena_printf(b->a, "%s:%s", b->dir, path), 1);
+    const struct call c = run_with_receipts(b, ":", "printf 'own\\r\\n' >&2; kill -9 $(cat server); sleep 0.3; echo err >&2");
+    setenv("PATH", path, 1);
+    assert_string_equal(c.err, "own\r\nerr\n");
+    assert_int_equal(c.r.process.exit_status, 0);
+}
+
 static void a_spare_channel_does_not_take_the_only_session(void **state) {
     struct bench *b = with_sshd(state, "MaxSessions 1");
     for (int i = 0; i < 3; i++)
@@ -475,6 +518,8 @@ int main(void) {
         test(parallel_commands_can_exceed_the_sessions_of_one_login),
         test(the_next_channel_is_opened_ahead_and_starts_nothing),
         test(a_request_with_a_receipt_needs_no_mark_and_runs_once),
+        test(output_that_is_missing_after_the_exit_status_comes_from_the_receipt),
+        test(the_last_words_of_an_own_ssh_are_no_output_of_the_command),
         test(a_spare_channel_does_not_take_the_only_session),
         test(the_servers_keepalive_gets_an_answer),
         test(commands_get_the_variables_and_the_agent_of_the_configuration),
