@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # scenario.bash: functions for all tests with real engines. The functions read the state of a swarm from the engines, never from quorate.
 
-root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 lab=$root/tests/lab/lab
 : "${QUORATE:=$root/build/quorate}"
 

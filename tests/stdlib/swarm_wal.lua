@@ -1,5 +1,5 @@
 -- Tests the parser of the Raft log with random and damaged logs, and the edit of its files. SEED=N chooses other logs.
--- tests/lab/last-change.bats has the logs of real engines.
+-- tests/lab/swarm/last-change.bats has the logs of real engines.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"

@@ -1,4 +1,4 @@
-/* The lock's links on this machine, with the real script and folders of the test. tests/lab/members-lock.bats uses ssh. */
+/* The lock's links on this machine, with the real script and folders of the test. tests/lab/hosts/members-lock.bats uses ssh. */
 #include "lock/quorum_lock.h"
 #include "lock/shell_wire.h"
 

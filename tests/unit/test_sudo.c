@@ -1,4 +1,4 @@
-/* sudo's messages in the error output of a command. tests/lab/hardened.bats uses the real sudo. */
+/* sudo's messages in the error output of a command. tests/lab/hosts/hardened.bats uses the real sudo. */
 #include "io/sudo_verdict.h"
 
 #include <setjmp.h>

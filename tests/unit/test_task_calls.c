@@ -27,7 +27,7 @@ static void an_empty_table_is_sent_as_a_map_and_a_text_unchanged(void **state) {
     assert_value(lab, "\"plain\"");
 }
 
-/* The JSON files contain the `Spec` that real engines returned for a service with nearly all settings (GET /services/NAME; see tests/lab/service.jq). */
+/* The JSON files contain the `Spec` that real engines returned for a service with nearly all settings (GET /services/NAME; see tests/lab/swarm/service.jq). */
 static void a_service_is_written_without_a_change(void **state) {
     static const char *const versions[] = {"20.10.24", "26.1.5", "28.5.2"};
     struct lab *lab = *state;

@@ -1,0 +1,30 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The drills of runbooks/etcd on real servers, with TLS and client certificates.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../hosts
+load ../journey
+load ../crash
+load etcd
+
+setup_file() {
+	etcd_prepare
+	[[ -z ${WHY_NOT-} ]] || return 0
+	use_tls
+	etcd_start 3
+	[[ -z ${WHY_NOT-} ]] || return 0
+	sed -i "s|system: etcd,|& with: { backups: $QUORATE_LAB/backups },|" "$QUORATE_SITE"
+	"$lab" save
+}
+setup() { lab_need; }
+teardown_file() { lab_close; }
+teardown() { hosts_evidence; }
+
+@test "the drills of recover pass" { drill etcd/recover; }
+@test "the drills of restore pass" { drill etcd/restore; }
+@test "the drills of replace pass" { drill etcd/replace; }
+@test "the drills of isolate pass" { drill etcd/isolate; }
+@test "the drills of start pass" { drill etcd/start; }
+@test "the drills of restart pass" { drill etcd/restart; }

@@ -1,0 +1,98 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The system etcd on other installations: with a password, under another manager, and with bad backups.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../hosts
+load ../journey
+load ../crash
+load etcd
+
+setup_file() {
+	etcd_prepare
+}
+teardown_file() { lab_close; }
+teardown() { hosts_evidence; }
+
+with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
+
+@test "a cluster with a password recovers, and no argument list has the password" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	ctl node1 user add root:sesame-4711
+	ctl node1 user grant-role root root
+	ctl node1 auth enable
+	client_env=ETCDCTL_USER=root:sesame-4711
+	diagnose 1
+	says "$screen" 'needs a login'
+	echo wrong-word >"$QUORATE_LAB/password"
+	with "password: { from: 'file:$QUORATE_LAB/password' }"
+	diagnose 1
+	says "$screen" 'rejects'
+	echo sesame-4711 >"$QUORATE_LAB/password"
+	on node1 'cp /usr/bin/etcdctl /usr/bin/real-etcdctl'
+	printf '#!/bin/sh\necho "$*" >>/var/tmp/arguments; exec real-etcdctl "$@"\n' | on node1 install /dev/stdin /usr/bin/etcdctl
+	lose_data node2 node3
+	until_ 10 on node1 'curl -s localhost:2379/metrics | grep -x "etcd_server_has_leader 0"'
+	repair etcd/recover
+	repaired "$keys" node1 node2 node3
+	on node1 'grep -q "member add" /var/tmp/arguments && ! grep sesame /var/tmp/arguments'
+}
+
+@test "diagnose reports another manager, a missing disk, and a member that the site lacks" {
+	etcd_up 3
+	on node2 mkdir -p /var/lib/rancher/k3s/server/db/etcd
+	type_in 'quorate diagnose'
+	says "$screen" k3s
+	on node2 rm -r /var/lib/rancher
+	lose_data node2
+	on node2 'echo "/dev/none /var/lib/etcd ext4 defaults" >/etc/fstab'
+	diagnose 1
+	says "$screen" 'mounted'
+	sed -i '/^  node3: /d' "$QUORATE_SITE"
+	diagnose 1
+	said "$screen" | xargs -d '\n' | tr -s ' ' | grep 'more members'
+}
+
+@test "a damaged backup changes no member, and a backup can replace a working cluster" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	with "backups: $QUORATE_LAB/backups"
+	type_in 'quorate run etcd/backup'
+	exits "$screen" 0
+	type_in 'quorate check --live'
+	exits "$screen" 0
+	says "$screen" 'all are lost +etcd/restore.* ready'
+	says "$screen" 'etcd/start +ready'
+	says "$screen" 'then etcd/replace'
+	mv "$QUORATE_LAB"/backups/*.db "$QUORATE_LAB/backups/lab-etcd-$(date -ud '31 days ago' +%Y%m%dT%H%M%SZ).db"
+	type_in 'quorate check --live'
+	exits "$screen" 1
+	says "$screen" '31 days old'
+	put node1 later 5
+	head -c 20000 "$QUORATE_LAB"/backups/*.db >"$QUORATE_LAB/cut.db"
+	refused 'A member has data' 'quorate run etcd/restore'
+	local restore='quorate run etcd/restore --input overwrite=true --input max_age=40d --input node=node1 --discard node2,node3'
+	refused 'backup is damaged' "$restore --input file=$QUORATE_LAB/cut.db" 1
+	type_in "$restore"
+	exits "$screen" 0
+	repaired "$keys" node1 node2 node3
+}
+
+@test "a member without initial-advertise-peer-urls is read and replaced, and a missing backup is named" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	on node3 'sed -i /^ETCD_INITIAL_ADVERTISE/d /etc/default/etcd; systemctl restart etcd'
+	until_ 20 agree node1 node2 node3
+	diagnose 0
+	type_in 'quorate check --live'
+	says "$screen" 'has no backup'
+	says_not "$screen" 'copy needs|cannot be read'
+	lose_data node3
+	repair etcd/replace
+	repaired "$keys" node1 node2 node3
+}

@@ -1,0 +1,122 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The primary's server crashes again and again, and its disk stays readable. SEED chooses the moments, and CRASHES their number.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../hosts
+load ../journey
+load ../crash
+load ../primary
+load postgresql
+
+setup() {
+	postgresql_reset
+	sql node1 "create user shop password 'Cl1ent';
+		create table commits (id int primary key, filler text); grant all on commits to shop"
+	admit_shop
+	primary=node1
+	rm -f "$BATS_FILE_TMPDIR"/acknowledged-*
+}
+
+# The client finds the primary itself.
+client() {
+	PGPASSWORD=Cl1ent psql -XAtqw -v ON_ERROR_STOP=1 "$@" -d "host=$(address_of node1),$(address_of node2),$(address_of node3)
+		user=shop dbname=postgres target_session_attrs=read-write connect_timeout=2"
+}
+
+# write_commits NUMBER: psql prints each ID after its commit, until the server fails. Some records span pages and files.
+write_commits() {
+	seq "${1}00000" "${1}99999" | sed "s/.*/insert into commits values (&, repeat(md5('&'), & % 60)) returning id;/" |
+		client >"$BATS_FILE_TMPDIR/acknowledged-$1" 2>/dev/null || true
+}
+
+count_acknowledged() { cat "$BATS_FILE_TMPDIR"/acknowledged-* | wc -l; }
+has_acknowledged() { (($(count_acknowledged) >= $1)); }
+await_commits() { until_ 60 has_acknowledged $(($(count_acknowledged) + $1)); }
+
+# count_missing NODE...: prints the number of acknowledged commits that none of these members has.
+count_missing() {
+	local node
+	for node; do sql "$node" 'select id from commits'; done | sort -u |
+		comm -13 - <(sort "$BATS_FILE_TMPDIR"/acknowledged-*) | wc -l
+}
+
+list_replicas() { hosts | grep -vx "$primary"; }
+has_replayed() { same t sql "$1" "select pg_last_wal_replay_lsn() >= '$2'"; }
+is_idle() { same RecoveryRetrieveRetryInterval sql "$1" "select wait_event from pg_stat_activity where backend_type ~ 'start'"; }
+
+# Waits inside the server, because a login for each try would slow down the failover.
+note_first_write() {
+	sql "$1" 'do $$ begin while pg_is_in_recovery() loop perform pg_sleep(0.05); end loop; end $$'
+	until client -c 'insert into commits select min(id) - 1 from commits'; do sleep 0.1; done
+	echo "${EPOCHREALTIME/./}" >"$BATS_FILE_TMPDIR/first-write"
+}
+
+# fail_over [OPTION...]
+fail_over() {
+	local node
+	old=$primary
+	type_in "quorate run postgresql/failover $*"
+	exits "$screen" 0
+	primary=$(for node in $(list_replicas); do [[ $(role "$node") != primary ]] || echo "$node"; done)
+	for node in $(hosts | grep -vx "$old"); do until_ 30 same 0 count_missing "$node"; done
+}
+
+rejoin() {
+	type_in "quorate run postgresql/rejoin --input node=$old"
+	exits "$screen" 0
+	until_ 30 led_by "$primary"
+	until_ 30 same 0 count_missing "$old"
+}
+
+@test "no acknowledged commit is lost in crashes under load" {
+	local round writers unsent with_unsent=0 rounds=${CRASHES:-20} node
+	for ((round = 1; round <= rounds; round++)); do
+		write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}", confirm: 1s }'
+		write_commits "${round}1" 3>&- &
+		writers=($!)
+		write_commits "${round}2" 3>&- &
+		writers+=($!)
+		sleep 0.2
+		await_commits $(($(roll "start $round" 500) + 50))
+		# A network that stalls is rare on one machine. So the senders stall in three of four rounds.
+		if ((round % 4)); then
+			on "$primary" kill -STOP "$(sql "$primary" "select string_agg(pid::text, ' ') from pg_stat_replication")"
+			await_commits $(($(roll "end $round" 2000) + 20))
+		fi
+		crash "$primary"
+		wait "${writers[@]}"
+		for node in $(list_replicas); do until_ 30 is_idle "$node"; done
+		# shellcheck disable=SC2046 # names of nodes
+		unsent=$(count_missing $(list_replicas))
+		((unsent == 0)) || with_unsent=$((with_unsent + 1))
+		fail_over
+		echo "# crash $round: $(count_acknowledged) acknowledged commits, $unsent of them on no replica, none lost" >&3
+		# A reset is much cheaper than a rejoin. So only some crashes hit a primary that was promoted before.
+		if ((round % 7 == 1)); then rejoin; elif ((round < rounds)); then setup; fi
+	done
+	echo "# $rounds crashes, $with_unsent with unsent commits" >&3
+	((with_unsent >= rounds / 2))
+}
+
+# The time depends on the load of this machine, so the test only prints it. The goal is at most 5 s.
+@test "without unsent WAL, the first write follows soon after the confirmation" {
+	local round node end new start downtime
+	sed -i 's/system: postgresql,/& confirm: 10s,/' "$QUORATE_SITE"
+	for round in 1 2; do
+		client -c "insert into commits values ($round) returning id" >"$BATS_FILE_TMPDIR/acknowledged-$round"
+		end=$(sql "$primary" 'select pg_current_wal_flush_lsn()')
+		for node in $(list_replicas); do until_ 10 has_replayed "$node" "$end"; done
+		crash "$primary"
+		for node in $(list_replicas); do until_ 30 same alone role "$node"; done
+		new=$(list_replicas | head -n 1)
+		meanwhile note_first_write "$new"
+		start=${EPOCHREALTIME/./}
+		fail_over --input "new=$new"
+		until_ 10 test ! -e "$BATS_FILE_TMPDIR/meanwhile.pid"
+		downtime=$((($(<"$BATS_FILE_TMPDIR/first-write") - start) / 1000))
+		echo "# first write: $downtime ms after the command, $((downtime - 10000)) ms after the 10 s of confirm" >&3
+		((round == 2)) || rejoin
+	done
+}

@@ -1,0 +1,109 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The system runbooks/redis on real servers, while a client writes all the time.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../hosts
+load ../journey
+load ../crash
+load ../primary
+load ../writes
+load redis
+
+promote_by_hand() { cli "$1" replicaof no one; }
+demote_by_hand() { cli "$1" replicaof "$(address_of node1)" 6379; }
+delay() { cli "$1" config set replica-priority 0; }
+start_empty() { on "$1" "rm -r /var/lib/redis/*; systemctl start $unit"; }
+
+# The command reports success, but reaches the server only later.
+hang_promotion() {
+	mkdir "$QUORATE_LAB/own" && cp -r "$root/runbooks/redis" "$QUORATE_LAB/own"
+	echo 'library: [own]' >>"$QUORATE_SITE"
+	sed -i 's/id: promote$/&\n    timeout: 10s/' "$QUORATE_LAB/own/redis/failover.yaml"
+	printf '%s\n' '#!/bin/sh' 'case $* in *"replicaof no one") echo OK ;; *) exec /opt/redis-cli "$@" ;; esac' |
+		on "$1" 'mv /usr/bin/redis-cli /opt && install /dev/stdin /usr/bin/redis-cli'
+}
+release_promotion() { on "$1" mv /opt/redis-cli /usr/bin && promote_by_hand "$1"; }
+
+@test "diverged histories need a decision" { histories_diverge; }
+@test "a promotion that takes effect late gives no second primary" { promotion_is_late 1; }
+@test "an empty primary does not replace the data of the replicas" { primary_returns_empty; }
+
+@test "a replica with the priority 0 is not promoted" {
+	replica_is_delayed
+	works node3 node2
+}
+
+@test "the replica with the newest writes crashes with the primary" {
+	cli node2 config set appendonly yes appendfsync always
+	cli node2 config rewrite
+	until_ 20 eval 'cli node2 info persistence | grep aof_rewrite_in_progress:0'
+	newest_replica_crashes_too --input new=node2 --discard node3
+}
+
+@test "three primaries that refuse writes become one" {
+	local node
+	for node in $(hosts); do cli "$node" replicaof no one && cli "$node" config set min-replicas-to-write 1; done
+	kept=$(contents node3)
+	repair resolve
+	works node3
+	is_healthy
+}
+
+@test "the fence of a server that cannot save fails, and names the way out" {
+	kept=$(contents node1)
+	cli node3 config set save "'3600 1'"
+	on node3 'rm -f /var/lib/redis/dump.rdb; mkdir /var/lib/redis/dump.rdb'
+	promote_by_hand node3
+	cli node3 set unsaved 1
+	quorate_as stuck run redis/rejoin --input node=node3 --discard node3 --yes
+	exits stuck 1
+	says stuck 'systemctl kill -s KILL'
+	on node3 "systemctl kill -s KILL $unit; rmdir /var/lib/redis/dump.rdb"
+	quorate_as resumed resume last --retry --yes
+	exits resumed 0
+	works node1 node2 node3
+}
+
+@test "a second primary without persistence and SHUTDOWN is saved before its stop" {
+	kept=$(contents node1)
+	on node3 "printf '%s\n' 'save \"\"' 'rename-command SHUTDOWN \"\"' >>/etc/redis/redis.conf; systemctl restart $unit"
+	until_ 20 led_by node1
+	promote_by_hand node3
+	cli node3 set unsaved 1
+	on node3 'rm -f /var/lib/redis/dump.rdb; mkdir /var/lib/redis/dump.rdb'
+	quorate_as stuck run redis/rejoin --input node=node3 --discard node3 --yes
+	exits stuck 1
+	says stuck 'has not saved its data'
+	same 1 cli node3 get unsaved
+	on node3 rmdir /var/lib/redis/dump.rdb
+	quorate_as resumed resume last --retry --yes
+	exits resumed 0
+	on node3 'grep -rq unsaved /var/lib/redis/before-*'
+	works node1 node2 node3
+}
+
+@test "the replicas keep a copy if their primary starts with a short append-only file" {
+	cli node1 set newest 1
+	until_ 10 same 1 cli node2 get newest
+	crash node1
+	on node1 'truncate -s -5 /var/lib/redis/appendonlydir/*.incr.aof'
+	until_ 10 same 'down alone alone' roles
+	type_in 'quorate diagnose'
+	says "$screen" redis/start
+	type_in 'quorate run redis/start'
+	exits "$screen" 0
+	until_ 30 led_by node1
+	same 0 cli node2 exists newest
+	on node2 'grep -rq newest /var/lib/redis/before-*'
+}
+
+@test "a switchover that fails leaves the old primary's role in its file" {
+	cli node2 client pause 900000 write
+	cli node1 set newest 1
+	type_in 'quorate run redis/switchover --input new=node2'
+	exits "$screen" 1
+	says "$screen" 'has not taken over'
+	on node1 '! grep ^replicaof /etc/redis/redis.conf'
+}

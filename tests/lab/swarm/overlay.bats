@@ -1,0 +1,72 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154
+# All tasks can run while the overlay networks are split. quorate compares the gossip of the leader with its nodes.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+
+setup_file() {
+	lab_claim "$QUORATE"
+	[[ -z $WHY_NOT ]] || return 0
+	lab_up 3 --ssh
+	docker_on node1 network create -d overlay back
+	docker_on node1 service create -d --no-resolve-image --name web --mode global --network back --endpoint-mode dnsrr \
+		--stop-signal KILL lab/sleep
+	docker_on node1 node demote node2 node3
+}
+teardown_file() { lab_close; }
+setup() {
+	lab_need
+	rest_depends
+}
+teardown() { lab_evidence; }
+
+count_peers() { docker_on node1 network inspect -f '{{len .Peers}}' ingress; }
+finds_duplicates() { quorate_as after diagnose && says after 'same addresses' >/dev/null; }
+
+@test "the restore of a renamed copy succeeds only if the overlay networks connect all nodes" {
+	local data=$QUORATE_LAB/node1/data
+	until_ 60 same 3 count_peers
+	"$lab" stop node1
+	mv "$data/swarm" "$data/swarm.before"
+	tar -C "$data" -czf "$BATS_TEST_TMPDIR/copy.tgz" swarm.before
+	"$lab" ssh node1 systemctl start docker
+	until_ 60 docker_on node1 info
+	quorate_as restore run swarm/restore --input "file=$BATS_TEST_TMPDIR/copy.tgz" --yes \
+		--input "engine=$(docker_on node1 version -f '{{.Server.Version}}' | cut -d+ -f1)"
+	if [[ $(count_peers) = 3 ]]; then
+		exits restore 0
+	else
+		exits restore 11
+		says restore 'restart the'
+		"$lab" stop node2
+		"$lab" ssh node2 systemctl start docker
+		until_ 120 same 3 count_peers
+	fi
+}
+
+@test "diagnose names the addresses that the swarm has given out twice after a force" {
+	docker_on node1 network create -d overlay --attachable open
+	docker_on node1 service create -d --no-resolve-image --name api --network open --endpoint-mode dnsrr --stop-signal KILL \
+		--constraint node.hostname==node3 lab/sleep
+	until_ 60 docker_on node1 run -d --name proxy --network open --stop-signal KILL lab/sleep
+	quorate_as before diagnose
+	says_not before 'same addresses'
+	timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
+	until_ 60 docker_on node1 service scale -d api=5
+	until_ 200 finds_duplicates
+	says after 'in the network open: (proxy|open-endpoint) and api'
+	"$lab" stop node1
+	"$lab" ssh node1 systemctl start docker
+	until_ 90 docker_on node1 start proxy
+	until_ 150 same 3 count_peers
+	run ! finds_duplicates
+}
+
+@test "diagnose names a node whose firewall closes the port of the gossip" {
+	"$lab" ssh node3 'for p in tcp udp; do iptables -I INPUT -p $p --dport 7946 -j DROP;
+		iptables -I OUTPUT -p $p --dport 7946 -j DROP; done'
+	until_ 120 same 2 count_peers
+	quorate_as found diagnose
+	says found 'node1 has no contact with node3'
+}

@@ -1,0 +1,42 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154
+# swarm/start with Debian's own unit: socket activation, the start limit, the journal, and a data folder in /etc/default/docker.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+
+setup_file() {
+	lab_claim "$QUORATE"
+	lab_up 1 --hosts
+}
+teardown_file() { lab_close; }
+setup() { lab_need; }
+teardown() {
+	[[ -n ${BATS_TEST_COMPLETED-}$WHY_NOT ]] || on journalctl -u docker -o cat -n 20
+	quorate_evidence
+}
+
+on() { "$lab" on node1 "$@"; }
+
+@test "the only manager returns after systemd has given it up, unless its unit is masked" {
+	local address=10.99.$QUORATE_LAB_NET.1
+	cat >"$QUORATE_LAB/site.yaml" <<-END
+		site: lab
+		store: "sqlite:journal.db"
+		nodes: { node1: { engine: "ssh://root@node1/run/docker.sock", address: $address, ssh: { config: ssh_config } } }
+	END
+	on "echo 'DOCKER_OPTS=\"--data-root=/srv/engine -s vfs -b none --iptables=false --ip-forward=false\"' >>/etc/default/docker"
+	on "systemctl unmask docker.socket docker containerd && systemctl start docker && docker swarm init --advertise-addr $address"
+	on 'echo x | docker secret create kept - && systemctl mask --now docker.socket docker'
+	quorate_as masked run swarm/start --input nodes=node1 --yes
+	exits masked 4
+	says masked 'is masked'
+	on ': >/srv/engine/swarm/state.json; systemctl unmask docker.socket docker; ! systemctl start docker'
+	until_ 60 on systemctl is-failed docker.socket
+	quorate_as found diagnose
+	says found 'journalctl -u docker on node1: .*cluster'
+	says found /srv/engine/swarm/state.json
+	quorate_as run run swarm/start --yes
+	exits run 0
+	on docker secret inspect kept
+}
