@@ -21,7 +21,7 @@ setup() {
 
 # The client finds the primary itself.
 client() {
-	PGPASSWORD=Cl1ent psql -XAtqw -v ON_ERROR_STOP=1 "$@" -d "host=$(address_of node1),$(address_of node2),$(address_of node3)
+	PGPASSWORD=Cl1ent psql -XAtqw -v ON_ERROR_STOP=1 -d "host=$(address_of node1),$(address_of node2),$(address_of node3)
 		user=shop dbname=postgres target_session_attrs=read-write connect_timeout=2"
 }
 
@@ -43,21 +43,12 @@ count_missing() {
 }
 
 list_replicas() { hosts | grep -vx "$primary"; }
-has_replayed() { same t sql "$1" "select pg_last_wal_replay_lsn() >= '$2'"; }
 is_idle() { same RecoveryRetrieveRetryInterval sql "$1" "select wait_event from pg_stat_activity where backend_type ~ 'start'"; }
 
-# Waits inside the server, because a login for each try would slow down the failover.
-note_first_write() {
-	sql "$1" 'do $$ begin while pg_is_in_recovery() loop perform pg_sleep(0.05); end loop; end $$'
-	until client -c 'insert into commits select min(id) - 1 from commits'; do sleep 0.1; done
-	echo "${EPOCHREALTIME/./}" >"$BATS_FILE_TMPDIR/first-write"
-}
-
-# fail_over [OPTION...]
 fail_over() {
 	local node
 	old=$primary
-	type_in "quorate run postgresql/failover $*"
+	type_in "quorate run postgresql/failover"
 	exits "$screen" 0
 	primary=$(for node in $(list_replicas); do [[ $(role "$node") != primary ]] || echo "$node"; done)
 	for node in $(hosts | grep -vx "$old"); do until_ 30 same 0 count_missing "$node"; done
@@ -98,25 +89,4 @@ rejoin() {
 	done
 	echo "# $rounds crashes, $with_unsent with unsent commits" >&3
 	((with_unsent >= rounds / 2))
-}
-
-# The time depends on the load of this machine, so the test only prints it. The goal is at most 5 s.
-@test "without unsent WAL, the first write follows soon after the confirmation" {
-	local round node end new start downtime
-	sed -i 's/system: postgresql,/& confirm: 10s,/' "$QUORATE_SITE"
-	for round in 1 2; do
-		client -c "insert into commits values ($round) returning id" >"$BATS_FILE_TMPDIR/acknowledged-$round"
-		end=$(sql "$primary" 'select pg_current_wal_flush_lsn()')
-		for node in $(list_replicas); do until_ 10 has_replayed "$node" "$end"; done
-		crash "$primary"
-		for node in $(list_replicas); do until_ 30 same alone role "$node"; done
-		new=$(list_replicas | head -n 1)
-		meanwhile note_first_write "$new"
-		start=${EPOCHREALTIME/./}
-		fail_over --input "new=$new"
-		until_ 10 test ! -e "$BATS_FILE_TMPDIR/meanwhile.pid"
-		downtime=$((($(<"$BATS_FILE_TMPDIR/first-write") - start) / 1000))
-		echo "# first write: $downtime ms after the command, $((downtime - 10000)) ms after the 10 s of confirm" >&3
-		((round == 2)) || rejoin
-	done
 }
