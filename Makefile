@@ -21,8 +21,7 @@ PREFIX ?= /usr/local
 # Sanitizers, as in SAN=address,undefined. Each choice of compiler and sanitizers has its own output folder.
 SAN ?=
 # Folders of interp/ to compile, as in DIRS="base value".
-DIRS ?= base value lua io lock docker store task docker/ctx runbook steps plan plan/review run ui session \
-    tester ready cmd cmd/doc cmd/drill cmd/new cmd/repair cmd/resume
+DIRS ?= $(sort $(patsubst interp/%/,%,$(dir $(wildcard interp/*/*.c interp/*/*/*.c))))
 # Selects tests by a part of their names, as in T=yaml. Unit tests and the lab accept several words: T="arena buf". `make fuzz` needs the full name.
 T ?=
 
@@ -110,7 +109,7 @@ build/embedded.c: build/embedded.list interp/session/embed.awk $(EMBED)
 	$(Q){ xargs sha256sum <$< | LC_ALL=C awk -f interp/session/embed.awk; echo "_Static_assert(1, \"$$(cat $(EMBED) | sha256sum)\");"; } >$@
 
 # Each request to a node sends such a script, so it loses its comment lines and its indentation.
-build/node_script.c: interp/io/node.sh
+build/node_script.c: interp/io/shell/node.sh
 build/folders_script.c: interp/lock/folders.sh
 build/node_script.c build/folders_script.c:
 	@mkdir -p $(@D)

@@ -1,7 +1,7 @@
 #include "cmd/cmd.h"
 
 #include "base/clock.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

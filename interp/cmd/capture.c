@@ -1,9 +1,11 @@
 #include "cmd/cmd.h"
-#include "session/observe.h"
+#include "session/prepare/observe.h"
 
 #include "base/clock.h"
 #include "run/runner.h"
-#include "ui/out.h"
+#include "session/prepare/prepare.h"
+#include "session/secrets/secret.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/json.h"
 #include "value/redacted.h"

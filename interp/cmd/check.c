@@ -2,10 +2,10 @@
 
 #include "plan/review/review.h"
 #include "runbook/drill.h"
-#include "runbook/system.h"
-#include "session/syntax.h"
+#include "runbook/site/system.h"
+#include "session/checks/syntax.h"
 #include "ui/check_print.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/yaml.h"
 

@@ -1,7 +1,7 @@
 #include "cmd/cmd.h"
 
 #include "ready/ready.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -2,6 +2,7 @@
 #ifndef CMD_CMD_H
 #define CMD_CMD_H
 
+#include "session/prepare/prepare.h"
 #include "session/session.h"
 
 /* ---- runs.c ---- */

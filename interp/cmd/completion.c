@@ -1,6 +1,6 @@
 #include "cmd/cmd.h"
 
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -2,13 +2,15 @@
 
 #include "cmd/new/unlisted.h"
 #include "session/picture.h"
+#include "session/prepare/prepare.h"
+#include "session/secrets/secret.h"
 
 #include "base/clock.h"
 #include "plan/findings.h"
 #include "ui/findings_screen.h"
-#include "ui/out.h"
-#include "ui/progress.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
+#include "ui/terminal/progress.h"
 #include "value/json.h"
 #include "value/suggest.h"
 

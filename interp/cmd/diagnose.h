@@ -3,9 +3,9 @@
 #define CMD_DIAGNOSE_H
 
 #include "cmd/cmd.h"
-#include "session/observe.h"
-#include "session/unfinished.h"
-#include "session/vet.h"
+#include "session/advice/unfinished.h"
+#include "session/advice/vet.h"
+#include "session/prepare/observe.h"
 
 struct diagnosis {
     /* set by the caller. Each can be NULL */

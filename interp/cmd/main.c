@@ -2,7 +2,7 @@
 #include "session/picture.h"
 
 #include "base/redact.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <fcntl.h>
 #include <getopt.h>

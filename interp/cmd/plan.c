@@ -1,14 +1,16 @@
 #include "cmd/cmd.h"
 #include "cmd/new/unlisted.h"
-#include "session/compare.h"
+#include "session/advice/unfinished.h"
+#include "session/git/compare.h"
+#include "session/git/step_files.h"
 #include "session/picture.h"
-#include "session/step_files.h"
-#include "session/unfinished.h"
 
-#include "ui/out.h"
-#include "ui/plan_markdown.h"
-#include "ui/plan_details.h"
-#include "ui/screens.h"
+#include "session/prepare/prepare.h"
+#include "session/saved/saved.h"
+#include "ui/plan/details.h"
+#include "ui/plan/markdown.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 
 #include <string.h>

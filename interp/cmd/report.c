@@ -4,9 +4,9 @@
 #include "base/clock.h"
 #include "store/store.h"
 #include "ui/markdown.h"
-#include "ui/out.h"
-#include "ui/plan_tree.h"
-#include "ui/screens.h"
+#include "ui/plan/tree.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

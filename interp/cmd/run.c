@@ -1,14 +1,17 @@
 #include "cmd/cmd.h"
 #include "cmd/new/unlisted.h"
+#include "session/advice/unfinished.h"
 #include "session/picture.h"
-#include "session/replan.h"
 #include "session/round.h"
-#include "session/unfinished.h"
+#include "session/saved/replan.h"
 
+#include "session/locks/lock.h"
+#include "session/prepare/prepare.h"
+#include "session/saved/saved.h"
 #include "store/store.h"
-#include "ui/asker.h"
-#include "ui/out.h"
-#include "ui/plan_screen.h"
+#include "ui/plan/screen.h"
+#include "ui/run/asker.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 #include <unistd.h>

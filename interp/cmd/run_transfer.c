@@ -1,7 +1,7 @@
 #include "cmd/cmd.h"
 
 #include "store/run_transfer.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 
 #include <string.h>

@@ -3,8 +3,8 @@
 #include "base/clock.h"
 #include "session/drilled.h"
 #include "store/spool.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 #include "value/suggest.h"
 

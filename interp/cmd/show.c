@@ -2,8 +2,8 @@
 
 #include "base/clock.h"
 #include "store/store.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/suggest.h"
 
 #include <string.h>

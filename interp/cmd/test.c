@@ -2,8 +2,8 @@
 #include "tester/test.h"
 
 #include "base/sha256.h"
-#include "plan/explore.h"
-#include "ui/out.h"
+#include "plan/explore/explore.h"
+#include "ui/terminal/out.h"
 #include "value/suggest.h"
 #include "value/yaml.h"
 

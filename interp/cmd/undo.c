@@ -1,11 +1,12 @@
 #include "cmd/cmd.h"
 
-#include "run/undo_plan.h"
-#include "session/lock.h"
+#include "run/resume/undo_plan.h"
+#include "session/locks/lock.h"
 #include "session/picture.h"
-#include "ui/out.h"
-#include "ui/plan_rollback.h"
-#include "ui/screens.h"
+#include "session/prepare/prepare.h"
+#include "ui/plan/rollback.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 #include "value/suggest.h"
 

@@ -1,9 +1,9 @@
 #include "cmd/cmd.h"
-#include "session/lock.h"
-#include "session/unfinished.h"
+#include "session/advice/unfinished.h"
+#include "session/locks/lock.h"
 
 #include "store/store.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

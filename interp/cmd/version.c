@@ -3,7 +3,7 @@
 #include "io/archive.h"
 #include "io/crypto.h"
 #include "io/linkage.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <jansson.h>
 #include <lua.h>

@@ -11,7 +11,7 @@
 #define DOCKER_ENGINE_CONNECTION_H
 
 #include "docker/endpoint.h"
-#include "io/http.h"
+#include "io/http/http.h"
 
 struct connection {
     struct loop *loop;

@@ -10,8 +10,8 @@
 #define DOCKER_ENGINES_H
 
 #include "base/arena.h"
-#include "io/http.h"
-#include "io/shell.h"
+#include "io/http/http.h"
+#include "io/shell/shell.h"
 
 struct engine_spec {
     const char *name;               /* name of the node in the site */

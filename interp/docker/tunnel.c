@@ -1,6 +1,6 @@
 #include "docker/tunnel.h"
 
-#include "io/shell_script.h"
+#include "io/shell/script.h"
 
 #include <errno.h>
 #include <stdio.h>

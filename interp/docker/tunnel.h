@@ -5,8 +5,8 @@
 #ifndef DOCKER_TUNNEL_H
 #define DOCKER_TUNNEL_H
 
-#include "io/shell.h"
-#include "io/ssh_relay.h"
+#include "io/shell/shell.h"
+#include "io/ssh/relay.h"
 
 /* What a failed connection shows about an engine. */
 struct engine_signs {

@@ -8,7 +8,7 @@
 #ifndef LOCK_MEMORY_FILE_H
 #define LOCK_MEMORY_FILE_H
 
-#include "io/shell.h"
+#include "io/shell/shell.h"
 #include "value/val.h"
 
 /* Returns the entries of both maps. Of two entries for one subject and kind, the one that replaces the other wins. If neither

@@ -6,7 +6,7 @@
 #ifndef LOCK_SHELL_WIRE_H
 #define LOCK_SHELL_WIRE_H
 
-#include "io/shell.h"
+#include "io/shell/shell.h"
 #include "lock/wire.h"
 
 #define LOCK_LASTING_FOLDER "/var/lib/quorate-lock"

@@ -1,8 +1,8 @@
 #include "lua/expr.h"
 
-#include "lua/sandbox_priv.h"
-#include "lua/model_priv.h"
 #include "lua/lval.h"
+#include "lua/model/model_priv.h"
+#include "lua/sandbox/sandbox_priv.h"
 #include "lua/scan.h"
 
 #include <ctype.h>
@@ -159,7 +159,7 @@ static const char *with_calls(struct eval *v) {
     return arena_printf(v->a, "%s%s", out, e->text + from);
 }
 
-/* Returns the expression as a chunk whose argument is the guard of its comparisons (sandbox_duration.c). */
+/* Returns the expression as a chunk whose argument is the guard of its comparisons (lua/sandbox/duration.c). */
 static const char *with_guards(struct arena *a, const char *text) {
     size_t n, from = 0;
     const char *out = "local _GUARD = ... return ";

@@ -6,9 +6,9 @@
 #ifndef LUA_EXPR_H
 #define LUA_EXPR_H
 
-#include "lua/sandbox.h"
-#include "lua/library.h"
-#include "lua/model.h"
+#include "lua/library/library.h"
+#include "lua/model/model.h"
+#include "lua/sandbox/sandbox.h"
 
 struct expr_ref {
     const char **names; /* "state", "db", "quorum", "held" */

@@ -1,6 +1,6 @@
 #include "lua/lval.h"
 
-#include "lua/sandbox_priv.h"
+#include "lua/sandbox/sandbox_priv.h"
 #include "lua/size.h"
 #include "value/json.h"
 

@@ -2,7 +2,7 @@
 #include "plan/advise.h"
 
 #include "runbook/reading.h"
-#include "runbook/system.h"
+#include "runbook/site/system.h"
 #include "value/suggest.h"
 
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #ifndef PLAN_ADVISE_H
 #define PLAN_ADVISE_H
 
-#include "lua/family.h"
+#include "lua/library/family.h"
 #include "plan/fixes.h"
 
 enum advice_kind {

@@ -3,8 +3,8 @@
 #ifndef PLAN_ATTEST_H
 #define PLAN_ATTEST_H
 
-#include "lua/library.h"
-#include "runbook/site.h"
+#include "lua/library/library.h"
+#include "runbook/site/site.h"
 #include "value/val.h"
 
 extern const char attest_untried_mark[];

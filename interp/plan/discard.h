@@ -2,8 +2,8 @@
 #ifndef PLAN_DISCARD_H
 #define PLAN_DISCARD_H
 
-#include "lua/library.h"
-#include "lua/model.h"
+#include "lua/library/library.h"
+#include "lua/model/model.h"
 
 /* Calls the `discards` of an action. discarded: the list run.discarded, or NULL. *ret: {member: evidence}, which can be empty.
  * Returns false after an error, which has the code "unobserved" if a fact is missing. */

@@ -1,7 +1,7 @@
 #define _GNU_SOURCE /* qsort_r */
 #include "plan/findings.h"
 
-#include "runbook/system.h"
+#include "runbook/site/system.h"
 #include "value/suggest.h"
 
 #include <stdlib.h>

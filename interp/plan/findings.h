@@ -27,7 +27,7 @@ struct finding {
     struct remedy advice;     /* advice for the operator. `text` can be NULL */
     bool has_own_advice;      /* the definition gave `advice`. Otherwise vet_findings can put a note there */
     const struct val *fixes;  /* a list of repairs, the best first; or NULL */
-    /* set by vet_findings (session/vet.h) */
+    /* set by vet_findings (session/advice/vet.h) */
     const struct val *repair; /* the first repair that quorate would accept, or else the last repair; or NULL */
     bool is_accepted;         /* quorate has planned `repair` */
     bool has_loss;            /* this plan destroys something, or the plan is not known */

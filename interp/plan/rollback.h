@@ -1,7 +1,7 @@
 /* rollback.h: the plan of a rollback.
  *
  * A rollback runs lists of steps from several places of the runbook, one list after the other. Each list is a section of the
- * plan. run/undo_plan.c chooses the sections, and predict_rollback.c makes their lines. */
+ * plan. run/resume/undo_plan.c chooses the sections, and plan/predict/rollback.c makes their lines. */
 #ifndef PLAN_ROLLBACK_H
 #define PLAN_ROLLBACK_H
 

@@ -1,9 +1,9 @@
 #include "plan/shown.h"
 
 #include "plan/pinned.h"
-#include "plan/predict.h"
-#include "plan/reread.h"
-#include "plan/wording.h"
+#include "plan/predict/predict.h"
+#include "plan/predict/reread.h"
+#include "plan/wording/wording.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 #include "ready/outline.h"
 
 #include "runbook/reading.h"
-#include "session/vet.h"
+#include "session/advice/vet.h"
 #include "value/suggest.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
 #include "ready/ready.h"
 
-#include "session/sudo.h"
+#include "session/secrets/sudo.h"
 #include "value/suggest.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "ready/ready.h"
 
-#include "session/programs.h"
-#include "session/sudo.h"
+#include "session/checks/programs.h"
+#include "session/secrets/sudo.h"
 
 #include <string.h>
 

@@ -1,10 +1,12 @@
 #include "ready/outline.h"
 
 #include "runbook/reading.h"
-#include "runbook/system.h"
-#include "session/credentials.h"
-#include "session/syntax.h"
-#include "session/vet.h"
+#include "runbook/site/system.h"
+#include "session/advice/vet.h"
+#include "session/checks/syntax.h"
+#include "session/git/git.h"
+#include "session/prepare/prepare.h"
+#include "session/secrets/credentials.h"
 
 #include <string.h>
 

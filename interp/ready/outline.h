@@ -3,6 +3,7 @@
 #define READY_OUTLINE_H
 
 #include "ready/ready.h"
+#include "session/prepare/prepare.h"
 
 struct outline {
     struct checker *checker;

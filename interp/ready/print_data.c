@@ -1,8 +1,8 @@
 #include "ready/report.h"
 
 #include "base/clock.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "ui/xml.h"
 #include "value/json.h"
 

@@ -1,6 +1,6 @@
 #include "ready/report.h"
 
-#include "ui/para.h"
+#include "ui/terminal/para.h"
 
 #include <string.h>
 

@@ -1,9 +1,10 @@
 #include "ready/ready.h"
 
 #include "base/clock.h"
-#include "runbook/clusters.h"
-#include "runbook/system.h"
+#include "runbook/site/clusters.h"
+#include "runbook/site/system.h"
 #include "session/drilled.h"
+#include "session/secrets/secret.h"
 #include "value/file.h"
 #include "value/suggest.h"
 #include "value/yaml.h"

@@ -8,9 +8,9 @@
 
 #include "plan/findings.h"
 #include "ready/report.h"
-#include "session/observe.h"
-#include "session/requests.h"
-#include "ui/progress.h"
+#include "session/checks/requests.h"
+#include "session/prepare/observe.h"
+#include "ui/terminal/progress.h"
 
 struct checker {
     struct app *app;

@@ -3,7 +3,7 @@
 #define READY_REPORT_H
 
 #include "base/map.h"
-#include "ui/style.h"
+#include "ui/terminal/style.h"
 #include "value/val.h"
 
 /* A problem, a warning, or something that quorate could not check. */

@@ -1,12 +1,12 @@
 #include "ready/ready.h"
 
 #include "lock/shell_wire.h"
-#include "runbook/clusters.h"
-#include "session/addresses.h"
+#include "runbook/site/clusters.h"
+#include "session/advice/unfinished.h"
+#include "session/checks/addresses.h"
+#include "session/checks/syntax.h"
 #include "session/drilled.h"
-#include "session/lock.h"
-#include "session/syntax.h"
-#include "session/unfinished.h"
+#include "session/locks/lock.h"
 #include "value/file.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 #include "ready/ready.h"
 
-#include "runbook/system.h"
+#include "runbook/site/system.h"
 #include "value/suggest.h"
 
 #include <string.h>

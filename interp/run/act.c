@@ -1,8 +1,11 @@
 #include "plan/losses.h"
-#include "run/change.h"
+#include "run/ask/internal.h"
 #include "run/interrupt.h"
+#include "run/observe/change.h"
+#include "run/observe/internal.h"
 #include "run/receipts.h"
-#include "run/secret.h"
+#include "run/resume/internal.h"
+#include "run/secret/secret.h"
 #include "run/step_log.h"
 
 static void acted_handle(struct exec *x, struct pending_event *h) {

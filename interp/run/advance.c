@@ -1,4 +1,6 @@
-#include "run/secret.h"
+#include "run/secret/secret.h"
+
+#include "run/observe/internal.h"
 
 #include <string.h>
 

@@ -1,12 +1,14 @@
 #include "run/engine_internal.h"
 
-#include "run/change.h"
+#include "run/ask/internal.h"
 #include "run/contract.h"
-#include "run/edits.h"
-#include "run/secret.h"
-#include "steps/limit.h"
+#include "run/observe/change.h"
+#include "run/observe/internal.h"
+#include "run/resume/edits.h"
+#include "run/secret/secret.h"
 #include "run/vars.h"
 #include "steps/batches.h"
+#include "steps/limit.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #ifndef RUN_CONTRACT_H
 #define RUN_CONTRACT_H
 
-#include "run/run.h"
+#include "run/events/run.h"
 
 struct exec;
 struct live;

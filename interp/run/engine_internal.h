@@ -4,8 +4,8 @@
 #ifndef RUN_ENGINE_INTERNAL_H
 #define RUN_ENGINE_INTERNAL_H
 
+#include "run/events/fold.h"
 #include "run/exec.h"
-#include "run/fold.h"
 #include "steps/keys.h"
 
 struct live;
@@ -124,7 +124,7 @@ struct exec {
     const struct val *unmet; /* the false preconditions that have stopped a resumed run, or NULL */
     struct evaluator ev;     /* uses the scratch arena */
     struct map *lost;        /* for a resumed run: path → struct lost_outputs * (secret.h). NULL: no secret outputs were lost */
-    struct restoring *restoring; /* see secret_restore.c; or NULL */
+    struct restoring *restoring; /* see run/secret/restore.c; or NULL */
     size_t catching_up;      /* for a resumed run: number of runbooks that still wait for their probes */
     int64_t recorded;        /* number of records of the run, in the journal or in the spool (store/spool.h) */
     const struct event **unkept; /* after the journal has failed: events that quorate could not write to the spool, in order */
@@ -188,29 +188,6 @@ void parts_of_changes(const struct runbook *rb, const struct def *d, struct map 
 void parts_of_effects(const struct runbook *rb, const struct step *st, struct map *set); /* the parts that the step's own `effect` changes */
 void parts_all(const struct runbook *rb, struct map *set); /* all parts of the runbook */
 
-/* ---- observe.c ---- */
-
-/* Probes the parts in the set, and calls `next` after all probes have answered and the state is updated. If the set is empty, calls `next` at once.
- * home: the item that provides `inputs` for the arguments of the probes. */
-void observe(struct live *l, const struct item *home, struct map *set, live_fn *next);
-/* Parallel steps can use one runbook with different inputs, but the state has only one value for each part. This function puts
- * the item's own answers back. observe does this before it calls `next`. */
-void observe_restore(struct live *l);
-/* Like observe, but for the probes that bind_step has returned. */
-void observe_wants(struct live *l, const struct bind_want *wants, size_t n, live_fn *next);
-
-/* ---- readings.c ---- */
-
-/* These functions add parts to a set: those that an item needs before it begins, and after its attempt. */
-void readings_before(struct live *l, struct map *set);
-void readings_after(struct live *l, struct map *set);
-/* Adds all parts with a probe, and the readings that the postconditions need. */
-void parts_of_postconditions(struct exec *x, const struct runbook *rb, struct map *set);
-/* Returns the items of a reading that the step needs now, as the keys of a map. NULL: all items. */
-const struct val *readings_keys(struct live *l, const struct item *home, const struct part *part);
-/* Observes the stale parts that `if` and the list of a step need. Returns true if the step has to wait for them. */
-bool readings_refresh_fan(struct exec *x, struct fan *f);
-
 /* ---- guards.c: `setup` and `always` ---- */
 
 /* Whether the run is stopping for this step. Always steps continue until the second interrupt or the loss of the lock. f == NULL
@@ -240,18 +217,6 @@ void until_begin(struct live *l, struct act_call *call);
  * h. */
 bool until_continues(struct live *l, struct pending_event *h);
 
-/* ---- person.c: `manual` and `prompt` ---- */
-
-/* Asks the operator. Returns false if the step has its answer and can begin. */
-bool person_ask(struct live *l);
-/* Returns the message for a step that got no answer. */
-const char *person_refusal(struct live *l);
-const struct val *person_outputs(struct arena *a, const struct item *it);
-/* Returns the value of --answer for the item, or NULL. */
-const struct val *person_given_answer(const struct live *l);
-/* Returns the answer to a prompt with its type, or NULL after a note with the reason. */
-const struct val *person_convert(struct live *l, const struct val *given);
-
 /* ---- advance.c ---- */
 
 /* Begins and ends all steps that can begin or end now, until the agenda is empty. */
@@ -271,93 +236,6 @@ void slot_hold(struct live *l);
 void slot_free(struct live *l);
 /* Tries to begin the queued items, in order, while a slot is free. Items that still get no slot are queued again. */
 void queue_retry(struct exec *x);
-
-/* ---- resume.c ---- */
-
-/* Applies the recorded events and continues the steps that were running. Returns false after an error. */
-bool resume_start(struct exec *x);
-/* In a resumed run, settles an earlier action whose outcome is unknown (ITEM_ACTED). Returns false if the caller must check the state.
- * For this check, the caller uses the action's function `done`, the step's `verify`, or the condition of a wait_for. */
-bool orphan_begin(struct live *l);
-/* Ends the attempt of an item in ITEM_ACTING that has no command running and no outcome. The item can then begin again. */
-void resume_unstarted(struct live *l, const char *why);
-/* Call this after orphan_begin has returned false and the caller has checked the state. Do not call this function if the state shows that the action has
- * happened. not_done: the state shows that the action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
-void orphan_end(struct live *l, bool not_done, const char *why);
-
-/* ---- unmask.c: secrets in recorded values ---- */
-
-/* Call this after the events were applied. Puts the secrets back into the inputs of the run. All other masked secrets become unobserved values. */
-void unmask_begin(struct exec *x);
-/* Returns a recorded value with its secrets, if the new value `now` fits it. Otherwise the secrets are unobserved.
- * now can be NULL. */
-const struct val *unmask_value(struct exec *x, const struct val *was, const struct val *now);
-/* Replaces only the unobserved values in `was`, and only by secrets. Its other values can come from a state that has changed. */
-const struct val *unmask_fill(struct arena *a, const struct val *was, const struct val *now);
-/* Puts secrets back into the lists of for_each and try_each, and into the inputs of runbook steps. all_observed: all parts of the state were probed, so
- * secrets can also be put back into the `with` of steps. Returns whether inputs have changed. After a change, the caller must repeat all probes that use
- * these inputs. */
-bool unmask_given(struct exec *x, bool all_observed);
-/* These functions put the secrets back into one recorded value, if possible. unmask_inputs returns whether it has changed. */
-void unmask_list(struct exec *x, struct fan *f);
-bool unmask_inputs(struct exec *x, struct item *it);
-void unmask_with(struct exec *x, struct item *it);
-void unmask_output(struct exec *x, struct item *it, const struct step_output *output);
-/* Whether v or a value in it is unobserved, for example because it was a secret. */
-bool has_unobserved(const struct val *v);
-
-/* ---- question.c ---- */
-
-/* Asks the operator whether an action has happened. */
-void ask_fact(struct live *l, const char *text);
-/* Asks for the first attestation that the action lacks. Returns false if it lacks none. */
-bool request_attestation(struct live *l, const struct def *action, const struct val *with, const char *title);
-/* Asks whether the operator gives up the data of a member. */
-void ask_discard(struct live *l, const char *member, const char *text);
-/* Asks for the first discard that the action lacks. Returns false if it lacks none. */
-bool request_discard(struct live *l, const struct def *action, const struct val *with, const char *title);
-/* Returns why an action cannot be repeated without a further discard, or NULL. */
-const char *discard_objection(struct live *l, const struct def *action, const struct val *with);
-/* Adds the field `discards` to the data of EV_STARTED, if the action gives up data. */
-void discard_add_evidence(struct live *l, const struct def *action, const struct val *with, struct val *data);
-/* Adds `discarded` to the data of EV_RUN_STARTED or EV_RESUMED, unless the list is empty. */
-void discard_add_names(struct exec *x, struct val *data);
-/* Asks for missing attestations and approvals before an action. Returns true if the action must not begin now. In that case, quorate has asked a question, or
- * the item has ended with an error. */
-bool request_approval(struct live *l, const struct val *with, const char *title);
-/* Adds a note for each required attestation that the operator gave before the run. The note has the facts that quorate knew about the member. */
-void note_attested(struct exec *x);
-/* Records each result of warnings_collect that the run does not have yet. Each later approval repeats it. */
-void note_warnings(struct exec *x, const struct val *warnings);
-
-/* ---- refresh_state.c ---- */
-
-/* Returns the names of the parts of the state that a template reads. */
-struct map *parts_read_by(struct exec *x, const struct runbook *rb, const struct tmpl *t);
-/* Checks `if` again before an action or a command, and then begins the item. If the state that the step reads is too old, first probes the cluster. Returns
- * false if there is nothing to check. The caller must then continue with the item. */
-bool refresh_state(struct live *l);
-/* Whether a part, or one of these parts, must be observed again before a step reads it. home: as in `observe`. */
-bool part_is_stale(const struct exec *x, const struct item *home, const struct part *part);
-bool parts_are_stale(const struct exec *x, const struct item *home, const struct map *parts);
-/* Call this at the end of an attempt. All earlier observations become stale. */
-void note_possible_change(struct live *l, enum outcome outcome);
-/* Observes the parts that a step may have changed, for the last lines of the run. If it returns true, it calls finish_looked
- * later. */
-bool refresh_before_end(struct exec *x);
-
-/* ---- recheck.c ---- */
-
-/* Call this in a resumed run, after the state was observed. Stops the run if a precondition no longer holds. */
-void recheck_preconditions(struct exec *x);
-
-/* ---- plan_drift.c ---- */
-
-/* Returns a text about the difference between an action and the plan, or NULL. Ignores values that were unknown during planning. */
-const char *plan_drift(struct exec *x, const struct item *it, const struct val *with);
-/* Call this for a step that destroys data. Returns how it differs from what the plan has shown, even if the plan has only
- * assumed it; or NULL. */
-const char *shown_difference(struct exec *x, const struct item *it, const struct val *with);
 
 /* ---- begin.c ---- */
 
@@ -387,33 +265,6 @@ struct act_call *resumed_call(struct live *l);
 void attempt(struct live *l, const struct val *with);
 /* Begins the next attempt of an item in ITEM_RETRYING, if it can begin now. */
 void begin_attempt(struct live *l);
-
-/* ---- predict.c: the predicted changes of an attempt ---- */
-
-/* Predicts the changes of an attempt, just before the attempt begins. effects: the evaluated `effect` of the step (eval_effects). */
-void predict(struct live *l, const struct val *with, const struct val *effects);
-/* Like predict, but for a resumed run in which an action has succeeded and is not settled yet. The prediction starts from the state that was
- * recorded before the action began. Commands get no prediction. */
-void predict_then(struct live *l);
-/* Keeps the state before a step that changes members, for predict_broken_rule. */
-void predict_members(struct live *l);
-enum seen { SEEN_NONE, SEEN_PENDING, SEEN_SOME, SEEN_ALL };
-/* Returns how much of the predicted change the state shows. If the state does not show the whole change, this function calls the action's function `done`. The
- * result is then SEEN_NONE for false, SEEN_PENDING for "pending", and otherwise SEEN_SOME. Without `done`, one visible value is enough for SEEN_SOME. *ret_text
- * lists the differences, and is in the scratch arena. */
-enum seen predict_seen(struct live *l, const char **ret_text);
-/* Returns the name and the message of a rule that the observed change breaks, or NULL. If the operator accepted the risk of a broken rule, only adds a note
- * for that rule. */
-const char *predict_broken_rule(struct live *l, const struct prediction *p);
-
-/* ---- settle.c ---- */
-
-/* Settles an item in ITEM_ACTED. To settle an item, quorate determines an unknown outcome, checks `verify` and the prediction, and ends the item. */
-void after_act(struct live *l);
-/* Ends a group, a first_of or a runbook after its inner steps have ended. Also ends the rescue or undo steps of an item. */
-void group_over(struct live *l);
-/* Probes the parts that the step changes, and the parts that its `verify` or its wait_for condition reads. Then calls `next`. */
-void observe_step(struct live *l, live_fn *next);
 
 /* ---- wait.c ---- */
 

@@ -2,14 +2,17 @@
 
 #include "base/clock.h"
 #include "base/exits.h"
-#include "plan/explore.h"
-#include "run/change.h"
-#include "run/edits.h"
-#include "run/interrupt.h"
+#include "plan/explore/explore.h"
+#include "run/ask/internal.h"
 #include "run/contract.h"
+#include "run/events/record.h"
+#include "run/interrupt.h"
+#include "run/observe/change.h"
+#include "run/observe/internal.h"
 #include "run/receipts.h"
-#include "run/record.h"
-#include "runbook/system.h"
+#include "run/resume/edits.h"
+#include "run/resume/internal.h"
+#include "runbook/site/system.h"
 #include "steps/guard.h"
 
 #include <assert.h>

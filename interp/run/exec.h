@@ -8,9 +8,9 @@
 #define RUN_EXEC_H
 
 #include "lock/quorum_lock.h"
-#include "plan/explore.h"
+#include "plan/explore/explore.h"
 #include "plan/fixes.h"
-#include "run/run.h"
+#include "run/events/run.h"
 #include "run/runner.h"
 #include "store/store.h"
 

@@ -3,8 +3,9 @@
 #include "base/exits.h"
 #include "plan/fixes.h"
 #include "run/contract.h"
-#include "run/edits.h"
-#include "run/postconditions.h"
+#include "run/observe/internal.h"
+#include "run/observe/postconditions.h"
+#include "run/resume/edits.h"
 
 #include <string.h>
 

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
-#include "run/undo_plan.h"
+#include "run/observe/internal.h"
+#include "run/resume/undo_plan.h"
 #include "steps/guard.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 #include "run/receipts.h"
 
+#include "run/resume/internal.h"
 #include "value/redacted.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* receipts.h: the receipts of changing commands (io/receipt.h) in the journal, and how a resumed run uses them. */
+/* receipts.h: the receipts of changing commands (io/shell/receipt.h) in the journal, and how a resumed run uses them. */
 #ifndef RUN_RECEIPTS_H
 #define RUN_RECEIPTS_H
 

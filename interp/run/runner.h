@@ -2,9 +2,9 @@
 #ifndef RUN_RUNNER_H
 #define RUN_RUNNER_H
 
-#include "runbook/clusters.h"
-#include "run/event.h"
-#include "run/inject.h"
+#include "run/events/event.h"
+#include "run/simulated/inject.h"
+#include "runbook/site/clusters.h"
 #include "steps/change.h"
 #include "task/task.h"
 

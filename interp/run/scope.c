@@ -2,7 +2,8 @@
 
 #include "plan/fixes.h"
 #include "plan/warnings.h"
-#include "plan/wording.h"
+#include "plan/wording/wording.h"
+#include "run/ask/internal.h"
 
 #include <string.h>
 

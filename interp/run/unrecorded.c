@@ -1,6 +1,6 @@
 #include "run/engine_internal.h"
 
-#include "run/record.h"
+#include "run/events/record.h"
 #include "store/spool.h"
 #include "value/suggest.h"
 

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "base/clock.h"
+#include "run/resume/internal.h"
 #include "value/redacted.h"
 
 /* Repeats a command or a request until the step's `until` holds. All tries belong to one attempt, so the journal has only the

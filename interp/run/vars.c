@@ -1,5 +1,8 @@
 #include "run/vars.h"
 
+#include "run/observe/internal.h"
+#include "run/secret/unmask.h"
+
 bool vars_record(struct live *l) {
     struct exec *x = l->x;
     if (!l->item->fan->step->vars || l->item->vars)

@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "base/clock.h"
+#include "run/observe/internal.h"
 #include "runbook/reading.h"
 
 static void wait_end(struct live *l, enum outcome outcome, const char *message, const char *cause) {

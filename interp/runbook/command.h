@@ -6,7 +6,7 @@
 #ifndef RUNBOOK_COMMAND_H
 #define RUNBOOK_COMMAND_H
 
-#include "lua/library.h"
+#include "lua/library/library.h"
 
 struct step;
 

@@ -1,6 +1,6 @@
 #include "runbook/drill.h"
 
-#include "runbook/system.h"
+#include "runbook/site/system.h"
 #include "value/file.h"
 #include "value/yaml.h"
 

@@ -1,6 +1,6 @@
 #include "runbook/foreign.h"
 
-#include "runbook/step_keys.h"
+#include "runbook/step/keys.h"
 #include "value/yaml_print.h"
 
 #include <string.h>

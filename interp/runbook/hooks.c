@@ -1,6 +1,6 @@
 #include "runbook/load.h"
 
-#include "lua/rights.h"
+#include "lua/library/rights.h"
 
 #include <string.h>
 

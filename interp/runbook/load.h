@@ -63,7 +63,7 @@ struct step *step_find(const struct loading *ld, const struct step *parent, cons
 /* Reads a Lua expression. Returns NULL if v is NULL, or after an error. */
 struct expr *expression_load(struct loading *ld, const struct val *v);
 
-/* ---- step_check.c ---- */
+/* ---- runbook/step/check.c ---- */
 /* Finds the key that says what the step does, such as `uses`. is_whole: the caller has removed no invalid keys from the step.
  * Only then does the function report a missing key. */
 const struct step_key *step_find_form(struct loading *ld, const struct val *v, struct mark at, bool is_whole);
@@ -72,7 +72,7 @@ void step_check_keys(struct loading *ld, const struct val *v, const struct step 
 /* host.reboot is the only action without a short form that takes `on` and `become` from the step. */
 bool step_is_reboot(const struct step *st);
 
-/* ---- step_change.c ---- */
+/* ---- runbook/step/change.c ---- */
 /* Returns the first of the keys such as `promotes` that the step has, or NULL. */
 const struct val_pair *step_change_key(const struct val *v);
 void step_change_load(struct loading *ld, const struct val *v, struct step *st);
@@ -99,7 +99,7 @@ bool refs_bind_cluster(struct loading *ld, const struct expr *e);
 /* Returns the secret setting that the reference reads, or NULL. */
 const struct input *refs_secret_setting(const struct loading *ld, const struct expr_ref *r);
 
-/* ---- step_forms.c ---- */
+/* ---- runbook/step/forms.c ---- */
 /* Returns a step with a short form such as `http` as a step with `uses` and `with`. Returns other steps unchanged. */
 const struct val *step_expand(struct loading *ld, const struct val *v);
 /* See step.wrapped. step_wrap returns the group. */
@@ -108,13 +108,13 @@ const struct val *step_wrap(struct loading *ld, const struct val *v);
 /* Returns a list with the undo step that the step's action declares, or NULL. */
 const struct val *step_declared_undo(struct loading *ld, const struct step *st);
 
-/* ---- step_wait.c ---- */
+/* ---- runbook/step/wait.c ---- */
 /* If the step uses a wait of the library, makes it a STEP_WAIT and returns it with the keys of the wait. Otherwise returns v. */
 const struct val *step_expand_wait(struct loading *ld, const struct val *v, struct step *st);
 /* Names the file of the step's wait in each later error that can come from the text of this wait. */
 void step_blame_wait(struct loading *ld, const struct step *st, const struct diag *since);
 
-/* ---- step_command.c ---- */
+/* ---- runbook/step/command.c ---- */
 /* Reads `command`, `shell` or `script`, and `stdin`. */
 void command_load(struct loading *ld, const struct val *v, struct step *st);
 /* Reads `on`, `become`, `env` and `cwd`. Returns NULL if the map has none of them. */
@@ -133,7 +133,7 @@ bool reading_load(struct loading *ld, const struct val_pair *p, struct part *ret
 /* Checks that the readings of the runbook and of the runbooks that it uses can share one state. */
 void readings_check(struct loading *ld);
 
-/* ---- step_uses.c ---- */
+/* ---- runbook/step/uses.c ---- */
 /* Finds the action, probe or runbook in `uses`, and checks its inputs in `with`. */
 void step_uses_load(struct loading *ld, const struct val *v, struct step *st);
 /* Checks the inputs in `with` for an action or a probe. Values with ${{ … }} are not checked, because they are not known yet. at: the position

@@ -1,6 +1,6 @@
 #include "runbook/probe_schema.h"
 
-#include "lua/sandbox.h"
+#include "lua/sandbox/sandbox.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
  *   {type = "map", keys = {…}, of = …}
  *   {type = "list", of = …}
  *   {type = "string|integer|number|boolean"}
- * Each form can also have `enum = {…}` and `required = true`. All other types accept all values. The table schema_fields in lua/library_decl.c has all
+ * Each form can also have `enum = {…}` and `required = true`. All other types accept all values. The table schema_fields in lua/library/decl.c has all
  * keys of a schema. */
 #ifndef RUNBOOK_PROBE_SCHEMA_H
 #define RUNBOOK_PROBE_SCHEMA_H

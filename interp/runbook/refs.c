@@ -1,8 +1,8 @@
 #include "runbook/load.h"
 
-#include "runbook/clusters.h"
 #include "runbook/probe_schema.h"
 #include "runbook/reading.h"
+#include "runbook/site/clusters.h"
 #include "runbook/vars.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
-#include "runbook/clusters.h"
 #include "runbook/load.h"
+#include "runbook/site/clusters.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 #include "runbook/load.h"
 
 #include "base/sha256.h"
-#include "runbook/clusters.h"
 #include "runbook/drill.h"
 #include "runbook/foreign.h"
-#include "runbook/system.h"
+#include "runbook/site/clusters.h"
+#include "runbook/site/system.h"
 #include "runbook/vars.h"
 #include "value/file.h"
 #include "value/yaml.h"

@@ -3,9 +3,9 @@
 #define RUNBOOK_RUNBOOK_H
 
 #include "lua/expr.h"
-#include "lua/library.h"
+#include "lua/library/library.h"
 #include "runbook/command.h"
-#include "runbook/site.h"
+#include "runbook/site/site.h"
 
 enum step_kind { STEP_ACTION, STEP_PROBE, STEP_RUNBOOK, STEP_COMMAND, STEP_GROUP, STEP_FIRST_OF, STEP_WAIT, STEP_ASK /* manual or prompt */ };
 /* The list of its group or runbook in which a step is written: `steps` or another list of its own, `setup`, or `always`. */

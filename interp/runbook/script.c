@@ -4,9 +4,9 @@
 #include "base/map.h"
 #include "base/sha256.h"
 #include "lua/scan.h"
-#include "runbook/clusters.h"
 #include "runbook/load.h"
 #include "runbook/reading.h"
+#include "runbook/site/clusters.h"
 #include "value/file.h"
 
 #include <string.h>

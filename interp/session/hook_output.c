@@ -2,8 +2,8 @@
 
 #include "base/map.h"
 #include "base/redact.h"
-#include "lua/print.h"
-#include "ui/out.h"
+#include "lua/sandbox/print.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -2,10 +2,10 @@
 #include "session/picture.h"
 
 #include "base/clock.h"
-#include "ui/html.h"
-#include "ui/html_pages.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/html/html.h"
+#include "ui/html/pages.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/redacted.h"
 
 #include <string.h>

@@ -1,8 +1,9 @@
 #include "session/drilled.h"
 
-#include "runbook/system.h"
+#include "runbook/site/system.h"
+#include "session/secrets/secret.h"
 #include "store/store.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -1,7 +1,8 @@
 #include "session/new_repository.h"
 
 #include "session/embedded.h"
-#include "ui/out.h"
+#include "session/git/git.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/yaml_print.h"
 

@@ -2,7 +2,8 @@
 
 #include "plan/fixes.h"
 #include "plan/rollback.h"
-#include "ui/screens.h"
+#include "session/prepare/prepare.h"
+#include "ui/run/screens.h"
 #include "value/suggest.h"
 
 static const char *call_on_part(struct app *c, const struct model *state, const char *part, const char *function) {

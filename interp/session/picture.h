@@ -2,8 +2,9 @@
 #ifndef SESSION_PICTURE_H
 #define SESSION_PICTURE_H
 
+#include "session/prepare/prepare.h"
 #include "session/session.h"
-#include "ui/plan_screen.h"
+#include "ui/plan/screen.h"
 
 /* ---- prepare.c, next_command.c ---- */
 
@@ -20,7 +21,7 @@ const char *next_command(struct app *c, const struct plan *p, const char *word);
 struct picture_line picture_line_of(struct app *c, const struct model *state, const char *part);
 /* Returns the texts that the screen and the HTML page of a plan share. Does not set the pictures. */
 struct plan_words plan_words_of(struct app *c, const struct plan *p, const char *command);
-/* Appends the plan (ui/plan_screen.h). command: the next command for the user, or NULL if quorate starts the run next. */
+/* Appends the plan (ui/plan/screen.h). command: the next command for the user, or NULL if quorate starts the run next. */
 void plan_show(struct app *c, const struct prepared *p, const char *command, bool is_verbose, struct style style,
                struct buf *out);
 /* Returns the screen for a run. With -o json or -o html, the screen prints that format. Otherwise, a terminal gets a live screen unless -v is set. In all other
@@ -30,7 +31,7 @@ struct screen *screen_for(struct app *c, const struct execution *e);
 /* ---- html.c ---- */
 
 bool prints_html(const struct app *c);
-/* `describe` of a canvas (ui/html_figure.h). */
+/* `describe` of a canvas (ui/html/figure.h). */
 const struct val *html_drawing(void *app, const char *part, const struct val *value);
 void html_print_plan(struct app *c, const struct plan *p, const char *command);
 void html_print_report(struct app *c, struct event *const *events, size_t n); /* n must be at least 1 */

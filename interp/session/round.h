@@ -2,6 +2,7 @@
 #ifndef SESSION_ROUND_H
 #define SESSION_ROUND_H
 
+#include "session/prepare/prepare.h"
 #include "session/session.h"
 
 /* A look has only the first two members. */

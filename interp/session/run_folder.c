@@ -1,7 +1,7 @@
 #include "session/run_folder.h"
 
 #include "run/step_name.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 
 #include <errno.h>

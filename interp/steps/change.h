@@ -1,10 +1,10 @@
-/* change.h: the meaning of `promotes`, `demotes`, `joins`, `stops` and `fences` (runbook/clusters.h).
+/* change.h: the meaning of `promotes`, `demotes`, `joins`, `stops` and `fences` (runbook/site/clusters.h).
  *
  * Such a step begins only if no rule refuses it. Planning, exploration and runs then apply the same stages to their state. */
 #ifndef STEPS_CHANGE_H
 #define STEPS_CHANGE_H
 
-#include "runbook/clusters.h"
+#include "runbook/site/clusters.h"
 #include "steps/keys.h"
 
 enum change_stage {

@@ -1,6 +1,6 @@
 #include "steps/rules.h"
 
-#include "runbook/clusters.h"
+#include "runbook/site/clusters.h"
 
 bool outcome_is_bad(enum outcome o) {
     return o == OUT_FAILED || o == OUT_UNKNOWN || o == OUT_REFUSED;

@@ -1,6 +1,6 @@
 #include "store/etcd_net.h"
 
-#include "io/http.h"
+#include "io/http/http.h"
 #include "value/json.h"
 
 #include <assert.h>

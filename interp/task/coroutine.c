@@ -1,6 +1,6 @@
 #include "task/host.h"
 
-#include "lua/print.h"
+#include "lua/sandbox/print.h"
 
 #include <assert.h>
 #include <stdlib.h>

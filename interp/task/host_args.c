@@ -2,7 +2,7 @@
 
 #include "base/map.h"
 #include "base/redact.h"
-#include "lua/sandbox.h"
+#include "lua/sandbox/sandbox.h"
 #include "value/json.h"
 
 #include <math.h>

@@ -1,7 +1,7 @@
 #include "task/host.h"
 
 #include "base/redact.h"
-#include "lua/print.h"
+#include "lua/sandbox/print.h"
 
 /* The functions ctx.log, ctx.progress, ctx.secret and ctx.fail. */
 

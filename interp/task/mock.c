@@ -1,6 +1,6 @@
 #include "task/mock.h"
 
-#include "lua/rights.h"
+#include "lua/library/rights.h"
 #include "task/rights.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "task/rights.h"
 
-#include "lua/family.h"
-#include "lua/rights.h"
+#include "lua/library/family.h"
+#include "lua/library/rights.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

@@ -1,5 +1,5 @@
 /* rights.h: checks the permissions of hooks, which are Lua files of the site. A hook has a permission only if the runbook asks for the permission and the site
- * grants the permission. lua/rights.h lists the permissions. Shipped Lua files need no permissions.
+ * grants the permission. lua/library/rights.h lists the permissions. Shipped Lua files need no permissions.
  *
  * Each function of ctx that accesses engines, files, programs or hosts first calls a function of this file. Afterwards, the function of ctx must use
  * the checked value, and not the value from the script. */

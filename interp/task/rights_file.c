@@ -1,7 +1,7 @@
 #define _GNU_SOURCE
 #include "task/rights.h"
 
-#include "lua/rights.h"
+#include "lua/library/rights.h"
 #include "value/file.h"
 
 #include <errno.h>

@@ -9,10 +9,10 @@
 
 #include "base/map.h"
 #include "docker/engines.h"
-#include "io/http.h"
-#include "lock/quorum_lock.h"
+#include "io/http/http.h"
 #include "io/loop.h"
-#include "lua/library.h"
+#include "lock/quorum_lock.h"
+#include "lua/library/library.h"
 
 struct task_mock;
 

@@ -2,8 +2,9 @@
 #ifndef TESTER_TEST_H
 #define TESTER_TEST_H
 
+#include "run/simulated/coverage.h"
+#include "session/prepare/prepare.h"
 #include "session/session.h"
-#include "run/coverage.h"
 #include "ui/test_print.h"
 
 struct trial;

@@ -1,13 +1,14 @@
 #include "tester/test.h"
 
 #include "plan/discard.h"
+#include "plan/explore/explore.h"
 #include "plan/fixes.h"
-#include "plan/explore.h"
-#include "run/mock.h"
-#include "run/mock_probe.h"
-#include "run/mock_readings.h"
-#include "runbook/clusters.h"
+#include "run/simulated/mock.h"
+#include "run/simulated/mock_probe.h"
+#include "run/simulated/mock_readings.h"
+#include "runbook/site/clusters.h"
 #include "session/hook_output.h"
+#include "session/prepare/prepare.h"
 #include "store/none.h"
 
 #include <string.h>

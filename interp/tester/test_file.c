@@ -1,6 +1,6 @@
 #include "tester/test.h"
 
-#include "runbook/system.h"
+#include "runbook/site/system.h"
 #include "value/file.h"
 #include "value/yaml.h"
 

@@ -1,9 +1,9 @@
 #include "tester/test.h"
 
-#include "plan/explore.h"
-#include "run/old_formats.h"
+#include "plan/explore/explore.h"
+#include "run/events/old_formats.h"
 #include "run/step_name.h"
-#include "runbook/clusters.h"
+#include "runbook/site/clusters.h"
 
 #include <string.h>
 

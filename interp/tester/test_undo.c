@@ -1,7 +1,8 @@
 /* Rolls the run of a case back, like `quorate undo`. */
 #include "tester/test.h"
 
-#include "run/undo_plan.h"
+#include "run/resume/undo_plan.h"
+#include "session/prepare/prepare.h"
 
 void test_keep_event(struct trial *x, const struct event *e) {
     struct buf b = BUF_INIT;

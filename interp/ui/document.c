@@ -1,12 +1,12 @@
 #include "ui/document.h"
 
-#include "plan/document.h"
-#include "runbook/clusters.h"
+#include "plan/wording/document.h"
 #include "runbook/reading.h"
 #include "runbook/script.h"
+#include "runbook/site/clusters.h"
 #include "runbook/vars.h"
 #include "ui/markdown.h"
-#include "ui/plan_screen.h"
+#include "ui/plan/screen.h"
 
 #include <string.h>
 

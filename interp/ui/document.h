@@ -2,7 +2,7 @@
 #ifndef UI_DOCUMENT_H
 #define UI_DOCUMENT_H
 
-#include "ui/plan_tree.h"
+#include "ui/plan/tree.h"
 
 /* Also describes the runbooks, scripts and definitions that the runbook uses. */
 void document_print(struct arena *a, const struct loader *ld, const struct runbook *rb, struct buf *out);

@@ -1,8 +1,8 @@
 #include "ui/drill_print.h"
 
 #include "base/clock.h"
-#include "ui/html.h"
-#include "ui/html_figure.h"
+#include "ui/html/figure.h"
+#include "ui/html/html.h"
 #include "ui/test_print.h"
 
 #include <string.h>

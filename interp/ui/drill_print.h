@@ -2,7 +2,7 @@
 #ifndef UI_DRILL_PRINT_H
 #define UI_DRILL_PRINT_H
 
-#include "ui/style.h"
+#include "ui/terminal/style.h"
 #include "value/val.h"
 
 enum drill_moment { MOMENT_BEFORE, MOMENT_BROKEN, MOMENT_END, MOMENT_COUNT };

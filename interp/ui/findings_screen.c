@@ -1,6 +1,6 @@
 #include "ui/findings_screen.h"
 
-#include "ui/para.h"
+#include "ui/terminal/para.h"
 #include "value/suggest.h"
 
 #include <stdio.h>

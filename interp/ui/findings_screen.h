@@ -3,7 +3,7 @@
 #define UI_FINDINGS_SCREEN_H
 
 #include "plan/findings.h"
-#include "ui/plan_screen.h"
+#include "ui/plan/screen.h"
 
 /* One line about a layer. */
 struct layer_line {

@@ -2,8 +2,8 @@
 #ifndef UI_TEST_PRINT_H
 #define UI_TEST_PRINT_H
 
-#include "run/coverage.h"
-#include "ui/style.h"
+#include "run/simulated/coverage.h"
+#include "ui/terminal/style.h"
 
 struct test_result {
     const char *file, *runbook, *name;

@@ -1,4 +1,4 @@
--- Chooses the workers and services that stand for all others in the exploration of a plan (see interp/plan/sample.h).
+-- Chooses the workers and services that stand for all others in the exploration of a plan (see interp/plan/explore/sample.h).
 --
 -- The *kind* of a worker or a service has every fact that a shipped rule, event or runbook reads from it, except its names. The
 -- sample has the first and the last few of each kind, because a step can go through a list from either end. A new rule that reads

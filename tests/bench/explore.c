@@ -1,7 +1,8 @@
 /* Measures the time that `quorate plan` needs for planning and exploration, and how this time grows with replicas, steps and events. Each result is the
  * shortest processor time of at most QUORATE_ROUNDS rounds (default 5). The argument selects rows by a part of their names. */
-#include "session/session.h"
 #include "session/embedded.h"
+#include "session/prepare/prepare.h"
+#include "session/session.h"
 
 #include <stdlib.h>
 #include <string.h>

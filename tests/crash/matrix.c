@@ -7,8 +7,9 @@
 #include "tester/test.h"
 
 #include "base/clock.h"
-#include "run/compare.h"
-#include "run/record.h"
+#include "run/events/record.h"
+#include "run/observe/compare.h"
+#include "session/prepare/prepare.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

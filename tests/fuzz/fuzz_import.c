@@ -3,7 +3,7 @@
 #include "desk.h"
 
 #include "store/run_transfer.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
 
 #include <string.h>
 

@@ -3,6 +3,7 @@
 #include "desk.h"
 
 #include "base/clock.h"
+#include "session/prepare/prepare.h"
 #include "value/json.h"
 
 #include <string.h>

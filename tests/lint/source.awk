@@ -5,7 +5,7 @@ BEGIN {
     # Calls that are unsafe or have a better replacement.
     split("strcpy strcat strncpy strncat sprintf vsprintf strtok gets system popen alloca setjmp longjmp atoi atol atof", list, " ")
     for (i in list) banned[list[i]] = "is banned"
-    # Only ui/out.c may write to standard output, because that file redacts secrets.
+    # Only ui/terminal/out.c may write to standard output, because that file redacts secrets.
     split("printf vprintf puts putchar fprintf vfprintf fputs fwrite fputc putc dprintf", list, " ")
     for (i in list) speaks[list[i]] = 1
 }
@@ -66,8 +66,8 @@ FNR == 1 {
         if (before != "." && before != ">") {
             if (name in banned)
                 tell("banned", FNR, name "() " banned[name])
-            if (name in speaks && module != "ui/out.c")
-                tell("banned", FNR, name "() outside ui/out.c: " (folder == "ui" || (folder, "ui") in may ? "use out_printf or another function of ui/out.h" : "return an error instead"))
+            if (name in speaks && module != "ui/terminal/out.c")
+                tell("banned", FNR, name "() outside ui/terminal/out.c: " (folder == "ui" || (folder, "ui") in may ? "use out_printf or another function of ui/terminal/out.h" : "return an error instead"))
             # Two calls are allowed: exit(127) in a child process whose program cannot be started, and the exit in base/arena.c when memory runs out.
             if (folder != "ui" && !((folder, "ui") in may) && module != "base/arena.c" && name ~ /^_?exit$/ && rest !~ /^127\)/)
                 tell("banned", FNR, name "() below ui/")
@@ -98,7 +98,7 @@ function strip(s,    out, c, two, i, n) {
     return out
 }
 
-function include(s,    name, outside, to, i, k, n, where, ok) {
+function include(s,    name, outside, to, family, i, k, n, where, ok) {
     outside = s ~ /</
     name = s
     sub(/^[^<"]*[<"]/, "", name)
@@ -128,7 +128,9 @@ function include(s,    name, outside, to, i, k, n, where, ok) {
         return
     }
     to = layer_of(name)
-    if (!((folder, to) in may))
+    family = to
+    sub(/\/.*/, "", family)
+    if (!((folder, to) in may) && !((folder, family "/*") in may))
         tell("layers", FNR, folder "/ may not include " to "/ (\"" name "\")")
     if (module ~ /\.h$/) {
         edge[module, ++nedges[module]] = name

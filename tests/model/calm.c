@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "base/map.h"
+#include "session/prepare/prepare.h"
 #include "session/session.h"
 #include "store/none.h"
 #include "value/json.h"

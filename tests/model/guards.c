@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "base/exits.h"
+#include "session/prepare/prepare.h"
 #include "session/session.h"
 
 #include <signal.h>

@@ -1,7 +1,8 @@
 #include "world.h"
 
+#include "run/events/record.h"
+#include "session/prepare/prepare.h"
 #include "session/session.h"
-#include "run/record.h"
 #include "store/spool.h"
 
 #include <signal.h>

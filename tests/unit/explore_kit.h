@@ -4,7 +4,7 @@
 
 #include "plan_kit.h"
 
-#include "plan/explore.h"
+#include "plan/explore/explore.h"
 
 static const char world_probe[] = "return probe { summary = 'Numbers', schema = { type = 'map', keys = { x = { type = 'integer' }, y = { type = 'integer' },\n"
                                   "  z = { type = 'integer' }, word = { type = 'string' } } }, run = function() return {} end }";

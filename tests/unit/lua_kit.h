@@ -11,11 +11,11 @@
 
 #include <cmocka.h>
 
-#include "lua/sandbox.h"
 #include "lua/expr.h"
-#include "lua/library.h"
+#include "lua/library/library.h"
 #include "lua/lval.h"
-#include "lua/model.h"
+#include "lua/model/model.h"
+#include "lua/sandbox/sandbox.h"
 #include "value/json.h"
 #include "value/yaml.h"
 

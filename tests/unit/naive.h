@@ -1,4 +1,4 @@
-/* naive.h: finds all possible runs of a small plan, by simple recursion. The tests compare these runs with the result of plan/explore.c. This code has its own
+/* naive.h: finds all possible runs of a small plan, by simple recursion. The tests compare these runs with the result of plan/explore/explore.c. This code has its own
  * version of the rules for steps, and never skips a state. The plans use the state and the library of explore_kit.h. Additional definitions: the action
  * demo.join is like demo.add, but changes the membership. The event demo.drift can add 1 to x or y when z is greater than 1. */
 #ifndef TESTS_NAIVE_H

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "ui/asker.h"
+#include "ui/run/asker.h"
 
 #include <pty.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* Compares predicted with observed values. */
-#include "run/compare.h"
+#include "run/observe/compare.h"
 
-#include "lua/sandbox.h"
+#include "lua/sandbox/sandbox.h"
 #include "value/yaml.h"
 
 #include <setjmp.h>

@@ -1,7 +1,7 @@
 /* Coverage: which branches a runbook has, and which events count as a visit. */
 #include "plan_kit.h"
 
-#include "run/coverage.h"
+#include "run/simulated/coverage.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 #include "lua_kit.h"
 
 #include "cmd/doc/doc.h"
-#include "lua/sandbox_priv.h"
+#include "lua/sandbox/sandbox_priv.h"
 
 /* `quorate doc expressions` must describe exactly the functions that exist. */
 

@@ -2,6 +2,7 @@
  * runbooks, the verdict must be the same as with all choices. */
 #include "explore_kit.h"
 
+#include "session/prepare/prepare.h"
 #include "session/session.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* Tests HTTP with faulty peers: the reported error, the duration, and whether the request may have reached the peer. */
 #include "base/arena.h"
-#include "io/http.h"
+#include "io/http/http.h"
 #include "io/process.h"
 #include "skip_time.h"
 #include "wire.h"

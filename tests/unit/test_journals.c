@@ -2,11 +2,11 @@
  * uses the runbooks of the release with the current library. */
 #include "lua_kit.h"
 
-#include "runbook/clusters.h"
+#include "run/events/run.h"
 #include "runbook/load.h"
-#include "runbook/site.h"
+#include "runbook/site/clusters.h"
+#include "runbook/site/site.h"
 #include "session/session.h"
-#include "run/run.h"
 #include "store/run_transfer.h"
 #include "store/store.h"
 #include "value/file.h"

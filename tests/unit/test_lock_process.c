@@ -1,5 +1,5 @@
 /* Tests whether a lock's process is alive. Operators remove the lock of a dead process. So quorate must be certain before it reports a process as dead. */
-#include "session/lock.h"
+#include "session/locks/lock.h"
 
 #include <setjmp.h>
 #include <signal.h>

@@ -2,7 +2,7 @@
 #include "lua_kit.h"
 
 #include "cmd/new/new_site.h"
-#include "runbook/site.h"
+#include "runbook/site/site.h"
 
 #include <stdio.h>
 #include <unistd.h>

@@ -1,6 +1,7 @@
 /* The same state must always give the same plan. The order of keys in the observed state, and other random differences, must not matter. */
+#include "session/prepare/prepare.h"
 #include "session/session.h"
-#include "ui/plan_screen.h"
+#include "ui/plan/screen.h"
 #include "value/file.h"
 #include "value/json.h"
 #include "value/yaml.h"

@@ -1,5 +1,5 @@
 /* Commands over ssh and through sudo, with a real sshd. */
-#include "io/shell.h"
+#include "io/shell/shell.h"
 #include "sshd.h"
 #include "wire.h"
 

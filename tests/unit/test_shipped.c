@@ -1,8 +1,8 @@
 /* Checks of all shipped runbooks and definitions. */
 #include "lua_kit.h"
 
+#include "runbook/site/system.h"
 #include "session/embedded.h"
-#include "runbook/system.h"
 
 #include <ctype.h>
 #include <stdio.h>

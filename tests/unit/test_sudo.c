@@ -1,5 +1,5 @@
 /* sudo's messages in the error output of a command. tests/lab/hosts/hardened.bats uses the real sudo. */
-#include "io/sudo_verdict.h"
+#include "io/shell/sudo_verdict.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

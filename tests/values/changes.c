@@ -4,7 +4,7 @@
  * QUORATE_TRIALS=N tries about N changes, which SEED chooses. Without it, the program tries all. */
 #include "kit.h"
 
-#include "runbook/step_keys.h"
+#include "runbook/step/keys.h"
 #include "value/file.h"
 #include "value/yaml.h"
 #include "value/yaml_print.h"

@@ -1,6 +1,6 @@
 #include "make.h"
 
-#include "runbook/step_keys.h"
+#include "runbook/step/keys.h"
 
 #include <assert.h>
 #include <string.h>

@@ -5,7 +5,7 @@
  * default gives each key each kind of value three times. KEEP=1 keeps the folder of the last trial. */
 #include "make.h"
 
-#include "lua/sandbox.h"
+#include "lua/sandbox/sandbox.h"
 #include "runbook/command.h"
 #include "value/file.h"
 

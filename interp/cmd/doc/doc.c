@@ -1,12 +1,12 @@
 #include "cmd/doc/doc.h"
 
-#include "runbook/clusters.h"
 #include "runbook/drill.h"
-#include "runbook/site_settings.h"
-#include "runbook/system.h"
+#include "runbook/site/clusters.h"
+#include "runbook/site/settings.h"
+#include "runbook/site/system.h"
 #include "session/embedded.h"
 #include "ui/document.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/json.h"
 

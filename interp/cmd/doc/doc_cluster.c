@@ -1,6 +1,6 @@
 #include "cmd/doc/doc.h"
 
-#include "runbook/clusters.h"
+#include "runbook/site/clusters.h"
 
 /* Prints the keys of a cluster in the site, and the meaning of the keys with which a step changes its members. */
 

@@ -1,6 +1,6 @@
 #include "cmd/doc/doc.h"
 
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 /* Prints each exit status with its advice. tests/lint/exits checks that the table `advice` has every status of base/exits.h. */
 

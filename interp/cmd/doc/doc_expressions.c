@@ -1,6 +1,6 @@
 #include "cmd/doc/doc.h"
 
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 /* Describes the names and functions that expressions can use. A test checks that doc_functions is complete and that each example is true. */
 

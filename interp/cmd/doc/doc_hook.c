@@ -1,7 +1,7 @@
 #include "cmd/doc/doc.h"
 
-#include "lua/rights.h"
-#include "ui/out.h"
+#include "lua/library/rights.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -2,8 +2,8 @@
 
 #include "runbook/drill.h"
 #include "runbook/fields.h"
-#include "runbook/step_keys.h"
-#include "ui/out.h"
+#include "runbook/step/keys.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 #include "cmd/doc/doc.h"
 
 #include "session/embedded.h"
-#include "ui/out.h"
-#include "ui/style.h"
+#include "ui/terminal/out.h"
+#include "ui/terminal/style.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 #define _GNU_SOURCE /* strcasestr */
 #include "cmd/doc/doc.h"
 
-#include "plan/document.h"
+#include "plan/wording/document.h"
 #include "runbook/script.h"
-#include "runbook/system.h"
-#include "ui/out.h"
+#include "runbook/site/system.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

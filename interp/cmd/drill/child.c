@@ -3,10 +3,10 @@
 
 #include "base/clock.h"
 #include "base/redact.h"
-#include "io/sudo_verdict.h"
+#include "io/shell/sudo_verdict.h"
 #include "session/picture.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/json.h"
 

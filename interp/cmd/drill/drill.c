@@ -3,9 +3,9 @@
 #include "base/clock.h"
 #include "session/embedded.h"
 #include "session/picture.h"
-#include "ui/html.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/html/html.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
 #include "cmd/drill/drill.h"
 
 #include "run/step_name.h"
-#include "runbook/system.h"
-#include "session/observe.h"
-#include "session/syntax.h"
+#include "runbook/site/system.h"
+#include "session/checks/syntax.h"
+#include "session/prepare/observe.h"
 #include "value/file.h"
 
 #include <string.h>

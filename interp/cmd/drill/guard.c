@@ -1,9 +1,9 @@
 #include "cmd/drill/drill.h"
 
 #include "lock/shell_wire.h"
-#include "session/addresses.h"
-#include "session/unfinished.h"
-#include "ui/out.h"
+#include "session/advice/unfinished.h"
+#include "session/checks/addresses.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 #include "value/suggest.h"
 

@@ -4,9 +4,10 @@
 #include "plan/fixes.h"
 #include "run/step_name.h"
 #include "session/picture.h"
-#include "session/replan.h"
+#include "session/prepare/prepare.h"
+#include "session/saved/replan.h"
 #include "store/none.h"
-#include "ui/asker.h"
+#include "ui/run/asker.h"
 #include "value/suggest.h"
 
 #include <string.h>

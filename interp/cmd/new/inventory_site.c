@@ -1,9 +1,9 @@
 #include "cmd/new/inventory.h"
 
 #include "cmd/new/new_site.h"
-#include "session/session.h"
 #include "session/new_repository.h"
-#include "ui/out.h"
+#include "session/session.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/json.h"
 #include "value/yaml_edit.h"

@@ -1,6 +1,6 @@
 #include "cmd/new/inventory_ssh.h"
 
-#include "runbook/site_node.h"
+#include "runbook/site/node.h"
 #include "value/file.h"
 
 #include <string.h>

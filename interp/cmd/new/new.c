@@ -5,7 +5,7 @@
 #include "cmd/new/new_site.h"
 #include "runbook/drill.h"
 #include "session/embedded.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/yaml_print.h"
 

@@ -1,7 +1,7 @@
 #include "cmd/new/search.h"
 
 #include "session/new_repository.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 
 #include <string.h>

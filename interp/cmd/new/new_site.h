@@ -3,7 +3,7 @@
 #define CMD_NEW_NEW_SITE_H
 
 #include "docker/endpoint.h"
-#include "runbook/site.h"
+#include "runbook/site/site.h"
 
 enum { max_ways = 4 };
 

@@ -3,7 +3,7 @@
 #include "base/redact.h"
 #include "cmd/new/machine_facts.h"
 #include "docker/engine_choice.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 
 #include <arpa/inet.h>

@@ -1,6 +1,6 @@
 #include "cmd/new/unlisted.h"
 
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 #include "cmd/new/search.h"
 
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
 #include "value/yaml.h"
 #include "value/yaml_edit.h"

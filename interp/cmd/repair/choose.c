@@ -1,12 +1,13 @@
 #include "cmd/repair/repair.h"
 
-#include "runbook/clusters.h"
-#include "runbook/system.h"
-#include "session/credentials.h"
+#include "runbook/site/clusters.h"
+#include "runbook/site/system.h"
+#include "session/prepare/prepare.h"
+#include "session/secrets/credentials.h"
 #include "steps/rules.h"
-#include "ui/asker.h"
-#include "ui/next.h"
-#include "ui/plan_screen.h"
+#include "ui/plan/screen.h"
+#include "ui/run/asker.h"
+#include "ui/run/next.h"
 #include "value/suggest.h"
 
 #include <stdlib.h>

@@ -1,6 +1,7 @@
 #include "cmd/repair/repair.h"
 
 #include "plan/attest.h"
+#include "session/prepare/prepare.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 #include "cmd/repair/repair.h"
 
 #include "runbook/reading.h"
-#include "ui/out.h"
-#include "ui/screens.h"
+#include "ui/run/screens.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 #include "value/suggest.h"
 

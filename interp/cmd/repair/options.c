@@ -2,11 +2,13 @@
 
 #include "base/redact.h"
 #include "plan/attest.h"
-#include "runbook/clusters.h"
-#include "runbook/system.h"
-#include "session/credentials.h"
+#include "runbook/site/clusters.h"
+#include "runbook/site/system.h"
 #include "session/picture.h"
-#include "ui/next.h"
+#include "session/prepare/prepare.h"
+#include "session/saved/saved.h"
+#include "session/secrets/credentials.h"
+#include "ui/run/next.h"
 #include "value/suggest.h"
 
 #include <string.h>

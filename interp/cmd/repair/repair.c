@@ -1,8 +1,8 @@
 #include "cmd/repair/repair.h"
 
-#include "runbook/clusters.h"
+#include "runbook/site/clusters.h"
 #include "session/picture.h"
-#include "ui/next.h"
+#include "ui/run/next.h"
 #include "value/suggest.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "cmd/repair/repair.h"
 
 #include "ui/findings_screen.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 #include "value/json.h"
 #include "value/suggest.h"
 

@@ -1,8 +1,8 @@
 #include "cmd/repair/repair.h"
 
 #include "base/clock.h"
-#include "runbook/clusters.h"
-#include "ui/plan_screen.h"
+#include "runbook/site/clusters.h"
+#include "ui/plan/screen.h"
 
 #include <poll.h>
 #include <string.h>

@@ -1,10 +1,10 @@
 #define _GNU_SOURCE /* strverscmp */
 #include "cmd/resume/resume.h"
 
-#include "session/lock.h"
-#include "session/machines.h"
+#include "session/checks/machines.h"
+#include "session/locks/lock.h"
 #include "session/run_folder.h"
-#include "ui/out.h"
+#include "ui/terminal/out.h"
 
 #include <string.h>
 #include <unistd.h>

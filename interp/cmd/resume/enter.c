@@ -1,8 +1,8 @@
 #define _GNU_SOURCE /* O_PATH */
 #include "cmd/resume/resume.h"
 
+#include "session/advice/unfinished.h"
 #include "session/run_folder.h"
-#include "session/unfinished.h"
 #include "store/store.h"
 
 #include <fcntl.h>

@@ -1,16 +1,20 @@
 #define _GNU_SOURCE /* strverscmp */
 #include "cmd/resume/resume.h"
 
-#include "run/edits.h"
-#include "run/record.h"
-#include "runbook/clusters.h"
+#include "run/events/record.h"
+#include "run/resume/edits.h"
+#include "runbook/site/clusters.h"
 #include "session/drilled.h"
-#include "session/lock.h"
+#include "session/git/git.h"
+#include "session/locks/lock.h"
+#include "session/prepare/prepare.h"
 #include "session/run_folder.h"
+#include "session/saved/saved.h"
+#include "session/secrets/secret.h"
 #include "store/spool.h"
-#include "ui/out.h"
-#include "value/redacted.h"
+#include "ui/terminal/out.h"
 #include "value/file.h"
+#include "value/redacted.h"
 #include "value/suggest.h"
 
 #include <stdlib.h>

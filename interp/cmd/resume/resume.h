@@ -3,6 +3,7 @@
 #define CMD_RESUME_RESUME_H
 
 #include "cmd/cmd.h"
+#include "session/prepare/prepare.h"
 
 #define APPROVAL_MACHINES "resume.machines"
 #define APPROVAL_FOLDER "resume.folder"

@@ -1,9 +1,9 @@
 #include "plan/review/review_priv.h"
 
-#include "lua/print.h"
+#include "lua/sandbox/print.h"
 #include "lua/scan.h"
-#include "runbook/clusters.h"
 #include "runbook/reading.h"
+#include "runbook/site/clusters.h"
 #include "runbook/vars.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "plan/review/review_priv.h"
 
 #include "lua/scan.h"
-#include "runbook/system.h"
+#include "runbook/site/system.h"
 #include "value/yaml.h"
 
 #include <string.h>

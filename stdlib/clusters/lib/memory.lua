@@ -1,5 +1,5 @@
 -- The facts about a member that outlast a run: m.memory = { promotion, attested, fenced, replaced }. The interpreter stores
--- them, and gives them to later runs (interp/run/memory.h). They only restrict: a promotion needs a fence or an attestation of
+-- them, and gives them to later runs (interp/run/observe/memory.h). They only restrict: a promotion needs a fence or an attestation of
 -- its own run. A member is `replaced` if another member was promoted while it was attested or fenced.
 --
 -- Only a fact of an earlier run has `run` and `at`. An ended fact stays, with `ended`, so that the interpreter can store its end.

@@ -1,0 +1,337 @@
+#include "io/shell/script.h"
+#include "io/shell/shell_priv.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { mark_byte = 036, max_line = 400, turn_ms = 20 /* between two calls of sudo_answer */ };
+enum { verdict_ms = 30 * 1000 }; /* how long a dropped session waits for sudo's verdict on its password */
+
+struct stream {
+    bool is_ready;   /* SHELL_READY has arrived. The text before it comes from the login shell or from sudo */
+    char line[max_line + 1]; /* before SHELL_READY: the present line. Afterwards: the beginning of a line of q_say */
+    size_t len;
+    char said[max_line + 1]; /* the last line before SHELL_READY */
+};
+
+struct shell_session {
+    struct shells *shells;
+    struct shell_session *next, *prev;
+    struct arena *arena;
+    struct session_spec spec;
+    const char *line; /* the command for ssh */
+    const char *mark; /* the beginning of the lines of q_say */
+    struct process *process;
+    struct ssh_request *request;
+    struct stream streams[2];
+    bool has_own_login; /* `process` is an ssh process */
+    char held[1024];    /* see on_data */
+    size_t held_len;
+    bool has_sent;
+    bool has_sent_early; /* the request has gone out with the command for ssh */
+    bool is_dropped;    /* see session_drop */
+    struct sudo_try sudo;
+    struct session_end end;
+    uint64_t timer;
+};
+
+static void session_free(void *ud) {
+    struct shell_session *n = ud;
+    sudo_end(&n->sudo, n->arena);
+    if (n->request)
+        ssh_drop(n->request);
+    if (n->process)
+        process_drop(n->process);
+    loop_timer_stop(n->shells->loop, n->timer);
+    *(n->prev ? &n->prev->next : &n->shells->sessions) = n->next;
+    if (n->next)
+        n->next->prev = n->prev;
+    arena_free(n->arena);
+}
+
+void sessions_free(struct shells *s) {
+    while (s->sessions)
+        session_free(s->sessions);
+}
+
+static void call_later(struct shell_session *n, int64_t ms, loop_fn *fn) {
+    loop_timer_stop(n->shells->loop, n->timer);
+    n->timer = loop_timer(n->shells->loop, ms, fn, n);
+}
+
+void session_drop(struct shell_session **session) {
+    struct shell_session *n = *session;
+    *session = NULL;
+    if (n && n->sudo.is_on_trial) {
+        n->is_dropped = true;
+        call_later(n, verdict_ms, session_free);
+    } else if (n) {
+        session_free(n);
+    }
+}
+
+bool session_has_sent(const struct shell_session *n) {
+    return n->has_sent || n->has_sent_early;
+}
+
+bool session_is_logged_in(const struct shell_session *n) {
+    return n->process != NULL;
+}
+
+/* ---- the end ---- */
+
+static void finish(void *ud) {
+    struct shell_session *n = ud;
+    n->spec.way->is_reached |= n->end.stage != SHELL_CONNECT;
+    if (!n->is_dropped)
+        n->spec.on_end(n->spec.ud, &n->end);
+    session_free(n);
+}
+
+static void set_failure(struct shell_session *n, enum shell_stage stage, const char *text) {
+    n->end.stage = stage;
+    n->end.failure = (struct ssh_failure){.cause = SSH_OTHER};
+    snprintf(n->end.failure.text, sizeof n->end.failure.text, "%s", text);
+}
+
+/* The shell has ended before it was ready. */
+static void explain_early_end(struct shell_session *n, const struct process_result *r) {
+    const struct stream *s = &n->streams[*n->streams[1].said || n->streams[1].len];
+    const char *said = s->len ? arena_strndup(n->arena, s->line, s->len) : s->said, *colon = *said ? ": " : "";
+    if (n->has_own_login && r->exit_status == 255) {
+        const struct ssh_failure f = ssh_failure_of(r->err.data);
+        n->end.stage = SHELL_CONNECT;
+        n->end.failure = *f.text ? f : n->end.failure;
+    } else if (n->end.is_cut) {
+        set_failure(n, SHELL_CONNECT, "ssh: the connection was closed after the login");
+    } else if (n->spec.become) {
+        set_failure(n, SHELL_BECOME, sudo_explain(&n->sudo, n->arena, said));
+    } else {
+        set_failure(n, SHELL_START,
+                    arena_printf(n->arena, "the user's shell ended with status %d%s%s", r->exit_status, colon, said));
+    }
+}
+
+/* Without SHELL_READY, an early request has certainly not run if the login shell or sudo has failed. The shell of node.sh has no
+ * such status after a start. In all other cases, only the receipt can tell, because the mark may be lost. */
+static bool is_unread(const struct shell_session *n, const struct process_result *r) {
+    return !n->has_sent && (!n->has_sent_early || (!n->end.is_cut && r->exit_status > 0 && r->exit_status < 128));
+}
+
+static void take_data(struct shell_session *n, bool is_err, const char *data, size_t len);
+
+static void on_process_end(void *ud, const struct process_result *r) {
+    struct shell_session *n = ud;
+    const bool has_ssh_failed = n->has_own_login && (r->exit_status == 255 || r->signal); /* ssh(1), EXIT STATUS */
+    if (!has_ssh_failed && !r->error)
+        take_data(n, true, n->held, n->held_len);
+    n->process = NULL;
+    n->end.in_errno = r->in_errno;
+    if (r->error)
+        set_failure(n, SHELL_START, r->error);
+    else if (is_unread(n, r) && !n->end.stage)
+        explain_early_end(n, r);
+    else if (has_ssh_failed)
+        n->end.is_cut = true;
+    finish(n);
+}
+
+/* ---- before the shell is ready ---- */
+
+/* Only the prompt of sudo gets the password, so it never reaches a command. */
+static void answer_sudo(void *ud) {
+    struct shell_session *n = ud;
+    const char *why, *line = sudo_answer(&n->sudo, n->arena, &why);
+    if (line) {
+        process_send(n->process, line, strlen(line), false);
+    } else if (why) {
+        set_failure(n, SHELL_BECOME, why);
+        call_later(n, 0, finish);
+    } else {
+        call_later(n, turn_ms, answer_sudo);
+    }
+}
+
+static bool ends_with(const struct stream *s, const char *text) {
+    const size_t len = strlen(text);
+    return s->len >= len && !memcmp(s->line + s->len - len, text, len);
+}
+
+static void on_ready(struct shell_session *n, bool is_err) {
+    n->spec.way->is_reached = true;
+    if (n->spec.become)
+        sudo_pass(&n->sudo);
+    if (n->is_dropped) {
+        set_failure(n, SHELL_START, "the session was dropped");
+        call_later(n, 0, finish);
+        return;
+    }
+    if (n->spec.become && !is_err)
+        sudo_note_request(&n->sudo, n->spec.has_secrets);
+    if (n->has_sent)
+        return;
+    n->has_sent = true;
+    if (!n->has_sent_early)
+        process_send(n->process, n->spec.request, strlen(n->spec.request), true);
+}
+
+static void take_early_byte(struct shell_session *n, struct stream *s, char c) {
+    if (c != '\n') {
+        if (c != '\r' && s->len < max_line)
+            s->line[s->len++] = c;
+        if (n->spec.become && !n->has_sent && ends_with(s, SHELL_PROMPT)) {
+            s->len = 0;
+            answer_sudo(n);
+        }
+        return;
+    }
+    s->line[s->len] = '\0';
+    s->is_ready = !strcmp(s->line, SHELL_READY);
+    if (s->len && !(n->spec.become && sudo_take_line(&n->sudo, s->line)))
+        memcpy(s->said, s->line, s->len + 1);
+    s->len = 0;
+    if (s->is_ready)
+        on_ready(n, s == &n->streams[1]);
+}
+
+/* ---- the answer ---- */
+
+static void pass_on(struct shell_session *n, bool is_err, const char *data, size_t len) {
+    if (len && n->spec.on_data)
+        n->spec.on_data(n->spec.ud, is_err, data, len);
+}
+
+static void take_word(struct shell_session *n, bool is_err, struct stream *s) {
+    s->line[s->len] = '\0';
+    char *word = s->line + strlen(n->mark), *rest = word + strcspn(word, " ");
+    if (*rest)
+        *rest++ = '\0';
+    s->len = 0;
+    if (n->spec.on_word)
+        n->spec.on_word(n->spec.ud, is_err, word, rest);
+}
+
+/* Returns the number of bytes that it has used. A line of q_say can be incomplete if the file of the output was full. */
+static size_t take_answer(struct shell_session *n, bool is_err, const char *data, size_t len) {
+    struct stream *s = &n->streams[is_err];
+    if (!s->len && *data != mark_byte) {
+        const char *mark = memchr(data, mark_byte, len);
+        pass_on(n, is_err, data, mark ? (size_t)(mark - data) : len);
+        return mark ? (size_t)(mark - data) : len;
+    }
+    const bool is_marked = s->len >= strlen(n->mark);
+    if (is_marked ? *data == mark_byte : *data != n->mark[s->len]) {
+        pass_on(n, is_err, s->line, is_marked ? 0 : s->len);
+        s->len = 0;
+        return 0;
+    }
+    if (*data == '\n')
+        take_word(n, is_err, s);
+    else if (s->len < max_line)
+        s->line[s->len++] = *data;
+    return 1;
+}
+
+static void take_data(struct shell_session *n, bool is_err, const char *data, size_t len) {
+    struct stream *s = &n->streams[is_err];
+    for (size_t at = 0; at < len && !n->end.stage;)
+        if (s->is_ready)
+            at += take_answer(n, is_err, data + at, len - at);
+        else
+            take_early_byte(n, s, data[at++]);
+}
+
+/* Returns the length of the text without its last lines that end in CR LF. */
+static size_t length_before_crlf_lines(const char *text, size_t len) {
+    while (len >= 2 && !memcmp(text + len - 2, "\r\n", 2))
+        for (len--; len && text[len - 1] != '\n';)
+            len--;
+    return len;
+}
+
+/* An ssh process writes its own last words to the stderr of the command. They end in CR LF (log.c and quit_message in
+ * clientloop.c of OpenSSH 9.2). So such lines wait for further output, or for the exit status of ssh. */
+static void on_data(void *ud, bool is_err, const char *data, size_t len) {
+    struct shell_session *n = ud;
+    if (!n->has_own_login || !is_err) {
+        take_data(n, is_err, data, len);
+        return;
+    }
+    const size_t certain = length_before_crlf_lines(data, len);
+    if (certain || n->held_len + len > sizeof n->held) {
+        take_data(n, true, n->held, n->held_len);
+        n->held_len = 0;
+    }
+    const size_t held = len - certain < sizeof n->held ? len - certain : sizeof n->held;
+    take_data(n, true, data, len - held);
+    memcpy(n->held + n->held_len, data + len - held, held);
+    n->held_len += held;
+}
+
+/* ---- starting ---- */
+
+static struct process_spec process_of(struct shell_session *n, const char *const *argv) {
+    return (struct process_spec){.argv = argv, .in_path = n->spec.in_path, .holds_input = true, .spares_group = true,
+                                 .max_output = 64 << 10, .data = on_data, .done = on_process_end, .ud = n};
+}
+
+static bool open_streams(void *ud, int fds[3]) {
+    struct shell_session *n = ud;
+    const struct process_spec spec = process_of(n, NULL);
+    n->process = process_open_streams(n->shells->loop, &spec, fds);
+    if (fds[0] < 0)
+        n->request = NULL;
+    return fds[0] >= 0;
+}
+
+static void on_input_sent(void *ud) {
+    ((struct shell_session *)ud)->has_sent_early = true;
+}
+
+static void on_ssh_end(void *ud, const struct ssh_result *r) {
+    struct shell_session *n = ud;
+    n->request = NULL;
+    n->end.is_cut = r->failure ? r->has_lost_login : r->exit_status < 0;
+    if (!r->failure) {
+        process_set_ended(n->process, r->exit_status < 0 ? 128 + SIGTERM : r->exit_status);
+        return;
+    }
+    n->end.failure = *r->failure;
+    if (r->failure->is_recognized || n->process) {
+        n->end.stage = SHELL_CONNECT;
+        finish(n);
+        return;
+    }
+    /* The program `ssh` may be a wrapper that cannot share a connection. */
+    const struct process_spec spec = process_of(n, ssh_host_argv(n->spec.way->host, n->line, n->arena));
+    n->has_own_login = true;
+    n->process = process_start(n->shells->loop, &spec);
+}
+
+struct shell_session *session_start(struct shells *s, const struct session_spec *spec) {
+    struct arena *a = arena_new();
+    struct shell_session *n = arena_new_of(a, struct shell_session);
+    arena_wipe(a);
+    *n = (struct shell_session){.shells = s, .next = s->sessions, .arena = a, .spec = *spec};
+    if (s->sessions)
+        s->sessions->prev = n;
+    s->sessions = n;
+    n->mark = arena_printf(a, "%c%s ", mark_byte, spec->id);
+    n->spec.request = arena_strdup(a, spec->request);
+    n->spec.become = spec->become ? arena_strdup(a, spec->become) : NULL;
+    n->spec.in_path = spec->in_path ? arena_strdup(a, spec->in_path) : NULL;
+    const char **argv = spec->become ? sudo_begin(&n->sudo, a, s, spec->way, n->spec.become) : shell_script_argv(a);
+    if (!spec->way->host) {
+        argv[0] = "/bin/sh";
+        const struct process_spec process = process_of(n, argv);
+        n->process = process_start(s->loop, &process);
+        return n;
+    }
+    n->line = arena_printf(a, "%s%s", shell_line(a, argv), spec->label ? shell_line_label(a, spec->label) : "");
+    spec->way->is_used = true;
+    const struct ssh_spec request = {.command = n->line, .early_input = spec->may_send_early ? n->spec.request : NULL,
+                                     .open_streams = open_streams, .on_input_sent = on_input_sent, .done = on_ssh_end, .ud = n};
+    n->request = ssh_start(spec->way->host, &request);
+    return n;
+}

@@ -1,0 +1,227 @@
+#include "run/engine_internal.h"
+
+#include "plan/attest.h"
+#include "plan/fixes.h"
+#include "plan/losses.h"
+#include "run/ask/internal.h"
+#include "run/observe/change.h"
+
+#include <string.h>
+
+struct asking {
+    struct live *live;
+    struct question q;
+};
+
+static void answer_handle(struct exec *x, struct pending_event *h) {
+    if (h->live->item->status != ITEM_ASKED)
+        return; /* an interrupt has ended the question */
+    struct val *d = event_data(x);
+    val_map_set(x->scratch, d, "yes", val_bool(x->scratch, h->yes));
+    field_str(x, d, "how", h->text);
+    field_str(x, d, "attest", val_get_str(h->value, "attest", NULL));
+    field_str(x, d, "discard", val_get_str(h->value, "discard", NULL));
+    if (!h->yes && h->live->item->asked_after)
+        val_map_set(x->scratch, d, "no", val_bool(x->scratch, !strcmp(h->text, ANSWER_NO)));
+    h->live->looked = false; /* the state may have changed before the answer came */
+    h->live->yes_to_any = h->yes && !strcmp(h->text, ANSWER_YES);
+    record_event(x, EV_ANSWERED, h->live->item->path, 0, d);
+}
+
+static void answer(void *ud, bool yes, const char *how) {
+    struct asking *q = ud;
+    struct pending_event *h = pending_event_new(q->live->x, q->live, answer_handle);
+    h->yes = yes;
+    h->text = arena_strdup(h->arena, how);
+    const char *member = q->q.attest ? q->q.attest : q->q.discard;
+    if (member)
+        h->value = val_map_with(h->arena, val_map_new(h->arena), q->q.attest ? "attest" : "discard", val_str(h->arena, member));
+    add_pending(q->live->x, h);
+}
+
+static void ask_go(struct live *l, void *arg) {
+    struct asking *q = arg;
+    l->x->spec->asker->ask(l->x->spec->asker, &q->q, answer, q);
+}
+
+/* Returns the members that need the same kind of attestation as this member. One kind attests that nothing needs the member's old data. The other kind
+ * attests that the member cannot come back. */
+static const struct val *asked_alike(struct arena *a, const struct val *with, const struct val *missing, const char *member) {
+    struct val *alike = val_map_new(a);
+    for (size_t i = 0; i < val_len(missing); i++)
+        if (attest_is_used(with, missing->map.pairs[i].key) == attest_is_used(with, member))
+            val_map_set(a, alike, missing->map.pairs[i].key, missing->map.pairs[i].val);
+    return alike;
+}
+
+/* d: the data of the event, to which this function adds the question. */
+static void ask(struct live *l, struct val *d, const char *text, const struct val *with, const struct val *missing, const char *word, bool fact) {
+    struct exec *x = l->x;
+    const struct site *site = x->spec->ld->site;
+    const char *attest = val_len(missing) ? missing->map.pairs[0].key : NULL;
+    const struct val *alike = attest ? asked_alike(x->scratch, with, missing, attest) : NULL;
+    struct asking *q = arena_new_of(x->arena, struct asking);
+    *q = (struct asking){.live = l, .q = {.path = l->item->path, .text = arena_strdup(x->arena, text),
+                                          .attest = attest ? arena_strdup(x->arena, attest) : NULL,
+                                          .missing = attest ? attest_names(x->arena, site, alike) : NULL,
+                                          .disk = attest && attest_is_used(with, attest),
+                                          .again = attest ? attest_second_question(x->arena, site, attest) : NULL, .word = word, .fact = fact,
+                                          .action = fact, .repeats = fact && !left_behind(x, l->item->fan),
+                                          .changed = l->item->approval && !is_recorded_as(with, l->item->approval)}};
+    /* --approve answers only if an earlier question has shown this difference */
+    q->q.differs = val_get(d, "differs") != NULL;
+    if (q->q.differs && !(l->item->question && is_recorded_as(val_str(x->scratch, text), val_str(x->scratch, l->item->question))))
+        q->q.changed = true;
+    if (!attest && !fact)
+        val_map_set(x->scratch, d, "with", with ? with : val_null());
+    field_str(x, d, "question", text);
+    field_str(x, d, "attest", attest);
+    if (attest)
+        val_map_set(x->scratch, d, "members", attest_texts(x->scratch, site, alike));
+    if (q->q.disk)
+        val_map_set(x->scratch, d, "disk", val_bool(x->scratch, true));
+    field_str(x, d, "word", word);
+    record_event(x, EV_ASKED, l->item->path, 0, d);
+    after_commit(l, ask_go, q);
+}
+
+void ask_discard(struct live *l, const char *member, const char *text) {
+    struct exec *x = l->x;
+    struct asking *q = arena_new_of(x->arena, struct asking);
+    *q = (struct asking){.live = l, .q = {.path = l->item->path, .text = arena_strdup(x->arena, text),
+                                          .discard = arena_strdup(x->arena, member)}};
+    struct val *d = event_data(x);
+    field_str(x, d, "question", text);
+    field_str(x, d, "discard", member);
+    record_event(x, EV_ASKED, l->item->path, 0, d);
+    after_commit(l, ask_go, q);
+}
+
+void ask_fact(struct live *l, const char *text) {
+    ask(l, event_data(l->x), text, NULL, NULL, NULL, true);
+}
+
+/* Whether the operator has approved these values. The values may have changed since the question was asked. This function does not compare the text of the
+ * question, because the text can contain a changing time, such as the age of a backup. */
+static bool is_approved(const struct live *l, const struct val *with, const char *difference) {
+    if (difference && (!l->difference || strcmp(difference, l->difference) != 0 || l->yes_to_any))
+        return false;
+    return l->item->approved && (l->yes_to_any || (l->shown && val_equal(with ? with : val_null(), l->shown)));
+}
+
+/* Returns `destroys`, or the losses in detail if the plan has a later step that restores some of them. */
+static const char *describe_losses(struct live *l, const struct val *losses, const char *destroys) {
+    struct exec *x = l->x;
+    const struct plan *p = x->spec->plan;
+    const struct plan_line *line = NULL;
+    const char *lost = NULL, *restored = NULL;
+    for (size_t i = 0; losses && !line && i < p->nlines; i++)
+        line = strcmp(p->lines[i].path, l->item->path) ? NULL : &p->lines[i];
+    for (size_t i = 0; line && i < val_len(losses); i++) {
+        const char **to = plan_find_restorer(x->arena, p, &x->restorers, line, val_at(losses, i)) ? &restored : &lost;
+        const char *text = val_get_str(val_at(losses, i), "text", "");
+        *to = *to ? arena_printf(x->scratch, "%s and %s", *to, text) : text;
+    }
+    return restored
+               ? arena_printf(x->scratch, "%s; a later step restores %s", lost ? lost : restored, lost ? restored : "this data")
+               : destroys;
+}
+
+bool request_attestation(struct live *l, const struct def *action, const struct val *with, const char *title) {
+    struct exec *x = l->x;
+    const struct val *missing = NULL;
+    struct err *errs = err_new(x->scratch);
+    if (!plan_attests(x->scratch, action, x->spec->state, with, x->attested, &missing, errs)) {
+        end_item(l, OUT_FAILED, NULL, eval_error_text(x->scratch, errs), NULL);
+        return true;
+    }
+    if (!val_len(missing))
+        return false;
+    const char *member = missing->map.pairs[0].key;
+    const char *what = attest_text(x->scratch, x->spec->ld->site, member, missing->map.pairs[0].val);
+    const char *text = arena_printf(
+        x->scratch,
+        attest_is_used(with, member)
+            ? "%s. This step needs an attestation. %s. Is it certain that nothing needs the old data of %s?"
+            : "%s. This step needs an attestation. %s. Is it certain that %s cannot come back with its old state?",
+        with_caution(l, title), what, member);
+    ask(l, event_data(x), text, with, missing, NULL, false);
+    return true;
+}
+
+/* Ends a text with a space, or with a line end if it has several lines, because its last line can be a command. */
+static const char *with_gap(struct arena *a, const char *text) {
+    size_t len = strlen(text);
+    while (len && text[len - 1] == '\n')
+        len--;
+    return arena_printf(a, "%.*s%c", (int)len, text, memchr(text, '\n', len) ? '\n' : ' ');
+}
+
+bool request_approval(struct live *l, const struct val *with, const char *title) {
+    struct exec *x = l->x;
+    const struct step *st = l->item->fan->step;
+    if (st->kind == STEP_ACTION && (request_attestation(l, st->def, with, title) || request_discard(l, st->def, with, title)))
+        return true;
+    const char *destroys = eval_destroys(&x->ev, origin_of_item(l->item));
+    const char *difference = destroys ? shown_difference(x, l->item, with) : NULL;
+    if ((!st->approve && !destroys && !change_begins_switchover(l)) || is_approved(l, with, difference))
+        return false;
+    const struct evaluated question = eval_text(&x->ev, origin_of_item(l->item), "approve", st->approve);
+    if (!live_require(l, question))
+        return true;
+    const char *text = with_caution(l, st->approve ? val_cstr(question.value) : title);
+    const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
+    const bool no_return = destroys && step_no_return(st);
+    struct val *d = event_data(x);
+    field_str(x, d, "subject", text);
+    field_str(x, d, "destroys", destroys);
+    /* the list would lack the text of the step's own `destroys` */
+    const struct val *losses = destroys && !st->destroys ? step_losses(x->scratch, st, x->spec->state, with) : NULL;
+    if (losses)
+        val_map_set(x->scratch, d, "losses", losses);
+    destroys = describe_losses(l, losses, destroys);
+    if (no_return)
+        val_map_set(x->scratch, d, "permanent", val_bool(x->scratch, true));
+    text = with_gap(x->scratch, text);
+    text = destroys ? arena_printf(x->scratch, "%s(site %s; %sdestroys %s)", text, site,
+                                   no_return ? "permanently " : "", destroys)
+                    : arena_printf(x->scratch, "%s(site %s)", text, site);
+    if (difference)
+        text = arena_printf(x->scratch, "%s. This differs from the plan, so --yes does not approve it: %s", text, difference);
+    for (size_t i = 0; i < val_len(x->run->warnings); i++)
+        text = arena_printf(x->scratch, "%s Warning: %s", with_period(x->scratch, text), x->run->warnings->map.pairs[i].key);
+    field_str(x, d, "differs", difference);
+    l->difference = difference ? arena_strdup(x->arena, difference) : NULL;
+    l->shown = with ? val_copy(x->arena, with) : val_null();
+    ask(l, d, text, with, NULL, no_return ? site : NULL, false);
+    return true;
+}
+
+void note_warnings(struct exec *x, const struct val *warnings) {
+    for (size_t i = 0; i < val_len(warnings); i++) {
+        const struct val_pair *w = &warnings->map.pairs[i];
+        const char *message = val_get_str(w->val, "message", "");
+        if (val_get(x->run->warnings, message))
+            continue;
+        struct val *note = note_data(x, "warning", arena_printf(x->scratch, "warning: %s", w->key));
+        field_str(x, note, "id", val_get_str(w->val, "id", NULL));
+        field_str(x, note, "check", val_get_str(w->val, "check", NULL));
+        field_str(x, note, "message", message);
+        record_event(x, EV_NOTE, NULL, 0, note);
+    }
+}
+
+void note_attested(struct exec *x) {
+    const struct val *members = x->spec->plan->attested;
+    for (size_t i = 0; i < val_len(members); i++) {
+        const char *what = attest_text(x->scratch, x->spec->ld->site, members->map.pairs[i].key, members->map.pairs[i].val);
+        const bool disk = val_get(x->spec->plan->disks, members->map.pairs[i].key);
+        const char *text = arena_printf(x->scratch, disk ? "attested that nothing needs the old data of this machine: %s"
+                                                         : "attested that this member cannot come back with its old state: %s", what);
+        struct val *note = note_data(x, "attested", text);
+        field_str(x, note, "member", members->map.pairs[i].key);
+        if (disk)
+            val_map_set(x->scratch, note, "disk", val_bool(x->scratch, true));
+        record_event(x, EV_NOTE, NULL, 0, note);
+    }
+}

@@ -1,0 +1,25 @@
+/* internal.h: how the executor continues an earlier run. Only files in run/ include this header. */
+#ifndef RUN_RESUME_INTERNAL_H
+#define RUN_RESUME_INTERNAL_H
+
+#include "run/engine_internal.h"
+
+/* ---- resume.c ---- */
+
+/* Applies the recorded events and continues the steps that were running. Returns false after an error. */
+bool resume_start(struct exec *x);
+/* In a resumed run, settles an earlier action whose outcome is unknown (ITEM_ACTED). Returns false if the caller must check the state.
+ * For this check, the caller uses the action's function `done`, the step's `verify`, or the condition of a wait_for. */
+bool orphan_begin(struct live *l);
+/* Ends the attempt of an item in ITEM_ACTING that has no command running and no outcome. The item can then begin again. */
+void resume_unstarted(struct live *l, const char *why);
+/* Call this after orphan_begin has returned false and the caller has checked the state. Do not call this function if the state shows that the action has
+ * happened. not_done: the state shows that the action has not happened. If not_done is false, the outcome is still unknown, and `why` is the reason. */
+void orphan_end(struct live *l, bool not_done, const char *why);
+
+/* ---- recheck.c ---- */
+
+/* Call this in a resumed run, after the state was observed. Stops the run if a precondition no longer holds. */
+void recheck_preconditions(struct exec *x);
+
+#endif

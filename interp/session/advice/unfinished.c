@@ -1,0 +1,277 @@
+#include "session/advice/unfinished.h"
+
+#include "base/clock.h"
+#include "session/locks/lock.h"
+#include "store/store.h"
+#include "value/file.h"
+#include "value/suggest.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* People abandon runs without telling quorate. So an old run is no longer the likely cause of a fault,
+ * and later it is not named. */
+static const int64_t day_ms = 24 * 3600 * 1000, midway_ms = day_ms, named_ms = 7 * day_ms;
+
+/* The journal cannot record that a run was abandoned, because `unlock` must also work without the journal. The accounts that
+ * share an SQLite journal have a second file beside it. Returns NULL if there is no such file. */
+static const char *abandoned_path(struct app *c, const char *id, bool is_shared) {
+    if (!is_shared)
+        return arena_printf(c->arena, "%s/abandoned/%s", store_state_dir(c->arena), id);
+    const char *journal = journal_file(c);
+    return journal && store_is_in_team_folder(c->arena, journal) ? arena_printf(c->arena, "%s-abandoned-%s", journal, id) : NULL;
+}
+
+void unfinished_abandon(struct app *c, const char *id) {
+    const char *now = arena_printf(c->arena, "%lld\n", (long long)clock_system()->wall_ms(clock_system()));
+    for (int is_shared = 0; is_shared < 2 && store_is_run_id(id); is_shared++) {
+        const char *path = abandoned_path(c, id, is_shared);
+        if (!path || store_make_folders(c->arena, path)) /* without the file, diagnose only names the run again */
+            continue;
+        unlink(path); /* it can belong to a colleague */
+        const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        if (fd < 0)
+            continue;
+        if (write(fd, now, strlen(now)) > 0 && is_shared)
+            store_share(c->arena, path);
+        close(fd);
+    }
+}
+
+bool unfinished_is_abandoned(struct app *c, const char *id, int64_t at) {
+    for (int is_shared = 0; is_shared < 2; is_shared++) {
+        const char *path = abandoned_path(c, id, is_shared);
+        const struct source *time;
+        if (path && file_read(c->arena, path, NULL, 64, &time, err_new(c->arena)) && strtoll(time->text, NULL, 10) >= at)
+            return true;
+    }
+    return false;
+}
+
+static const char *lock_of(const struct event *first) {
+    return first ? val_get_str(val_get(first->data, "about"), "lock", NULL) : NULL;
+}
+
+/* See runbook_works_apart. */
+static bool works_apart(const struct event *first) {
+    return first && val_get_bool(val_get(first->data, "about"), "apart", false);
+}
+
+struct progress_made {
+    bool has_changed; /* an action or a command has begun */
+    bool can_retry;
+};
+
+static struct progress_made read_progress(struct app *c, struct store *s, const char *id, const struct event *first) {
+    struct store_record *records;
+    size_t n, begun = 0, unbegun = 0;
+    if (!s->ops->read(s, id, c->arena, &records, &n, err_new(c->arena)))
+        return (struct progress_made){.has_changed = true};
+    const struct runbook *rb = runbook_then(c, first);
+    struct run *r = rb ? run_new(c->arena, id, rb) : NULL;
+    for (size_t i = 0; i < n; i++) {
+        const struct event *e = event_of(c->arena, records[i].json);
+        if (!e || (r && !run_apply(r, e, err_new(c->arena))))
+            r = NULL;
+        begun += e && e->type == EV_STARTED && val_get(e->data, "with");
+        unbegun += e && e->type == EV_ENDED && val_get_bool(e->data, "again", false) && val_get(e->data, "cause");
+    }
+    return (struct progress_made){.has_changed = begun > unbegun, .can_retry = r && !r->undoing && run_can_retry(r)};
+}
+
+static struct unfinished describe(struct app *c, struct store *s, const struct store_run *run, const struct event *first) {
+    struct arena *a = c->arena;
+    const struct event *last = event_of(a, run->last);
+    const bool has_ended = last && last->type == EV_RUN_ENDED;
+    const int status = has_ended ? (int)val_get_int(last->data, "exit", EXIT_JOURNAL) : EXIT_JOURNAL;
+    const int64_t age = last ? clock_system()->wall_ms(clock_system()) - last->at : 0;
+    const struct store_owner *by = NULL;
+    (void)s->ops->owner(s, run->id, a, &by, err_new(a));
+    if (!last || status == EXIT_DONE || (status == EXIT_POSTCONDITION && !val_get(last->data, "step")) ||
+        (!by && (age > named_ms || unfinished_is_abandoned(c, run->id, last->at))))
+        return (struct unfinished){0};
+    const struct progress_made made = read_progress(c, s, run->id, first);
+    struct unfinished u = {.id = run->id, .first = first->data, .runbook = val_get_str(first->data, "runbook", "?")};
+    const char *what;
+    if (by) {
+        u.state = "running";
+        what = arena_printf(a, "is still in use by %s. Wait for its end. To see what it does", owner_text(a, by));
+        u.command = suggest(a, "show", u.id, NULL);
+        u.is_midway = true;
+    } else if (has_ended ? run_end_can_go_on(last->data) : run_can_go_on(status)) {
+        u.state = has_ended ? "stopped" : "died";
+        what = has_ended ? "has stopped before its end. To continue it"
+                         : "has not ended, but its process has died. To continue it";
+        u.command = suggest(a, "resume", u.id, NULL);
+        u.is_midway = age <= midway_ms && (made.has_changed || !has_ended); /* a dead process has left its lock */
+    } else if (made.can_retry) {
+        u.state = "failed";
+        what = arena_printf(a, "has failed in the step %s. To continue it, after you have removed the cause",
+                            val_get_str(last->data, "step", "?"));
+        u.command = suggest(a, "resume", u.id, "--retry");
+    } else {
+        return (struct unfinished){0};
+    }
+    const char *lock = lock_of(first) ? arena_printf(a, " (lock '%s')", lock_of(first)) : "";
+    u.text = arena_printf(a, "The run %s of %s%s %s:", u.id, u.runbook, lock, what);
+    u.is_midway &= !works_apart(first);
+    return u;
+}
+
+/* runs: the newest first. A later repair replaces an unfinished run, and so does a later run of the same runbook. A routine run,
+ * such as a nightly backup, does not. Neither does the repair of another cluster, or a run with a named lock,
+ * which can have run at the same time. */
+static struct unfinished find_in(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
+    struct map *is_routine = map_new(c->arena), *repaired = map_new(c->arena);
+    for (size_t i = 0; i < n; i++) {
+        const struct event *first = event_of(c->arena, runs[i].summary);
+        const char *name = first ? val_get_str(first->data, "runbook", "?") : NULL;
+        const char *cluster = first ? val_get_str(first->data, "cluster", NULL) : NULL;
+        const char *key = arena_printf(c->arena, "%s %s", name ? name : "", cluster ? cluster : "");
+        if (!run_is_of_site(c, first) || lock_of(first) || map_get(is_routine, key) ||
+            (cluster && map_get(repaired, cluster)))
+            continue;
+        if (!cluster && map_count(repaired))
+            break;
+        const struct unfinished u = describe(c, s, &runs[i], first);
+        const struct runbook *rb = u.id ? NULL : runbook_then(c, first);
+        if (rb && rb->routine)
+            map_put(is_routine, key, c);
+        else if (!u.id && cluster && c->site->nclusters > 1)
+            map_put(repaired, cluster, c);
+        else
+            return u;
+    }
+    return (struct unfinished){0};
+}
+
+/* Adds the runs with named locks. Only a later run of the same runbook replaces such a run. */
+static struct unfinished find_all(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
+    struct unfinished main = find_in(c, s, runs, n), *others = NULL;
+    struct map *seen = map_new(c->arena);
+    size_t count = 0, cap = 0;
+    for (size_t i = 0; i < n; i++) {
+        const bool may_have_lock = runs[i].summary && strstr(runs[i].summary, "\"lock\""); /* most runs need no parsing */
+        const struct event *first = may_have_lock ? event_of(c->arena, runs[i].summary) : NULL;
+        if (!lock_of(first) || !run_is_of_site(c, first))
+            continue;
+        const char *key = arena_printf(c->arena, "%s %s %s", val_get_str(first->data, "runbook", "?"),
+                                       val_get_str(first->data, "cluster", ""), lock_of(first));
+        const bool is_known = map_get(seen, key) != NULL;
+        map_put(seen, key, c);
+        struct unfinished u = is_known ? (struct unfinished){0} : describe(c, s, &runs[i], first);
+        if (u.is_midway && !main.is_midway) {
+            const struct unfinished replaced = main;
+            main = u;
+            u = replaced;
+        }
+        if (u.id)
+            *arena_push(c->arena, others, count, cap) = u;
+    }
+    main.others = others;
+    main.nothers = count;
+    return main;
+}
+
+static bool has_run(const struct unfinished *u, const char *id) {
+    for (size_t i = 0; i < u->nothers; i++)
+        if (!strcmp(u->others[i].id, id))
+            return true;
+    return u->id && !strcmp(u->id, id);
+}
+
+bool unfinished_check_last(struct app *c, struct store *s, const char *newest, const char *verb) {
+    struct arena *a = c->arena;
+    struct store_run *runs;
+    size_t n;
+    if (!s->ops->runs(s, a, &runs, &n, c->err))
+        return false;
+    const struct unfinished u = find_all(c, s, runs, n);
+    const struct event *newest_first = NULL;
+    struct val *choices = val_list_new(a);
+    bool has_named = false;
+    for (const struct store_run *r = runs; r < runs + n; r++) {
+        const bool is_newest = !strcmp(r->id, newest);
+        const struct event *last = newest_first && !strcmp(verb, "undo") ? event_of(a, r->last) : NULL;
+        if (!is_newest && !has_run(&u, r->id) && !(last && last->at > newest_first->at))
+            continue;
+        const struct event *first = event_of(a, r->summary);
+        newest_first = is_newest ? first : newest_first;
+        if (!run_is_of_site(c, first))
+            continue;
+        has_named |= lock_of(first) != NULL;
+        val_list_add(a, choices, val_printf(a, "%s by %s%s: %s", val_get_str(first->data, "runbook", "?"),
+                                            val_get_str(val_get(first->data, "about"), "user", "?"),
+                                            has_run(&u, r->id) ? ", not finished" : ", ended", suggest(a, verb, r->id, NULL)));
+    }
+    if (!has_named || val_len(choices) < 2)
+        return true;
+    struct diag *d = err_add(c->err, mark_none(), "usage", "'last' can mean %zu runs with different locks. Name one of them",
+                             val_len(choices));
+    for (size_t i = 0; i < val_len(choices); i++)
+        diag_note(c->err, d, "%s", val_cstr(val_at(choices, i)));
+    return false;
+}
+
+static struct unfinished find_by_lock(struct app *c, struct store *s) {
+    struct arena *a = c->arena;
+    const struct lock_answer *found = lock_glance(c, s);
+    if (!found)
+        return (struct unfinished){0};
+    const struct lock_holder *h = &found->holder;
+    const enum owner_life life = lock_process(h);
+    struct buf b = BUF_INIT;
+    buf_adds(&b, "The ");
+    lock_describe(h, &b);
+    buf_printf(&b, ", has its lock on %s, so no other run can begin. ", found->node);
+    if (life == OWNER_ALIVE)
+        buf_adds(&b, "Its process still runs. Wait for its end. To see the lock:");
+    else
+        buf_printf(&b, "%s It is best to resume the run with its journal. Only if it will never continue, remove the lock:",
+                   life == OWNER_GONE ? "Its process has ended." : "Ask this user whether it still runs.");
+    const struct unfinished u = {.id = h->run, .holder = h, .state = "locked", .text = arena_strdup(a, b.data),
+                                 .command = suggest(a, "unlock", life == OWNER_ALIVE ? NULL : h->run, NULL)};
+    buf_done(&b);
+    return u;
+}
+
+struct unfinished unfinished_find(struct app *c) {
+    struct unfinished u = {0};
+    struct store_run *runs = NULL;
+    size_t n = 0;
+    if (c->world)
+        return u;
+    struct err *errors = err_new(c->arena);
+    struct store *s = journal_if_readable(c, &u.unread);
+    const bool ok = s && s->ops->runs(s, c->arena, &runs, &n, errors);
+    if (ok)
+        u = find_all(c, s, runs, n);
+    else if (s)
+        u.unread = errors->first->message;
+    struct unfinished found = u.id ? u : find_by_lock(c, ok ? s : NULL);
+    found.unread = u.unread;
+    found.others = u.others;
+    found.nothers = u.nothers;
+    if (s)
+        s->ops->close(s);
+    return found;
+}
+
+static void print_if_related(const struct unfinished *u, const struct runbook *rb) {
+    if (!u->id || !(u->is_midway || u->holder || !strcmp(u->runbook, rb->name)))
+        return;
+    struct buf b = BUF_INIT;
+    lock_visible(&b, u->text);
+    buf_printf(&b, "\n  %s\n", u->command);
+    lock_say(&b);
+    buf_done(&b);
+}
+
+void unfinished_print(struct app *c, const struct runbook *rb) {
+    const struct unfinished u = unfinished_find(c);
+    print_if_related(&u, rb);
+    for (size_t i = 0; i < u.nothers; i++)
+        print_if_related(&u.others[i], rb);
+}

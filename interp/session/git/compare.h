@@ -1,0 +1,14 @@
+/* compare.h: plans a runbook as it was at another commit, for plan --compare. */
+#ifndef SESSION_GIT_COMPARE_H
+#define SESSION_GIT_COMPARE_H
+
+#include "session/prepare/prepare.h"
+#include "session/session.h"
+#include "ui/plan/difference.h"
+
+/* The runbook, the library and the site's `inputs` come from the commit. The nodes and the state are those of `now`, and no code
+ * of the commit reaches the cluster. name: the runbook, as the user typed it. Returns false with an error in c->err if git cannot
+ * read the commit. */
+bool compare_with_commit(struct app *c, const char *name, const struct prepared *now, const struct plan_difference **ret);
+
+#endif

@@ -1,0 +1,65 @@
+#include "session/git/ask.h"
+
+#include "value/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+struct git_place git_place_of(struct arena *a, const char *path) {
+    const char *rest = path + strlen(path), *dir;
+    do {
+        rest -= rest > path;
+        while (rest > path && rest[-1] != '/')
+            rest--;
+        dir = rest > path ? arena_strndup(a, path, (size_t)(rest - path)) : ".";
+    } while (rest > path && access(dir, F_OK) != 0);
+    return (struct git_place){dir, rest};
+}
+
+/* Returns the absolute path of the work tree that contains the folder, or NULL. Looks for .git itself, so that a site without
+ * submodules needs no further process. */
+static const char *git_top(struct arena *a, const char *dir) {
+    char *real = realpath(dir, NULL), *top = real ? arena_strdup(a, real) : NULL;
+    free(real);
+    while (top && access(arena_printf(a, "%s/.git", top), F_OK) != 0) {
+        char *slash = strrchr(top, '/');
+        if (!slash)
+            return NULL;
+        *slash = 0;
+    }
+    return top;
+}
+
+const char *git_path_in_site(struct app *c, const char *dir) {
+    const char *site = c->site_text ? git_top(c->arena, path_dir(c->arena, source_path(c->site_text))) : NULL;
+    const char *top = site ? git_top(c->arena, dir) : NULL;
+    if (!top || strncmp(top, site, strlen(site)) != 0)
+        return NULL;
+    top += strlen(site);
+    return *top == '/' ? top + 1 : *top ? NULL : top;
+}
+
+const char *git_pin(struct app *c, const char *dir, const char *site_commit) {
+    struct arena *a = c->arena;
+    const char *inside = git_path_in_site(c, dir);
+    if (!inside || !*inside)
+        return NULL;
+    const char *top = git_top(a, dir), *super = git_top(a, path_dir(a, top));
+    const char *commit = *git_path_in_site(c, super) ? git_pin(c, super, site_commit) : site_commit;
+    const char *const list[] = {"git", "-C", super, "ls-tree", commit, "--", top + strlen(super) + 1, NULL};
+    static const char link[] = "160000 commit "; /* "MODE TYPE ID\tNAME", see git-ls-tree(1) */
+    const char *entry = commit ? git_ask_with(a, list, NULL, 0).text : NULL;
+    if (!entry || strncmp(entry, link, strlen(link)) != 0)
+        return NULL;
+    entry += strlen(link);
+    return arena_strndup(a, entry, strcspn(entry, "\t"));
+}
+
+const char *git_rev_for(struct app *c, const char *dir) {
+    const char *resolved = git_path_in_site(c, c->commit_dir), *inside = git_path_in_site(c, dir);
+    if (!resolved || *resolved || !inside || !*inside)
+        return c->commit;
+    const char *pin = git_pin(c, dir, c->commit);
+    return pin || git_pin(c, dir, "HEAD") ? pin : c->commit;
+}

@@ -1,0 +1,167 @@
+#include "session/saved/replan.h"
+
+#include "plan/discard.h"
+#include "session/locks/lock.h"
+#include "session/picture.h"
+#include "session/prepare/prepare.h"
+#include "session/saved/saved.h"
+#include "ui/terminal/out.h"
+#include "value/json.h"
+
+#include <unistd.h>
+
+/* ---- new risks, which --yes does not approve ---- */
+
+/* Returns the risk of a step as text, or NULL. Ignores nested steps. */
+static const char *step_risk(struct arena *a, const struct step *st) {
+    const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
+    if (destroys)
+        return arena_printf(a, "destroys %s", destroys);
+    if (st->destroys)
+        return arena_printf(a, "destroys %s", val_cstr(tmpl_source(st->destroys)));
+    if (st->kind == STEP_COMMAND)
+        return "runs a command that could destroy data";
+    return st->approve ? "needs an approval" : NULL;
+}
+
+/* Returns the first risk of a step or of its nested steps, or NULL. */
+static const char *nested_risk(struct arena *a, const struct step *st) {
+    const char *risk = step_risk(a, st);
+    for (size_t i = 0; !risk && i < st->nchildren; i++)
+        risk = nested_risk(a, st->children[i]);
+    for (size_t i = 0; !risk && i < st->nrescue; i++)
+        risk = nested_risk(a, st->rescue[i]);
+    for (size_t i = 0; !risk && st->sub && i < st->sub->nall; i++)
+        if (!st->sub->all[i]->parent)
+            risk = nested_risk(a, st->sub->all[i]);
+    return risk;
+}
+
+/* The plan has no details about steps that run only after a failure, or about runbooks that are planned later. So this function assumes that all their nested
+ * steps run. */
+static const char *line_risk(struct arena *a, const struct plan_line *l) {
+    if (l->will == WILL_ELSE || l->arrival)
+        return nested_risk(a, l->step);
+    return l->will == WILL_RUN || l->will == WILL_MAYBE ? step_risk(a, l->step) : NULL;
+}
+
+/* Two lines have the same key if they have the same action, the same inputs and the same `will`. If the inputs are known, the key omits the path of the step,
+ * because another step can run the same action. */
+static const char *line_key(struct arena *a, const struct plan_line *l, enum will will) {
+    struct buf b = BUF_INIT;
+    const bool known = l->step->def && l->with && !plan_has_unknown(l->with);
+    buf_printf(&b, "%s %s ", will_name(will), known ? l->step->def->name : l->path);
+    json_print(l->with ? l->with : l->spare_inputs ? l->spare_inputs : val_null(), JSON_COMPACT, &b);
+    const char *key = arena_strdup(a, b.data);
+    buf_done(&b);
+    return key;
+}
+
+/* counts: maps each key to the number of old plan lines that do not match a new plan line yet. */
+static bool take_match(struct map *counts, const char *key) {
+    size_t *count = map_get(counts, key);
+    if (!count || !*count)
+        return false;
+    --*count;
+    return true;
+}
+
+/* Appends a line for each loss, command, approval and attestation that only the new plan has. */
+static void list_new_risks(struct arena *a, const struct plan *then, const struct plan *now, struct buf *out) {
+    struct map *counts = map_new(a);
+    for (size_t i = 0; i < then->nlines; i++) {
+        const char *key = line_key(a, &then->lines[i], then->lines[i].will);
+        size_t *count = map_get(counts, key);
+        if (!count) {
+            count = arena_new_of(a, size_t);
+            map_put(counts, key, count);
+        }
+        ++*count;
+    }
+    for (size_t i = 0; i < now->nlines; i++) {
+        const struct plan_line *l = &now->lines[i];
+        const char *risk = line_risk(a, l);
+        if (!risk || take_match(counts, line_key(a, l, l->will)) || (l->will == WILL_MAYBE && take_match(counts, line_key(a, l, WILL_RUN))))
+            continue;
+        lock_visible(out, l->will == WILL_ELSE ? arena_printf(a, "  %s (%s): %s", l->path, l->why, risk) : arena_printf(a, "  %s: %s", l->title, risk));
+        buf_addc(out, '\n');
+    }
+    const struct val *given_up[] = {now->discards, now->discarded};
+    for (size_t k = 0; k < 2; k++)
+        for (size_t i = 0; i < val_len(given_up[k]); i++)
+            if (!val_get(then->discarded, given_up[k]->map.pairs[i].key)) {
+                lock_visible(out, arena_printf(a, "  the plan gives up the data of %s", discards_text(a, given_up[k], i)));
+                buf_addc(out, '\n');
+            }
+    const struct val *before = plan_attests_all(a, then), *members = plan_attests_all(a, now);
+    for (size_t i = 0; i < val_len(members); i++)
+        if (!val_get(before, members->map.pairs[i].key)) {
+            lock_visible(out, arena_printf(a, "  %s needs an attestation", members->map.pairs[i].key));
+            buf_addc(out, '\n');
+        }
+}
+
+/* ---- the question ---- */
+
+/* Shows the new plan and asks for approval. Returns 0 or the exit status. *ret_waited: quorate has waited for the user, so the cluster may have changed
+ * again. */
+static int approve(struct app *c, const char *word, const struct prepared *then, const struct prepared *now, struct execution *e, bool *ret_waited) {
+    struct buf b = BUF_INIT, risks = BUF_INIT;
+    list_new_risks(c->arena, then->plan, now->plan, &risks);
+    const struct question q = {.path = "plan.changed", .text = "Carry out the new plan?", .fact = risks.len > 0};
+    *ret_waited = q.fact || !c->opt.yes;
+    plan_show(c, now, NULL, false, style_for(stderr, c->opt.color), &b);
+    if (q.fact)
+        buf_printf(&b, "\nThese risks are new%s:\n%s", c->opt.yes ? ", so --yes does not approve the new plan" : "", risks.data);
+    else
+        buf_adds(&b, "\nThe new plan destroys no more than the old plan, and needs no new attestation.\n");
+    if (*ret_waited && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)) /* in this case, the asker does not print the question */
+        buf_printf(&b, "%s\n", q.text);
+    lock_say(&b);
+    buf_done(&b);
+    buf_done(&risks);
+    const struct lock_waiting *w = lock_ask(c, e->asker, &q);
+    if (c->interrupted)
+        return interrupted_before(c);
+    if (!w->yes) {
+        out_printf(stderr, "quorate: the new plan was not approved (%s), so nothing was changed. To plan again: %s\n", w->how, typed_as(c, "plan", word, NULL));
+        return EXIT_APPROVAL;
+    }
+    e->locked = val_map_with(c->arena, e->locked, "text", val_printf(c->arena, "%s. %s was approved by %s", val_get_str(e->locked, "text", ""), q.path,
+                                                                     w->how));
+    return 0;
+}
+
+/* Returns 0 if the run can use the new plan, or else the exit status. */
+static int check_new_plan(struct app *c, const char *word, const struct prepared *then, const struct prepared *now, struct execution *e, bool *ret_waited) {
+    struct buf facts = BUF_INIT;
+    buf_adds(&facts, "quorate: the cluster has changed during planning, so quorate has planned again\n");
+    const bool differ = plans_differ(c, then, now, &facts);
+    if (differ && !c->saved)
+        lock_say(&facts);
+    buf_done(&facts);
+    if (differ && c->saved)
+        return saved_moved_since(c, then, now);
+    if (!attest_observed(c, now->rb, now->state))
+        return EXIT_INVALID;
+    const int status = check_runnable(c, now->plan, word);
+    return status || !differ ? status : approve(c, word, then, now, e, ret_waited);
+}
+
+int replan(struct app *c, const char *word, struct prepared *p, struct execution *e) {
+    for (bool waited = true; waited;) {
+        struct prepared now;
+        bool same;
+        waited = false;
+        if (!prepare_again(c, p, &same, &now))
+            return c->interrupted ? interrupted_before(c) : EXIT_INVALID;
+        const int status = c->interrupted ? interrupted_before(c) : same ? 0 : check_new_plan(c, word, p, &now, e, &waited);
+        if (status || same) {
+            prepared_free(&now);
+            return status;
+        }
+        prepared_free(p);
+        *p = now;
+    }
+    return 0;
+}

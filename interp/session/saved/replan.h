@@ -1,0 +1,39 @@
+/* replan.h: makes the plan again after a run has acquired the lock. While quorate plans, machines can return and other runs can change the cluster. */
+#ifndef SESSION_SAVED_REPLAN_H
+#define SESSION_SAVED_REPLAN_H
+
+#include "session/prepare/prepare.h"
+#include "session/session.h"
+
+/* Returns 0 if the run can begin. *p is then the newest plan. Otherwise prints the reason or adds it to c->err, and returns the exit status. If the plan has
+ * changed, shows the new plan and asks for approval. --yes does not approve a plan that destroys more data, has a new command or needs a new attestation. This
+ * function never replaces a saved plan. word: the runbook, as the user typed it. */
+int replan(struct app *c, const char *word, struct prepared *p, struct execution *e);
+
+/* ---- discard.c ---- */
+
+/* Asks on the terminal for the members in p->discards, and adds them to --discard. Returns 0 or the exit status. */
+int discard_ask(struct app *c, const char *word, const struct plan *p, struct asker *asker);
+
+/* ---- attest_ask.c ---- */
+
+/* Asks on the terminal for p->plan->attests, or else for p->plan->discards, and then makes the plan again for the same state. Returns 0 if
+ * the new plan *p can be carried out. Otherwise prints the reason or adds it to c->err, and returns the exit status.
+ * *ret_differs: the attestations have changed the inputs or the steps. */
+int attest_ask(struct app *c, const char *word, struct prepared *p, struct asker *asker, bool *ret_differs);
+
+/* ---- saved.c ---- */
+
+bool saved_is_of_earlier_release(const struct saved *s);
+
+/* ---- compare.c ---- */
+
+/* Whether the runs of two plans would differ. If so, appends the observed facts that have changed. */
+bool plans_differ(struct app *c, const struct prepared *then, const struct prepared *now, struct buf *facts);
+
+/* ---- execute.c ---- */
+
+/* Returns 0 if the plan can be carried out. If the plan is refused, prints the reason and returns the exit status. */
+int check_runnable(struct app *c, const struct plan *p, const char *word);
+
+#endif

@@ -1,0 +1,10 @@
+/* screen_rows.h: prints the tree of a plan as numbered and indented lines. */
+#ifndef UI_PLAN_SCREEN_ROWS_H
+#define UI_PLAN_SCREEN_ROWS_H
+
+#include "ui/plan/tree.h"
+#include "ui/terminal/style.h"
+
+void plan_rows_print(struct arena *a, const struct plan_tree *t, struct style s, struct buf *out);
+
+#endif
