@@ -127,7 +127,11 @@ static int explain_empty(struct app *c, const struct rollback *r, struct event *
 static void warn_of_later_run(struct app *c, struct store *s, const struct rollback *r, const struct event *first) {
     struct store_run *runs;
     size_t n = 0;
-    (void)s->ops->runs(s, c->arena, &runs, &n, err_new(c->arena));
+    if (!s->ops->runs(s, c->arena, &runs, &n, err_new(c->arena))) {
+        val_map_set(c->arena, r->plan->warnings,
+                    "Not checked: whether this runbook has run again later. The journal cannot list its runs", val_null());
+        return;
+    }
     for (size_t i = 0; i < n && strcmp(runs[i].id, r->run_id) != 0; i++) {
         const struct event *start = event_of(c->arena, runs[i].summary), *last = event_of(c->arena, runs[i].last);
         if (!start || !last || start->at <= first->at || !run_is_of_site(c, start) ||

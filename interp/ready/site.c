@@ -100,7 +100,10 @@ static void check_lock_folders(struct checker *k, struct row *row) {
             map_put(readings, i.key, requests_add_command(k->requests, i.key, val_map_with(a, with, "on", val_str(a, i.key))));
     requests_run(k->requests);
     for (struct map_iter i = map_iter(readings); map_next(&i);) {
-        const char *answer = val_get_str(((const struct request *)i.value)->outputs, "stdout", "");
+        const struct request *q = i.value;
+        const char *answer = val_get_str(q->outputs, "stdout", "");
+        if (q->failure || !q->outputs || val_get_str(q->outputs, "error", NULL))
+            row_add_remark(&k->report, row, (struct remark){.code = "lock", .before = "the folders of the lock on "}, i.key);
         for (const struct gap *g = gaps; g < gaps + sizeof gaps / sizeof *gaps; g++) {
             const struct remark m = {.is_problem = g->is_problem, .is_warning = !g->is_problem, .code = "lock", .after = g->text,
                                      .before = "each user has a private /var/tmp on ", .advice = "make a shared folder",
