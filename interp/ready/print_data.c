@@ -1,9 +1,9 @@
 #include "ready/report.h"
 
 #include "base/clock.h"
+#include "ui/junit.h"
 #include "ui/run/screens.h"
 #include "ui/terminal/out.h"
-#include "ui/xml.h"
 #include "value/json.h"
 
 #include <string.h>
@@ -81,57 +81,36 @@ void report_print_json(const struct report *r, FILE *out) {
 
 /* ---- JUnit ---- */
 
-static void add_element(struct buf *out, const char *name, const char *message, const char *prefix, const struct val *remarks) {
-    buf_printf(out, "      <%s", name);
-    if (message) {
-        buf_adds(out, " message=\"");
-        xml_add(out, message);
-        buf_addc(out, '"');
-    }
-    buf_addc(out, '>');
+static const struct val *list_lines(struct arena *a, const char *prefix, const struct val *remarks) {
+    struct val *lines = val_list_new(a);
     for (size_t i = 0; i < val_len(remarks); i++) {
-        buf_adds(out, prefix);
-        xml_add(out, val_get_str(val_at(remarks, i), "message", ""));
+        val_list_add(a, lines, val_printf(a, "%s%s", prefix, val_get_str(val_at(remarks, i), "message", "")));
         const struct val *remedies = val_get(val_at(remarks, i), "remedies");
         for (size_t k = 0; k < val_len(remedies); k++) {
-            buf_adds(out, "\n  ");
-            xml_add(out, val_get_str(val_at(remedies, k), "advice", ""));
-            buf_adds(out, ": ");
-            xml_add(out, val_get_str(val_at(remedies, k), "line", ""));
+            const struct val *one = val_at(remedies, k);
+            val_list_add(a, lines, val_printf(a, "  %s: %s", val_get_str(one, "advice", ""), val_get_str(one, "line", "")));
         }
-        buf_addc(out, '\n');
     }
-    buf_printf(out, "</%s>\n", name);
+    return lines;
 }
 
 void report_print_junit(const struct report *r, struct buf *out) {
     struct arena *a = r->arena;
-    size_t n[VERDICT_COUNT] = {0};
-    for (size_t i = 0; i < r->n; i++)
-        n[row_verdict(r->rows[i])]++;
-    const char *counts = arena_printf(a, "tests=\"%zu\" failures=\"%zu\"", r->n, n[VERDICT_NOT_READY]);
-    buf_printf(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites %s>\n", counts);
-    buf_printf(out, "  <testsuite name=\"quorate check --live\" %s skipped=\"%zu\">\n", counts,
-               n[VERDICT_NOT_CHECKED] + n[VERDICT_NOT_COVERED]);
+    struct junit_case *cases = arena_array(a, struct junit_case, r->n + 1);
     for (size_t i = 0; i < r->n; i++) {
         const struct row *row = r->rows[i];
-        const struct val *problems = list_remarks(a, row->remarks, true), *unchecked = list_remarks(a, row->remarks, false);
-        buf_adds(out, "    <testcase classname=\"");
-        xml_add(out, row->part ? row->part : r->site);
-        buf_adds(out, "\" name=\"");
-        xml_add(out, row->title ? row->id : row->runbook);
-        buf_adds(out, "\">\n");
+        const struct val *problems = list_remarks(a, row->remarks, true);
+        struct junit_case *c = &cases[i];
+        *c = (struct junit_case){.classname = row->part ? row->part : r->site, .name = row->title ? row->id : row->runbook};
         if (val_len(problems))
-            add_element(out, "failure", val_get_str(val_at(problems, 0), "message", ""), "", problems);
+            c->failure = (struct junit_element){val_get_str(val_at(problems, 0), "message", ""), list_lines(a, "", problems)};
         else if (row_verdict(row) != VERDICT_READY)
-            add_element(out, "skipped", row_verdict(row) == VERDICT_NOT_COVERED ? "not covered" : "not checked", "", NULL);
-        if (val_len(unchecked))
-            add_element(out, "system-out", NULL, "not checked: ", unchecked);
-        if (map_count(row->warnings))
-            add_element(out, "system-err", NULL, "warning: ", list_remarks(a, row->warnings, false));
-        buf_adds(out, "    </testcase>\n");
+            c->skipped.message = row_verdict(row) == VERDICT_NOT_COVERED ? "not covered" : "not checked";
+        c->system_out.lines = list_lines(a, "not checked: ", list_remarks(a, row->remarks, false));
+        c->system_err.lines = list_lines(a, "warning: ", list_remarks(a, row->warnings, false));
     }
-    buf_adds(out, "  </testsuite>\n</testsuites>\n");
+    const struct junit_suite suite = {.name = "quorate check --live", .cases = cases, .ncases = r->n, .counts_skipped = true};
+    junit_print(&suite, 1, out);
 }
 
 /* ---- Prometheus (https://prometheus.io/docs/instrumenting/exposition_formats/) ---- */

@@ -1,6 +1,6 @@
 #include "ui/check_print.h"
 
-#include "ui/xml.h"
+#include "ui/junit.h"
 #include "value/json.h"
 
 #include <string.h>
@@ -225,39 +225,30 @@ static void sarif(const struct check_report *r, struct arena *a, struct buf *out
 
 /* ---- JUnit: one test case for each runbook on the command line ---- */
 
-/* Appends the message as quorate prints it on standard error, with the line of the file that has the error. */
-static void rendered(const struct diag *d, struct buf *out) {
+/* Has the messages as quorate prints them on standard error, with the lines of the file that have the errors. */
+static struct junit_element make_failure(struct arena *a, const struct checked *c) {
+    if (!c->ndiags)
+        return (struct junit_element){.message = "earlier runbooks have already reached the limit of errors"};
     struct buf b = BUF_INIT;
-    diag_render(d, &b);
-    for (char *line = b.data, *end; (end = strchr(line, '\n')); line = end + 1) {
-        *end = 0;
-        xml_add(out, line);
-        buf_addc(out, '\n');
-    }
+    for (size_t i = 0; i < c->ndiags; i++)
+        diag_render(c->diags[i], &b);
+    struct val *lines = val_list_new(a);
+    const char *line = b.data;
+    for (const char *end; (end = strchr(line, '\n')); line = end + 1)
+        val_list_add(a, lines, val_strn(a, line, (size_t)(end - line)));
+    val_list_add(a, lines, val_str(a, line));
     buf_done(&b);
+    return (struct junit_element){.message = c->diags[0]->message, .lines = lines};
 }
 
 static void junit(const struct check_report *r, struct arena *a, struct buf *out) {
-    (void)a;
-    size_t bad = 0;
-    for (size_t i = 0; i < r->n; i++)
-        bad += !is_valid(&r->checked[i]);
-    buf_printf(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites tests=\"%zu\" failures=\"%zu\">\n  <testsuite name=\"quorate check\" tests=\"%zu\" failures=\"%zu\">\n",
-               r->n, bad, r->n, bad);
+    struct junit_case *cases = arena_array(a, struct junit_case, r->n + 1);
     for (size_t i = 0; i < r->n; i++) {
-        const struct checked *c = &r->checked[i];
-        buf_adds(out, "    <testcase classname=\"check\" name=\"");
-        xml_add(out, c->name);
-        buf_adds(out, is_valid(c) ? "\"/>\n" : "\">\n      <failure message=\"");
-        if (is_valid(c))
-            continue;
-        xml_add(out, c->ndiags ? c->diags[0]->message : "earlier runbooks have already reached the limit of errors");
-        buf_adds(out, "\">");
-        for (size_t k = 0; k < c->ndiags; k++)
-            rendered(c->diags[k], out);
-        buf_adds(out, "</failure>\n    </testcase>\n");
+        cases[i] = (struct junit_case){.classname = "check", .name = r->checked[i].name};
+        if (!is_valid(&r->checked[i]))
+            cases[i].failure = make_failure(a, &r->checked[i]);
     }
-    buf_adds(out, "  </testsuite>\n</testsuites>\n");
+    junit_print(&(struct junit_suite){.name = "quorate check", .cases = cases, .ncases = r->n}, 1, out);
 }
 
 const struct check_format check_formats[] = {{"text", text}, {"json", json}, {"github", github}, {"sarif", sarif}, {"junit", junit}, {0}};

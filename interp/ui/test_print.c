@@ -1,8 +1,7 @@
 #include "ui/test_print.h"
 
-#include "ui/xml.h"
+#include "ui/junit.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 enum { some = 20 }; /* without -v, at most this many unvisited branches are listed */
@@ -127,37 +126,20 @@ static void print_tap(const struct test_report *r, struct style style, struct bu
 
 /* ---- JUnit ---- */
 
-static void seconds(int64_t ms, struct buf *out) {
-    buf_printf(out, " time=\"%" PRId64 ".%03" PRId64 "\"", ms / 1000, ms % 1000);
-}
-
-static void junit_case(const struct test_result *t, struct buf *out) {
-    buf_adds(out, "    <testcase classname=\"");
-    xml_add(out, t->runbook);
-    buf_adds(out, "\" name=\"");
-    xml_add(out, t->name);
-    buf_adds(out, "\" file=\"");
-    xml_add(out, t->file);
-    buf_printf(out, "\" line=\"%u\"", t->line);
-    seconds(t->took_ms, out);
-    if (!t->nfaults && (t->skipped || t->remark)) {
-        buf_adds(out, t->skipped ? ">\n      <skipped message=\"" : ">\n      <system-out>");
-        xml_add(out, t->skipped ? t->skipped : t->remark);
-        buf_printf(out, "%s\n    </testcase>\n", t->skipped ? "\"/>" : "</system-out>");
-        return;
+static struct junit_case make_junit_case(struct arena *a, const struct test_result *t) {
+    struct junit_case c = {.classname = t->runbook, .name = t->name, .file = t->file, .line = t->line, .took_ms = t->took_ms};
+    struct val *lines = val_list_new(a);
+    if (t->nfaults) {
+        for (size_t i = 0; i < t->nfaults; i++)
+            val_list_add(a, lines, val_str(a, t->faults[i]));
+        c.failure = (struct junit_element){.message = t->faults[0], .lines = lines};
+    } else if (t->skipped) {
+        c.skipped.message = t->skipped;
+    } else if (t->remark) {
+        val_list_add(a, lines, val_str(a, t->remark));
+        c.system_out.lines = lines;
     }
-    if (!t->nfaults) {
-        buf_adds(out, "/>\n");
-        return;
-    }
-    buf_adds(out, ">\n      <failure message=\"");
-    xml_add(out, t->faults[0]);
-    buf_adds(out, "\">");
-    for (size_t i = 0; i < t->nfaults; i++) {
-        buf_adds(out, i ? "\n" : "");
-        xml_add(out, t->faults[i]);
-    }
-    buf_adds(out, "</failure>\n    </testcase>\n");
+    return c;
 }
 
 static const struct coverage *coverage_of(const struct test_report *r, const char *runbook) {
@@ -167,25 +149,32 @@ static const struct coverage *coverage_of(const struct test_report *r, const cha
     return NULL;
 }
 
+static const struct val *list_properties(struct arena *a, const struct coverage *c) {
+    if (!c)
+        return NULL;
+    struct val *properties = val_map_new(a);
+    val_map_set(a, properties, "branches", val_int(a, (int64_t)coverage_total(c)));
+    val_map_set(a, properties, "branches-visited", val_int(a, (int64_t)coverage_visited(c)));
+    return properties;
+}
+
+/* Each file is a suite. */
 static void print_junit(const struct test_report *r, struct style style, struct buf *out) {
     (void)style;
-    buf_printf(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites tests=\"%zu\" failures=\"%zu\">\n", r->nresults, r->nfailed);
-    for (size_t i = 0, end; i < r->nresults; i = end) {
-        size_t failed = 0;
-        for (end = i; end < r->nresults && !strcmp(r->results[end].file, r->results[i].file); end++)
-            failed += r->results[end].nfaults > 0;
-        buf_adds(out, "  <testsuite name=\"");
-        xml_add(out, r->results[i].file);
-        buf_printf(out, "\" tests=\"%zu\" failures=\"%zu\">\n", end - i, failed);
-        const struct coverage *c = coverage_of(r, r->results[i].runbook);
-        if (c)
-            buf_printf(out, "    <properties><property name=\"branches\" value=\"%zu\"/><property name=\"branches-visited\" value=\"%zu\"/></properties>\n",
-                       coverage_total(c), coverage_visited(c));
-        for (size_t k = i; k < end; k++)
-            junit_case(&r->results[k], out);
-        buf_adds(out, "  </testsuite>\n");
+    struct arena *a = arena_new();
+    struct junit_case *cases = arena_array(a, struct junit_case, r->nresults + 1);
+    struct junit_suite *suites = arena_array(a, struct junit_suite, r->nresults + 1);
+    size_t nsuites = 0;
+    for (size_t i = 0; i < r->nresults; i++) {
+        const struct test_result *t = &r->results[i];
+        cases[i] = make_junit_case(a, t);
+        if (!nsuites || strcmp(suites[nsuites - 1].name, t->file) != 0)
+            suites[nsuites++] = (struct junit_suite){.name = t->file, .cases = &cases[i],
+                                                     .properties = list_properties(a, coverage_of(r, t->runbook))};
+        suites[nsuites - 1].ncases++;
     }
-    buf_adds(out, "</testsuites>\n");
+    junit_print(suites, nsuites, out);
+    arena_free(a);
 }
 
 const struct test_format test_formats[] = {{"text", print_text}, {"tap", print_tap}, {"junit", print_junit}, {0}};
