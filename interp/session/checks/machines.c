@@ -55,11 +55,14 @@ static void on_settings(void *ud, const struct process_result *r) {
     const struct lookup *l = ud;
     struct arena *a = l->all->app->arena;
     const char *settings = arena_printf(a, "\n%s", r->out.len ? r->out.data : "");
-    const char *host = find_setting(a, settings, "hostname", without_user(l->host)), *port = find_setting(a, settings, "port", "22");
+    const char *host = find_setting(a, settings, "hostname", NULL), *port = find_setting(a, settings, "port", "22");
     const char *jump = find_setting(a, settings, "proxyjump", NULL);
     l->all->pending--;
-    if (r->timed_out)
-        return; /* the name can be an alias */
+    if (!host) { /* the name can be an alias, so it is compared only with another name */
+        if (l->machine)
+            val_map_set(a, l->machine, "name", list_of(a, without_user(l->host)));
+        return;
+    }
     if (l->socket) {
         val_list_add(a, l->engines, describe_engine(a, host, port, l->socket));
         return;
@@ -154,7 +157,7 @@ static bool have_common_entry(const struct val *then, const struct val *now) {
 
 bool machines_compare(const struct val *then, const struct val *now, struct buf *out) {
     static const char *const kinds[][2] = {{"ssh", "ssh led to"}, {"jump", "ssh went through"}, {"engine", "the engine was"},
-                                           {"address", "the address was"}};
+                                           {"address", "the address was"}, {"name", "the host was called"}};
     const size_t len = out->len;
     for (size_t i = 0; i < val_len(now); i++) {
         const struct val_pair *node = &now->map.pairs[i];
