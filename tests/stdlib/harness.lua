@@ -131,9 +131,9 @@ end
 
 -- Returns a map from the name of each definition to the module file that contains the definition. dir: the folder of a family.
 local function list_modules(dir)
-  local files, ls = {}, assert(io.popen("ls '" .. dir:gsub("'", "'\\''") .. "'"))
+  local files, ls = {}, assert(io.popen("cd '" .. dir:gsub("'", "'\\''") .. "' && ls *.lua functions/*.lua findings/*.lua 2>/dev/null"))
   for name in ls:lines() do
-    if name:find("%.lua$") and name ~= "lib.lua" then
+    if name ~= "lib.lua" then
       for line in io.lines(dir .. name) do
         local member = line:match("^[%w_]+%.([%w_]+) *= *%l+ *[{(]")
         if member then files[member] = dir .. name end
@@ -153,7 +153,7 @@ local function definition(dir, env, modules, member)
     modules[file] = modules[file] or run(file, env)
     return modules[file][member]
   end
-  for _, folder in ipairs{ "actions/", "probes/", "" } do
+  for _, folder in ipairs{ "actions/", "probes/", "functions/", "" } do
     local def = run(dir .. folder .. member .. ".lua", env)
     if def then return def end
   end
@@ -164,7 +164,7 @@ end
 function H.family(name)
   local env, modules = setmetatable({}, { __index = E }), {}
   local dir = H.root .. "/stdlib/" .. name .. "/"
-  env.lib = assert(loadfile(dir .. "lib.lua", "t", env))()
+  env.lib = run(dir .. "lib.lua", env) or assert(run(dir .. "lib/init.lua", env), dir .. " has no helpers")
   env[name] = setmetatable({ lib = env.lib }, { __index = function(t, member)
     local def = definition(dir, env, modules, member)
     t[member] = def.kind == "func" and def.call or def
@@ -175,7 +175,8 @@ end
 
 -- As in the sandbox, a file can use the functions of other families, such as merge.obstacle.
 setmetatable(E, { __index = function(_, name)
-  local file = raw_type(name) == "string" and io.open(H.root .. "/stdlib/" .. name .. "/functions.lua")
+  local path = raw_type(name) == "string" and H.root .. "/stdlib/" .. name .. "/functions"
+  local file = path and (io.open(path .. ".lua") or io.open(path))
   if not file then return nil end
   file:close()
   E[name] = H.family(name)

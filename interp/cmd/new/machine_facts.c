@@ -38,7 +38,7 @@ static const char *run(struct app *c, const char *engine, const struct val *info
     return command->output;
 }
 
-/* The files are described at read_stored_members in stdlib/swarm/read_engine_files.lua. */
+/* The files are described at read_stored_members in stdlib/swarm/functions/read_engine_files.lua. */
 const struct val *machine_complete_info(struct app *c, const char *engine, const struct val *info) {
     struct arena *a = c->arena;
     const struct val *swarm = val_get(info, "Swarm"), *stored = NULL;

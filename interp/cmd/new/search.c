@@ -195,7 +195,7 @@ static bool try_new(struct search *s) {
     return tried > 0;
 }
 
-/* See is_podman in stdlib/swarm/internal.lua. */
+/* See is_podman in stdlib/swarm/functions/ask_engine.lua. */
 static bool is_podman(const struct val *version) {
     const struct val *parts = val_get(version, "Components");
     for (size_t i = 0; val_is(parts, VAL_LIST) && i < val_len(parts); i++)

@@ -129,11 +129,15 @@ static void add_helpers(struct library *lib, const char *name, const char *famil
     helpers_named(lib, name)[owner] = (struct helpers){.family = family, .file = file};
 }
 
+static bool is_folder(const char *name, size_t len, const char *wanted) {
+    return strlen(wanted) == len && !memcmp(wanted, name, len);
+}
+
 /* Returns the kind of all definitions in a folder of a family, or -1. */
 static int kind_of_folder(const char *name, size_t len) {
     static const char *const folders[] = {[DEF_ACTION] = "actions", [DEF_PROBE] = "probes", [DEF_WAIT] = "waits"};
     for (int kind = 0; kind < (int)(sizeof folders / sizeof *folders); kind++)
-        if (folders[kind] && strlen(folders[kind]) == len && !memcmp(folders[kind], name, len))
+        if (folders[kind] && is_folder(name, len, folders[kind]))
             return kind;
     return -1;
 }
@@ -146,11 +150,16 @@ static void list_file(struct library *lib, const char *file, const char *copy) {
     const bool is_script = files_is_script(file); /* the name of a script keeps its suffix */
     const size_t len = strlen(base) - (is_script ? 0 : strlen(".lua"));
     const size_t folder = slash && slash + 1 < base ? (size_t)(base - slash - 2) : 0;
+    /* In a site, folders with these names can have Lua for other programs, such as functions for Redis. */
+    const bool has_modules = folder && !own && (is_folder(slash + 1, folder, "functions") || is_folder(slash + 1, folder, "findings"));
     int kind = -1;
-    if (folder) {
-        if (folder == 3 && !memcmp(slash + 1, "lib", folder)) {
+    if (folder && !has_modules) {
+        if (is_folder(slash + 1, folder, "lib")) {
             const char *family = arena_strndup(a, rest, (size_t)(slash - rest));
-            add_helpers(lib, arena_printf(a, "%s/%.*s", family, (int)len, base), family, file);
+            if (own || strcmp(base, "init.lua") != 0)
+                add_helpers(lib, arena_printf(a, "%s/%.*s", family, (int)len, base), family, file);
+            else if (!helpers_named(lib, family)[READER_SHIPPED].file) /* a lib.lua from --library has priority */
+                add_helpers(lib, family, family, file);
         }
         kind = kind_of_folder(slash + 1, folder);
         if (kind < 0)
@@ -165,7 +174,7 @@ static void list_file(struct library *lib, const char *file, const char *copy) {
         add_helpers(lib, f->name, f->name, file);
         return;
     }
-    if (slash && !folder && list_module(lib, f->name, file))
+    if (slash && kind < 0 && list_module(lib, f->name, file))
         return;
     add(lib, entry_new(lib, f->name, member, file, kind));
 }

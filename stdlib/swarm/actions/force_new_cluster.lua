@@ -59,7 +59,7 @@ local function forced(state, with)
   return { node_id = id }
 end
 
--- The request that forces the new cluster. The engine uses only the addresses in the request (see read_addresses.lua), and the other nodes know only the
+-- The request that forces the new cluster. The engine uses only the addresses in the request (see functions/read_addresses.lua), and the other nodes know only the
 -- survivor's current addresses. So the request contains the survivor's current addresses, unless an input gives another address. If only `advertise_addr` is
 -- given, the survivor listens on all its addresses, with its current port.
 local function addresses(ctx, node, info, files, with)

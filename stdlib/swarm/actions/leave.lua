@@ -223,7 +223,7 @@ return action {
         end)
       end
     end
-    -- A later join needs the engine's addresses, which are in docker-state.json (see read_addresses.lua). quorate assumes that the engine deletes this file
+    -- A later join needs the engine's addresses, which are in docker-state.json (see functions/read_addresses.lua). quorate assumes that the engine deletes this file
     -- when it leaves.
     local addresses = swarm.read_addresses(ctx, node, answer.body, swarm.read_engine_files(ctx, node, answer.body))
     ctx.progress("leaving")

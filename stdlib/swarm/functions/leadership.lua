@@ -1,69 +1,8 @@
--- Functions that only the library itself uses.
+-- Asks the managers whether the swarm has its quorum. Only the library itself uses these functions.
 
 local with_engine = library "docker/nodes".with_engine
-local address, leaderless = library "common/address", library "swarm/leaderless"
-local loss_watch = library "swarm/loss_watch"
+local leaderless, loss_watch = library "swarm/leaderless", library "swarm/loss_watch"
 local internal = {}
-
--- A proxy answers with these statuses if it cannot reach the engine (RFC 9110, section 15.6). The API documents only 200 and 500 for /version
--- (https://docs.docker.com/reference/api/engine/).
-local of_proxy = { [502] = true, [503] = true, [504] = true }
-
--- Podman answers GET /info like an engine that is in no swarm, so only GET /version shows the difference (VersionHandler in
--- https://github.com/containers/podman/blob/main/pkg/api/handlers/compat/version.go).
-local function is_podman(version)
-  return type(version) == "table" and any(version.Components or {}, function(c) return c.Name == "Podman Engine" end)
-end
-
--- Since Docker Engine 23.0, the answer to /_ping also has the state of the swarm (https://github.com/moby/moby/pull/42064), so it can take a long time without
--- a leader. quorate assumes that /version does not depend on the swarm, and uses this request to check whether an engine answers.
-internal.ask_engine = func {
-  summary = "ask_engine(ctx, name) → an engine as in state.swarm.engines, without the facts from its files, and the body of GET /info; for probes and runs",
-  call = function(ctx, name)
-    local node, d = ctx.nodes[name], ctx.docker(name)
-    local e = { answers = false, control = false, members = {}, address = node.address, site_address = node.address }
-    e.url_address = find(node.hosts or {}, function(host)
-      return address.is_ip(host) and not address.same_host(host, node.address)
-    end)
-    local answer = d:get("/version", { timeout = 6 })
-    local there = answer.refused or answer.failure == "tls" or (answer.status ~= nil and not of_proxy[answer.status])
-    if answer.ok and is_podman(answer.body) then
-      e.why, e.refuses = "this is Podman, which has no Swarm. Use the URL of a Docker engine", true
-      return e
-    end
-    local sent = ctx.now()
-    if answer.status then answer = d:get("/info", { timeout = 25 }) end
-    local info, answered = answer.body, ctx.now()
-    local its = answer.ok and type(info) == "table" and info.Swarm
-    if type(its) ~= "table" or not its.LocalNodeState then
-      e.why, e.refuses = answer.ok and "GET /info does not report the state of a swarm" or lib.silence(answer), there or nil
-      e.closed = answer.closed or nil
-      e.timed_out = node.shell == "ssh" and answer.failure == "timeout" and not answer.unreachable or nil
-      return e
-    end
-    e.answers, e.local_state, e.control = true, its.LocalNodeState, its.ControlAvailable == true
-    if (its.NodeID or "") ~= "" then e.node_id = its.NodeID end
-    if (its.Error or "") ~= "" then e.error = its.Error end
-    if its.Cluster and (its.Cluster.ID or "") ~= "" then e.cluster_id = its.Cluster.ID end
-    for _, m in ipairs(its.RemoteManagers or {}) do e.members[m.NodeID] = m.Addr end
-    e.address = address.host(its.NodeAddr) or node.address
-    e.host, e.version, e.root_dir = info.Name, info.ServerVersion, info.DockerRootDir
-    -- The engine may read its clock at any time between the request and the answer. So quorate compares the clocks only if the answer came quickly.
-    local theirs, took = swarm.parse_time(info.SystemTime), answered - sent
-    e.clock_offset_ms = theirs and took <= 2000 and theirs - (sent + answered) // 2 or
-      unobserved(name .. ": " .. (theirs and "GET /info took " .. took .. " ms, so quorate cannot compare the clocks" or "GET /info has no time that quorate can read"))
-    return e, info
-  end,
-}
-
-internal.read_engine = func {
-  summary = "read_engine(ctx, name) → the result of ask_engine, with the facts from the engine's files; for probes and runs",
-  call = function(ctx, name)
-    local e, info = swarm.ask_engine(ctx, name)
-    for key, value in pairs(info and swarm.read_engine_files(ctx, name, info) or {}) do e[key] = value end
-    return e
-  end,
-}
 
 -- The timeout of GET /nodes, in seconds. Just after the loss of the leader, an engine can take 20 s to answer (seen on Docker Engine 20.10.24), so quorate has
 -- to wait longer.
@@ -98,40 +37,6 @@ internal.ask_managers = func {
   end,
 }
 
--- A manager that answers quorate is not lost, even if the leader cannot reach it. Only the connection between this manager and the leader is broken.
-internal.broken_links = func {
-  summary = "broken_links(swarm) → one line for each manager that answers quorate, but is cut off from the leader",
-  call = function(s)
-    local lines, leader = list{}, not s.split and s.managers[s.leader]
-    for name, e in pairs(leader and s.engines or {}) do
-      local m = e.answers and e.control and e.node_id and s.managers[e.node_id]
-      if m and e.node_id ~= s.leader and m.reachability == "unreachable" then
-        lines[#lines + 1] = name .. " answers quorate, but the leader cannot reach it. To reconnect it, repair the network between " .. lib.label(leader, s.leader) .. " and " .. name ..
-          " (" .. tostring(m.addr) .. ")"
-      end
-    end
-    return sorted(lines)
-  end,
-}
-
--- A certificate contains the start and the end of its validity, in this order (RFC 5280, section 4.1.2.5). This function finds both times by the DER tag of
--- UTCTime, and returns the second time.
-internal.certificate_expiry = func {
-  summary = "certificate_expiry(pem) → \"2027-02-21T08:00:00Z\", or nil",
-  call = function(pem)
-    local body = string.match(pem or "", "BEGIN CERTIFICATE%-%-%-%-%-(.-)%-%-%-%-%-END")
-    if not body then return nil end
-    local der = base64.decode((string.gsub(body, "%s", "")))
-    local last
-    for y, mo, d, h, mi, s in string.gmatch(der, "\x17\x0d(%d%d)(%d%d)(%d%d)(%d%d)(%d%d)(%d%d)Z") do
-      local at = "20" .. y .. "-" .. mo .. "-" .. d .. "T" .. h .. ":" .. mi .. ":" .. s .. "Z"
-      if last then return at end
-      last = at
-    end
-    return nil
-  end,
-}
-
 -- Before a new cluster is forced, all managers that answer must report the loss of the quorum for `steady` seconds without interruption. The managers start the
 -- election of a new leader up to 20 s after the loss of the old one (see `election`). Also, engines can return outdated answers for about 17 s (seen on Docker
 -- Engine 20.10.24). If the loss is still not certain after `patience` seconds, quorate does not force a new cluster. The rounds of earlier probes count
@@ -160,56 +65,6 @@ internal.confirm_quorum_loss = func {
       ctx.sleep(every)
     end
   end,
-}
-
-local most = 60 -- maximum number of managers in a bit mask. Further managers are ignored, because an integer has only 64 bits
-
-local function bits(mask)
-  local n = 0
-  while mask ~= 0 do
-    mask = mask & (mask - 1)
-    n = n + 1
-  end
-  return n
-end
-
-local function work_out(s)
-  local ids, names, members, clusters, n = {}, {}, {}, {}, 0
-  for name, e in pairs(s.engines) do
-    local believes = e.members
-    if e.answers and e.control and e.node_id and believes and believes[e.node_id] and n < most then
-      n = n + 1
-      ids[n], names[n], members[n] = e.node_id, name, believes
-      clusters[n] = e.cluster_id or s.others and s.managers[e.node_id] and s.cluster.id -- after the event managers_return, a manager has no cluster ID
-    end
-  end
-  local v = { n = n, ids = ids, names = names, mates = {}, deciding = {} }
-  for i = 1, n do
-    local mask, own, id = 0, members[i], ids[i]
-    for j = 1, n do
-      if own[ids[j]] and members[j][id] then mask = mask | (1 << (j - 1)) end
-    end
-    v.mates[i], v.deciding[i] = mask, bits(mask) >= quorum(count(own))
-  end
-  for i = 1, n do
-    for j = i + 1, n do
-      local one_id = not clusters[i] or not clusters[j] or clusters[i] == clusters[j]
-      if one_id and v.deciding[i] and v.deciding[j] and v.mates[i] & v.mates[j] == 0 then
-        v.one, v.other = i, j
-        return v
-      end
-    end
-  end
-  return v
-end
-
--- Finds the groups of managers that can have a quorum. Two managers are in one group if each counts the other as a member. A group has a quorum if it contains
--- a majority of the members that its managers list. The planner computes the groups for each explored state, so a group is stored as a bit mask for speed. In
--- the result, `ids` and `names` list the node IDs and names of the managers. `mates` lists the group of each manager, and `deciding` lists whether this group
--- has a quorum.
-internal.manager_groups = func {
-  summary = "manager_groups(swarm) → {n, ids, names, mates, deciding, one, other} of the managers that answer. If two separate groups both have a quorum, `one` and `other` are the indices of a manager in each group",
-  call = function(s) return once(s, work_out) end, -- later calls return the same table, so callers must not change it
 }
 
 local reach, proof, apart = 6, 30, 3 -- in seconds; see the comment above observe_leadership
@@ -351,21 +206,6 @@ internal.observe_leadership = func {
       said = doubt
       ctx.sleep(proved == 0 and doubted == 0 and apart or 1)
     end
-  end,
-}
-
--- Parses SystemTime in the answer of GET /info. quorate assumes that an engine can write this time in the time zone of its machine.
-internal.parse_time = func {
-  summary = "parse_time(text) → ms since 1970 of \"2026-11-23T08:21:57.123456789Z\" or \"…+01:00\", or nil",
-  call = function(text)
-    local y, mo, d, h, mi, s, f, zone = string.match(tostring(text), "^(%d+)-(%d+)-(%d+)T(%d+):(%d+):(%d+)%.?(%d*)(.*)$")
-    local sign, zone_h, zone_m = string.match(zone or "", "^([+-])(%d%d):(%d%d)$")
-    if not sign and zone ~= "Z" then return nil end
-    local ahead = sign and (sign == "+" and 1 or -1) * (tonumber(zone_h) * 60 + tonumber(zone_m)) or 0 -- minutes ahead of UTC
-    y, mo, d = tonumber(y), tonumber(mo), tonumber(d)
-    if mo <= 2 then y, mo = y - 1, mo + 12 end
-    local days = 365 * y + y // 4 - y // 100 + y // 400 + (153 * (mo - 3) + 2) // 5 + d - 719469
-    return ((days * 24 + tonumber(h)) * 60 + tonumber(mi) - ahead) * 60000 + tonumber(s) * 1000 + tonumber(string.sub(f .. "000", 1, 3))
   end,
 }
 
