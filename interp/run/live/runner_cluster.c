@@ -12,7 +12,8 @@
 
 /* A machine that does not react delays each look by seconds, while the cluster has no leader. So its last answer stays valid for
  * this time, except for a promotion, for a step that names this member, and with probe_call.asks_all. A promotion relies on
- * ssh_host_watch instead, which notices the return of a machine as fast as a new login. */
+ * ssh_host_watch instead, which notices the return of a machine as fast as a new login. The watch cannot replace this time,
+ * because it knows only ssh: each look at a member with `http` would wait 5 s for the connection. */
 static const int64_t unreached_ms = 30 * 1000;
 /* After a longer pause between the answers of two looks, a leader can have come and gone. The first look waits 5 s for a machine
  * without power. */
