@@ -299,8 +299,11 @@ static bool prepare(const struct torture *t, const struct scenario *s, struct pl
     place_init(&plain, t, name);
     snprintf(name, sizeof name, "%s-before", s->name);
     place_init(ret, t, name);
-    if (mkdir(ret->folder, 0700) || kit(t, ret->folder, "setup", s->setup, NULL, "setup"))
-        return printf("not ok - %s: the setup has failed: %s\n", s->name, text_of(ret->folder, "setup")), false;
+    /* `resume` returns to the folder in which the run began. That folder must be gone, so that each point uses its own copy. */
+    char setup[600];
+    snprintf(setup, sizeof setup, "%s-setup", ret->folder);
+    if (mkdir(setup, 0700) || kit(t, setup, "setup", s->setup, NULL, "setup") || rename(setup, ret->folder))
+        return printf("not ok - %s: the setup has failed: %s\n", s->name, text_of(setup, "setup")), false;
     copy_folder(ret->folder, plain.folder);
     place_engine(&plain, s);
     const int status = under_fire(t, s, plain.folder, ret->state_path);
