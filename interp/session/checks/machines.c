@@ -33,7 +33,7 @@ static const char *hosts_of_jumps(struct arena *a, const char *jumps) {
     return hosts;
 }
 
-static const struct val *list_of(struct arena *a, const char *text) {
+static struct val *list_of(struct arena *a, const char *text) {
     struct val *list = val_list_new(a);
     val_list_add(a, list, val_str(a, text));
     return list;
@@ -58,9 +58,8 @@ static void on_settings(void *ud, const struct process_result *r) {
     const char *host = find_setting(a, settings, "hostname", NULL), *port = find_setting(a, settings, "port", "22");
     const char *jump = find_setting(a, settings, "proxyjump", NULL);
     l->all->pending--;
-    if (!host) { /* the name can be an alias, so it is compared only with another name */
-        if (l->machine)
-            val_map_set(a, l->machine, "name", list_of(a, without_user(l->host)));
+    if (!host) {
+        val_map_set(a, l->machine, "unresolved", val_bool(a, true));
         return;
     }
     if (l->socket) {
@@ -89,6 +88,10 @@ static void look_up(struct lookup spec, const char *const *words) {
     for (; *words; words++)
         *arena_push(a, argv, n, cap) = l->host = *words;
     *arena_push(a, argv, n, cap) = NULL;
+    struct val *names = list_of(a, without_user(l->host));
+    for (size_t i = 0; i < val_len(val_get(l->machine, "names")); i++)
+        val_list_add(a, names, val_at(val_get(l->machine, "names"), i));
+    val_map_set(a, l->machine, "names", names);
     wait_for_lookups(l->all, most_at_once - 1);
     l->all->pending++;
     process_start(l->all->app->loop,
@@ -107,7 +110,8 @@ static void add_engines(struct lookups *all, const char *const *urls, const char
             continue;
         val_map_set(a, machine, "engine", engines);
         if (e.kind == ENDPOINT_SSH)
-            look_up((struct lookup){.all = all, .socket = e.path, .engines = engines}, endpoint_ssh_words(a, &e, ssh_config));
+            look_up((struct lookup){.all = all, .socket = e.path, .machine = machine, .engines = engines},
+                    endpoint_ssh_words(a, &e, ssh_config));
         else if (e.kind == ENDPOINT_TCP)
             val_list_add(a, engines, describe_engine(a, e.host, e.port, e.path));
         else
@@ -157,11 +161,13 @@ static bool have_common_entry(const struct val *then, const struct val *now) {
 
 bool machines_compare(const struct val *then, const struct val *now, struct buf *out) {
     static const char *const kinds[][2] = {{"ssh", "ssh led to"}, {"jump", "ssh went through"}, {"engine", "the engine was"},
-                                           {"address", "the address was"}, {"name", "the host was called"}};
+                                           {"address", "the address was"}, {"names", "the host was called"}};
     const size_t len = out->len;
     for (size_t i = 0; i < val_len(now); i++) {
         const struct val_pair *node = &now->map.pairs[i];
-        for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+        /* Two aliases can lead to one machine, so the names count only if nothing better is known. */
+        const bool needs_names = val_get(val_get(then, node->key), "unresolved") || val_get(node->val, "unresolved");
+        for (size_t k = 0; k < sizeof kinds / sizeof *kinds - !needs_names; k++) {
             const struct val *was = val_get(val_get(then, node->key), kinds[k][0]), *is = val_get(node->val, kinds[k][0]);
             if (val_cstr(val_at(was, 0)) && val_len(is) && !have_common_entry(was, is))
                 buf_printf(out, "  %s: %s %s, now %s\n", node->key, kinds[k][1], val_cstr(val_at(was, 0)), val_cstr(val_at(is, 0)));

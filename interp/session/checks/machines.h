@@ -5,8 +5,8 @@
 
 #include "session/session.h"
 
-/* Returns node → {ssh, jump, engine, address}. Each value is a list of destinations, without users and keys. If `ssh -G` fails,
- * `name` replaces `ssh`. Call this after app_world. */
+/* Returns node → {ssh, jump, engine, address}. Each value is a list of destinations, without users and keys. `names` has the hosts
+ * as they are written, and `unresolved` is true if `ssh -G` has failed. Call this after app_world. */
 const struct val *machines_find(struct app *c);
 /* Returns `newer` with the entries of `old` that it lacks. For example, one operator needs no jump host. Both can be NULL. */
 const struct val *machines_update(struct arena *a, const struct val *old, const struct val *newer);
