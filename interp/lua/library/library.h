@@ -12,7 +12,8 @@
  *   stdlib/db/lib.lua                 helper functions. Files of the family call them through `lib`. Other files use library "db"
  *   stdlib/db/lib/tasks.lua           more helper functions: library "db/tasks"
  *   stdlib/db/lib/init.lua            the same as lib.lua. Not in a site
- *   stdlib/db/functions/backups.lua   the same as a file directly in db/. So are the files in findings/. Not in a site
+ *   stdlib/db/functions/backups.lua   the same as a file directly in db/. So are the files in findings/.
+ *                                     In a site, only with the path of a shipped file
  *   stdlib/old_names.lua              the old and the current names of shipped definitions
  *
  * quorate loads a definition when it is first needed. Lua files and expressions call functions and capabilities by name (db.best_survivor).

@@ -151,7 +151,9 @@ static void list_file(struct library *lib, const char *file, const char *copy) {
     const size_t len = strlen(base) - (is_script ? 0 : strlen(".lua"));
     const size_t folder = slash && slash + 1 < base ? (size_t)(base - slash - 2) : 0;
     /* In a site, folders with these names can have Lua for other programs, such as functions for Redis. */
-    const bool has_modules = folder && !own && (is_folder(slash + 1, folder, "functions") || is_folder(slash + 1, folder, "findings"));
+    const bool has_shipped_path = !own || files_hidden(lib->files, file);
+    const bool has_modules = folder && has_shipped_path &&
+                             (is_folder(slash + 1, folder, "functions") || is_folder(slash + 1, folder, "findings"));
     int kind = -1;
     if (folder && !has_modules) {
         if (is_folder(slash + 1, folder, "lib")) {
