@@ -174,7 +174,7 @@ void job_follow(void *ud) {
     const struct session_spec spec = session_of(j, shell_script_call(a, &j->receipt, 0, "q_follow"));
     session_drop(&j->session);
     j->phase = PHASE_FOLLOWING;
-    j->was_followed = true;
+    j->was_followed |= !j->streams[0].is_complete; /* otherwise the status has come through the session of the start */
     j->session = session_start(j->shells, &spec);
     arena_free(a);
 }
