@@ -161,7 +161,7 @@ judge_run() {
         case $? in
         0) break ;;
         7)
-            step=$(sed -n "s/.*--skip \([^ ]*\) .*/\1/p" out2 | tail -n 1)
+            step=$(sed -n "s/.*--skip \([^ ]*\) .*/\1/p" out2 | tail -n 1 | tr -d "'")
             quorate resume last --yes --skip "$step" --because "looked into the log" >out2 2>err2 </dev/null && break
             ;;
         3) grep -q 'has ended with exit' err2 && break ;;
