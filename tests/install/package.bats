@@ -14,7 +14,7 @@ setup() {
 
 @test "the manual page of each command has every line of its help" {
 	commands=$(quorate --help | sed -nE 's/^  ([a-z]+) .*/\1/p')
-	[[ $commands = diagnose* ]]
+	[[ $commands = repair* ]]
 	for command in $commands; do
 		MANWIDTH=1000 man -M "$share/man" quorate "$command" | tr -s ' \n' ' ' >page
 		while read -r line; do
