@@ -239,6 +239,7 @@ struct matrix {
     const struct val *state; /* final state of the simulated cluster: {part: value} */
     struct arena *arena;
     struct map *done;
+    struct map *parsed; /* the text of a record → its event. Most records are the same in all runs of a case */
     size_t appends;
     const char **types;
     struct map *seen; /* with QUORATE_FEW: "WAY TYPE" of each record at which a run of this runbook was killed; otherwise NULL */
@@ -271,11 +272,15 @@ static uint64_t next_random(uint64_t *seed) { /* xorshift64 */
 /* Resumes or rolls back a run from its journal, like `quorate resume` and `quorate undo`. */
 static int take_up(struct trial *x, const struct exec_spec *was, struct mortal *m, struct knower *knower, bool undo, struct err *err) {
     struct arena *a = x->arena;
+    struct matrix *mx = x->t->ud;
     const struct event **events = arena_array(a, const struct event *, m->n + 1);
     for (size_t i = 0; i < m->n; i++) {
-        struct event *e;
-        if (!event_parse(a, m->texts[i], strlen(m->texts[i]), &e, err))
-            return 9;
+        struct event *e = map_get(mx->parsed, m->texts[i]);
+        if (!e) {
+            if (!event_parse(mx->arena, m->texts[i], strlen(m->texts[i]), &e, err))
+                return 9;
+            map_put(mx->parsed, arena_strdup(mx->arena, m->texts[i]), e);
+        }
         events[i] = e;
     }
     loop_free(x->loop);
@@ -435,6 +440,7 @@ static bool is_new(struct matrix *mx, struct arena *a, size_t append) {
 static void one_case(struct tester *t, struct matrix *mx, const struct test_file *f, const struct val *kase) {
     struct test_result r;
     mx->arena = arena_new();
+    mx->parsed = map_new(mx->arena);
     mx->kill_at = 0;
     mx->appends = 0;
     test_run(t, f, kase, &r);
@@ -453,6 +459,7 @@ static void one_case(struct tester *t, struct matrix *mx, const struct test_file
 int main(int argc, char **argv) {
     struct arena *a = arena_new();
     struct app c = {.arena = a, .err = err_new(a), .argc = argc - 1, .argv = argv + 1};
+    setvbuf(stdout, NULL, _IOLBF, 0);
     const char *given = getenv("SEED");
     struct matrix mx = {.seed = given ? strtoull(given, NULL, 10) : (uint64_t)clock_system()->wall_ms(clock_system())};
     printf("# seed %llu; SEED=%llu repeats it\n", (unsigned long long)mx.seed, (unsigned long long)mx.seed);
