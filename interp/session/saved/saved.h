@@ -2,7 +2,7 @@
 #ifndef SESSION_SAVED_SAVED_H
 #define SESSION_SAVED_SAVED_H
 
-#include "session/session.h"
+#include "session/prepare/prepare.h"
 
 /* ---- saved.c ---- */
 
