@@ -1,6 +1,7 @@
 #include "io/loop.h"
 
 #include "base/arena.h"
+#include "io/timers.h"
 
 #include <assert.h>
 #include <fcntl.h>
@@ -9,17 +10,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <uv.h>
-
-/* This file does not use a libuv timer for each timer, because a virtual clock must control the timers. The timers form a heap, sorted by time and then by the
- * order of their start. The high bits of a timer's ID are a sequence number. The low bits are the timer's slot. place[slot] is the timer's index in the heap,
- * so that stopping a timer is fast. */
-enum { slot_bits = 24 };
-struct timer {
-    int64_t due;
-    uint64_t id;
-    loop_fn *fn;
-    void *ud;
-};
 
 struct work {
     uv_work_t req;
@@ -42,11 +32,7 @@ struct loop {
     uv_timer_t alarm;      /* fires when the earliest timer is due. Unused with a virtual clock */
     struct clock *clock;
     bool is_virtual;
-    struct timer *heap;
-    uint32_t *place;       /* for each slot, the index in the heap. Undefined for free slots */
-    uint32_t *vacant;      /* free slots */
-    size_t n, cap, nvacant;
-    uint64_t started;      /* number of timers started so far */
+    struct timers timers;
     size_t holds;          /* number of loop_hold calls without loop_release */
     size_t works;
     struct work *pending;
@@ -58,52 +44,6 @@ struct loop {
     bool closing;
     size_t ran;            /* number of callbacks and wake-ups (loop_wake) since the start of loop_once */
 };
-
-static bool sooner(const struct timer *a, const struct timer *b) {
-    return a->due != b->due ? a->due < b->due : a->id < b->id;
-}
-
-static size_t slot_of(uint64_t id) {
-    return id & ((1u << slot_bits) - 1);
-}
-
-static void put(struct loop *l, size_t i, struct timer t) {
-    l->heap[i] = t;
-    l->place[slot_of(t.id)] = (uint32_t)i;
-}
-
-static void swap(struct loop *l, size_t i, size_t j) {
-    const struct timer t = l->heap[i];
-    put(l, i, l->heap[j]);
-    put(l, j, t);
-}
-
-static void sift_up(struct loop *l, size_t i) {
-    for (; i && sooner(&l->heap[i], &l->heap[(i - 1) / 2]); i = (i - 1) / 2)
-        swap(l, i, (i - 1) / 2);
-}
-
-static void sift_down(struct loop *l, size_t i) {
-    for (;;) {
-        size_t least = i;
-        for (size_t k = 2 * i + 1; k <= 2 * i + 2 && k < l->n; k++)
-            if (sooner(&l->heap[k], &l->heap[least]))
-                least = k;
-        if (least == i)
-            return;
-        swap(l, i, least);
-        i = least;
-    }
-}
-
-static void heap_remove(struct loop *l, size_t i) {
-    l->vacant[l->nvacant++] = (uint32_t)slot_of(l->heap[i].id);
-    if (i == --l->n)
-        return;
-    put(l, i, l->heap[l->n]);
-    sift_up(l, i);
-    sift_down(l, i);
-}
 
 /* ---- creating and freeing the loop ---- */
 
@@ -195,9 +135,7 @@ void loop_free(struct loop *l) {
         l->signals = s->next;
         free(s);
     }
-    free(l->heap);
-    free(l->place);
-    free(l->vacant);
+    timers_free(&l->timers);
     free(l);
 }
 
@@ -243,34 +181,18 @@ void loop_leave(struct loop *l, struct loop_guest *g) {
 /* ---- timers ---- */
 
 uint64_t loop_timer(struct loop *l, int64_t ms, loop_fn *fn, void *ud) {
-    if (l->n == l->cap) {
-        l->cap = l->cap ? 2 * l->cap : 64;
-        assert(l->cap <= 1u << slot_bits);
-        l->heap = mem_realloc(l->heap, l->cap * sizeof *l->heap);
-        l->place = mem_realloc(l->place, l->cap * sizeof *l->place);
-        l->vacant = mem_realloc(l->vacant, l->cap * sizeof *l->vacant);
-    }
-    const size_t slot = l->nvacant ? l->vacant[--l->nvacant] : l->n; /* without free slots, the slots 0 to n - 1 are in use */
-    const uint64_t id = ++l->started << slot_bits | slot;
-    put(l, l->n, (struct timer){.due = loop_now(l) + (ms > 0 ? ms : 0), .id = id, .fn = fn, .ud = ud});
-    sift_up(l, l->n++);
-    return id;
+    return timers_add(&l->timers, loop_now(l) + (ms > 0 ? ms : 0), fn, ud);
 }
 
 void loop_timer_stop(struct loop *l, uint64_t id) {
-    const size_t slot = slot_of(id);
-    if (!id || slot >= l->n + l->nvacant)
-        return;
-    const size_t i = l->place[slot];
-    if (i < l->n && l->heap[i].id == id)
-        heap_remove(l, i);
+    timers_remove(&l->timers, id);
 }
 
 /* After a pause (Ctrl-Z, a blocked terminal, a busy machine), a timeout may have expired although the response arrived in time. So this function reads the
  * responses before the timers run. */
 static void hear_first(struct loop *l) {
     enum { late_ms = 50, looks = 100 };
-    if (l->is_virtual || !l->n || loop_now(l) - l->heap[0].due < late_ms)
+    if (l->is_virtual || !l->timers.n || loop_now(l) - l->timers.heap[0].due < late_ms)
         return;
     size_t ran = l->ran + 1;
     for (int i = 0; i < looks && l->ran != ran; i++) {
@@ -283,10 +205,8 @@ static void hear_first(struct loop *l) {
 static void run_due(struct loop *l) {
     hear_first(l);
     const int64_t now = loop_now(l);
-    const uint64_t last = l->started;
-    while (l->n && l->heap[0].due <= now && l->heap[0].id >> slot_bits <= last) {
-        const struct timer t = l->heap[0];
-        heap_remove(l, 0);
+    const uint64_t last = l->timers.started;
+    for (struct timer t; timers_take(&l->timers, now, last, &t);) {
         l->ran++;
         t.fn(t.ud);
     }
@@ -469,7 +389,7 @@ static struct clock_virtual *virtual_clock(struct loop *l) {
 
 static void jump(struct loop *l) {
     struct clock_virtual *c = virtual_clock(l);
-    const int64_t d = l->heap[0].due - c->mono;
+    const int64_t d = l->timers.heap[0].due - c->mono;
     if (d > 0) {
         c->mono += d;
         c->wall += d;
@@ -482,15 +402,15 @@ bool loop_once(struct loop *l) {
     run_due(l);
     while (!l->ran) {
         const bool others = l->works || l->holds || l->children || uv_loop_alive(&l->uv);
-        if (!others && !l->n)
+        if (!others && !l->timers.n)
             return false;
         if (!others && l->is_virtual) {
             jump(l);
             run_due(l);
             continue;
         }
-        if (l->n && !l->is_virtual) {
-            const int64_t d = l->heap[0].due - loop_now(l);
+        if (l->timers.n && !l->is_virtual) {
+            const int64_t d = l->timers.heap[0].due - loop_now(l);
             uv_update_time(&l->uv);
             uv_timer_start(&l->alarm, on_alarm, d > 0 ? (uint64_t)d : 0, 0);
         }

@@ -1,6 +1,7 @@
 #include "io/ssh/channel.h"
 
 #include "base/arena.h"
+#include "io/ssh/wire.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,15 +19,10 @@ enum message { /* RFC 4254, section 9 */
 enum { window_size = 2 << 20, max_data = 32 << 10, max_packet = 256 << 10, max_unsent = 256 << 10 };
 enum { fresh_ms = 250 }; /* after this silence, the machine may have gone */
 
-struct queue {
-    struct buf buf;
-    size_t done; /* the bytes at the beginning of buf that are used */
-};
-
 struct stream {
     int fd; /* -1: closed */
     struct loop_fd *watch;
-    struct queue unwritten;
+    struct wire_queue unwritten;
 };
 
 struct channel {
@@ -49,28 +45,13 @@ struct proxy {
     int fd; /* -1: ssh has closed it */
     struct loop_fd *watch;
     unsigned events;
-    struct queue received, unsent;
+    struct wire_queue received, unsent;
     struct channel *channels; /* the oldest is first */
     uint32_t last_id;
     int64_t heard_at;
     size_t max_channels; /* the limit for opening a spare */
     bool is_reporting, is_released;
 };
-
-static size_t queue_len(const struct queue *q) {
-    return q->buf.len - q->done;
-}
-
-static void queue_consume(struct queue *q, size_t len) {
-    explicit_bzero(q->buf.data + q->done, len); /* a request can have secrets */
-    q->done += len;
-    if (!q->done || q->done < queue_len(q))
-        return;
-    q->buf.len -= q->done;
-    memcpy(q->buf.data, q->buf.data + q->done, q->buf.len);
-    explicit_bzero(q->buf.data + q->done, q->buf.len);
-    q->done = 0;
-}
 
 static bool would_block(void) {
     return errno == EAGAIN || errno == EINTR;
@@ -81,9 +62,9 @@ static bool would_block(void) {
 /* Returns the buffer for the `len` further bytes of the message. */
 static struct buf *begin_message(struct proxy *p, enum message type, uint32_t number, size_t len) {
     struct buf *b = &p->unsent.buf;
-    mux_add_number(b, (uint32_t)(6 + len));
+    wire_add_number(b, (uint32_t)(6 + len));
     buf_add(b, (const char[]){0, (char)type}, 2); /* no padding */
-    mux_add_number(b, number);
+    wire_add_number(b, number);
     return b;
 }
 
@@ -95,12 +76,12 @@ static bool can_send(const struct channel *c) {
 static void send_request(struct channel *c, const char *name, bool wants_reply, const char *first, const char *second) {
     const size_t len = 5 + strlen(name) + (first ? 4 + strlen(first) : 0) + (second ? 4 + strlen(second) : 0);
     struct buf *b = begin_message(c->proxy, MSG_REQUEST, c->remote_id, len);
-    mux_add_text(b, name);
+    wire_add_text(b, name);
     buf_addc(b, (char)wants_reply);
     if (first)
-        mux_add_text(b, first);
+        wire_add_text(b, first);
     if (second)
-        mux_add_text(b, second);
+        wire_add_text(b, second);
 }
 
 static void send_command(struct channel *c) {
@@ -118,7 +99,7 @@ static void send_command(struct channel *c) {
 
 static void send_data(struct channel *c, const char *data, size_t len) {
     struct buf *b = begin_message(c->proxy, MSG_DATA, c->remote_id, 4 + len);
-    mux_add_number(b, (uint32_t)len);
+    wire_add_number(b, (uint32_t)len);
     buf_add(b, data, len);
 }
 
@@ -145,25 +126,26 @@ static struct channel *open_channel(struct proxy *p) {
     *end = c;
     struct buf *b = begin_message(p, MSG_OPEN, (uint32_t)strlen(kind), strlen(kind) + 12);
     buf_adds(b, kind);
-    mux_add_number(b, c->id);
-    mux_add_number(b, window_size);
-    mux_add_number(b, max_data);
+    wire_add_number(b, c->id);
+    wire_add_number(b, window_size);
+    wire_add_number(b, max_data);
     return c;
 }
 
 /* After an error, the next read finds the end of the socket. */
 static void flush(struct proxy *p) {
-    struct queue *q = &p->unsent;
-    const ssize_t n = queue_len(q) && p->fd >= 0 ? send(p->fd, q->buf.data + q->done, queue_len(q), MSG_NOSIGNAL) : 0;
+    struct wire_queue *q = &p->unsent;
+    const size_t len = wire_queue_len(q);
+    const ssize_t n = len && p->fd >= 0 ? send(p->fd, q->buf.data + q->done, len, MSG_NOSIGNAL) : 0;
     if (p->fd < 0 || (n < 0 && !would_block()))
-        queue_consume(q, queue_len(q));
+        wire_queue_consume(q, len);
     else if (n > 0)
-        queue_consume(q, (size_t)n);
+        wire_queue_consume(q, (size_t)n);
 }
 
 /* Only `advance` writes to the socket, because it must notice the room that this makes for further input. */
 static void request_flush(struct proxy *p) {
-    const unsigned events = LOOP_READ | (queue_len(&p->unsent) ? LOOP_WRITE : 0);
+    const unsigned events = LOOP_READ | (wire_queue_len(&p->unsent) ? LOOP_WRITE : 0);
     if (p->fd >= 0 && events != p->events)
         loop_fd_change(p->watch, p->events = events);
 }
@@ -212,64 +194,35 @@ static void on_room(void *ud, unsigned events) {
 }
 
 static void write_output(struct channel *c, struct stream *s) {
-    struct queue *q = &s->unwritten;
-    const ssize_t n = queue_len(q) ? write(s->fd, q->buf.data + q->done, queue_len(q)) : 0;
+    struct wire_queue *q = &s->unwritten;
+    const ssize_t n = wire_queue_len(q) ? write(s->fd, q->buf.data + q->done, wire_queue_len(q)) : 0;
     if (n < 0 && !would_block()) { /* the reader has gone */
         close_stream(c, s);
         send_close(c);
     } else if (n > 0) {
-        queue_consume(q, (size_t)n);
+        wire_queue_consume(q, (size_t)n);
         c->credit += (size_t)n;
     }
-    watch_stream(c, s, queue_len(q) > 0, on_room);
+    watch_stream(c, s, wire_queue_len(q) > 0, on_room);
 }
 
 static void move_data(struct channel *c) {
     struct stream *in = c->streams, *out = in + 1;
     write_output(c, out);
     write_output(c, in + 2);
-    if (c->has_eof && out->fd >= 0 && !queue_len(&out->unwritten)) {
+    if (c->has_eof && out->fd >= 0 && !wire_queue_len(&out->unwritten)) {
         shutdown(out->fd, SHUT_WR); /* stdin can be the same socket */
         close_stream(c, out);
     }
     if (c->credit >= window_size / 16 && can_send(c)) {
-        mux_add_number(begin_message(c->proxy, MSG_WINDOW, c->remote_id, 4), (uint32_t)c->credit);
+        wire_add_number(begin_message(c->proxy, MSG_WINDOW, c->remote_id, 4), (uint32_t)c->credit);
         c->credit = 0;
     }
-    const bool has_room = c->remote_window && c->remote_max && queue_len(&c->proxy->unsent) < max_unsent;
+    const bool has_room = c->remote_window && c->remote_max && wire_queue_len(&c->proxy->unsent) < max_unsent;
     watch_stream(c, in, !c->has_sent_eof && can_send(c) && has_room, on_input);
 }
 
 /* ---- receiving ---- */
-
-/* A message that is too short gives zeros and empty texts. */
-struct reader {
-    const char *at;
-    size_t len;
-};
-
-static struct reader read_bytes(struct reader *r, size_t len) {
-    const struct reader part = {r->at, len < r->len ? len : r->len};
-    r->at += part.len;
-    r->len -= part.len;
-    return part;
-}
-
-static uint32_t read_number(struct reader *r, size_t size) {
-    const struct reader part = read_bytes(r, size);
-    uint32_t n = 0;
-    for (size_t i = 0; i < part.len; i++)
-        n = n << 8 | (unsigned char)part.at[i];
-    return n;
-}
-
-static struct reader read_text(struct reader *r) {
-    return read_bytes(r, read_number(r, 4));
-}
-
-static bool is_text(struct reader r, const char *text) {
-    return r.len == strlen(text) && !memcmp(r.at, text, r.len);
-}
 
 static size_t count_open(const struct proxy *p) {
     size_t n = 0;
@@ -278,32 +231,32 @@ static size_t count_open(const struct proxy *p) {
     return n;
 }
 
-static void take_confirmation(struct channel *c, struct reader *r) {
+static void take_confirmation(struct channel *c, struct wire_reader *r) {
     struct proxy *p = c->proxy;
     c->is_confirmed = true;
     if (p->max_channels < count_open(p))
         p->max_channels = count_open(p);
-    c->remote_id = read_number(r, 4);
-    c->remote_window = read_number(r, 4);
-    c->remote_max = read_number(r, 4);
+    c->remote_id = wire_read_number(r, 4);
+    c->remote_window = wire_read_number(r, 4);
+    c->remote_max = wire_read_number(r, 4);
     if (c->fn)
         send_command(c);
     else if (c->command)
         send_close(c);
 }
 
-static void take_refusal(struct channel *c, struct reader *r) {
+static void take_refusal(struct channel *c, struct wire_reader *r) {
     struct proxy *p = c->proxy;
-    read_number(r, 4);
-    const struct reader text = read_text(r);
+    wire_read_number(r, 4);
+    const struct wire_reader text = wire_read_text(r);
     snprintf(c->refusal, sizeof c->refusal, "the server has refused the session: %.*s", (int)text.len, text.at);
     c->is_closed = true;
     p->max_channels = count_open(p);
 }
 
-static void take_data(struct channel *c, struct stream *s, struct reader data) {
+static void take_data(struct channel *c, struct stream *s, struct wire_reader data) {
     c->is_running = true;
-    if (queue_len(&s->unwritten) > window_size) { /* the server ignores the window */
+    if (wire_queue_len(&s->unwritten) > window_size) { /* the server ignores the window */
         close_stream(c, s);
         send_close(c);
     } else if (s->fd >= 0) {
@@ -312,34 +265,34 @@ static void take_data(struct channel *c, struct stream *s, struct reader data) {
 }
 
 /* sshd also sends its ClientAliveInterval messages as requests of a channel, and accepts a failure as the answer. */
-static void take_request(struct channel *c, struct reader *r) {
-    const struct reader name = read_text(r);
-    if (read_number(r, 1) && can_send(c))
+static void take_request(struct channel *c, struct wire_reader *r) {
+    const struct wire_reader name = wire_read_text(r);
+    if (wire_read_number(r, 1) && can_send(c))
         begin_message(c->proxy, MSG_FAILURE, c->remote_id, 0);
-    if (is_text(name, "exit-status")) {
-        c->status = (int)(read_number(r, 4) & 0xff);
+    if (wire_is_text(name, "exit-status")) {
+        c->status = (int)(wire_read_number(r, 4) & 0xff);
         c->is_running = true;
-    } else if (is_text(name, "eow@openssh.com")) { /* the command has closed its stdin (PROTOCOL in OpenSSH) */
+    } else if (wire_is_text(name, "eow@openssh.com")) { /* the command has closed its stdin (PROTOCOL in OpenSSH) */
         c->remote_max = 0;
     }
 }
 
-static void take_message(struct proxy *p, struct reader r) {
-    const uint32_t type = read_number(&r, 2) & 0xff, id = read_number(&r, 4);
+static void take_message(struct proxy *p, struct wire_reader r) {
+    const uint32_t type = wire_read_number(&r, 2) & 0xff, id = wire_read_number(&r, 4);
     struct channel *c = p->channels;
     while (c && (c->id != id || c->is_closed))
         c = c->next;
     switch (c ? type : 0) {
     case MSG_CONFIRMATION: take_confirmation(c, &r); break;
     case MSG_OPEN_FAILURE: take_refusal(c, &r); break;
-    case MSG_WINDOW: c->remote_window += read_number(&r, 4); break;
-    case MSG_DATA: take_data(c, c->streams + 1, read_text(&r)); break;
+    case MSG_WINDOW: c->remote_window += wire_read_number(&r, 4); break;
+    case MSG_DATA: take_data(c, c->streams + 1, wire_read_text(&r)); break;
     case MSG_REQUEST: take_request(c, &r); break;
     case MSG_EOF: c->has_eof = true; break;
     case MSG_SUCCESS: c->is_running = true; break;
     case MSG_ERROR_DATA:
-        read_number(&r, 4);
-        take_data(c, c->streams + 2, read_text(&r));
+        wire_read_number(&r, 4);
+        take_data(c, c->streams + 2, wire_read_text(&r));
         break;
     case MSG_FAILURE:
         snprintf(c->refusal, sizeof c->refusal, "the server has refused the command");
@@ -368,7 +321,7 @@ static void disconnect(struct proxy *p) {
 
 static void receive(struct proxy *p) {
     char block[2 * max_data];
-    struct queue *q = &p->received;
+    struct wire_queue *q = &p->received;
     const ssize_t n = read(p->fd, block, sizeof block);
     if (n <= 0) {
         if (!n || !would_block())
@@ -377,15 +330,15 @@ static void receive(struct proxy *p) {
     }
     buf_add(&q->buf, block, (size_t)n);
     p->heard_at = loop_now(p->loop);
-    while (queue_len(q) >= 4) {
-        struct reader rest = {q->buf.data + q->done, queue_len(q)};
-        const size_t len = read_number(&rest, 4);
+    while (wire_queue_len(q) >= 4) {
+        struct wire_reader rest = {q->buf.data + q->done, wire_queue_len(q)};
+        const size_t len = wire_read_number(&rest, 4);
         if (len > max_packet)
             disconnect(p);
         if (len > max_packet || len > rest.len)
             return;
-        take_message(p, read_bytes(&rest, len));
-        queue_consume(q, 4 + len);
+        take_message(p, wire_read_bytes(&rest, len));
+        wire_queue_consume(q, 4 + len);
     }
 }
 
@@ -415,7 +368,7 @@ static bool report(struct channel *c) {
     }
     if (fn && c->owns_fds)
         move_data(c);
-    if (!fn || !c->is_closed || queue_len(&c->streams[1].unwritten) || queue_len(&c->streams[2].unwritten))
+    if (!fn || !c->is_closed || wire_queue_len(&c->streams[1].unwritten) || wire_queue_len(&c->streams[2].unwritten))
         return false;
     const enum mux_event without_status = *c->refusal ? MUX_REFUSED : MUX_LOST;
     disown(c);

@@ -3,6 +3,7 @@
 #include "io/ssh/mux.h"
 
 #include "base/arena.h"
+#include "io/ssh/wire.h"
 #include "io/unix_socket.h"
 
 #include <arpa/inet.h>
@@ -36,16 +37,6 @@ struct mux {
     size_t len;
     unsigned char received[1024];
 };
-
-void mux_add_number(struct buf *b, uint32_t n) {
-    const uint32_t wire = htonl(n);
-    buf_add(b, &wire, sizeof wire);
-}
-
-void mux_add_text(struct buf *b, const char *s) {
-    mux_add_number(b, (uint32_t)strlen(s));
-    buf_adds(b, s);
-}
 
 static uint32_t number_at(const struct mux *m, size_t offset) {
     uint32_t wire;
@@ -130,10 +121,10 @@ static bool send_fd(int socket_fd, int fd) {
  * `request`. */
 static struct mux *send_request(struct loop *l, const char *control, struct buf *request, const int *fds, mux_fn *fn, void *ud) {
     struct buf b = BUF_INIT;
-    mux_add_number(&b, 8);
-    mux_add_number(&b, MSG_HELLO);
-    mux_add_number(&b, version);
-    mux_add_number(&b, (uint32_t)request->len);
+    wire_add_number(&b, 8);
+    wire_add_number(&b, MSG_HELLO);
+    wire_add_number(&b, version);
+    wire_add_number(&b, (uint32_t)request->len);
     buf_add(&b, request->data, request->len);
     const int fd = unix_socket_connect(control);
     bool ok = fd >= 0;
@@ -160,38 +151,38 @@ static struct mux *send_request(struct loop *l, const char *control, struct buf 
 
 struct mux *mux_session(struct loop *l, const char *control, const char *command, const int fds[3], mux_fn *fn, void *ud) {
     struct buf b = BUF_INIT;
-    mux_add_number(&b, C_NEW_SESSION);
-    mux_add_number(&b, request_id);
-    mux_add_text(&b, "");  /* reserved */
-    mux_add_number(&b, 0); /* no terminal */
-    mux_add_number(&b, 0); /* no X11 */
-    mux_add_number(&b, 1); /* ssh forwards the agent only if its configuration has ForwardAgent (mux_session_confirm in mux.c) */
-    mux_add_number(&b, 0); /* no subsystem */
-    mux_add_number(&b, NO_ESCAPE);
-    mux_add_text(&b, ""); /* the type of the terminal */
-    mux_add_text(&b, command);
+    wire_add_number(&b, C_NEW_SESSION);
+    wire_add_number(&b, request_id);
+    wire_add_text(&b, "");  /* reserved */
+    wire_add_number(&b, 0); /* no terminal */
+    wire_add_number(&b, 0); /* no X11 */
+    wire_add_number(&b, 1); /* ssh forwards the agent only if its configuration has ForwardAgent (mux_session_confirm in mux.c) */
+    wire_add_number(&b, 0); /* no subsystem */
+    wire_add_number(&b, NO_ESCAPE);
+    wire_add_text(&b, ""); /* the type of the terminal */
+    wire_add_text(&b, command);
     const size_t end = b.len + max_environment;
     for (char **v = environ; *v; v++) /* ssh passes on only the variables in its SendEnv (env_permitted in mux.c) */
         if (strlen(*v) < 1000 && b.len < end)
-            mux_add_text(&b, *v);
+            wire_add_text(&b, *v);
     return send_request(l, control, &b, fds, fn, ud);
 }
 
 struct mux *mux_forward(struct loop *l, const char *control, const char *local, const char *remote, mux_fn *fn, void *ud) {
     struct buf b = BUF_INIT;
-    mux_add_number(&b, C_OPEN_FWD);
-    mux_add_number(&b, request_id);
-    mux_add_number(&b, forward_local);
-    mux_add_text(&b, local);
-    mux_add_number(&b, PORT_OF_SOCKET);
-    mux_add_text(&b, remote);
-    mux_add_number(&b, PORT_OF_SOCKET);
+    wire_add_number(&b, C_OPEN_FWD);
+    wire_add_number(&b, request_id);
+    wire_add_number(&b, forward_local);
+    wire_add_text(&b, local);
+    wire_add_number(&b, PORT_OF_SOCKET);
+    wire_add_text(&b, remote);
+    wire_add_number(&b, PORT_OF_SOCKET);
     return send_request(l, control, &b, NULL, fn, ud);
 }
 
 struct mux *mux_proxy(struct loop *l, const char *control, mux_fn *fn, void *ud) {
     struct buf b = BUF_INIT;
-    mux_add_number(&b, C_PROXY);
-    mux_add_number(&b, request_id);
+    wire_add_number(&b, C_PROXY);
+    wire_add_number(&b, request_id);
     return send_request(l, control, &b, NULL, fn, ud);
 }

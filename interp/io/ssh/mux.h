@@ -29,8 +29,4 @@ int mux_take_socket(struct mux *m);
 /* Frees the request without an event. ssh closes the session. */
 void mux_drop(struct mux *m);
 
-/* uint32 and string of RFC 4251 */
-void mux_add_number(struct buf *b, uint32_t n);
-void mux_add_text(struct buf *b, const char *s);
-
 #endif
