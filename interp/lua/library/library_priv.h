@@ -94,6 +94,11 @@ bool library_push_lib(struct library *lib, lua_State *L, const char *name, enum 
 /* env.c: pushes the environment of a library file of this family. */
 void env_push(lua_State *L, const char *family, enum reader reader);
 
+/* scope.c */
+void scope_open(struct sandbox *b, lua_State *L);
+/* Returns false if the scope of the running expression does not have the name. Can raise a Lua error. */
+bool scope_push_name(lua_State *L, const char *name);
+
 /* decl.c: the keys that a definition can have. */
 const char *def_kind_article(enum def_kind k); /* "a" or "an" */
 const char *def_fn_key(enum def_fn fn);
