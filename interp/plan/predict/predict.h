@@ -162,5 +162,16 @@ const struct map *predict_spare_inputs(const struct prediction *w, struct frame 
 
 /* Adds the lines of one attempt and of the steps inside it, and applies their effects. */
 struct result predict_attempt(struct prediction *w, const struct frame *f, struct item *it);
+/* Returns the predicted outcome of a step whose line has the index `at`. The step succeeds unless its `verify` is certainly
+ * false. Ignores errors in `verify`, because the exploration reports them. */
+struct result predict_success(struct prediction *w, const struct frame *f, struct item *it, size_t at, enum known known);
+/* Applies the result of eval_effects to the state. If a new value cannot be predicted, the line gets the reason. */
+void predict_effects(struct prediction *w, struct plan_line *l, struct evaluated effects);
+/* Call this after a step that can change what the readings show, although no effect says so. */
+void predict_assume_readings(struct prediction *w, const struct item *it);
+
+/* ---- wait.c ---- */
+
+struct result predict_wait(struct prediction *w, const struct frame *f, struct item *it, int64_t timeout_ms);
 
 #endif

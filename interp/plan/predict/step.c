@@ -37,9 +37,7 @@ static struct result predict_refusal(struct prediction *w, const struct frame *f
     return f->is_reread ? result_open : (struct result){OUT_FAILED, known_worst(known, KNOWN_PREDICTED)};
 }
 
-/* Returns the predicted outcome of a step. The step succeeds unless its `verify` is certainly false. If `verify` reads facts that are only known during the
- * run, the plan assumes that `verify` is true. This function ignores errors in `verify`, because the exploration reports them. */
-static struct result predict_success(struct prediction *w, const struct frame *f, struct item *it, size_t at, enum known known) {
+struct result predict_success(struct prediction *w, const struct frame *f, struct item *it, size_t at, enum known known) {
     const struct step *st = it->fan->step;
     if (predict_has_errors(w))
         return result_open;
@@ -59,8 +57,7 @@ static bool is_part_unknown(const struct prediction *w, const char *name) {
            model_get(w->ev.state, name, w->arena, &part, err_new(w->arena)) && val_unknown_provider(part);
 }
 
-/* Applies the result of eval_effects to the state. If a new value cannot be predicted, the line gets the reason. */
-static void predict_effects(struct prediction *w, struct plan_line *l, struct evaluated effects) {
+void predict_effects(struct prediction *w, struct plan_line *l, struct evaluated effects) {
     struct val *applied = val_map_new(w->arena);
     for (const struct step_effect *e = l->step->effects; e && e < l->step->effects + l->step->neffects; e++) {
         const char *part = arena_strndup(w->arena, e->path, strcspn(e->path, "."));
@@ -74,86 +71,7 @@ static void predict_effects(struct prediction *w, struct plan_line *l, struct ev
     (void)effects_apply(w->ev.state, l->step, applied, w->ev.err);
 }
 
-static void assume_readings(struct prediction *w, const struct item *it);
-
-/* ---- waits and groups ---- */
-
-/* An effect such as { db: "${{ … }}" } replaces a whole part. For a large part, converting the result would take most of the
- * time. */
-static void predict_wait_effects(struct prediction *w, const struct frame *f, struct plan_line *l) {
-    const struct step_effect *e = l->step->effects;
-    const struct expr *whole = l->step->neffects == 1 && model_has(w->ev.state, e->path) ? tmpl_expr(e->value) : NULL;
-    const struct scope sc = eval_scope(&w->ev, f->at);
-    if (whole && expr_edit(w->ev.ld->sandbox, whole, &sc, w->ev.state, e->path, w->arena))
-        part_taint(w, e->path, KNOWN_ASSUMED);
-    else
-        predict_effects(w, l, eval_effects(&w->ev, f->at));
-}
-
-static bool names_part(const struct expr *e, const struct part *part) {
-    for (const struct expr_ref *r = e->refs; r && r < e->refs + e->nrefs; r++)
-        if (!strcmp(r->names[0], "state") && (r->n == 1 || !strcmp(r->names[1], part->name)))
-            return true;
-    return false;
-}
-
-/* After a successful wait, the values that made its condition false are outdated. Later steps must not be planned with them. */
-static void forget_awaited_parts(struct prediction *w, const struct step *st, const struct part *changed) {
-    for (const struct part *part = st->in->parts; part && part < st->in->parts + st->in->nparts; part++)
-        if (!part->reading && (part == changed || names_part(st->wait, part))) {
-            model_set(w->ev.state, part->name, val_unknown(w->arena, arena_printf(w->arena, "state.%s", part->name)));
-            part_taint(w, part->name, KNOWN_UNKNOWN);
-        }
-}
-
-static struct result predict_wait(struct prediction *w, const struct frame *f, struct item *it, int64_t timeout_ms) {
-    const struct step *st = it->fan->step;
-    const enum known known = known_worst(f->known, known_expr(w, f, st->wait));
-    const size_t at = w->nlines;
-    struct evaluated r = eval_wait(&w->ev, f->at);
-    struct plan_line *l = line_add(w, f, WILL_WAIT, known, NULL);
-    if (r.status == CALL_ERROR)
-        return result_open;
-    /* after a step without an effect, the readings from before the run say nothing about the condition */
-    if (r.ok && (st->neffects || !w->ev.readings_assumed || !reading_in_expr(st->in, st->wait))) {
-        l->why = "the condition is already true at this point";
-        l->holds = true;
-        return predict_success(w, f, it, at, known);
-    }
-    l->timeout_ms = timeout_ms;
-    if (!st->neffects && reading_in_expr(st->in, st->wait)) {
-        l->known = known_worst(l->known, KNOWN_ASSUMED);
-        l->why = "assumed to succeed";
-        assume_readings(w, it);
-        return predict_success(w, f, it, at, KNOWN_ASSUMED);
-    }
-    if (!st->neffects && (r.status != CALL_OK || known == KNOWN_UNKNOWN)) { /* the wait may succeed, so the plan continues with the next steps */
-        l->known = KNOWN_UNKNOWN;
-        l->why = r.status == CALL_UNKNOWN      ? arena_printf(w->arena, "the condition depends on %s, which is only known during the run", r.detail)
-                 : r.status == CALL_UNOBSERVED ? arena_printf(w->arena, "the condition reads a fact that could not be observed: %s", r.detail)
-                                               : "the value of the condition is only known during the run";
-        return result_open;
-    }
-    l->known = f->maybe ? KNOWN_UNKNOWN : KNOWN_ASSUMED;
-    const bool is_needed = !st->neffects && !st->continue_on_failure; /* the timeout of an optional wait blocks no step */
-    const struct part *changed = w->has_unknown_change && is_needed ? doubt_of(w, f->at, st->wait).part : NULL;
-    if (changed) {
-        l->why = "assumed to succeed, because an earlier step has no 'effect'";
-        forget_awaited_parts(w, st, changed);
-        assume_readings(w, it);
-        return predict_success(w, f, it, at, KNOWN_ASSUMED);
-    }
-    if (st->neffects) {
-        l->why = "assumed to succeed";
-        predict_wait_effects(w, f, l);
-        if (known_expr(w, f, st->wait) == KNOWN_UNKNOWN || (r = eval_wait(&w->ev, f->at)).status != CALL_OK || r.ok)
-            return predict_success(w, f, it, at, KNOWN_ASSUMED);
-    }
-    l->will = f->maybe ? WILL_MAYBE : WILL_TIME_OUT;
-    l->why = st->neffects ? "assumed to time out: the condition is false even after the 'effect' of this step"
-                          : "assumed to time out: nothing in this plan makes the condition true";
-    return (struct result){OUT_FAILED, KNOWN_ASSUMED};
-}
+/* ---- groups ---- */
 
 /* Returns the message of a postcondition that is certainly false after a runbook step, or NULL. */
 static const char *false_postcondition(struct prediction *w, struct frame inner, const struct item *it) {
@@ -243,7 +161,7 @@ static const char *preview_runbook(struct prediction *w, struct frame f, struct 
             model_set(kept.ev.state, after->map.pairs[i].key, after->map.pairs[i].val);
     model_free(w->ev.state);
     w->ev = kept.ev;
-    assume_readings(w, it);
+    predict_assume_readings(w, it);
     w->errors = kept.errors;
     return refused;
 }
@@ -351,8 +269,7 @@ static const char *predict_action(struct prediction *w, struct plan_line *l, con
     return NULL;
 }
 
-/* Call this after a step that can change what the readings show, although no effect says so. */
-static void assume_readings(struct prediction *w, const struct item *it) {
+void predict_assume_readings(struct prediction *w, const struct item *it) {
     for (; it; it = it->fan ? it->fan->owner : NULL)
         for (size_t i = 0; it->rb && i < it->rb->nparts; i++)
             if (it->rb->parts[i].reading) {
@@ -407,7 +324,7 @@ static struct result predict_act(struct prediction *w, const struct frame *f, st
     it->outputs = needs_outputs(st) ? outputs_predicted(w->arena, it, outputs) : NULL;
     predict_effects(w, l, effects);
     if (!st->has_effect && st->kind != STEP_PROBE && !st->prompt)
-        assume_readings(w, it);
+        predict_assume_readings(w, it);
     w->has_unknown_change |= !l->is_in_change && !step_is_modelled(st);
     return predict_success(w, f, it, at, known);
 }

@@ -131,7 +131,7 @@ static struct phrase split(const struct writer *w, const struct tmpl *t, const s
     return p;
 }
 
-static struct phrase split_text(const struct writer *w, const struct tmpl *t) {
+struct phrase writer_split_text(const struct writer *w, const struct tmpl *t) {
     struct phrase p = {0};
     if (t && tmpl_is_const(t) && val_cstr(tmpl_source(t)))
         phrase_add_text(w->arena, &p, val_cstr(tmpl_source(t)));
@@ -278,60 +278,6 @@ static void add_inputs(const struct writer *w, struct wording *out, const struct
             add_input(w, out, declared->map.pairs[i].key, NULL, val_get(declared->map.pairs[i].val, "default"));
 }
 
-/* ---- notes ---- */
-
-/* Adds a note for a text, or for each text in a list. */
-static void add_note_values(struct arena *a, struct wording *out, size_t *cap, const char *name, const struct val *v) {
-    for (size_t i = 0; val_is(v, VAL_LIST) && i < val_len(v); i++)
-        add_note_values(a, out, cap, name, val_at(v, i));
-    if (val_is(v, VAL_LIST) || val_is_null(v) || (val_is(v, VAL_BOOL) && !v->boolean) || (val_cstr(v) && !*val_cstr(v)) ||
-        (val_is(v, VAL_MAP) && !val_len(v)))
-        return;
-    struct phrase p = {0};
-    phrase_add_value(a, &p, name, v);
-    *arena_push(a, out->notes, out->nnotes, *cap) = p;
-}
-
-static void add_notes(const struct writer *w, struct wording *out, const struct tmpl *list) {
-    size_t cap = 0;
-    for (size_t i = 0; tmpl_item(list, i); i++) {
-        const struct tmpl *note = tmpl_item(list, i);
-        struct phrase p = split_text(w, note);
-        if (p.n == 1 && p.pieces->kind == PIECE_VALUE) {
-            add_note_values(w->arena, out, &cap, p.pieces->name, p.pieces->value);
-        } else if (p.n == 1 && p.pieces->kind != PIECE_TEXT && !w->is_document) {
-            /* A note that is only known during the run can be empty. But an error must not hide a warning. */
-            if (!w->is_unexpected && !*p.pieces->text)
-                add_note_values(w->arena, out, &cap, NULL, val_str(w->arena, tmpl_text(w->sandbox, note, &w->scope, w->arena)));
-        } else if (p.n > 1 || *p.pieces->text) {
-            *arena_push(w->arena, out->notes, out->nnotes, cap) = p;
-        }
-    }
-}
-
-const char *wording_note(struct arena *a, const struct wording *w) {
-    struct buf b = BUF_INIT;
-    for (size_t i = 0; w && i < w->nnotes; i++) {
-        buf_adds(&b, !b.len ? "" : strchr("?!:", b.data[b.len - 1]) ? " " : ". ");
-        for (const struct piece *p = w->notes[i].pieces; p < w->notes[i].pieces + w->notes[i].n; p++)
-            if (p->kind == PIECE_VALUE)
-                val_show(p->value, &b, 0);
-            else
-                buf_adds(&b, p->kind == PIECE_TEXT ? p->text : "(not known)");
-        if (b.len > 1 && b.data[b.len - 1] == '.' && !strchr("./ ", b.data[b.len - 2]))
-            b.data[--b.len] = 0;
-    }
-    const char *text = b.len ? arena_strdup(a, b.data) : NULL;
-    buf_done(&b);
-    return text;
-}
-
-const char *step_note(struct arena *a, struct sandbox *sandbox, const struct step *st, const struct scope *scope) {
-    struct wording out = {0};
-    add_notes(&(struct writer){.arena = a, .sandbox = sandbox, .scope = *scope}, &out, st->note);
-    return wording_note(a, &out);
-}
-
 /* ---- lines ---- */
 
 static struct phrase split_change(const struct writer *w, const struct tmpl *with, bool is_remark) {
@@ -436,11 +382,11 @@ struct wording *writer_make_line(struct writer *w, const struct plan_line *l, bo
     out->item = w->scope.item;
     out->runbook_inputs = w->scope.inputs;
     out->vars = val_get(w->scope.names, "vars");
-    out->title = split_text(w, st->title);
-    add_notes(w, out, st->note);
-    out->question = split_text(w, st->approve);
-    out->request = split_text(w, st->manual);
-    out->destroys = split_text(w, st->destroys);
+    out->title = writer_split_text(w, st->title);
+    writer_add_notes(w, out, st->note);
+    out->question = writer_split_text(w, st->approve);
+    out->request = writer_split_text(w, st->manual);
+    out->destroys = writer_split_text(w, st->destroys);
     if (st->change)
         out->change = split_change(w, st->change->with, st->title != NULL);
     struct writer own = *w; /* a command passes nothing to its rescue steps */

@@ -24,6 +24,7 @@ struct writer {
 
 /* wording.c */
 const struct val *writer_evaluate(const struct writer *w, const struct tmpl *t);
+struct phrase writer_split_text(const struct writer *w, const struct tmpl *t);
 void writer_add_vars(struct writer *w, const struct tmpl *vars);
 void writer_add_context(struct writer *w, const struct step *st, bool is_in_scope);
 struct wording *writer_make_line(struct writer *w, const struct plan_line *l, bool is_item);
@@ -31,6 +32,9 @@ struct wording *writer_make_line(struct writer *w, const struct plan_line *l, bo
 /* inside.c. Both add lines to top->inside, whose capacity is *cap. */
 void writer_add_inside(struct writer w, struct wording *top, size_t *cap, struct plan_line owner);
 void writer_add_runbook(struct writer w, struct wording *top, size_t *cap, struct plan_line owner);
+
+/* notes.c */
+void writer_add_notes(const struct writer *w, struct wording *out, const struct tmpl *list);
 
 /* document.c */
 struct phrase writer_split_source(const struct writer *w, const struct tmpl *t);
