@@ -5,7 +5,7 @@
  *   nodes.c       collects the lines of one step, for all items, in one node
  *   rows.c        chooses the rows and their numbers. conditions.c describes their conditions
  *   tree.c        calls these stages for a plan, a rollback or a document
- *   pattern.c     writes the phrases of all items of a node as one text
+ *   pattern.c     writes the phrases of all items of a node as one text. words.c splits it into words
  *   names.c       explains the names in conditions, such as steps.check
  *   omitted.c     describes the lines that have no row
  *   lookup.c      finds rows and their effects in the finished tree */

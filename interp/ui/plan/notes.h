@@ -1,4 +1,4 @@
-/* notes.h: the sentences below the steps of a plan. They tell what quorate has checked, and what it could not check. */
+/* notes.h: the sentences below the steps of a plan, about what quorate has checked and what it could not check. */
 #ifndef UI_PLAN_NOTES_H
 #define UI_PLAN_NOTES_H
 

@@ -2,147 +2,13 @@
 
 #include "base/err.h"
 #include "base/redact.h"
-#include "ui/markdown.h"
+#include "ui/plan/words.h"
 
 #include <string.h>
 
 /* The short form lists all items up to this number. A longer list shows only its beginning and its end, so that the plan fits on
  * a screen. */
 enum { most_items = 30, first_items = 5, most_variants = 3 };
-
-/* ---- words ---- */
-
-struct writer {
-    struct arena *arena;
-    struct val *words;
-    struct buf word;
-    struct buf unquoted; /* the known text of a shell word since its last placeholder */
-    bool in_shell_word;
-    bool marks_code;     /* shell words and placeholders become code spans */
-    size_t code_begin;   /* 1 + the position in `word` where such a span begins. 0: there is no span */
-};
-
-/* The form $'…' makes control characters visible (POSIX.1-2024, "Dollar-Single-Quotes"). */
-const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word) {
-    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,=";
-    struct buf b = BUF_INIT;
-    text = redact_str(a, text);
-    if (*text && !text[strspn(text, plain)] &&
-        !(is_first_word && strchr(text, '='))) /* the shell reads NAME=VALUE as an assignment */
-        return text;
-    buf_add_visible(&b, text, strlen(text));
-    const bool is_visible = !strcmp(b.data, text);
-    buf_clear(&b);
-    for (const unsigned char *c = (const unsigned char *)text; !is_visible && *c; c++)
-        if (*c == '\n' || *c == '\t')
-            buf_adds(&b, *c == '\n' ? "\\n" : "\\t");
-        else if (*c < ' ' || *c > '~')
-            buf_printf(&b, "\\%03o", *c);
-        else
-            buf_printf(&b, "%s%c", *c == '\'' || *c == '\\' ? "\\" : "", *c);
-    const char *quoted = is_visible ? arena_shell_word(a, text) : arena_printf(a, "$'%s'", b.data);
-    buf_done(&b);
-    return quoted;
-}
-
-static void flush_quoted(struct writer *w) {
-    if (w->unquoted.len)
-        buf_adds(&w->word, quote_for_shell(w->arena, w->unquoted.data, !val_len(w->words)));
-    buf_clear(&w->unquoted);
-}
-
-static void end_code(struct writer *w) {
-    flush_quoted(w);
-    if (!w->code_begin)
-        return;
-    const size_t begin = w->code_begin - 1;
-    const char *code = w->word.len > begin ? arena_strdup(w->arena, w->word.data + begin) : "''";
-    if (w->word.len > begin)
-        w->word.data[w->word.len = begin] = 0;
-    markdown_add_span(&w->word, code, strlen(code));
-    w->code_begin = 0;
-}
-
-static void end_word(struct writer *w) {
-    end_code(w);
-    if (w->word.len || w->in_shell_word)
-        val_list_add(w->arena, w->words, val_str(w->arena, w->word.len ? w->word.data : "''"));
-    buf_clear(&w->word);
-    w->in_shell_word = false;
-}
-
-/* Adds text that is not split into words. */
-static void add_exact(struct writer *w, const char *text) {
-    flush_quoted(w);
-    buf_adds(&w->word, text);
-}
-
-static void add_prose(struct writer *w, const char *text) {
-    static const char blanks[] = " \t\r\n";
-    end_code(w);
-    for (const char *s = redact_str(w->arena, text); *s;) { /* mask secrets before the text is split */
-        const size_t space = strspn(s, blanks), len = strcspn(s + space, blanks);
-        if (space)
-            end_word(w);
-        buf_add(&w->word, s + space, len);
-        s += space + len;
-    }
-}
-
-/* The text of a piece for one turn. is_literal: the text is the value itself, not a description such as "<stdout of step 1>". */
-struct shown {
-    const char *text;
-    bool is_literal;
-};
-
-static void add_shown(struct writer *w, struct shown s, bool is_shell) {
-    is_shell |= w->marks_code && !s.is_literal;
-    w->in_shell_word |= is_shell;
-    if (is_shell && w->marks_code && !w->code_begin)
-        w->code_begin = w->word.len + 1;
-    if (is_shell && s.is_literal)
-        buf_adds(&w->unquoted, s.text);
-    else
-        (is_shell ? add_exact : add_prose)(w, s.text);
-}
-
-static struct writer begin_text(struct arena *a) {
-    return (struct writer){.arena = a, .words = val_list_new(a), .word = BUF_INIT, .unquoted = BUF_INIT};
-}
-
-static void end_text(struct writer *w, struct plan_row *row, enum text_role role) {
-    w->in_shell_word |= role == TEXT_SENTENCE && !val_len(w->words); /* each row has a sentence, even if its title is empty */
-    end_word(w);
-    buf_done(&w->word);
-    buf_done(&w->unquoted);
-    if (!val_len(w->words))
-        return;
-    size_t at = row->ntexts;
-    (void)arena_push(w->arena, row->texts, row->ntexts, row->cap);
-    for (; at && role < TEXT_DETAIL && row->texts[at - 1].role > role; at--)
-        row->texts[at] = row->texts[at - 1];
-    row->texts[at] = (struct row_text){role, w->words};
-}
-
-const char *row_text_join(struct arena *a, const struct row_text *text) {
-    struct buf b = BUF_INIT;
-    for (size_t i = 0; i < val_len(text->words); i++)
-        buf_printf(&b, "%s%s", i ? " " : "", val_cstr(val_at(text->words, i)));
-    const char *joined = arena_strdup(a, b.data);
-    buf_done(&b);
-    return joined;
-}
-
-const char *row_text_for_items(struct arena *a, const struct plan_row *row, const struct row_text *text) {
-    const char *joined = row_text_join(a, text);
-    for (const struct plan_row *r = row; r; r = r->heading)
-        for (const struct row_text *t = r->texts; t < r->texts + r->ntexts; t++)
-            if (t->role == TEXT_SENTENCE && r->is_loop)
-                joined = arena_printf(a, "%s (%s)", joined, row_text_join(a, t));
-            else if (t->role == TEXT_DOUBT)
-                joined = arena_printf(a, "%s %s", joined, row_text_join(a, t));
-    return joined;
-}
 
 /* ---- the text of one piece ---- */
 
@@ -299,10 +165,10 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
     if (!sides[0].n)
         return;
     const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
-    struct writer w = begin_text(b->arena);
-    add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
+    struct word_writer w = words_begin(b->arena);
+    words_add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
                                join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
-    end_text(&w, row, TEXT_DOUBT);
+    words_end(&w, row, TEXT_DOUBT);
 }
 
 /* ---- values that differ between the turns ---- */
@@ -408,17 +274,17 @@ static struct map *find_variants(const struct pattern *p) {
 
 static void write_variant(const struct pattern *p, const struct variant *v, struct plan_row *row) {
     struct arena *a = p->b->arena;
-    struct writer w = begin_text(a);
-    add_prose(&w, arena_printf(a, "for %s:", join_labels(p->b, v->labels, v->n, true)));
+    struct word_writer w = words_begin(a);
+    words_add_prose(&w, arena_printf(a, "for %s:", join_labels(p->b, v->labels, v->n, true)));
     for (const struct slot *s = p->slots; s < p->slots + p->nslots; s++) {
         const struct shown value = s->values[v->instance];
-        add_prose(&w, arena_printf(a, "%s <%s> = ", s == p->slots ? "" : ";", s->name));
+        words_add_prose(&w, arena_printf(a, "%s <%s> = ", s == p->slots ? "" : ";", s->name));
         if (*value.text)
-            add_shown(&w, value, s->is_shell);
+            words_add_shown(&w, value, s->is_shell);
         else
-            add_exact(&w, "''");
+            words_add_exact(&w, "''");
     }
-    end_text(&w, row, TEXT_DETAIL);
+    words_end(&w, row, TEXT_DETAIL);
 }
 
 static void write_variants(const struct pattern *p, struct plan_row *row) {
@@ -432,20 +298,20 @@ static void write_variants(const struct pattern *p, struct plan_row *row) {
     }
     if (!left)
         return;
-    struct writer w = begin_text(p->b->arena);
-    add_prose(&w, arena_printf(p->b->arena, "... and other values for %zu items (plan -v lists them)", left));
-    end_text(&w, row, TEXT_DETAIL);
+    struct word_writer w = words_begin(p->b->arena);
+    words_add_prose(&w, arena_printf(p->b->arena, "... and other values for %zu items (plan -v lists them)", left));
+    words_end(&w, row, TEXT_DETAIL);
 }
 
 /* ---- scripts and previews ---- */
 
 static void add_line(struct arena *a, struct plan_row *row, enum text_role role, const char *text) {
-    struct writer w = begin_text(a);
+    struct word_writer w = words_begin(a);
     if (role == TEXT_VERBATIM)
         val_list_add(a, w.words, val_str(a, text));
     else
-        add_prose(&w, text);
-    end_text(&w, row, role);
+        words_add_prose(&w, text);
+    words_end(&w, row, role);
 }
 
 static void write_lines(struct arena *a, struct plan_row *row, const char *text, size_t most) {
@@ -508,14 +374,14 @@ void pattern_write(struct tree_builder *b, struct node *n, struct plan_row *row)
         }
         if (first->sayings[i].group && environment_is_repeated(b, n, i, row))
             continue;
-        struct writer w = begin_text(b->arena);
+        struct word_writer w = words_begin(b->arena);
         w.marks_code = b->form == TREE_DOCUMENT && first->sayings[i].role != TEXT_COMMAND;
         const struct plan_row *same = environment_find_same(b, n, i, row);
         for (size_t k = 0; k < (same ? first->sayings[i].variables_at : phrase->n); k++)
-            add_shown(&w, merge_piece(&p, i, k), phrase->pieces[k].is_shell);
+            words_add_shown(&w, merge_piece(&p, i, k), phrase->pieces[k].is_shell);
         if (same)
-            add_prose(&w, arena_printf(b->arena, "the environment of step %s", same->number));
-        end_text(&w, row, first->sayings[i].role);
+            words_add_prose(&w, arena_printf(b->arena, "the environment of step %s", same->number));
+        words_end(&w, row, first->sayings[i].role);
         if (first->sayings[i].group)
             environment_keep(b, w.words);
     }
