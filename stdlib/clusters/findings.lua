@@ -1,6 +1,7 @@
 local name = ...
-local members, checks, text = library "clusters/members", library "clusters/checks", library "common/text"
+local members, leaderless, text = library "clusters/members", library "clusters/leaderless", library "common/text"
 local losses, memory, unread = library "clusters/losses", library "clusters/memory", library "clusters/unread"
+local runbooks, fixes = leaderless.runbooks, leaderless.fixes
 local findings = {}
 
 local function sentence(s) return string.upper(string.sub(s, 1, 1)) .. string.sub(s, 2) .. "." end
@@ -36,13 +37,6 @@ local function evidence(c, names)
   end)
   for _, fact in ipairs(recalled(c, take(names, 12))) do facts[#facts + 1] = fact end
   return facts
-end
-
-local function runbooks(c) return not members.find_manager(c) and c.runbooks or {} end
-
--- names: one runbook, a list of runbooks, or nil.
-local function fixes(names, inputs)
-  return names and map(type(names) == "table" and names or list{ names }, function(n) return { runbook = n, inputs = inputs } end)
 end
 
 -- The start of a machine also starts its members of the other clusters.
@@ -101,134 +95,6 @@ findings.two_leaders = finding {
   end,
 }
 
-local function advise_followers(c)
-  local follow = members.subject(c.following, "follows", "follow")
-  local hidden = members.names(c, function(m) return m.unreachable end)
-  if hidden[1] then
-    return follow .. " a leader, but can need a minute to notice its loss. Look again then. If this lasts, the leader " ..
-      "still runs. Then repair the network between this machine and the leader."
-  end
-  return follow .. " a leader, but no member leads. Look again in a minute, because a follower notices a loss late. " ..
-    "If this lasts, check whom " .. c.following[1] .. " follows. The leader may be missing in the site, or 'leads' may be wrong."
-end
-
--- The members that have diverged from another member.
-local function find_diverged(c)
-  return members.names(c, function(m) return any(c.members, function(other) return members.have_diverged(c, m, other) end) end)
-end
-
--- The advice if no member is `best`, and whether a promotion is the right repair.
-local function advise_choice(c)
-  local diverged = find_diverged(c)
-  if not diverged[1] then
-    return "No member with a known position is eligible. Start an eligible member, or name the member to promote yourself."
-  end
-  local running = members.best(c, c.alone)
-  local others = running and filter(diverged, function(member)
-    return members.have_diverged(c, c.members[running], c.members[member])
-  end)
-  if others and others[1] and all(others, function(member) return c.members[member].role == "down" end) then
-    return members.subject(others, "is stopped, and has", "are stopped, and have") .. " other data than " .. running ..
-      ", as after a new installation. Find out which data your clients need. A promotion of " .. running ..
-      " needs --discard.", true
-  end
-  return "The data of " .. text.few_names(diverged) .. " has diverged, so each choice loses writes. Find out which data your " ..
-    "clients need, and promote its member by name. The plan then shows the members to give up with --discard."
-end
-
-local function advise_late(late)
-  return "Wait, or read the log of " .. late .. ", because it can still begin to lead. Start no old leader. To promote " ..
-    "another member, first stop " .. late .. ", so that the runbook can fence it."
-end
-
-local function starts_stale(m) return type(m.value) == "table" and m.value.starts_stale == true end
-
--- Returns the advice to start these members, or nil, and a warning about those that an earlier run has excluded.
-local function advise_start(c, names, purpose)
-  local excluded = filter(memory.excluded(c), function(member) return contains(names, member) end)
-  local others = filter(names, function(member) return not contains(excluded, member) end)
-  local replaced = filter(excluded, function(member) return memory.is_replaced(c.members[member]) end)
-  excluded = filter(excluded, function(member) return not contains(replaced, member) end)
-  local stale = filter(others, function(member) return starts_stale(c.members[member]) end)
-  if not c.alone[1] and #stale == #others then stale = list{} end -- no member has better data
-  others = filter(others, function(member) return not contains(stale, member) end)
-  local parts = list{}
-  parts[#parts + 1] = others[1] and "Start " .. text.few_names(others) .. purpose
-  parts[#parts + 1] = stale[1] and "Do not start " .. text.few_names(stale) ..
-    ". It can start empty or with old data, and the other members would copy this."
-  parts[#parts + 1] = replaced[1] and "Do not start " .. text.few_names(replaced) ..
-    " with the old data and settings, because another member has led since."
-  parts[#parts + 1] = excluded[1] and "Do not start " .. text.few_names(excluded) .. " with the old data and settings, if " ..
-    "another member has led since. Otherwise, start " .. text.plural(#excluded, "it.", "them.")
-  return parts[1] and table.concat(parts, " ")
-end
-
-local function advise_outdated(c)
-  local later = members.names(c, function(m) return not memory.is_replaced(m) end)
-  return c.best .. " has the highest position, but another member has led in its place. Unless you have rebuilt " .. c.best ..
-    " since, it lacks the newer writes. In that case, start or promote " .. (later[2] and "one of " or "") ..
-    text.few_names(later) .. " instead."
-end
-
--- The plan of this runbook is refused without --discard, so diagnose shows only the reason.
-local function name_repair(c)
-  local fix = (fixes(runbooks(c).repair) or {})[1]
-  if not fix or not c.best then return nil end
-  local given_up = losses.members_with(c, { promotes = c.best }, "behind")
-  for member in pairs(losses.discards(c, { promotes = c.best })) do given_up[#given_up + 1] = member end
-  return given_up[1] and list{ "To promote " .. c.best .. " and give up the data of " .. text.few_names(sorted(given_up)) .. ":",
-                               suggest(fix) .. " --discard " .. table.concat(sorted(given_up), ",") }
-end
-
--- Returns the advice, whether a promotion is the right repair, and further evidence.
-local function advise(c)
-  local late, manager = memory.late_members(c)[1], members.find_manager(c)
-  if manager then
-    return manager .. " manages this cluster, so quorate promotes no member. Wait for its failover, or read its log."
-  elseif c.unknown[1] then
-    return unread.advise_each(c, c.unknown) .. " Until quorate can read " .. text.few_names(c.unknown) ..
-      ", it promotes no member."
-  elseif late then
-    return advise_late(late), c.best == late
-  elseif c.following[1] then
-    return advise_followers(c)
-  elseif not c.alone[1] and not any(c.members, function(m) return m.position end) then
-    local needs_care = memory.excluded(c)[1] or any(c.members, starts_stale)
-    return (needs_care and advise_start(c, c.down, ".") or "Start the members.") ..
-      " quorate knows no position, so it cannot choose a member to promote.", true
-  elseif checks.majority_answers(c, { promotes = c.best or c.alone[1] or c.down[1] }) then
-    if c.faulty[1] then return "A majority of the members answers, but elects no leader. Repair the faults that they report." end
-    return "A majority of the members answers, but elects no leader. Repair the network between them, and read their logs."
-  end
-  local unplaced = find(members.without_position(c), function(member) return not c.has_history or member ~= c.best end)
-  if unplaced then
-    return "Find out which member has the newest data. quorate cannot choose one, because " ..
-      members.describe_no_position(c, unplaced) .. ".", c.best ~= nil, name_repair(c)
-  end
-  if not c.best then return advise_choice(c) end
-  if any(c.members, function(m) return memory.may_be_outdated(c.members[c.best], m) end) then return advise_outdated(c), true end
-  local stopped = sorted(keys(losses.discards(c, { promotes = c.best })))
-  if stopped[1] then
-    local are_damaged = all(stopped, function(member)
-      local m = c.members[member]
-      return not m.position and type(m.value) == "table" and m.value.crashed == true
-    end)
-    local first = are_damaged and text.few_names(stopped) .. " cannot start, and quorate cannot read the data." or
-      advise_start(c, stopped, ", so that quorate can read " .. text.plural(#stopped, "its", "their") .. " data.")
-    return first .. " A promotion of " .. c.best .. " can lose confirmed writes, and needs --discard.", true
-  end
-  if members.size(c) > count(c.members) then
-    local down = filter(c.down, function(member) return not memory.describe_exclusion(c, member) end)
-    return "The members know " .. members.size(c) .. " voters, but the site has only " .. count(c.members) .. ". Start " ..
-      (down[1] and text.few_names(down) .. " or " or "") .. "the other voters, until " .. members.needed(c) .. " run.", true
-  end
-  local with_data = filter(c.down, function(member) return not members.is_empty(c, c.members[member]) end)
-  local start = advise_start(c, with_data, " again, if you can. A promotion can lose the newest writes.")
-  if runbooks(c).repair then return start or nil, true end
-  return (start and start .. " " or "") .. "To promote " .. c.best .. ", write a runbook with 'promotes', and name it under " ..
-    "'repair' in the site."
-end
-
 -- The way back from a fence is evidence, because diagnose hides the advice while a run is unfinished.
 local function evidence_with_fences(c)
   local facts = evidence(c, sorted(keys(c.members)))
@@ -272,7 +138,7 @@ findings.no_leader = finding {
   when = function(state)
     local c = state[name]
     if c.leading[1] then return nil end
-    local advice, can_promote, more = advise(c)
+    local advice, can_promote, more = leaderless.advise(c)
     for _, member in ipairs(advice and take(c.down, 12) or {}) do
       local warning = warn_of_machine(state, member)
       if warning then advice = advice .. " " .. warning end
