@@ -167,7 +167,9 @@ bool machines_compare(const struct val *then, const struct val *now, struct buf 
         const struct val_pair *node = &now->map.pairs[i];
         /* Two aliases can lead to one machine, so the names count only if nothing better is known. */
         const bool needs_names = val_get(val_get(then, node->key), "unresolved") || val_get(node->val, "unresolved");
-        for (size_t k = 0; k < sizeof kinds / sizeof *kinds - !needs_names; k++) {
+        for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+            if (!needs_names && !strcmp(kinds[k][0], "names"))
+                continue;
             const struct val *was = val_get(val_get(then, node->key), kinds[k][0]), *is = val_get(node->val, kinds[k][0]);
             if (val_cstr(val_at(was, 0)) && val_len(is) && !have_common_entry(was, is))
                 buf_printf(out, "  %s: %s %s, now %s\n", node->key, kinds[k][1], val_cstr(val_at(was, 0)), val_cstr(val_at(is, 0)));

@@ -18,8 +18,7 @@ bool saved_begin(struct app *c);
  * plan-stale). Call this function before probing. rb: NULL if the runbook could not be read. For a missing runbook, the error also names the folder
  * where the plan was made. Without a saved plan, only checks that rb is not NULL. */
 bool saved_sources(struct app *c, const struct runbook *rb);
-/* Compares the saved plan with a new plan. Returns 0 if the plans are the same, or if there is no saved plan. If the plans differ, prints the differences and
- * returns EXIT_MOVED. */
+/* Returns EXIT_MOVED, and prints the differences, if there is a saved plan and the new plan differs from it. Otherwise 0. */
 int saved_moved(struct app *c, const struct prepared *p);
 /* Works like saved_moved, but compares the new plan with an earlier plan of this process. */
 int saved_moved_since(struct app *c, const struct prepared *then, const struct prepared *now);

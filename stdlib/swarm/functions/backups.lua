@@ -41,7 +41,8 @@ functions.is_same_engine = func {
 
 -- A backup can only be restored on a machine that has the address of the node in the backup (https://github.com/docker/docs/issues/7931).
 functions.node_of_backup = func {
-  summary = "node_of_backup(swarm, node, address) → name of the engine at `address`. If there is no engine at this address, the result is `node`. If `node` is not in the site, the result is any node",
+  summary = "node_of_backup(swarm, node, address) → name of the engine at `address`, or else `node` if the site has it, " ..
+    "or else any node",
   call = function(s, node, its_address)
     for name, e in pairs(s.engines) do
       if address.same_host(e.address, its_address) then return name end
