@@ -25,7 +25,7 @@ struct timers {
 uint64_t timers_add(struct timers *all, int64_t due, loop_fn *fn, void *ud);
 /* Ignores the ID 0, and the ID of a timer that has ended. */
 void timers_remove(struct timers *all, uint64_t id);
-/* Removes the earliest timer, if it is due and was started before `started` passed `last`. */
+/* Removes the earliest timer if it is due. `last` is an earlier value of `started`: a timer that was added since then stays. */
 bool timers_take(struct timers *all, int64_t now, uint64_t last, struct timer *ret);
 void timers_free(struct timers *all);
 

@@ -5,7 +5,6 @@
 #ifndef IO_SSH_MUX_H
 #define IO_SSH_MUX_H
 
-#include "base/buf.h"
 #include "io/loop.h"
 
 enum mux_event {

@@ -1,6 +1,5 @@
 #include "ui/plan/nodes.h"
 
-#include "base/err.h"
 #include "base/redact.h"
 #include "ui/plan/words.h"
 
