@@ -38,7 +38,8 @@ HDR := $(sort $(wildcard $(DIRS:%=interp/%/*.h)))
 OBJ := $(SRC:%.c=$(OUT)/%.o)
 MAIN := $(OUT)/interp/cmd/main.o
 LIB := $(OUT)/libquorate.a
-LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o $(OUT)/build/node_script.o $(OUT)/build/folders_script.o
+SCRIPTS := $(patsubst %,build/%_script.c,node start calls folders)
+LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o $(SCRIPTS:%.c=$(OUT)/%.o)
 
 # Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. The list is sorted, so that its
 # order is the same on every machine.
@@ -110,8 +111,10 @@ build/embedded.c: build/embedded.list interp/session/embed.awk $(EMBED)
 
 # Each request to a node sends such a script, so it loses its comment lines and its indentation.
 build/node_script.c: interp/io/shell/node.sh
+build/start_script.c: interp/io/shell/start.sh
+build/calls_script.c: interp/io/shell/calls.sh
 build/folders_script.c: interp/lock/folders.sh
-build/node_script.c build/folders_script.c:
+$(SCRIPTS):
 	@mkdir -p $(@D)
 	$(Q){ echo 'const char $(basename $(@F))[] ='; sed -E 's/^ +//; /^(#|$$)/d; s/[\\"?]/\\&/g; s/.*/"&\\n"/' $<; echo ';'; } >$@
 

@@ -5,7 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
-extern const char node_script[]; /* the Makefile generates it from node.sh */
+extern const char node_script[], start_script[], calls_script[]; /* the Makefile generates them from node.sh and so on */
 
 enum { max_word = 128 * 1024 - 1 /* MAX_ARG_STRLEN in execve(2) */, max_label = 1000, block_size = 512 /* of `ulimit -f` */ };
 
@@ -109,8 +109,9 @@ static void add_variable(struct buf *b, const char *name, const char *value) {
 }
 
 /* The braces make an incomplete request a syntax error. */
-static void begin_request(struct buf *b, const struct receipt *r) {
+static void begin_request(struct buf *b, const char *script, const struct receipt *r) {
     buf_adds(b, node_script);
+    buf_adds(b, script);
     buf_adds(b, "{\n");
     add_variable(b, "q_id", r->id);
     add_variable(b, "q_folder", r->folder);
@@ -195,7 +196,7 @@ static void add_environment(struct buf *b, const char *const *env, bool by_expor
 const char *shell_script_start(struct arena *a, const struct receipt *r, const struct shell_command *c) {
     const struct process_spec *p = c->process;
     struct buf b = BUF_INIT;
-    begin_request(&b, r);
+    begin_request(&b, start_script, r);
     buf_printf(&b, "q_blocks=%zu q_is_changing=%s\n", p->max_output / block_size + 2, c->is_changing ? "1" : "");
     add_variable(&b, "q_stored", c->stored);
     add_variable(&b, "q_cwd", p->cwd);
@@ -215,7 +216,7 @@ const char *shell_script_start(struct arena *a, const struct receipt *r, const s
 
 const char *shell_script_call(struct arena *a, const struct receipt *r, long group, const char *call) {
     struct buf b = BUF_INIT;
-    begin_request(&b, r);
+    begin_request(&b, calls_script, r);
     buf_printf(&b, "q_group=%ld\n%s", group, call);
     return end_request(a, &b, false);
 }

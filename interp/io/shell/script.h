@@ -3,7 +3,7 @@
  * The login shell only gets a fixed line, which starts sh. That sh prints SHELL_READY on both streams, and then reads a request
  * from stdin. quorate sends the request only after this mark, so a command has certainly not started if the mark is missing. Only
  * a command with a receipt can go out earlier.
- * A request is node.sh, the values, and one call. So no login shell parses a value, and no argument list has a secret. */
+ * A request is a script, the values, and one call. So no login shell parses a value, and no argument list has a secret. */
 #ifndef IO_SHELL_SCRIPT_H
 #define IO_SHELL_SCRIPT_H
 
@@ -37,7 +37,7 @@ struct shell_command {
 /* Returns the reason why sh cannot start this command, or NULL. */
 const char *shell_script_refusal(const struct process_spec *p);
 const char *shell_script_start(struct arena *a, const struct receipt *r, const struct shell_command *c);
-/* call: a function of node.sh with its arguments, which need no quotes. group: the process group of a command without a
+/* call: a function of calls.sh with its arguments, which need no quotes. group: the process group of a command without a
  * receipt. */
 const char *shell_script_call(struct arena *a, const struct receipt *r, long group, const char *call);
 
