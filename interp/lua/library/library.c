@@ -8,7 +8,7 @@
 struct library *library_new(struct arena *a, struct sandbox *sandbox, const struct files *files) {
     struct library *lib = arena_new_of(a, struct library);
     *lib = (struct library){.arena = a, .sandbox = sandbox, .files = files, .entries = map_new(a), .families = map_new(a), .loaded = map_new(a),
-                            .copies = map_new(a), .systems = map_new(a)};
+                            .copies = map_new(a), .systems = map_new(a), .digests = map_new(a)};
     sandbox->lib = lib;
     return lib;
 }
@@ -178,6 +178,21 @@ bool library_of_kind(struct library *lib, enum def_kind kind, const struct def *
     return err->nerrors == before;
 }
 
+/* Each run records the digests, and `quorate test` makes thousands of runs with one library. */
+static const char *digest_of(const struct library *lib, const char *file) {
+    struct digest {
+        const struct source *src;
+        char hex[65];
+    } *d = map_get(lib->digests, file);
+    const struct source *src = map_get(lib->loaded, file);
+    if (!d)
+        map_put(lib->digests, file, d = arena_new_of(lib->arena, struct digest));
+    if (d->src != src)
+        sha256_hex(src->text, src->len, d->hex);
+    d->src = src;
+    return d->hex;
+}
+
 const struct val *library_files(const struct library *lib, struct arena *a) {
     const char **files = arena_array(a, const char *, map_count(lib->loaded) + 1);
     size_t n = 0;
@@ -186,17 +201,14 @@ const struct val *library_files(const struct library *lib, struct arena *a) {
     if (n)
         qsort(files, n, sizeof *files, by_name);
     struct val *m = val_map_new(a);
-    for (size_t i = 0; i < n; i++) {
-        const struct source *src = map_get(lib->loaded, files[i]);
-        char hex[65];
-        sha256_hex(src->text, src->len, hex);
-        val_map_set(a, m, files[i], val_str(a, hex));
-    }
+    for (size_t i = 0; i < n; i++)
+        val_map_set(a, m, files[i], val_str(a, digest_of(lib, files[i])));
     return m;
 }
 
 void library_digest(const struct library *lib, char ret[65]) {
-    const struct val *files = library_files(lib, lib->arena);
+    struct arena *a = arena_new();
+    const struct val *files = library_files(lib, a);
     struct sha256 s;
     sha256_init(&s);
     for (size_t i = 0; i < val_len(files); i++) {
@@ -205,6 +217,7 @@ void library_digest(const struct library *lib, char ret[65]) {
         sha256_add(&s, digest, strlen(digest) + 1);
     }
     sha256_end(&s, ret);
+    arena_free(a);
 }
 
 bool def_changes(const struct def *d, const char *part) {

@@ -69,6 +69,7 @@ struct library {
     const char **names;
     size_t nnames;
     struct map *loaded;   /* file → struct source */
+    struct map *digests;  /* file → the digest of its entry in `loaded` */
     int shipped_env;      /* registry reference of the environment for expressions in shipped runbooks. 0: not created yet */
 };
 
