@@ -6,7 +6,6 @@
 #include "io/ssh/wire.h"
 #include "io/unix_socket.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,9 +38,7 @@ struct mux {
 };
 
 static uint32_t number_at(const struct mux *m, size_t offset) {
-    uint32_t wire;
-    memcpy(&wire, m->received + offset, sizeof wire);
-    return ntohl(wire);
+    return wire_read_number(&(struct wire_reader){(const char *)m->received + offset, 4}, 4);
 }
 
 int mux_take_socket(struct mux *m) {

@@ -166,7 +166,7 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
     const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
     struct word_writer w = words_begin(b->arena);
     words_add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
-                               join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
+                                     join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
     words_end(&w, row, TEXT_DOUBT);
 }
 

@@ -37,14 +37,14 @@ static void flush_quoted(struct word_writer *w) {
 
 static void end_code(struct word_writer *w) {
     flush_quoted(w);
-    if (!w->code_begin)
+    if (!w->in_code)
         return;
-    const size_t begin = w->code_begin - 1;
+    const size_t begin = w->code_begin;
     const char *code = w->word.len > begin ? arena_strdup(w->arena, w->word.data + begin) : "''";
     if (w->word.len > begin)
         w->word.data[w->word.len = begin] = 0;
     markdown_add_span(&w->word, code, strlen(code));
-    w->code_begin = 0;
+    w->in_code = false;
 }
 
 static void end_word(struct word_writer *w) {
@@ -75,8 +75,10 @@ void words_add_prose(struct word_writer *w, const char *text) {
 void words_add_shown(struct word_writer *w, struct shown s, bool is_shell) {
     is_shell |= w->marks_code && !s.is_literal;
     w->in_shell_word |= is_shell;
-    if (is_shell && w->marks_code && !w->code_begin)
-        w->code_begin = w->word.len + 1;
+    if (is_shell && w->marks_code && !w->in_code) {
+        w->in_code = true;
+        w->code_begin = w->word.len;
+    }
     if (is_shell && s.is_literal)
         buf_adds(&w->unquoted, s.text);
     else

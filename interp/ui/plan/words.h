@@ -11,7 +11,8 @@ struct word_writer {
     struct buf unquoted; /* the known text of a shell word since its last placeholder */
     bool in_shell_word;
     bool marks_code;     /* shell words and placeholders become code spans */
-    size_t code_begin;   /* 1 + the position in `word` where such a span begins. 0: there is no span */
+    bool in_code;        /* a code span has begun */
+    size_t code_begin;   /* the position of this span in `word` */
 };
 
 /* The text of a piece for one turn. is_literal: the text is the value itself, not a description such as "<stdout of step 1>". */
