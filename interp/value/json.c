@@ -158,6 +158,14 @@ bool json_parse(struct arena *a, const char *name, const char *text, size_t len,
     return true;
 }
 
+const struct val *json_of_output(struct arena *a, const char *text, size_t len) {
+    const struct val *v = NULL;
+    if (!json_parse(a, "output", text, len, &v, err_new(a)) || !val_is_number(v))
+        return v;
+    const char *copy = arena_strndup(a, text, len), *number = copy + strcspn(copy, "-0123456789");
+    return strpbrk(number, ".eE") ? val_with_texts(a, v, val_strn(a, number, strcspn(number, " \t\r\n"))) : v;
+}
+
 /* Skips white space (RFC 8259 section 2). Returns the next character, or NUL at the end of the text. */
 static char peek(struct json_maps *m) {
     while (m->position < m->len && m->text[m->position] && strchr(" \t\r\n", m->text[m->position]))

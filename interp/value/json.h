@@ -8,6 +8,9 @@
 /* `name` is the name of the text in messages, such as "the engine's answer". If a key occurs twice, json_parse uses the last value. Accepts at most 4,000,000
  * values, and counts an empty list or map as 2. */
 bool json_parse(struct arena *a, const char *name, const char *text, size_t len, const struct val **ret, struct err *err);
+/* Returns the value of a program's output, or NULL if it is not JSON. A lone number keeps its spelling, because an output such as
+ * 3.10 or 12e4 is often a version or an ID. */
+const struct val *json_of_output(struct arena *a, const char *text, size_t len);
 
 /* Reads a JSON list of maps one map at a time, so that only one map is in memory. Start with {.text = …, .len = …}. */
 struct json_maps {

@@ -79,13 +79,17 @@ static const char *last_words(struct arena *a, const struct buf *said) {
     size_t end = b->len;
     while (end && (b->data[end - 1] == '\n' || b->data[end - 1] == ' '))
         end--;
-    size_t start = end > max_message ? end - max_message : 0;
-    for (size_t i = end; i > start; i--)
-        if (b->data[i - 1] == '\n') {
+    const size_t limit = end > max_message ? end - max_message : 0;
+    size_t start = end;
+    while (start > limit && b->data[start - 1] != '\n')
+        start--;
+    /* An indented line continues the line before it, as in the errors of dpkg and Java. */
+    for (size_t i = end; i-- > limit;)
+        if ((!i || b->data[i - 1] == '\n') && !strchr(" \t\r\n", b->data[i])) {
             start = i;
             break;
         }
-    const char *words = arena_strndup(a, b->data + start, end - start);
+    const char *words = val_cstr(val_one_line(a, val_str(a, arena_strndup(a, b->data + start, end - start))));
     buf_done(&masked);
     return words;
 }
@@ -114,7 +118,7 @@ static const struct val *outputs_of(const struct act_call *call, struct arena *a
     cut = cut_output(call, a, program, "error output", &r->err, r->err_errno);
     val_map_set(a, out, "stderr", cut ? cut : val_strn(a, r->err.data, r->err.len));
     val_map_set(a, out, "status", val_int(a, r->exit_status));
-    if (r->out.len && !r->out.over && json_parse(a, "stdout", r->out.data, r->out.len, &value, err_new(a)))
+    if (r->out.len && !r->out.over && (value = json_of_output(a, r->out.data, r->out.len)))
         val_map_set(a, out, "value", value);
     if (result->stage)
         val_map_set(a, out, "failure", val_str(a, shell_stage_name(result->stage)));

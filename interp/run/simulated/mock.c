@@ -169,7 +169,7 @@ static void add_text_and_value(struct arena *a, const struct val *mock, const ch
         buf_done(&b);
     }
     val_map_set(a, out, key, val_cstr(text) ? text : val_str(a, ""));
-    if (value || (val_cstr(text) && json_parse(a, key, text->string.s, text->string.len, &value, err_new(a))))
+    if (value || (val_cstr(text) && (value = json_of_output(a, text->string.s, text->string.len))))
         val_map_set(a, out, "value", value);
 }
 

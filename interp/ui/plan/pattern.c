@@ -1,6 +1,7 @@
 #include "ui/plan/nodes.h"
 
 #include "base/redact.h"
+#include "steps/rules.h"
 #include "ui/plan/words.h"
 
 #include <string.h>
@@ -161,7 +162,8 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
             if (t->is_active)
                 *arena_push(b->arena, sides[t->mark == n].labels, sides[t->mark == n].n,
                             sides[t->mark == n].cap) = name_turn(b->arena, t);
-    if (!sides[0].n)
+    /* A check that holds now has no line in the first turn, but the run evaluates it there, too. */
+    if (!sides[0].n || (n->kind == NODE_ROW && step_is_fail(n->step) && n->parent->reread && n->parent->reread->may_run))
         return;
     const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
     struct word_writer w = words_begin(b->arena);

@@ -89,7 +89,7 @@ static void print_halves(struct arena *a, const struct rollback *r, struct style
 static void print_stays(struct arena *a, const struct val *stays, bool is_verbose, struct style s, struct buf *out) {
     const size_t n = val_len(stays), shown = is_verbose || n <= most_names ? n : most_names;
     if (n)
-        para_line(out, s, 2, 2, LOOK_PLAIN, "No undo step covers these steps, so their changes stay:");
+        para_line(out, s, 2, 2, LOOK_PLAIN, "These steps have no undo, so their changes can stay:");
     for (const struct val_pair *p = stays->map.pairs; shown && p < stays->map.pairs + shown; p++) {
         const char *title = val_get_str(p->val, "title", NULL);
         para_line(out, s, 4, 6, LOOK_PLAIN, arena_printf(a, "'%s'%s%s", p->key, title ? arena_printf(a, " (%s)", title) : "",
