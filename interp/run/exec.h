@@ -29,6 +29,7 @@ struct question {
     bool disk;            /* for an attestation: the question is whether old data on the disk of this member is still needed */
     const char *again;    /* for an attestation: a second question, if quorate never tried to reach the machine; otherwise NULL */
     const char *missing;  /* for an attestation: all members that need the same attestation before this step, as a value for --attest */
+    const struct site *site; /* for an attestation: the answer may also name other nodes of this site. Can be NULL */
     bool fact;            /* the question asks for a fact, not for an approval. --yes never answers this kind of question */
     bool manual;          /* for a fact: the question is whether a person has done the work of a manual step */
     bool prompt;          /* the question asks for a value. With a yes, `how` is the line that the operator has typed */

@@ -113,7 +113,7 @@ static const char *describe_work(const struct outline *o, const struct plan_row 
     struct arena *a = o->arena;
     const char *text = reword(o, row->texts, row->is_loop);
     for (const struct row_text *t = row->texts; st && !st->title && t < row->texts + row->ntexts; t++)
-        if (t->role == TEXT_PLACE && st->script && !st->script_file && strchr(st->script, '\n'))
+        if (t->role == TEXT_PLACE && st->script && !st->script_file)
             text = arena_printf(a, "%s %s (see the appendix)", text, reword(o, t, false));
         else if (t->role == TEXT_PLACE)
             text = arena_printf(a, "%s %s", text, reword(o, t, false));

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "runbook/site/site.h"
 #include "ui/run/asker.h"
 
 #include <pty.h>
@@ -70,7 +71,10 @@ static struct person put(const struct question *q, const char *const *answers) {
 }
 
 static struct person ask(const char *again, const char *const *answers) {
-    return put(&(struct question){.path = "force", .text = "Is it certain?", .attest = "node3", .missing = "node3", .again = again}, answers);
+    const struct site site = {.nodes = &(struct site_node){.name = "node2"}, .nnodes = 1};
+    const struct question q = {.path = "force", .text = "Is it certain?", .attest = "node3", .missing = "node3", .site = &site,
+                               .again = again};
+    return put(&q, answers);
 }
 
 static void only_a_question_about_an_action_says_what_happens_to_the_step(void **state) {
@@ -91,6 +95,10 @@ static void a_machine_that_was_tried_needs_one_answer(void **state) {
     assert_true(p.yes);
     assert_string_equal(p.how, "terminal");
     p = ask(NULL, (const char *const[]){"yes\n", "\n", NULL}); /* a wrong answer repeats the question */
+    assert_false(p.yes);
+    p = ask(NULL, (const char *const[]){"node2, but not node3\n", "\n", NULL});
+    assert_false(p.yes);
+    p = put(&(struct question){.path = "a", .text = "Lose?", .discard = "db2"}, (const char *const[]){"keep db2\n", "\n", NULL});
     assert_false(p.yes);
 }
 

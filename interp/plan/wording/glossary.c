@@ -131,7 +131,17 @@ static const char *describe_field(const struct glossary *g, struct term t) {
     const char *field = term_text(g->arena, slice(t, k - 1, k)), *owner = term_text(g->arena, slice(t, names - 1, names));
     const char *summary = summarize(g, term_text(g->arena, slice(t, t.first, names)));
     note_name(g, owner, summary);
+    if (!summary && is(t, names, "[") && names[1].kind != TOK_NAME) /* the field alone would not tell two items apart */
+        return placeholder(g->arena, term_text(g->arena, slice(t, names - 1, k)));
     return placeholder(g->arena, summary ? arena_printf(g->arena, "%s.%s", owner, field) : field);
+}
+
+static bool is_nothing(struct arena *a, struct term t) {
+    static const char *const nothings[] = {"\"\"", "''", "{}", "list{}", "nil", "false", "0"};
+    for (size_t i = 0; i < sizeof nothings / sizeof *nothings; i++)
+        if (!strcmp(term_text(a, t), nothings[i]))
+            return true;
+    return false;
 }
 
 /* explains: a variable becomes the summary of its function, instead of its name. */
@@ -140,9 +150,14 @@ static const char *describe_value(const struct glossary *g, struct term t, bool 
                                               "sorted", "keys", "values"};
     struct arena *a = g->arena;
     struct term arguments;
-    t.end = term_find(t, "or"); /* the rest is a default */
+    const struct term fallback = slice(t, term_find(t, "or") + 1, t.end);
+    t.end = fallback.first - 1;
     if (t.first == t.end || term_find(t, "and") < t.end || depth > term_deepest)
         return NULL;
+    if (fallback.first < fallback.end && !is_nothing(a, fallback)) {
+        const char *own = describe_value(g, t, explains, depth + 1), *other = describe_value(g, fallback, explains, depth + 1);
+        return own && other ? arena_printf(a, "%s (or else %s)", own, other) : NULL;
+    }
     if (t.first + 1 == t.end && t.first->kind != TOK_NAME)
         return term_text(a, t);
     if (skip_names(t) == t.end)
@@ -182,7 +197,7 @@ static const char *describe_comparison(const struct glossary *g, struct term t) 
             const char *items = describe_value(g, list, true, 0);
             return items ? arena_printf(g->arena, "the list of %s is %s", items, i ? "not empty" : "empty") : NULL;
         }
-        const char *right = is(t, sign + 1, "nil") ? "empty" : describe_operand(g, slice(t, sign + 1, t.end));
+        const char *right = is(t, sign + 1, "nil") ? "missing" : describe_operand(g, slice(t, sign + 1, t.end));
         const char *left = right ? describe_operand(g, slice(t, t.first, sign)) : NULL;
         return left ? arena_printf(g->arena, "%s %s %s", left, words[i][1], strcmp(right, "\"\"") ? right : "empty") : NULL;
     }

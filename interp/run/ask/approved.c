@@ -41,10 +41,35 @@ static bool has_planned_notes(struct live *l, const struct plan_line *line) {
     return !now || (planned && strstr(planned, now));
 }
 
+/* Returns the end of an age such as "12 min" at the beginning of the text, or the text. */
+static const char *skip_age(const char *text) {
+    static const char *const units[] = {" s", " min", " h", " days"};
+    const char *unit = text + strspn(text, "0123456789");
+    for (size_t i = 0; unit > text && i < sizeof units / sizeof *units; i++)
+        if (!strncmp(unit, units[i], strlen(units[i])) && strchr(" ,.", unit[strlen(units[i])]))
+            return unit + strlen(units[i]);
+    return text;
+}
+
+/* A question can name a loss that no other key has. Only its ages may differ, because they grow during each run. */
+static bool has_planned_question(struct live *l, const struct plan_line *line) {
+    const struct evaluated text = eval_text(&l->x->ev, origin_of_item(l->item), "approve", line->step->approve);
+    const char *now = text.ok ? val_cstr(text.value) : NULL, *planned = phrase_source(l->x->scratch, &line->wording->question);
+    for (bool begins_word = true; now; begins_word = *now++ == ' ', planned++) {
+        if (begins_word && skip_age(now) > now && skip_age(planned) > planned)
+            now = skip_age(now), planned = skip_age(planned);
+        if (!*now || *now != *planned)
+            return *now == *planned;
+    }
+    return false;
+}
+
 static bool covers(struct live *l, const struct plan_line *line, const struct val *with, const char *destroys,
                    bool is_permanent) {
     struct exec *x = l->x;
     if (!has_same_target(line, l->item, with) || (is_permanent && !(line_is_permanent(line) && has_planned_notes(l, line))))
+        return false;
+    if (line->step->approve && !has_planned_question(l, line))
         return false;
     const struct evaluated change = line->step->change ? eval_change(&x->ev, origin_of_item(l->item)) : (struct evaluated){0};
     if (line->step->change && !(change.ok && val_equal(change.value, line->change)))
@@ -64,7 +89,7 @@ bool approval_covers(struct live *l, const struct val *with, const char *destroy
 }
 
 bool approval_covers_decision(struct live *l, const char *text) {
-    const struct plan *p = l->x->spec->approved;
+    const struct plan *p = l->x->has_unseen_warning ? NULL : l->x->spec->approved;
     for (size_t i = 0; p && i < p->nlines; i++)
         if (line_is_early_decision(&p->lines[i]) && !strcmp(p->lines[i].path, l->item->path))
             return !strcmp(text, phrase_source(l->x->scratch, &p->lines[i].wording->request));

@@ -66,7 +66,7 @@ static void ask(struct live *l, struct val *d, const char *text, const struct va
     struct asking *q = arena_new_of(x->arena, struct asking);
     *q = (struct asking){.live = l, .q = {.path = l->item->path, .text = arena_strdup(x->arena, text),
                                           .attest = attest ? arena_strdup(x->arena, attest) : NULL,
-                                          .missing = attest ? attest_names(x->arena, site, alike) : NULL,
+                                          .missing = attest ? attest_names(x->arena, site, alike) : NULL, .site = site,
                                           .disk = attest && attest_is_used(with, attest),
                                           .again = attest ? attest_second_question(x->arena, site, attest) : NULL, .word = word, .fact = fact,
                                           .action = fact, .repeats = fact && !left_behind(x, l->item->fan),

@@ -35,9 +35,12 @@ const struct lock_waiting *question_put(struct app *c, struct asker *asker, cons
 /* Returns the permanent losses as one text, or NULL. */
 static const char *describe_permanent(struct arena *a, const struct plan *p) {
     const char *text = NULL;
+    struct map *seen = map_new(a);
     for (const struct plan_line *l = p->lines; l < p->lines + p->nlines; l++)
-        if (line_is_approved_early(l) && line_is_permanent(l) && !(text && strstr(text, l->destroys)))
+        if (line_is_approved_early(l) && line_is_permanent(l) && !map_get(seen, l->destroys)) {
+            map_put(seen, l->destroys, seen);
             text = text ? arena_printf(a, "%s; %s", text, l->destroys) : l->destroys;
+        }
     return text;
 }
 

@@ -22,7 +22,7 @@ static struct question question_for(struct app *c, const struct plan *p, const s
             val_map_set(a, alike, other->key, other->val);
     }
     return (struct question){.path = "plan", .text = attest_text(a, c->site, member->key, member->val), .attest = member->key,
-                             .missing = attest_names(a, c->site, alike), .disk = disk,
+                             .missing = attest_names(a, c->site, alike), .site = c->site, .disk = disk,
                              .again = attest_second_question(a, c->site, member->key)};
 }
 

@@ -14,6 +14,11 @@ const struct plan_row *plan_tree_find(const struct plan_tree *t, const char *pat
     return n && n->kind == NODE_ROW ? n->first_row : NULL;
 }
 
+const struct plan_row *plan_tree_find_loop(const struct plan_tree *t, const char *path) {
+    const struct node *n = map_get(t->nodes, path);
+    return n && n->kind == NODE_LOOP && n->first_row && !n->first_row->is_hidden && !n->first_row->spare ? n->first_row : NULL;
+}
+
 struct change {
     const char *part;
     bool is_found;

@@ -343,10 +343,12 @@ void say_group_settings(struct tree_builder *b, struct instance *in, const struc
     }
 }
 
-static void say_inputs(struct arena *a, struct instance *in) {
+/* only_given: omits the inputs that the step leaves to their defaults. */
+static void say_inputs(struct arena *a, struct instance *in, bool only_given) {
     const struct wording *w = in->line->wording;
-    for (size_t i = 0; i < w->ninputs; i++)
-        phrase_append(a, say(a, in, TEXT_DETAIL, arena_printf(a, "with %s: ", w->inputs[i].name)), &w->inputs[i].phrase, true);
+    for (const struct named_phrase *p = w->inputs; p && p < w->inputs + w->ninputs; p++)
+        if (!only_given || val_get(val_get(in->line->step->doc, "with"), p->name))
+            phrase_append(a, say(a, in, TEXT_DETAIL, arena_printf(a, "with %s: ", p->name)), &p->phrase, true);
 }
 
 static void say_notes(struct arena *a, struct instance *in, const struct wording *w) {
@@ -375,6 +377,7 @@ void say_line(struct tree_builder *b, struct instance *in) {
         say_keys(b, in);
     else
         say_settings(b, in, st);
-    if (b->form == TREE_FULL && st->kind != STEP_COMMAND)
-        say_inputs(b->arena, in);
+    /* No row shows what a helper does with the inputs that a site has chosen. */
+    if (b->form == TREE_FULL ? st->kind != STEP_COMMAND : is_brief && !in->line->is_shipped)
+        say_inputs(b->arena, in, b->form != TREE_FULL);
 }

@@ -83,6 +83,8 @@ const struct plan_tree *plan_tree_of_document(struct arena *a, const struct docu
 const struct plan_tree *plan_tree_of_reading(struct arena *a, const struct runbook *rb, const struct document_lines *reading);
 /* Returns the row of the step instance at this path, or NULL. */
 const struct plan_row *plan_tree_find(const struct plan_tree *t, const char *path);
+/* Returns the first row of the loop at this path, if the plan shows this row and expects it to run. Otherwise returns NULL. */
+const struct plan_row *plan_tree_find_loop(const struct plan_tree *t, const char *path);
 /* Returns the row, or else the nearest heading around it that is not hidden. row can be NULL. */
 const struct plan_row *row_or_heading(const struct plan_row *row);
 /* Whether a row inside this row is not hidden. */

@@ -248,23 +248,29 @@ static bool is_yes(const struct asking *k, const char *line) {
     return k->q.attest ? times_named(line, k->q.attest) > 0 : !strcmp(line, k->q.word ? k->q.word : "yes");
 }
 
-static bool has_all_names(const char *names, const char *wanted) {
+/* Whether each word of the line is among the names, or names a node of the site. */
+static bool has_only_names(const char *line, const char *names, const struct site *site) {
     char word[512];
-    for (const char *s = wanted; *(s += strspn(s, separators)); s += strcspn(s, separators)) {
+    for (const char *s = line; *(s += strspn(s, separators)); s += strcspn(s, separators)) {
         snprintf(word, sizeof word, "%.*s", (int)strcspn(s, separators), s);
-        if (!times_named(names, word))
+        bool is_name = times_named(names, word) > 0;
+        for (size_t i = 0; site && i < site->nnodes && !is_name; i++)
+            is_name = attest_same_name(word, site->nodes[i].name);
+        if (!is_name)
             return false;
     }
     return true;
 }
 
-/* Whether the line is neither an answer nor a wish to stop. An answer can leave out machines, but then has no other word. */
+/* Whether the line is neither an answer nor a wish to stop. An answer can leave out machines. It has no other word, because
+ * "node2, but not node3" names both. */
 static bool is_mistake(const struct asking *k, const char *line) {
     if (k->q.prompt || !*line || !strcasecmp(line, "no") || !strcasecmp(line, "n"))
         return false;
-    if (k->q.missing && !k->second)
-        return !has_all_names(line, k->q.missing) && !has_all_names(k->q.missing, line);
-    return !is_yes(k, line);
+    const char *names = k->q.discard ? k->q.discard : k->q.missing ? k->q.missing : k->q.attest;
+    if (names && !has_only_names(line, names, k->q.site))
+        return true;
+    return !is_yes(k, line) && !(k->q.missing && !k->second && has_only_names(line, names, NULL));
 }
 
 /* Called when a line of input is available on the terminal. The loop keeps running while the user types, so an interrupt can end the question. */
@@ -287,6 +293,8 @@ static void on_line(void *ud, unsigned events) {
         put_question(k);
         return;
     }
+    if (is_mistake(k, line))
+        *line = 0;
     const bool yes = n > 0 && is_yes(k, line), no = k->q.fact && n > 0 && !strcmp(line, "no");
     if (k->q.attest && !k->second) {
         ui->offered = k->q.missing ? k->q.missing : k->q.attest;

@@ -27,9 +27,10 @@ bool event_is_detail(struct arena *a, const struct live_spec *spec, const struct
     case EV_OPENED:
         return true;
     case EV_SKIPPED:
-        return is_idle_skip && !val_get_bool(e->data, "blocked", false) && !fan->claimed;
+        return is_idle_skip && !(spec->tree && plan_tree_find_loop(spec->tree, e->path)) &&
+               !val_get_bool(e->data, "blocked", false) && !fan->claimed;
     case EV_STARTED:
-        return is_minor && e->attempt == 1 && !(val_get(e->data, "note") && !row);
+        return is_minor && e->attempt == 1 && !val_get(e->data, "note");
     case EV_ENDED:
         if (outcome_of(outcome) == OUT_SKIPPED)
             return is_idle_skip && !val_get(e->data, "cause") && (!step_explains_skip(st) || (row && !is_listed));

@@ -201,9 +201,14 @@ static void add_ended(struct arena *a, const struct live_screen *v, const struct
 static void add_skipped(struct arena *a, const struct live_screen *v, const struct event *e, struct event_words w,
                         struct buf *out) {
     const struct plan_row *row = v->spec.tree ? plan_tree_find(v->spec.tree, e->path) : NULL;
-    if (row && row->line->is_shipped && !val_get_bool(e->data, "blocked", false))
-        add_line(a, w.look, w.word, arena_printf(a, "%s%s", number_of(a, v, e->path), title_of(a, v, e->path)), NULL,
-                 v->spec.style, out);
+    const struct plan_row *loop = v->spec.tree ? plan_tree_find_loop(v->spec.tree, e->path) : NULL;
+    const struct plan_line *l = loop ? planned(v, e->path) : row ? row->line : NULL;
+    if (!l || !l->is_shipped || val_get_bool(e->data, "blocked", false))
+        return;
+    add_line(a, w.look, w.word,
+             loop ? arena_printf(a, "%2s %s", loop->number, row_text_join(a, loop->texts))
+                  : arena_printf(a, "%s%s", number_of(a, v, e->path), title_of(a, v, e->path)),
+             NULL, v->spec.style, out);
 }
 
 /* Does not wrap the text of a manual step or a text with several lines, because the operator may copy commands from it. */
