@@ -81,11 +81,13 @@ local function has(s, write)
 end
 
 -- An approval is enough only for writes that nobody can look for: those on lost machines, and on one stopped server that does
--- not show its last position. All other losses need --discard, and so does the choice of an empty server.
+-- not show its last position. All other losses need --discard, and so does the choice of an empty server. Without `history`,
+-- only a member that can be reached shows that a server with the position 0 is empty.
 local function needs_discard(w, keeper, holders)
   local reachable = M.select({ servers = holders }, function(s) return s.status ~= "lost" end)
   local only = reachable[1]
-  return #keeper.log == 0 or #reachable > 1 or only ~= nil and (M.runs(only) or not (only.checkpoint or w.hides_stopped))
+  if #keeper.log == 0 and (only or not w.lacks_history) then return true end
+  return #reachable > 1 or only ~= nil and (M.runs(only) or not (only.checkpoint or w.hides_stopped))
 end
 
 -- Returns the writes of `losers` that `keeper` lacks, and the first loss that the plan has not named.

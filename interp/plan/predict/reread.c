@@ -16,6 +16,7 @@ struct search {
     struct val *values;
     const struct val *guesses;
     bool is_expected;
+    bool is_skipped; /* the wording of a skipped step leaves all values open, except those from an item */
 };
 
 /* Returns NULL if the plan knows no part of the value. */
@@ -32,8 +33,8 @@ static const struct val *evaluate_in(const struct search *s, const struct expr *
 static void see(void *ud, const struct expr *e) {
     struct search *s = ud;
     const struct doubt doubt = doubt_of(s->w, s->at, e);
-    const struct part *part = doubt.part;
-    const bool is_guess = doubt.is_guess || doubt.is_for_first_try;
+    const struct part *part = s->is_skipped ? NULL : doubt.part;
+    const bool is_guess = doubt.is_for_first_try || (doubt.is_guess && !s->is_skipped);
     const struct val *value = part || is_guess ? evaluate_in(s, e, s->state) : NULL;
     if (value && is_guess)
         s->guesses = val_map_with(s->w->arena, s->guesses ? s->guesses : val_map_new(s->w->arena), e->text, value);
@@ -101,7 +102,8 @@ const struct reread *reread_find(const struct prediction *w, const struct frame 
     if (will != WILL_ELSE && is_item)
         r.exception = find_condition(&s, st->unless);
     const bool has_lines_inside = st->sub && will == WILL_RUN; /* they get the marks */
-    if (will != WILL_SKIP && will != WILL_ALREADY && will != WILL_EACH && !has_lines_inside) {
+    s.is_skipped = will == WILL_SKIP || will == WILL_ALREADY;
+    if (will != WILL_EACH && !has_lines_inside) {
         step_each_value(f->at, see_value, &s);
         r.values = s.values;
         r.guesses = s.guesses;
