@@ -65,15 +65,22 @@ void approvals_check(struct app *c) {
     }
 }
 
+/* An approval that no round has taken was for an earlier fault. After the newly approved plan, such as a restore, the same plan
+ * can destroy other data. So the old approval only keeps choosing its runbook. */
 const struct val *approvals_left(struct repair *r, const struct val *added, bool keeps_spent) {
     const struct words *all = &r->app->opt.approve_runbooks;
     struct val *left = val_list_new(r->arena);
+    const bool adds_approval = names_has(added, "--approve");
     for (size_t i = 0; i < all->n; i++) {
         const char *word = all->items[i], *runbook = runbook_of(r->arena, word);
         bool is_replaced = false;
         for (size_t k = 0; k < val_len(added); k++)
             is_replaced |= names_plan_of(word, runbook) && names_plan_of(val_cstr(val_at(added, k)), runbook);
-        if (map_get(r->spent, word) ? keeps_spent : !is_replaced)
+        if (map_get(r->spent, word) ? !keeps_spent : is_replaced)
+            continue;
+        if (adds_approval && names_plan_of(word, runbook) && !map_get(r->taken, word))
+            word = approval_to_show(r->arena, runbook);
+        if (!names_has(left, word))
             val_list_add(r->arena, left, val_str(r->arena, word));
     }
     return left;

@@ -43,6 +43,7 @@ struct repair {
     bool is_unmodelled;      /* the last round of a rehearsal has a step without an effect */
     struct map *offered;     /* keys: the unfinished runs about which the repair has decided */
     struct map *refused;     /* keys: the faults whose plan was refused */
+    struct map *taken;       /* keys: the values of --approve that name the plan of a round */
     struct map *spent;       /* keys: the values of --approve whose plan has succeeded */
     struct setback *setbacks;
     size_t nsetbacks, capsetbacks;

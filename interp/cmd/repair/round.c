@@ -246,6 +246,7 @@ static int take_approval(struct app *c, struct prepared *p) {
     if (o->has_plan_approval) {
         c->opt.yes = true;
         o->role.how = "--approve";
+        map_put(o->repair->taken, o->role.approval, o->repair);
     } else if (!c->opt.yes && repair_has_unused_approval(o->repair, o->task->runbook)) {
         repair_say(o->repair, LOOK_WARN, "CHANGED", "Your --approve names another plan or another fault. Read this plan.");
     }
@@ -413,6 +414,8 @@ enum round_end repair_run_round(struct repair *r, const struct task_of_round *ta
     struct app *c = &o.app;
     struct val *run = describe_task(a, task);
     char *argv[] = {arena_strdup(a, task->run ? task->run : task->runbook), NULL};
+    if (task->approval)
+        map_put(r->taken, task->approval, r);
     repair_print(r, "\n");
     repair_say(r, LOOK_BOLD, arena_printf(a, "ROUND %zu", val_len(r->runs) + 1), repair_name_way(a, run));
     repair_open(r, &o.role, c);
