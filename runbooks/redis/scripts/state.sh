@@ -133,6 +133,8 @@ if ! read_info; then
   *NOAUTH*) give_up "Redis needs a login." "Set REDISCLI_AUTH, or the settings 'user' and 'password'." ;;
   *NOPERM*) give_up "quorate may not send INFO." "Run and save: ACL SETUSER ${user:-default} +info +client|list +ping" ;;
   *SSL* | *TLS*) give_up "$info" "Name a valid client certificate with the settings 'tls_cert', 'tls_key' and 'tls_ca'." ;;
+  # Redis listens before it reads its files, so a start that fails ends the waiting connections (seen on 7.0).
+  *'Connection reset'* | *'closed the connection'*) keeps_running || describe_stopped ;;
   esac
   give_up "$info" "Read the log of $unit, and wait. To end a server that hangs, and give up its unsaved data, run:" \
     "$(unit_kill_command "$unit")"

@@ -24,7 +24,11 @@ ask() {
 set_option() {
 	[[ " ${off[*]} " != *" $1 "* ]] || return 0
 	add_lines "$1" "$config" "$2 $3"
-	ask "$1" "${config_command:-config}" set "$2" "$3" || true
+	# The server can listen only on its own machine.
+	ask "$1" "${config_command:-config}" set "$2" "$3" ||
+		timeout 10 nsenter --net="/run/netns/qlab$QUORATE_LAB_NET-$1" redis-cli -p "$port" \
+			${password:+--no-auth-warning -a "$password"} "${client_options[@]}" "${config_command:-config}" set "$2" "$3" \
+			</dev/null || true
 }
 
 # Without the stop job, systemd would start the server again.

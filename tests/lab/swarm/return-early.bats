@@ -58,6 +58,12 @@ answer() {
 	same inactive swarm_of node5 .LocalNodeState
 	says run 'To join node5 again: quorate plan swarm/reset-node'
 	quorate_as reset run swarm/reset-node --yes --input nodes=node5
+	# An engine that has left without a quorum can keep its ingress network (stdlib/swarm/lib/old_networks.lua).
+	if said reset | grep -q 'Restart the engine of node5'; then
+		"$lab" stop node5
+		"$lab" start node5
+		quorate_as reset resume last --retry --yes
+	fi
 	exits reset 0
 	same "node2 node5" eval "nodes_of node1 'select(.Spec.Role == \"worker\" and .Status.State == \"ready\") | .Description.Hostname' | sort | xargs"
 	same node5 nodes_of node1 'select(.Spec.Labels.zone == "b") | .Description.Hostname'

@@ -10,7 +10,13 @@ settings() {
 }
 prepare() { on "$1" install -d -o postgres /var/wal; }
 # A new WAL file also ends the pause of an archiver that has failed.
-switch_wal() { ! is_running "$1" || administer "$1" "select txid_current(), pg_switch_wal() where not pg_is_in_recovery()"; }
+# pg_switch_wal does nothing at the beginning of a file, so a commit comes first.
+switch_wal() {
+	local call
+	for call in 'txid_current()' 'pg_switch_wal()'; do
+		! is_running "$1" || administer "$1" "select $call where not pg_is_in_recovery()" || return
+	done
+}
 spoil() {
 	on node1 chown root /var/wal
 	switch_wal node1
