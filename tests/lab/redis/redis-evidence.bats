@@ -106,4 +106,10 @@ set_password() {
 	tells 'node2: ended by signal 9'
 	tells 'The log of node3 says: Line [0-9]+ of the configuration'
 	says_not "$screen" s3cret
+	# A client gets this answer only during a failing start, which is too short for a test.
+	printf '%s\n' '#!/bin/sh' 'echo "Error: Connection reset by peer" >&2; exit 1' |
+		on node3 'rm /usr/bin/redis-cli; cat >/usr/bin/redis-cli; chmod +x /usr/bin/redis-cli'
+	type_in 'quorate diagnose'
+	says_not "$screen" 'unknown role'
+	tells 'The log of node3 says'
 }
