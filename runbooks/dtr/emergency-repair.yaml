@@ -157,8 +157,8 @@ steps:
         try_each: ${{ dtr.repair_candidates(state.dtr) }}
         steps:
           - id: replica
-            title: Rebuild DTR from the replica on ${{ dtr.describe_node(item) }} alone
-            approve: "Rebuild DTR from this replica alone: ${{ item.evidence }}"
+            title: Rebuild DTR from ${{ dtr.describe_node(item) }} alone (${{ item.reported }})
+            approve: The ${{ item.condition }}. Rebuild from it?
             if: swarm.quorum()
             # quorate assumes that a successful repair can report an error. A second repair would
             # then split DTR.

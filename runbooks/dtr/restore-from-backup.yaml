@@ -296,11 +296,11 @@ steps:
     effect: { dtr: "${{ dtr.after_copying(state.dtr, inputs.replica, inputs.node) }}" }
 
   - id: restore
-    title: Restore the backup of DTR ${{ dtr.release(state.backup.version) }} on ${{ inputs.node }}
+    title: Restore DTR's backup (${{ dtr.format_age(state.backup.age) }} old) on ${{ inputs.node }}
     if: swarm.quorum() and count(dtr.leftovers(state.dtr)) == 0
     approve: >-
-      ${{ inputs.file }} is ${{ dtr.format_age(state.backup.age) }} old. All changes that were made
-      after the backup are lost.
+      ${{ inputs.file }} is a backup of DTR ${{ dtr.release(state.backup.version) }}. All changes
+      that were made after the backup are lost.
     uses: dtr.restore
     with:
       file: ${{ inputs.file }}

@@ -249,8 +249,8 @@ steps:
   - { id: clean, uses: ucp.until_removed }
 
   - id: restore
-    title: Restore UCP on ${{ inputs.node }} from ${{ inputs.file }}
-    note: The backup is ${{ dtr.format_age(state.backup.age) }} old
+    title: Restore UCP's backup (${{ dtr.format_age(state.backup.age) }} old) on ${{ inputs.node }}
+    note: The backup is ${{ inputs.file }}
     uses: ucp.restore
     with:
       node: ${{ inputs.node }}

@@ -275,11 +275,14 @@ functions.picture = func {
 
 local volume_words = { present = "Its volumes exist", unknown = "quorate could not check its volumes" }
 
-local function evidence(id, r)
-  local age = type(r.last_good) == "number" and math.tointeger(r.last_good // 1)
-  return "replica " .. id .. lib.where(r.node) .. (r.version and " (version " .. r.version .. ")" or "") ..
-    (r.health == "unknown" and " may be unhealthy" or " is " .. r.health) .. ". " .. volume_words[r.volumes] .. ". " ..
-    (age and "It last reported its health " .. dtr.format_age(age) .. " ago" or "The time of its last report is not known")
+-- `condition` has no age, so a question with this text is the same in the plan and in the run.
+local function describe_candidate(id, r)
+  local age = type(r.last_good) == "number" and dtr.format_age(r.last_good) .. " ago"
+  local condition = "replica " .. id .. lib.where(r.node) .. (r.version and " (version " .. r.version .. ")" or "") ..
+    (r.health == "unknown" and " may be unhealthy" or " is " .. r.health) .. ". " .. volume_words[r.volumes]
+  local report = age and "It last reported its health " .. age or "The time of its last report is not known"
+  return { id = id, node = r.node, condition = condition, evidence = condition .. ". " .. report,
+           reported = "last health report: " .. (age or "unknown") }
 end
 
 functions.release = func {
@@ -292,14 +295,16 @@ functions.release = func {
 -- newest data. So quorate prefers replicas whose volumes were seen, then healthy replicas, then the replica with the newest health report.
 functions.repair_candidates = func {
   public = true,
-  summary = "repair_candidates(dtr) → list of { id, node, evidence } of the replicas that answer and may have usable volumes, the best first",
+  summary = "repair_candidates(dtr) → list of { id, node, condition, reported, evidence } of the replicas that answer and " ..
+    "may have usable volumes, the best first",
   call = function(d)
     local r = list{}
     for id, x in pairs(d.replicas) do
       if x.answers and (x.volumes == "present" or x.volumes == "unknown") then
         local age = type(x.last_good) == "number" and x.last_good or 99999999999
-        r[#r + 1] = { id = id, node = x.node, evidence = evidence(id, x),
-                      key = string.format("%d %d %011d %s", x.volumes == "present" and 0 or 1, x.health == "healthy" and 0 or 1, age // 1, id) }
+        r[#r + 1] = describe_candidate(id, x)
+        r[#r].key = string.format("%d %d %011d %s", x.volumes == "present" and 0 or 1, x.health == "healthy" and 0 or 1,
+                                  age // 1, id)
       end
     end
     r = sorted(r, "key")

@@ -41,27 +41,11 @@ static bool has_planned_notes(struct live *l, const struct plan_line *line) {
     return !now || (planned && strstr(planned, now));
 }
 
-/* Returns the end of an age such as "12 min" at the beginning of the text, or the text. */
-static const char *skip_age(const char *text) {
-    static const char *const units[] = {" s", " min", " h", " days"};
-    const char *unit = text + strspn(text, "0123456789");
-    for (size_t i = 0; unit > text && i < sizeof units / sizeof *units; i++)
-        if (!strncmp(unit, units[i], strlen(units[i])) && strchr(" ,.", unit[strlen(units[i])]))
-            return unit + strlen(units[i]);
-    return text;
-}
-
-/* A question can name a loss that no other key has. Only its ages may differ, because they grow during each run. */
+/* A question can name a loss that no other key has. An age grows during each run, so it belongs in the title of the step. */
 static bool has_planned_question(struct live *l, const struct plan_line *line) {
     const struct evaluated text = eval_text(&l->x->ev, origin_of_item(l->item), "approve", line->step->approve);
-    const char *now = text.ok ? val_cstr(text.value) : NULL, *planned = phrase_source(l->x->scratch, &line->wording->question);
-    for (bool begins_word = true; now; begins_word = *now++ == ' ', planned++) {
-        if (begins_word && skip_age(now) > now && skip_age(planned) > planned)
-            now = skip_age(now), planned = skip_age(planned);
-        if (!*now || *now != *planned)
-            return *now == *planned;
-    }
-    return false;
+    const char *now = text.ok ? val_cstr(text.value) : NULL;
+    return now && !strcmp(now, phrase_source(l->x->scratch, &line->wording->question));
 }
 
 static bool covers(struct live *l, const struct plan_line *line, const struct val *with, const char *destroys,

@@ -181,9 +181,12 @@ bool request_approval(struct live *l, const struct val *with, const char *title)
     const struct evaluated question = eval_text(&x->ev, origin_of_item(l->item), "approve", st->approve);
     if (!live_require(l, question))
         return true;
-    const char *text = with_caution(l, st->approve ? val_cstr(question.value) : title);
     const char *site = x->spec->ld->site ? x->spec->ld->site->name : "local";
     const bool no_return = destroys && step_no_return(st) && !is_lossless(l);
+    const char *text = st->approve ? val_cstr(question.value) : title;
+    if (no_return && st->approve && st->title) /* only the title can have the age of the data, see approved.c */
+        text = arena_printf(x->scratch, "%s %s", with_period(x->scratch, title), text);
+    text = with_caution(l, text);
     struct val *d = event_data(x);
     field_str(x, d, "subject", text);
     field_str(x, d, "destroys", destroys);
