@@ -119,13 +119,23 @@ keeps_running() {
   done
 }
 
+# Redis listens before it reads its files, so a start that fails resets the waiting connections (main in src/server.c of 7.0.15).
+# A running server or a proxy can do the same. So a reset proves nothing, and the script asks again.
+read_info_patiently() {
+  for _ in 1 2 3 4; do
+    ! read_info || return 0
+    case $info in *'Connection reset'* | *'closed the connection'*) sleep 0.3 ;; *) break ;; esac
+  done
+  return 1
+}
+
 is_chosen=$unit$port
 find_server
 is_found=yes
 if [ "$(option cluster-enabled)" = yes ]; then manager='Redis Cluster'; fi
 if has_local_sentinel; then manager=Sentinel; fi
 
-if ! read_info; then
+if ! read_info_patiently; then
   case $info in
   *'Connection refused'*) keeps_running || describe_stopped ;;
   *'Cannot assign requested address'* | *'No route to host'* | *'Network is unreachable'*) is_running || describe_stopped ;;
@@ -133,8 +143,6 @@ if ! read_info; then
   *NOAUTH*) give_up "Redis needs a login." "Set REDISCLI_AUTH, or the settings 'user' and 'password'." ;;
   *NOPERM*) give_up "quorate may not send INFO." "Run and save: ACL SETUSER ${user:-default} +info +client|list +ping" ;;
   *SSL* | *TLS*) give_up "$info" "Name a valid client certificate with the settings 'tls_cert', 'tls_key' and 'tls_ca'." ;;
-  # Redis listens before it reads its files, so a start that fails ends the waiting connections (seen on 7.0).
-  *'Connection reset'* | *'closed the connection'*) keeps_running || describe_stopped ;;
   esac
   give_up "$info" "Read the log of $unit, and wait. To end a server that hangs, and give up its unsaved data, run:" \
     "$(unit_kill_command "$unit")"

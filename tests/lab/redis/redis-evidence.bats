@@ -106,10 +106,21 @@ set_password() {
 	tells 'node2: ended by signal 9'
 	tells 'The log of node3 says: Line [0-9]+ of the configuration'
 	says_not "$screen" s3cret
-	# A client gets this answer only during a failing start, which is too short for a test.
-	printf '%s\n' '#!/bin/sh' 'echo "Error: Connection reset by peer" >&2; exit 1' |
-		on node3 'rm /usr/bin/redis-cli; cat >/usr/bin/redis-cli; chmod +x /usr/bin/redis-cli'
+	# A client gets a reset only during a failing start, which is too short for a test.
+	on node3 'cp -L /usr/bin/redis-cli /usr/bin/real-cli; rm /usr/bin/redis-cli'
+	printf '%s\n' '#!/bin/sh' 'mkdir /run/reset 2>/dev/null || exec real-cli "$@"' \
+		'echo "Error: Connection reset by peer" >&2; exit 1' | on node3 'install /dev/stdin /usr/bin/redis-cli'
 	type_in 'quorate diagnose'
+	on node3 'test -d /run/reset'
 	says_not "$screen" 'unknown role'
 	tells 'The log of node3 says'
+}
+
+@test "a port that always resets its connections does not count as a stopped server" {
+	echo '$s = IO::Socket::INET->new(LocalPort => 6379, Listen => 5, ReuseAddr => 1); while ($c = $s->accept) { close $c }' |
+		on node3 "cat >/run/reset.pl; systemctl stop $unit; systemd-run --quiet perl -MIO::Socket::INET /run/reset.pl"
+	until_ 20 eval "cli node3 ping 2>&1 | grep -E 'reset|closed'"
+	type_in 'quorate diagnose'
+	tells 'node3.*(Connection reset|closed the connection)'
+	tells 'unknown role'
 }
