@@ -118,15 +118,23 @@ static void stop_echo(void) {
 
 /* ---- attestations: the user types the names of the machines, because a user could type "yes" without reading the question ---- */
 
-static const char separators[] = ", \t\r\n";
+struct words {
+    const char *rest; /* or NULL */
+    char word[512];
+};
+
+static bool take_word(struct words *w) {
+    static const char separators[] = ", \t\r\n";
+    const char *s = w->rest ? w->rest + strspn(w->rest, separators) : "";
+    w->rest = s + strcspn(s, separators);
+    snprintf(w->word, sizeof w->word, "%.*s", (int)(w->rest - s), s);
+    return *s;
+}
 
 static size_t times_named(const char *names, const char *name) {
     size_t n = 0;
-    char word[512];
-    for (const char *s = names ? names : ""; *(s += strspn(s, separators)); s += strcspn(s, separators)) {
-        snprintf(word, sizeof word, "%.*s", (int)strcspn(s, separators), s);
-        n += attest_same_name(word, name);
-    }
+    for (struct words w = {.rest = names}; take_word(&w);)
+        n += attest_same_name(w.word, name);
     return n;
 }
 
@@ -216,12 +224,9 @@ static void withdraw(void *ud, const struct run *r) {
 
 /* Appends each name once: "node2, node3" for "node2,node3,node3". */
 static void add_once(struct buf *b, const char *names) {
-    for (const char *s = names; *(s += strspn(s, separators)); s += strcspn(s, separators)) {
-        char word[512];
-        snprintf(word, sizeof word, "%.*s", (int)strcspn(s, separators), s);
-        if (!times_named(b->data, word))
-            buf_printf(b, "%s%s", b->len ? ", " : "", word);
-    }
+    for (struct words w = {.rest = names}; take_word(&w);)
+        if (!times_named(b->data, w.word))
+            buf_printf(b, "%s%s", b->len ? ", " : "", w.word);
 }
 
 static void add_prompt(const struct asking *k, struct buf *b) {
@@ -250,12 +255,10 @@ static bool is_yes(const struct asking *k, const char *line) {
 
 /* Whether each word of the line is among the names, or names a node of the site. */
 static bool has_only_names(const char *line, const char *names, const struct site *site) {
-    char word[512];
-    for (const char *s = line; *(s += strspn(s, separators)); s += strcspn(s, separators)) {
-        snprintf(word, sizeof word, "%.*s", (int)strcspn(s, separators), s);
-        bool is_name = times_named(names, word) > 0;
+    for (struct words w = {.rest = line}; take_word(&w);) {
+        bool is_name = times_named(names, w.word) > 0;
         for (size_t i = 0; site && i < site->nnodes && !is_name; i++)
-            is_name = attest_same_name(word, site->nodes[i].name);
+            is_name = attest_same_name(w.word, site->nodes[i].name);
         if (!is_name)
             return false;
     }
