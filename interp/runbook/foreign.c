@@ -85,25 +85,22 @@ static const struct val *fill_one(const struct rewriting *w, const char *form) {
     return val_str(a, name);
 }
 
-static const struct val *fill(const struct rewriting *w, const struct val *t) {
+static const struct val *fill_text(const void *ud, const char *whole) {
+    const struct rewriting *w = ud;
     struct arena *a = w->arena;
-    const char *text = val_cstr(t), *done = "";
-    struct val *copy = val_is(t, VAL_LIST) ? val_list_new(a) : val_map_new(a);
-    for (size_t i = 0; i < val_len(t); i++)
-        if (val_is(t, VAL_LIST))
-            val_list_add(a, copy, fill(w, val_at(t, i)));
-        else
-            val_map_set(a, copy, t->map.pairs[i].key, fill(w, t->map.pairs[i].val));
-    if (!text)
-        return val_len(t) ? copy : t;
+    const char *text = whole, *done = "";
     for (const char *open, *close; (open = strchr(text, '<')) && (close = strchr(open, '>')); text = close + 1) {
         const struct val *v = fill_one(w, arena_strndup(a, open + 1, (size_t)(close - open - 1)));
-        if (open == val_cstr(t) && !close[1])
+        if (open == whole && !close[1])
             return v;
         const char *part = val_cstr(val_as_text(a, v));
         done = arena_printf(a, "%s%.*s%s", done, (int)(open - text), text, part ? part : "…");
     }
     return val_printf(a, "%s%s", done, text);
+}
+
+static const struct val *fill(const struct rewriting *w, const struct val *t) {
+    return val_replace_texts(w->arena, t, fill_text, w);
 }
 
 /* ---- the forms of foreign.yaml ---- */

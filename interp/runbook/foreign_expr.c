@@ -132,7 +132,8 @@ const char *foreign_find(const char *text, size_t *ret_len) {
     return NULL;
 }
 
-static const struct val *translate_text(const struct foreign_names *names, const char *text) {
+static const struct val *translate_text(const void *ud, const char *text) {
+    const struct foreign_names *names = ud;
     struct arena *a = names->ld->arena;
     struct buf out = BUF_INIT;
     size_t len;
@@ -149,14 +150,5 @@ static const struct val *translate_text(const struct foreign_names *names, const
 }
 
 const struct val *foreign_value(const struct foreign_names *names, const struct val *v) {
-    struct arena *a = names->ld->arena;
-    if (!val_len(v))
-        return val_cstr(v) ? translate_text(names, val_cstr(v)) : v;
-    struct val *copy = val_is(v, VAL_LIST) ? val_list_new(a) : val_map_new(a);
-    for (size_t i = 0; i < val_len(v); i++)
-        if (val_is(v, VAL_LIST))
-            val_list_add(a, copy, foreign_value(names, val_at(v, i)));
-        else
-            val_map_set(a, copy, v->map.pairs[i].key, foreign_value(names, v->map.pairs[i].val));
-    return copy;
+    return val_replace_texts(names->ld->arena, v, translate_text, names);
 }

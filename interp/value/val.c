@@ -182,6 +182,19 @@ const struct val *val_map_with(struct arena *a, const struct val *map, const cha
     return m;
 }
 
+const struct val *val_replace_texts(struct arena *a, const struct val *v,
+                                    const struct val *(*replace)(const void *ud, const char *text), const void *ud) {
+    if (!val_len(v))
+        return val_cstr(v) ? replace(ud, val_cstr(v)) : v;
+    struct val *copy = val_is(v, VAL_LIST) ? val_list_new(a) : val_map_new(a);
+    for (size_t i = 0; i < val_len(v); i++)
+        if (val_is(v, VAL_LIST))
+            val_list_add(a, copy, val_replace_texts(a, val_at(v, i), replace, ud));
+        else
+            val_map_set(a, copy, v->map.pairs[i].key, val_replace_texts(a, v->map.pairs[i].val, replace, ud));
+    return copy;
+}
+
 const struct val *val_copy(struct arena *a, const struct val *v) {
     struct val *c = make(a, v->kind);
     switch (v->kind) {

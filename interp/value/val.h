@@ -118,6 +118,9 @@ void val_map_set_text(struct arena *a, struct val *map, const char *key, const c
 void val_map_set_marked(struct arena *a, struct val *map, const char *key, struct mark keymark, const struct val *v);
 /* Returns a copy of map with one key changed. Both maps share the other values. */
 const struct val *val_map_with(struct arena *a, const struct val *map, const char *key, const struct val *v);
+/* Returns a copy in which `replace` has replaced each text, at any depth. The keys of maps stay. */
+const struct val *val_replace_texts(struct arena *a, const struct val *v,
+                                    const struct val *(*replace)(const void *ud, const char *text), const void *ud);
 
 /* Readers. All readers treat a NULL pointer like the value null. */
 const struct val *val_get(const struct val *map, const char *key);              /* NULL if `map` is not a map or does not have the key */
