@@ -150,6 +150,38 @@ hold_shutdown() {
 	rebooted_once second
 }
 
+@test "the recipe of the cookbook survives a crash during a reboot, and stops while the other host is broken" {
+	local node
+	sed -n '/^# runbooks.reboot.yaml$/,/^```/{/^```/d; s/on: db1/on: node3/; p}' "$ROOT/runbooks/COOKBOOK.md" >"$book"
+	sed -i '/node[12]:/s/ }$/, groups: [web] }/' "$QUORATE_LAB/site.yaml"
+	for node in $(hosts); do
+		printf '%s\n' '#!/bin/sh' 'if [ "$1" = health ]; then test ! -e /srv/count/broken; else echo "$1" >>/srv/count/calls; fi' |
+			on "$node" 'install /dev/stdin /usr/local/bin/shopctl'
+	done
+	hold_shutdown node1
+	quorate_start first run "$book" --yes
+	once first 120 has_counted node1 stopping
+	slay first alone
+	"$lab" cut node1
+	create node1 go
+	hold_shutdown node2
+	quorate_start second resume last
+	sleep 12
+	"$lab" heal node1
+	once second 120 has_counted node2 stopping
+	create node2 go
+	quorate_end second
+	exits second 0
+	same '2 2 1' boots
+	for node in node1 node2; do same 'drain undrain' on "$node" 'xargs </srv/count/calls'; done
+
+	create node2 broken
+	quorate_as third run "$book" --yes
+	says third 'another web host is not healthy'
+	same '2 2 1' boots
+	same 'drain undrain' on node1 'xargs </srv/count/calls'
+}
+
 # ---- the password
 
 @test "a wrong password is tried once on one host, and nothing reboots" {
