@@ -2,6 +2,7 @@
 #include "session/picture.h"
 
 #include "base/clock.h"
+#include "base/quote.h"
 #include "store/store.h"
 #include "ui/markdown.h"
 #include "ui/plan/tree.h"

@@ -1,5 +1,6 @@
 #include "plan/plan.h"
 
+#include "base/quote.h"
 #include "base/redact.h"
 #include "plan/fixes.h"
 #include "plan/predict/predict.h"
@@ -156,6 +157,8 @@ static const char *describe_work(struct arena *a, struct loader *ld, const struc
             buf_adds(&b, i ? " " : "");
             if (val_is_null(word))
                 buf_adds(&b, "(no value)");
+            else if (val_cstr(word) && !word->secret)
+                buf_adds(&b, quote_for_shell(a, val_cstr(word), !i));
             else
                 val_show(word, &b, 0);
         }

@@ -134,6 +134,11 @@ static void add_omitted(struct collector *c, struct node *n, const struct plan_l
         *arena_push(c->b->arena, n->omitted, n->nomitted, n->omitted_cap) = l;
 }
 
+static void note_skipped(struct collector *c, struct node *n, const struct plan_line *l, struct turn *turn) {
+    if (turn && !l->wording && (l->will == WILL_SKIP || l->will == WILL_ALREADY))
+        *arena_push(c->b->arena, n->skipped, n->nskipped, n->skipped_cap) = (struct instance){.line = l, .turn = turn};
+}
+
 static const struct expr *first_of(const struct expr *x, const struct expr *y, const struct expr *z) {
     return x ? x : y ? y : z;
 }
@@ -169,6 +174,7 @@ static void add_step(struct collector *c, struct node *parent, struct node **cur
     const bool has_steps = l->step->sub && inside.at < inside.end && inside.at->step->in == l->step->sub;
     map_put(c->b->tree->nodes, l->path, n);
     add_conditions(c->b->arena, n, l);
+    note_skipped(c, n, l, turn);
     const struct fold *outer = c->fold, *fold = fold_make(c->b, l, inside, outer != NULL);
     if (fold || ((!has_steps || step_has_gate(l->step)) && line_is_shown(c->b, l)))
         add_row(c, n, &row,
@@ -241,6 +247,7 @@ static struct node *add_lines(struct collector *c, struct node *parent, struct n
         const struct node wanted = {.kind = NODE_LOOP, .step = l->step, .is_spare = line_is_spare(l), .is_open = !l->items};
         struct node *loop = find_child(c, parent, &cursor, wanted, ""), *first = NULL;
         skips_add_omitted(c->b, loop, l);
+        note_skipped(c, loop, l, turn);
         if (l->items) {
             add_items(c, loop, l, inside, turn);
         } else if (l->wording) {

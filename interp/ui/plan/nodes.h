@@ -83,6 +83,8 @@ struct node {
     size_t nconditional, conditional_cap;
     const struct plan_line **omitted; /* TREE_VERBOSE: the lines without a row */
     size_t nomitted, omitted_cap;
+    struct instance *skipped;   /* the lines in a loop that a condition skips, so that they have no row */
+    size_t nskipped, skipped_cap;
     bool is_shipped;            /* see plan_line.is_shipped */
     bool is_shown;              /* the node is or contains a NODE_ROW */
     bool is_fold;               /* NODE_STEP: an instance of its row has a fold */

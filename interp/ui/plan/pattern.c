@@ -1,7 +1,7 @@
 #include "ui/plan/nodes.h"
 
+#include "base/quote.h"
 #include "base/redact.h"
-#include "steps/rules.h"
 #include "ui/plan/words.h"
 
 #include <string.h>
@@ -148,6 +148,45 @@ static const char *name_turn(struct arena *a, struct turn *t) {
     return outer ? arena_printf(a, "%s/%s", name_turn(a, outer), quote_label(a, t->label)) : quote_label(a, t->label);
 }
 
+/* A loop has the `if` of its step, and each item has the `unless`. */
+static bool has_condition(const struct node *n) {
+    if (!n->step || n->kind == NODE_ROW)
+        return false;
+    return n->kind == NODE_LOOP ? n->step->cond != NULL : n->step->unless || (n->step->cond && !n->step->for_each);
+}
+
+/* The plan omits a skipped step until a change could alter its condition, but the run evaluates the condition in each turn. Marks
+ * the turns that the innermost condition around the row has skipped. Returns whether there are any. */
+static bool mark_open_turns(const struct node *row, const struct node *loop) {
+    const struct node *n = row;
+    bool has_marked = false;
+    while (n != loop && !has_condition(n))
+        n = n->parent;
+    if (n == loop || !n->reread || !n->reread->may_run)
+        return false;
+    for (const struct node *form = n->parent->first; form; form = form->next)
+        for (size_t i = 0; form->step == n->step && i < form->nskipped; i++)
+            if (form->skipped[i].line->will == n->reread->will) { /* otherwise one has `if` and the other has `unless` */
+                shown_turn(form->skipped[i].turn)->mark = row;
+                has_marked = true;
+            }
+    return has_marked;
+}
+
+static bool has_values(const struct instance *in) {
+    for (const struct saying *s = in->sayings; s < in->sayings + in->nsayings; s++)
+        for (size_t i = 0; i < s->phrase.n; i++)
+            if (s->phrase.pieces[i].kind == PIECE_VALUE)
+                return true;
+    return false;
+}
+
+static void add_remark(struct tree_builder *b, struct plan_row *row, const char *text) {
+    struct word_writer w = words_begin(b->arena);
+    words_add_prose(&w, text);
+    words_end(&w, row, TEXT_DOUBT);
+}
+
 /* Adds a remark if the row does not apply to all turns of its loop. */
 static void write_turns(struct tree_builder *b, struct node *n, struct plan_row *row) {
     const struct node *loop = find_loop(n->parent, false);
@@ -155,21 +194,22 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
         const char **labels;
         size_t n, cap;
     } sides[2] = {{0}}; /* the turns without and with this row */
-    for (size_t i = 0; loop && i < n->ninstances; i++)
+    if (!loop)
+        return;
+    if (mark_open_turns(n, loop) && n->ninstances == 1 && has_values(n->instances))
+        add_remark(b, row, arena_printf(b->arena, "(shown for %s)", name_turn(b->arena, shown_turn(n->instances->turn))));
+    for (size_t i = 0; i < n->ninstances; i++)
         shown_turn(n->instances[i].turn)->mark = n;
-    for (size_t i = 0; loop && i < loop->ninstances; i++)
+    for (size_t i = 0; i < loop->ninstances; i++)
         for (struct turn *t = loop->instances[i].turns; t < loop->instances[i].turns + loop->instances[i].nturns; t++)
             if (t->is_active)
                 *arena_push(b->arena, sides[t->mark == n].labels, sides[t->mark == n].n,
                             sides[t->mark == n].cap) = name_turn(b->arena, t);
-    /* A check that holds now has no line in the first turn, but the run evaluates it there, too. */
-    if (!sides[0].n || (n->kind == NODE_ROW && step_is_fail(n->step) && n->parent->reread && n->parent->reread->may_run))
+    if (!sides[0].n)
         return;
     const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
-    struct word_writer w = words_begin(b->arena);
-    words_add_prose(&w, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
-                                     join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
-    words_end(&w, row, TEXT_DOUBT);
+    add_remark(b, row, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
+                                    join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
 }
 
 /* ---- values that differ between the turns ---- */

@@ -1,5 +1,6 @@
 #include "ui/plan/notes.h"
 
+#include "base/quote.h"
 #include "base/redact.h"
 #include "runbook/reading.h"
 

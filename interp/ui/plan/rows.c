@@ -348,7 +348,7 @@ static const struct val *list_turns(struct layout *y, const struct turn *turns, 
 static struct node *make_loop_heading(struct layout *y, struct node *loop, unsigned depth) {
     struct arena *a = y->b->arena;
     struct node *heading = arena_new_of(a, struct node);
-    heading->parent = loop->parent;
+    *heading = (struct node){.kind = NODE_LOOP, .parent = loop->parent, .step = loop->step, .reread = loop->reread};
     for (const struct instance *in = loop->instances; in < loop->instances + loop->ninstances; in++) {
         const struct val *items = list_turns(y, in->turns, in->nturns, true);
         if (!items && !loop->is_open)

@@ -97,8 +97,6 @@ const char *row_own_id(const struct plan_row *row);
 bool script_is_long(const struct step *st);
 /* Returns the file of a script, such as "script fix.sh" or "script at fix.yaml:12". */
 const char *script_reference(struct arena *a, const struct step *st);
-/* Returns a text as a word, or a part of a word, for a shell. Masks secrets, and makes control characters visible. */
-const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word);
 /* Returns the words with spaces between them. */
 const char *row_text_join(struct arena *a, const struct row_text *text);
 /* Like row_text_join, for a text outside its row. Adds the items of the loops around the row. */
