@@ -5,7 +5,6 @@
 #include "base/quote.h"
 #include "store/store.h"
 #include "ui/markdown.h"
-#include "ui/plan/tree.h"
 #include "ui/run/health.h"
 #include "ui/run/screens.h"
 #include "ui/terminal/out.h"

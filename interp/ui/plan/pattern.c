@@ -181,10 +181,13 @@ static bool has_values(const struct instance *in) {
     return false;
 }
 
-static void add_remark(struct tree_builder *b, struct plan_row *row, const char *text) {
-    struct word_writer w = words_begin(b->arena);
-    words_add_prose(&w, text);
-    words_end(&w, row, TEXT_DOUBT);
+static void add_line(struct arena *a, struct plan_row *row, enum text_role role, const char *text) {
+    struct word_writer w = words_begin(a);
+    if (role == TEXT_VERBATIM)
+        val_list_add(a, w.words, val_str(a, text));
+    else
+        words_add_prose(&w, text);
+    words_end(&w, row, role);
 }
 
 /* Adds a remark if the row does not apply to all turns of its loop. */
@@ -197,7 +200,8 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
     if (!loop)
         return;
     if (mark_open_turns(n, loop) && n->ninstances == 1 && has_values(n->instances))
-        add_remark(b, row, arena_printf(b->arena, "(shown for %s)", name_turn(b->arena, shown_turn(n->instances->turn))));
+        add_line(b->arena, row, TEXT_DOUBT,
+                 arena_printf(b->arena, "(shown for %s)", name_turn(b->arena, shown_turn(n->instances->turn))));
     for (size_t i = 0; i < n->ninstances; i++)
         shown_turn(n->instances[i].turn)->mark = n;
     for (size_t i = 0; i < loop->ninstances; i++)
@@ -208,8 +212,8 @@ static void write_turns(struct tree_builder *b, struct node *n, struct plan_row 
     if (!sides[0].n)
         return;
     const bool lists_own = sides[1].n <= sides[0].n || sides[1].n <= first_items;
-    add_remark(b, row, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not",
-                                    join_labels(b, sides[lists_own].labels, sides[lists_own].n, true)));
+    const char *labels = join_labels(b, sides[lists_own].labels, sides[lists_own].n, true);
+    add_line(b->arena, row, TEXT_DOUBT, arena_printf(b->arena, "(%s for %s)", lists_own ? "only" : "not", labels));
 }
 
 /* ---- values that differ between the turns ---- */
@@ -353,15 +357,6 @@ static void write_variants(const struct pattern *p, struct plan_row *row) {
 }
 
 /* ---- scripts and previews ---- */
-
-static void add_line(struct arena *a, struct plan_row *row, enum text_role role, const char *text) {
-    struct word_writer w = words_begin(a);
-    if (role == TEXT_VERBATIM)
-        val_list_add(a, w.words, val_str(a, text));
-    else
-        words_add_prose(&w, text);
-    words_end(&w, row, role);
-}
 
 static void write_lines(struct arena *a, struct plan_row *row, const char *text, size_t most) {
     size_t count = 0;
