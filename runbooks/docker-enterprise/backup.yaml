@@ -4,10 +4,9 @@ version: 1.0.0
 title: "Back up Docker Enterprise: Swarm, UCP and DTR"
 description: |
   Write a backup of each layer to a folder on this machine. quorate reads each new backup completely
-  before it replaces the older one. The swarm's backup comes from one manager. You can restore it
-  only on a machine with that manager's address. The backup of DTR does not contain the images, so
-  back up the image storage separately. The files contain keys and are not encrypted, so encrypt the
-  files before you store them.
+  before it replaces the older one. The swarm's backup comes from one manager. The backup of DTR
+  does not contain the images, so back up the image storage separately. The files contain keys and
+  are not encrypted, so encrypt the files before you store them.
 source: { document: disaster-recovery, section: Create a backup }
 routine: true
 

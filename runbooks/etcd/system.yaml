@@ -1,4 +1,4 @@
-# The cluster of the system etcd. README.md explains the settings.
+# An etcd cluster under systemd or kubeadm. quorate reads each missing setting on the members.
 inputs:
   layout: { type: string, enum: [systemd, kubeadm], description: How etcd is started }
   unit: { type: string, description: "The systemd unit, or a pattern with * (default: etcd)" }
