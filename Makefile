@@ -390,7 +390,7 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 	@$(if $(filter-out ssh,$(T)),:,$(MAKE) bench-ssh)
 
-.PHONY: bench-ssh bench-live bench-switchover bench-restore
+.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-recovery
 bench-restore: $(BIN)
 	@.ci/install --no-services 'To compare with pgBackRest' postgresql pgbackrest time
 	@tests/bench/restore $(BIN)
@@ -398,6 +398,9 @@ bench-restore: $(BIN)
 bench-switchover: $(BIN)
 	@.ci/install --no-services 'To compare with repmgr' postgresql repmgr
 	@tests/bench/switchover $(BIN)
+
+bench-recovery: $(BIN) deps-lab
+	@tests/bench/recovery $(BIN) $(T)
 
 bench-live: $(BIN)
 	@.ci/install --no-services 'To count logins' openssh-client openssh-server
@@ -521,6 +524,7 @@ define HELP
   make lint            layers, warnings, clang-tidy, shellcheck, luac, luacheck, sizes; SET=short: slow checks only for changed files
   make bench           what planning costs, and commands over ssh beside ansible-playbook (alone: make bench-ssh)
   make bench-switchover a switchover of PostgreSQL beside repmgr, on three lab hosts. It needs root
+  make bench-recovery  recoveries of each system beside the bare commands of its manual; T=etcd selects one. It needs root
   make bench-restore   a restore of PostgreSQL beside pgBackRest's own commands, on a lab host. It needs root
   make bench-live      the time and the logins of check --live, for 100 hosts and 50 runbooks
   make picture         renew the picture of a report in README.md
