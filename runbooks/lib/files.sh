@@ -23,14 +23,17 @@ has_room() { q_spare=$(spare_kib "$1") && [ "$q_spare" -ge "$2" ]; }
 
 # print_room FOLDER: prints "FREE_KIB TOTAL_KIB FREE_INODES TOTAL_INODES IS_READ_ONLY" for the file system of this folder.
 # The last word is true or false. The free space omits the reserve of root. Without a limit, as on Btrfs, both inodes are 0.
-print_room() (
-  q_room=$(stat -f -c '%a %b %S %d %c' "$1/") || exit
-  # shellcheck disable=SC2086 # five numbers
-  set -- "$1" $q_room
-  q_is_read_only=false
-  [ -w "$1/" ] || ! q_is_mounted_read_only "$1" || q_is_read_only=true
-  echo "$(($2 * $4 / 1024)) $(($3 * $4 / 1024)) $5 $6 $q_is_read_only"
-)
+print_room() { q_room=$(print_rooms "$1/") && [ "$q_room" ] && echo "${q_room%" $1/"}"; }
+
+# print_rooms FOLDER…: like print_room, with one program for all folders. Each line ends with its folder. A folder that cannot
+# be read has no line.
+print_rooms() {
+  stat -f -c '%a %b %S %d %c %n' "$@" | while read -r q_free q_total q_block q_free_inodes q_inodes q_folder; do
+    q_is_read_only=false
+    [ -w "$q_folder" ] || ! (q_is_mounted_read_only "$q_folder") || q_is_read_only=true
+    printf '%s\n' "$((q_free * q_block / 1024)) $((q_total * q_block / 1024)) $q_free_inodes $q_inodes $q_is_read_only $q_folder"
+  done
+}
 
 # A later mount hides an earlier one on the same or a deeper path (proc_pid_mounts(5)).
 q_is_mounted_read_only() {
@@ -49,22 +52,28 @@ replace_file() { draft_file "$@" && commit_file "$1"; }
 
 # draft_file FILE COMMAND…: the first half of replace_file. The second half needs no free space.
 draft_file() {
-  q_source=$(readlink -f "$1") && q_draft=$(q_draft_of "$q_source") || return
+  q_find_draft "$1" || return
   shift
-  rm -f "$q_draft" && (umask 077 && cp --preserve=all "$q_source" "$q_draft") && q_end_line "$q_draft" &&
-    q_text=$("$@" <"$q_draft" && echo .) && printf %s "${q_text%.}" >"$q_draft" && q_end_line "$q_draft" &&
-    sync "$q_draft" && return
+  { [ ! -e "$q_draft" ] && [ ! -L "$q_draft" ] || rm -f "$q_draft"; } &&
+    (umask 077 && cp --preserve=all "$q_source" "$q_draft") && q_end_line "$q_draft" &&
+    q_text=$("$@" <"$q_draft" && echo .) && q_print_lines "${q_text%.}" >"$q_draft" && sync "$q_draft" && return
   rm -f "$q_draft"
   return 1
 }
 
 # commit_file FILE: puts the draft in the place of the file.
-commit_file() {
-  q_source=$(readlink -f "$1") && mv -f "$(q_draft_of "$q_source")" "$q_source" && sync "${q_source%/*}/"
-}
+commit_file() { q_find_draft "$1" && mv -f "$q_draft" "$q_source" && sync "${q_source%/*}/"; }
 
-# A pattern in an `include` of the server does not match a hidden file (glob(7)).
-q_draft_of() { echo "${1%/*}/.${1##*/}.quorate"; }
+# q_find_draft FILE: sets q_source and q_draft. A pattern in an `include` of the server does not match a hidden file (glob(7)).
+q_find_draft() {
+  case $1 in /*) q_source=$1 ;; *) q_source=$PWD/$1 ;; esac
+  [ ! -L "$q_source" ] || q_source=$(readlink -f "$q_source") || return
+  q_draft=${q_source%/*}/.${q_source##*/}.quorate
+}
+q_print_lines() {
+  case $1 in '' | *'
+') printf %s "$1" ;; *) printf '%s\n' "$1" ;; esac
+}
 q_end_line() { [ -z "$(tail -c 1 "$1")" ] || echo >>"$1"; }
 
 # label_like MODEL PATH…: gives the paths, and all files below them, the SELinux label of the model.

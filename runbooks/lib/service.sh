@@ -53,12 +53,28 @@ has_drop_in() {
 # list_units_of PATTERN: prints the units, without templates, whose program matches this extended regular expression.
 list_units_of() {
   q_files=$(grep -lsE "^ExecStart=\S*$1" /etc/systemd/system/*.service /usr/lib/systemd/system/*.service) || true
-  [ -z "$q_files" ] || printf '%s\n' "$q_files" | sed 's,.*/,,; s/\.service$//; /@$/d' | sort -u
+  q_names=''
+  for q_file in $q_files; do
+    q_name=${q_file##*/} q_name=${q_name%.service}
+    case $q_name in *@) continue ;; esac
+    case "$q_names " in *" $q_name "*) ;; *) q_names="$q_names $q_name" ;; esac
+  done
+  # shellcheck disable=SC2086 # the name of a unit is one word
+  q_print_sorted $q_names
 }
 
 # unit_of_process PID: prints the service to which the process belongs, or nothing.
-unit_of_process() { sed -n 's,.*/\([^/]*\)\.service$,\1,p' "/proc/$1/cgroup" 2>/dev/null | head -n 1; }
-runs_in_unit() { grep -qsF "/${2%.service}.service" "/proc/$1/cgroup"; }
+unit_of_process() {
+  while read -r q_line; do
+    case $q_line in */*.service) q_line=${q_line##*/}; printf '%s\n' "${q_line%.service}"; break ;; esac
+  done 2>/dev/null <"/proc/$1/cgroup" || true
+}
+runs_in_unit() {
+  while read -r q_line; do
+    case $q_line in *"/${2%.service}.service"*) return 0 ;; esac
+  done 2>/dev/null <"/proc/$1/cgroup"
+  return 1
+}
 
 # unit_environment UNIT: prints a line NAME=VALUE for each variable of the unit, also from the files that the user can read.
 unit_environment() {
@@ -79,7 +95,8 @@ stop_unit() { q_change_unit stop "$@"; }
 q_change_unit() {
   q_verb=$1 q_unit=${2%.service}.service q_seconds=${3:-0}
   shift $(($# < 3 ? $# : 3))
-  timeout "$q_seconds" systemctl "$@" "$q_verb" "$q_unit"
+  set -- systemctl "$@" "$q_verb" "$q_unit"
+  if [ "$q_seconds" = 0 ]; then "$@"; else timeout "$q_seconds" "$@"; fi
 }
 
 # signal_unit UNIT SIGNAL: sends the signal to all processes of the unit.
@@ -120,15 +137,16 @@ is_fenced() { [ -s "$(fence_file "$1")" ] || is_masked "$1"; }
 # systemd 257 tests no assertion before an automatic restart, but it runs ExecCondition. Restart=no would not do: another
 # drop-in can override it, and it cancels no restart that already waits (seen on 257.13).
 q_print_fence() {
-  set -- "$(printf '%s\n' "$1" | sed 's/%/%%/g')"
+  set -- "$1" "$1"
+  case $1 in *[%\\]*) set -- "$(printf '%s\n' "$1" | sed 's/%/%%/g')" "$(printf '%s\n' "$1" | sed 's/[%\\]/&&/g')" ;; esac
   printf '%s\n' '# quorate has fenced this server. Run quorate diagnose before you start it.' '[Unit]' "AssertPathExists=!$1" \
-    '[Service]' "ExecCondition=+/usr/bin/test ! -e $(printf '%s\n' "$1" | sed 's/\\/&&/g')"
+    '[Service]' "ExecCondition=+/usr/bin/test ! -e $2"
 }
 
 # fence_unit UNIT: keeps systemd from starting the unit, also after a crash or a reboot. The caller then stops the server.
 fence_unit() {
   q_file=$(fence_file "${1:?fence_unit needs a unit}")
-  if mkdir -p "${q_file%/*}" && q_print_fence "$q_file" >"$q_file"; then
+  if { [ -d "${q_file%/*}" ] || mkdir -p "${q_file%/*}"; } && q_print_fence "$q_file" >"$q_file"; then
     sync "$q_file" "${q_file%/*}" /etc/systemd/system && systemctl daemon-reload
   else
     echo "quorate masks $1 instead, which needs no free space." >&2
@@ -145,7 +163,9 @@ unfence_unit() {
   rm -f "$(fence_file "${1:?unfence_unit needs a unit}")" || return
   q_file=/etc/systemd/system/${1%.service}.service
   if [ -e "$q_file.before-fence" ] && is_masked "$1"; then mv -f "$q_file.before-fence" "$q_file" || return; fi
-  systemctl unmask --no-reload "$1" && systemctl daemon-reload
+  # A link or an empty file masks a unit.
+  if [ -L "$q_file" ] || [ -e "$q_file" ]; then systemctl unmask --no-reload "$1" || return; fi
+  systemctl daemon-reload
 }
 
 # ---- ports

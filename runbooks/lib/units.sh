@@ -8,16 +8,28 @@
 list_units_naming() (
   q_own=/etc/systemd/system q_vendor=/lib/systemd/system
   [ -d $q_vendor ] || q_vendor=/usr$q_vendor
-  grep -lsE "^[^#]*$1" $q_own/*.service $q_own/*.service.d/*.conf $q_own/*.service.before-fence "$q_vendor"/*.service \
-    /usr/local/lib/systemd/system/*.service | sed -E 's,(\.d/[^/]*|\.before-fence)$,,; s,.*/,,' | sort -u |
-    while read -r q_name; do
-      case $q_name in *@.service) q_name=${q_name%.service} ;; *) echo "$q_name"; continue ;; esac
-      echo "$q_name*.service"
-      for q_file in "$q_own"/*.wants/"$q_name"?*.service "$q_own/$q_name"?*.service.d "$q_own/$q_name"?*.service; do
-        [ ! -e "$q_file" ] || basename "$q_file" .d
-      done
+  q_files=$(grep -lsE "^[^#]*$1" $q_own/*.service $q_own/*.service.d/*.conf $q_own/*.service.before-fence "$q_vendor"/*.service \
+    /usr/local/lib/systemd/system/*.service) || true
+  q_names=''
+  while IFS= read -r q_name && [ "$q_name" ]; do
+    case $q_name in *.conf) q_name=${q_name%.d/*} ;; esac
+    q_name=${q_name%.before-fence} q_name=${q_name##*/}
+    case "$q_names " in *" $q_name "*) ;; *) q_names="$q_names $q_name" ;; esac
+  done <<END
+$q_files
+END
+  # shellcheck disable=SC2086 # the name of a unit is one word
+  for q_name in $(q_print_sorted $q_names); do
+    case $q_name in *@.service) q_name=${q_name%.service} ;; *) printf '%s\n' "$q_name"; continue ;; esac
+    printf '%s\n' "$q_name*.service"
+    for q_file in "$q_own"/*.wants/"$q_name"?*.service "$q_own/$q_name"?*.service.d "$q_own/$q_name"?*.service; do
+      [ ! -e "$q_file" ] || { q_file=${q_file%.d}; printf '%s\n' "${q_file##*/}"; }
     done
+  done
 )
+
+# q_print_sorted WORD…. Each look at a member finds its unit, and most hosts have only one.
+q_print_sorted() { case $# in 0) ;; 1) printf '%s\n' "$1" ;; *) printf '%s\n' "$@" | sort ;; esac; }
 
 # rank_units_by_use NAME…: prints "RANK UNIT" for each unit with such a name or pattern, the best rank first. The rank is 1
 # for a unit that runs, starts at a boot or is fenced, 2 after a failure, and 3 for a unit that is only installed.
@@ -82,7 +94,8 @@ read_unit_files() (
 $q_files
 END
   fi
-  Q_UNIT=$q_unit Q_UNKNOWN=${Q_UNKNOWN-} awk -v host="$(uname -n)" '
+  { read -r q_host </proc/sys/kernel/hostname; } 2>/dev/null || q_host=$(uname -n)
+  Q_UNIT=$q_unit Q_UNKNOWN=${Q_UNKNOWN-} awk -v host="$q_host" '
     function trim(text) { sub(/^[ \t]+/, "", text); sub(/[ \t\r]+$/, "", text); return text }
     function assign(text,   at) {
       if (text ~ /^[A-Za-z_][A-Za-z_0-9]*=/ && (at = index(text, "="))) env[substr(text, 1, at - 1)] = substr(text, at + 1)

@@ -20,6 +20,7 @@ setting() { "$bin/postgres" -C "$1" -D "$config" ${data:+--data-directory="$data
 . ./lib/folders.sh # include
 . ./lib/guard.sh # include
 . ./lib/query.sh # include
+. ./lib/connection.sh # include
 . ./lib/instance.sh # include
 . ./lib/wal.sh # include
 add '"position_format": "lsn"'
@@ -29,24 +30,18 @@ export PGDATA="$data"
 
 # ---- the disks. stdlib/postgresql/exhaustion.lua judges them.
 
+set --
+for folder in "$data/pg_wal" "$data" "$data"/pg_tblspc/[1-9]*; do [ ! -d "$folder" ] || set -- "$@" "$folder"; done
 disks=''
-for folder in "$data/pg_wal" "$data" "$data"/pg_tblspc/[1-9]*; do
-  [ -d "$folder" ] && room=$(print_room "$folder" 2>/dev/null) || continue
-  # shellcheck disable=SC2086 # five words
-  set -- $room
-  disks="$disks${disks:+, }{\"folder\": \"$folder\", \"free_kib\": $1, \"total_kib\": $2, \"free_inodes\": $3,"
-  disks="$disks \"total_inodes\": $4, \"is_read_only\": $5}"
-done
+[ $# = 0 ] || while read -r free total free_inodes inodes is_read_only folder && [ "$folder" ]; do
+  disks="$disks${disks:+, }{\"folder\": \"$folder\", \"free_kib\": $free, \"total_kib\": $total, \"free_inodes\": $free_inodes,"
+  disks="$disks \"total_inodes\": $inodes, \"is_read_only\": $is_read_only}"
+done <<END
+$(print_rooms "$@" 2>/dev/null)
+END
 add "\"disks\": [$disks]"
 
 # ---- the role
-
-# Prints the local end of the connection of this process. The member that sends the WAL lists it under `connections`.
-find_connection() {
-  { find "/proc/$1/fd" -lname 'socket:*' -printf '%l\n' || true; exec ss -Htne state established; } 2>/dev/null | awk '
-    /^socket:/ { gsub(/[^0-9]/, ""); own["ino:" $0]; next }
-    { for (i = 5; i <= NF; i++) if ($i in own) { gsub(/[][]/, "", $3); print $3; exit } }'
-}
 
 # Without its file, a socket has no server. Each client that tries it costs 10 ms.
 may_answer() { [ "$port" ] && case $socket in /*) [ -e "$socket/.s.PGSQL.$port" ] ;; esac; }
@@ -57,15 +52,17 @@ if [ -z "$answer" ] && may_answer && ! answer=$(query_server 2>/dev/null); then
   # Since version 12, WAL senders do not count for max_connections, and a sender with a database also runs SQL.
   if answer=$(as_sender=true query_server 2>/dev/null); then add '"read_as_sender": true'; else answer=''; fi
 fi
-read_control_file
+{ read -r served; IFS='|' read -r position replayed receiver others; IFS='|' read -r awaits_delay health
+  IFS='|' read -r system size redo _; } <<END || true
+$answer
+END
+cluster_state=''
+[ "$system" ] || read_control_file
 [ -z "$size" ] || add "\"wal_file_kib\": $((size / 1024))"
 [ -z "$system" ] || has_user_objects || add '"is_empty": true'
 if [ "$answer" ]; then
-  { read -r folder; IFS='|' read -r position replayed receiver others; IFS='|' read -r awaits_delay health; } <<END
-$answer
-END
-  [ "$folder" = "$data" ] || [ "$(realpath -m "$folder")" = "$(realpath -m "$data")" ] ||
-    refuse "The server on the port $port has the data folder $folder, but $unit has $data." "$(advise_choice)"
+  [ "$served" = "$data" ] || [ "$(resolve_path "$served")" = "$(resolve_path "$data")" ] ||
+    refuse "The server on the port $port has the data folder $served, but $unit has $data." "$(advise_choice)"
   add_history
   [ -z "$replayed" ] || omit_incomplete_record
   [ -z "$receiver" ] || add "\"connection\": \"$(find_connection "$receiver")\""

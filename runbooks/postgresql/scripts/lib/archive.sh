@@ -9,21 +9,31 @@
 # list_unarchived POSITION: prints the waiting files, without those that have WAL from this position on.
 list_unarchived() (
   cd "$PGDATA/pg_wal" || exit
-  {
-    if queue=$(find archive_status/ -name '*.ready' -printf '%f\n'); then
-      [ -z "$queue" ] || printf '%s\n' "$queue" | sed 's/\.ready$//'
-    elif [ "$(read_setting archive_mode)" != off ]; then
-      # Without the queue, each file can be one that the archive lacks.
-      list_segments .
-    fi
-    # A primary can crash before it has queued its last complete file.
-    last=$(segment $(($1 / size * size - 1)))
-    if [ ! -e ../standby.signal ] && [ ! -e "archive_status/$last.done" ] && [ "$(read_setting archive_mode)" != off ]; then
-      echo "$last"
-    fi
-  } 2>/dev/null | LC_ALL=C sort -u | awk -v limit="$(segment "$1")" 'length != 24 || $0 "" < limit ""' |
-    while read -r name; do [ ! -e "$name" ] || echo "$name"; done
+  limit=$(segment "$1")
+  if [ -r archive_status/ ] && [ -x archive_status/ ]; then
+    set -- "$1" archive_status/*.ready
+  elif has_archive_mode; then
+    # Without the queue, each file can be one that the archive lacks.
+    # shellcheck disable=SC2046 # WAL files have plain names
+    set -- "$1" $(list_segments .)
+  fi
+  # A primary can crash before it has queued its last complete file.
+  last=$(segment $(($1 / size * size - 1)))
+  shift
+  if [ ! -e ../standby.signal ] && [ -e "$last" ] && [ ! -e "archive_status/$last.done" ] && has_archive_mode; then
+    set -- "$@" "$last"
+  fi
+  # shellcheck disable=SC3012 # dash, bash and BusyBox compare texts
+  names=$(for name; do
+    name=${name##*/} name=${name%.ready}
+    if [ -e "$name" ] && { [ ${#name} != 24 ] || [ "$name" \< "$limit" ]; }; then echo "$name"; fi
+  done)
+  [ -z "$names" ] || echo "$names" | LC_ALL=C sort -u
 )
+
+has_archive_mode() {
+  case $(read_setting archive_mode off 2>/dev/null) in off | false | no | 0) return 1 ;; esac
+}
 
 # find_needed_file SHARED: prints the first file in the present folder that the member still needs. A replay begins at the last
 # checkpoint, and pg_rewind at the last one before the position SHARED.

@@ -1,6 +1,9 @@
 # shellcheck shell=sh disable=SC2034,SC2154
 # The folders of a member: its data, its WAL and its tablespaces. Each can be a mount point, or lie below a folder of root.
 
+# resolve_path PATH: like realpath -m, which is needed only if the folder is missing or closed.
+resolve_path() { (cd -P -- "${1:?}" && pwd -P) 2>/dev/null || realpath -m -- "$1"; }
+
 # beside FOLDER NAME: prints a path outside the folder. fence.sh creates FOLDER.quorate if the folder above is not writable.
 beside() { if [ -d "$1.quorate" ]; then echo "$1.quorate/$2"; else echo "$1.$2"; fi; }
 
@@ -13,7 +16,7 @@ place() (
 )
 
 # saved_folder DATA: has the member's own files while pg_rewind is not finished.
-saved_folder() { beside "$(realpath -m "$1")" quorate-rewind; }
+saved_folder() { beside "$(resolve_path "$1")" quorate-rewind; }
 
 # kept_note DATA: this file has the folder of keep.sh's copy until the member starts again, so that a new run can name it.
 kept_note() { echo "$1/quorate-kept-in"; }
@@ -25,16 +28,16 @@ name_readable_data() {
 
 # has_half_copy DATA: whether new files wait for their exchange with the old ones, which can have begun.
 has_half_copy() (
-  data=$(realpath -m "$1")
+  data=$(resolve_path "$1")
   [ -e "$(beside "$data" quorate-copy)/quorate-plan" ] || [ -e "$data/quorate/pgsql_tmp.quorate-copy/quorate-plan" ]
 )
 
 # list_folders DATA: prints a line "LINK FOLDER" for each folder. LINK is ".", pg_wal or pg_tblspc/OID.
 list_folders() (
-  echo ". $(realpath -m "$1")"
+  echo ". $(resolve_path "$1")"
   cd "$1" 2>/dev/null || exit 0
   for link in pg_wal pg_tblspc/*; do
-    if [ -L "$link" ] || mountpoint -q "$link"; then echo "$link $(realpath -m "$link")"; fi
+    if [ -L "$link" ] || { [ -d "$link" ] && mountpoint -q "$link"; }; then echo "$link $(resolve_path "./$link")"; fi
   done
 )
 

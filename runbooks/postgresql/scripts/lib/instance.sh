@@ -83,6 +83,13 @@ read_pid_file() {
   { read -r postmaster; read -r _; read -r _; read -r port; read -r socket; } <"$1/postmaster.pid"
 }
 
+# Like pg_ctl status, which only looks for the process. A server in single-user mode writes a minus before its ID.
+has_postmaster() {
+  { read -r pid <"$1/postmaster.pid"; } 2>/dev/null || return
+  pid=${pid#-}
+  [ "$pid" -gt 0 ] 2>/dev/null && [ "$pid" != $$ ] && [ "$pid" != "$PPID" ] && kill -0 "$pid" 2>/dev/null
+}
+
 # A running server reads the files much faster than `postgres -C`.
 ask_running_server() {
   [ -z "$DATA" ] && [ -x "$bin/postgres" ] || return
@@ -96,23 +103,19 @@ ask_running_server() {
   [ "$data" -ef "$folder" ]
 }
 
-# Sets data, and for a stopped server has_login, socket and port. `postgres -C` prints one setting, so four run side by side.
+# Sets data, and for a stopped server has_login, socket and port.
 read_settings() {
-  while read -r name value; do
-    case $name in
-    data_directory) data=${data:-$value} ;;
-    port) port=${port:-$value} ;;
-    unix_socket_directories) socket=${value%%,*} ;;
-    primary_conninfo) has_login=$value ;;
-    esac
-  done <<END
-$(for name in data_directory port unix_socket_directories primary_conninfo; do
-  { value=$(setting "$name" 2>/dev/null) && [ "$value" ] || exit 0
-    [ "$name" != primary_conninfo ] || value=true
-    printf '%s %s\n' "$name" "$value"; } &
-done)
-END
+  folder=$(setting data_directory 2>/dev/null) && [ "$folder" ] || return 0
+  data=${data:-$folder}
+  load_settings "$config" "$data" 2>/dev/null
+  { [ "$port" ] || port=$(read_plain_setting port)
+    socket=$(read_plain_setting unix_socket_directories)
+    socket=${socket%%,*}
+    [ -z "$(read_plain_setting primary_conninfo '')" ] || has_login=true
+  } 2>/dev/null
+  case $port in 0* | *[!0-9]*) port=$(setting port) ;; esac
 }
+read_plain_setting() { BIN=$bin CONFIG=$config PGDATA=$data read_setting "$@" || true; }
 
 # A value can be a secret.
 refuse_settings() {
@@ -124,7 +127,7 @@ answer='' as_sender='' has_login='' given_port=${PORT:-$port}
 if ! ask_running_server 2>/dev/null; then
   answer='' data=$DATA port=$given_port socket='' is_running=false
   # Outside Debian, the settings are in the data folder, and can be lost with it.
-  if [ -e "$config/postgresql.conf" ] && ! { [ "$data" ] && "$bin/pg_ctl" status -D "$data" >/dev/null 2>&1; }; then
+  if [ -e "$config/postgresql.conf" ] && ! { [ "$data" ] && has_postmaster "$data"; }; then
     read_settings
     [ "$data" ] || refuse_settings
   fi
@@ -132,7 +135,7 @@ if ! ask_running_server 2>/dev/null; then
   if [ -e "$data" ] && [ ! -x "$data" ] && [ "$(stat -L -c %U "$data")" != root ]; then
     refuse "$data belongs to $(stat -L -c %U "$data")." "quorate repairs only servers that run as the user postgres."
   fi
-  if [ -e "$data/postmaster.pid" ] && "$bin/pg_ctl" status -D "$data" >/dev/null 2>&1; then read_pid_file "$data" || true; fi
+  if has_postmaster "$data"; then read_pid_file "$data" || true; fi
 fi
 ! is_other_unit || refuse "$unit does not run the server in $data." "$(advise_unit "$bin" "$config")"
 rival=$(list_rivals)
@@ -153,7 +156,12 @@ else
   is_member_fenced=false
   add '"has_no_fence": true'
 fi
-case $(grep -s -e 'overwritten by Patroni' -e '^ *include.*postgresql-auto-failover' "$config/postgresql.conf") in
+# The server has looked for these lines, unless its answer lacks the word.
+case $answer in
+*'|unmanaged') marks='' ;;
+*) marks=$(grep -s -e 'overwritten by Patroni' -e '^ *include.*postgresql-auto-failover' "$config/postgresql.conf") || true ;;
+esac
+case $marks in
 *Patroni*) manager=Patroni ;;
 ?*) manager=pg_auto_failover ;;
 esac

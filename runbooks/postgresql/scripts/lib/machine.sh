@@ -59,15 +59,35 @@ list_debian_instances() {
 }
 
 list_other_instances() {
-  server='/(postgres|postmaster|pg_ctl) '
-  for unit in ${UNIT:-$(list_units_of "$server")}; do
-    about=$(unit_property "$unit" ExecStart,Environment)
-    bin=$(echo "$about" | sed -nE "s,^\{ path=(\S*)$server.*,\1,p")
-    config=$(echo "$about" | grep -oE ' -D ?/\S*|PGDATA=/\S*' | sed 's,[^/]*,,; s,/*$,,; q')
-    port=$(echo "$about" | grep -oE ' -p ?[0-9]+|PGPORT=[0-9]+' | sed 's/[^0-9]*//; q')
+  for unit in ${UNIT:-$(list_units_of '/(postgres|postmaster|pg_ctl) ')}; do
+    ! is_debian_unit "$unit" || continue
+    read_start_command "$(unit_property "$unit" ExecStart,Environment)"
     [ -z "${BIN:-$bin}" ] || [ -z "${CONFIG:-${config:-$DATA}}" ] ||
       echo "$unit ${BIN:-$bin} ${CONFIG:-${config:-$DATA}} $port"
   done
+}
+
+# is_debian_unit UNIT: also sets debian_config.
+is_debian_unit() {
+  debian_name=${1#postgresql@}
+  debian_config=/etc/postgresql/${debian_name%%-*}/${debian_name#*-}
+  [ "$debian_name" != "$1" ] && [ -e "$debian_config/postgresql.conf" ]
+}
+
+# read_start_command PROPERTIES: sets bin, config and port from the first words of the unit that name them.
+read_start_command() {
+  bin='' config='' port='' previous=''
+  set -f
+  for word in $1; do
+    case "$previous $word" in
+    '{ path='*/postgres | '{ path='*/postmaster | '{ path='*/pg_ctl) word=${word#path=}; bin=${bin:-${word%/*}} ;;
+    '-D /'* | *' -D/'* | *' '*PGDATA=/*) config=${config:-/${word#*/}} ;;
+    '-p '[0-9]* | *' -p'[0-9]* | *' '*PGPORT=[0-9]*) word=${word#-p} word=${word#*PGPORT=}; port=${port:-${word%%[!0-9]*}} ;;
+    esac
+    previous=$word
+  done
+  set +f
+  config=${config%"${config##*[!/]}"}
 }
 
 # https://www.postgresql.org/docs/15/kernel-resources.html#SYSTEMD-REMOVEIPC
@@ -100,9 +120,10 @@ END
 # The site can name other folders than those that the unit starts. A start would then bring up another database.
 is_other_unit() {
   [ "$DATA$CONFIG" ] || return 1
-  own=/etc/postgresql/$(echo "${unit#postgresql@}" | sed 's,-,/,')
-  if [ -e "$own/postgresql.conf" ]; then
-    [ "$(realpath -m "$("$bin/postgres" -C data_directory -D "$own")")" != "$(realpath -m "$data")" ]
+  if is_debian_unit "$unit"; then
+    # The search has read the data folder from these settings.
+    [ "$DATA" ] || [ "$config" != "$debian_config" ] || return 1
+    [ "$(resolve_path "$("$bin/postgres" -C data_directory -D "$debian_config")")" != "$(resolve_path "$data")" ]
   else
     $is_running && ! runs_in_unit "$postmaster" "$unit" &&
       ! unit_property "$unit" ExecStart,Environment | grep -qF -e "$data" -e "$config"

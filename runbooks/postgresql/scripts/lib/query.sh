@@ -2,10 +2,11 @@
 # A part of state.sh. Asks the running server for its role, and whether it commits, archives and replays.
 # stdlib/postgresql/health.lua judges the latter.
 
-# query_server [FOLDER]: prints three lines with fields, of which the last is JSON without the braces:
+# query_server [FOLDER]: prints these lines. The facts are JSON without the braces.
 #   the data folder
 #   position | replayed position | process of the WAL receiver | facts of the role
 #   whether the replica waits for its delay without a connection | facts of the work
+#   system ID | size of a WAL file | start of the last checkpoint | "unmanaged". It is missing if pg_control is damaged
 # With FOLDER, it prints nothing unless the server uses the settings in this folder, and these files are valid now and still
 # name its data folder: https://www.postgresql.org/docs/15/view-pg-file-settings.html
 query_server() {
@@ -146,6 +147,11 @@ select :'event' = 'RecoveryApplyDelay' and not exists (select from pg_stat_wal_r
   'strain', nullif(:'strain', '{}')::json,
   'archive_mode', mode)::text, '{}')
 from current_setting('archive_mode') as mode;
+\set ON_ERROR_STOP off
+select system_identifier, pg_size_bytes(current_setting('wal_segment_size')), redo_lsn,
+  case when :'config' = '' then '' when position('Patroni' in text) + position('auto-failover' in text) = 0 then 'unmanaged' end
+from pg_control_system(), pg_control_checkpoint(),
+  pg_read_binary_file(nullif(:'config', '') || '/postgresql.conf', 0, 10000000, true) as text;
 SQL
 }
 

@@ -31,15 +31,24 @@ list_written() (
   cd "$1" || exit
   set -- "$timeline"????????????????
   [ -e "$1" ] && [ -z "$(find . -maxdepth 1 -name "$timeline????????????????" ! -size "${size}c")" ] || exit
-  starts=$({ printf '%s\n' "$@"; printf '%s\n' "$@" | xargs head -q -c 16 | od -An -v -t x8 -w16; } |
-    awk -v size="$size" -v files=$# '
-    function number(hex,  i, n) { for (i = 1; i <= 8; i++) n = n * 16 + index("123456789ABCDEF", substr(hex, i, 1)); return n }
-    NR <= files { names[NR] = $0; next }
-    { high = toupper(substr($2, 1, 8)); low = number(toupper(substr($2, 9))) }
-    sprintf("%s%08X", high, low / size) == substr(names[NR - files], 9) { print $2 }
-    END { exit NR != 2 * files }') || exit
-  for hex in $starts; do echo $((0x$hex)); done
+  headers=$(print_headers "$@" | od -An -v -t x8 -w16)
+  starts=''
+  while read -r _ hex && [ "$hex" ] && [ $# != 0 ]; do
+    digits=${1#????????}
+    case $digits in *[!0123456789ABCDEF]*) ;; *)
+      start=$((0x${digits%????????} << 32 | 0x${digits#????????} * size))
+      case $hex in [0-7]*) [ $((0x$hex)) != "$start" ] || starts="$starts $start" ;; esac ;;
+    esac
+    shift
+  done <<END
+$headers
+END
+  [ $# = 0 ] || exit
+  for start in $starts; do echo "$start"; done
 )
+
+# The arguments of one program can have 128 KiB on Linux.
+print_headers() { if [ $# -lt 3000 ]; then head -q -c 16 "$@"; else printf '%s\n' "$@" | xargs head -q -c 16; fi; }
 
 # dump_wal FOLDER FROM TO OPTION…. Without file names, pg_waldump takes the size from any file, even an empty one, and
 # prints no --stats if the next file is missing (seen on 15).
@@ -53,9 +62,11 @@ dump_wal() (
 
 # find_end FOLDER FROM TO: prints the end of the last complete record, or nothing.
 find_end() (
-  case $(LC_ALL=C "$BIN/pg_waldump" --version 2>/dev/null) in *") 1"[0-4].*) compute_end "$@"; exit ;; esac
-  end=$(dump_wal "$@" --stats | sed -nE 's,^WAL statistics between .* ([0-9A-F]+/[0-9A-F]+):$,\1,p')
-  [ -z "$end" ] || bytes "$end"
+  statistics=$(dump_wal "$@" --stats) || true
+  case $statistics in
+  *'WAL statistics between '*' and '*:*) end=${statistics#*WAL statistics between * and }; bytes "${end%%:*}" ;;
+  *) case $(LC_ALL=C "$BIN/pg_waldump" --version 2>/dev/null) in *") 1"[0-4].*) compute_end "$@" ;; esac ;;
+  esac
 )
 
 # Before version 15, pg_waldump prints only where a record begins. A page has a header of 24 bytes, and the first page of a
@@ -109,15 +120,25 @@ list_commits() {
 }
 
 # read_control NAME: prints a line of pg_controldata for PGDATA.
-read_control() { LC_ALL=C "$BIN/pg_controldata" 2>/dev/null | sed -n "s/^$1: *//p"; }
+read_control() { find_control_line "$(print_control_file)" "$1"; }
+print_control_file() { LC_ALL=C "$BIN/pg_controldata" 2>/dev/null || true; }
+
+# find_control_line TEXT NAME: like read_control, for the output of print_control_file.
+find_control_line() {
+  printf '%s\n' "$1" | while read -r line; do
+    case $line in "$2":*) line=${line#*:}; printf '%s\n' "${line#"${line%%[! ]*}"}" ;; esac
+  done
+}
 
 # Reads the record of the last checkpoint in PGDATA. If this fails, it prints why, and ends with 1.
 # The functions above print nothing both at the end of the WAL and after such a failure.
 check_wal_reader() (
-  checkpoint=$(read_control 'Latest checkpoint location') size=$(read_control 'Bytes per WAL segment')
+  control=$(print_control_file)
+  checkpoint=$(find_control_line "$control" 'Latest checkpoint location')
+  size=$(find_control_line "$control" 'Bytes per WAL segment')
   [ "$checkpoint" ] || { echo "$BIN/pg_controldata cannot read $PGDATA"; exit 1; }
   [ -x "$BIN/pg_waldump" ] || { echo "the program $BIN/pg_waldump is missing, or postgres may not run it"; exit 1; }
-  timeline=$(printf %08X "$(read_control "Latest checkpoint's TimeLineID")")
+  timeline=$(printf %08X "$(find_control_line "$control" "Latest checkpoint's TimeLineID")")
   start=$(bytes "$checkpoint")
   # The record can continue in the next file.
   limit=$((start + size))

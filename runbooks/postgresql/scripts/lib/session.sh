@@ -27,5 +27,11 @@ query() {
     "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 "$@"
 }
 
+user_id=''
+is_root() {
+  [ "$user_id" ] || while read -r status_key _ user_id _ && [ "$status_key" != Uid: ]; do :; done </proc/self/status
+  [ "$user_id" = 0 ]
+}
+
 # as_postgres COMMAND…: pg_ctl refuses root, and root must not follow the links or run the programs of another user.
-as_postgres() { if [ "$(id -u)" != 0 ]; then "$@"; else (cd / && runuser -u postgres -- "$@"); fi; }
+as_postgres() { if is_root; then (cd / && runuser -u postgres -- "$@"); else "$@"; fi; }

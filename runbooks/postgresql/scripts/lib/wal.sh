@@ -22,14 +22,20 @@ END
 }
 
 # Each database, table and tablespace of a user has a file whose number is at least 16384 (FirstNormalObjectId in transam.h).
-# Most servers have a database, so the search rarely reads the files.
+# Most servers have a database, so the search rarely lists the files. A folder that cannot be read can have such a file.
 has_user_objects() {
-  for entry in "$data"/base/[1-9]????* "$data"/pg_tblspc/[1-9]*; do
-    if [ "${entry##*/}" -ge 16384 ] 2>/dev/null; then return; fi
+  has_user_number "$data"/base/[1-9]????* "$data"/pg_tblspc/[1-9]* && return
+  for folder in "$data"/base/ "$data"/base/*/; do
+    [ "$folder" = "$data/base/*/" ] || [ -r "$folder" ] || return 0
+    ! has_user_number "$folder"[1-9][0-9][0-9][0-9][0-9]* || return 0
   done
-  numbers='(1638[4-9]|1639[0-9]|16[4-9][0-9]{2}|1[7-9][0-9]{3}|[2-9][0-9]{4}|[0-9]{6,})'
-  found=$(find "$data/base/" -regextype posix-extended -regex ".*/$numbers" -print -quit 2>/dev/null) || return 0
-  [ "$found" ]
+  return 1
+}
+has_user_number() {
+  for entry; do
+    case ${entry##*/} in *[!0-9]*) ;; *) [ "${entry##*/}" -lt 16384 ] || return 0 ;; esac
+  done
+  return 1
 }
 
 # ---- the history. Two promotions can give the same timeline, so its name includes the fork.
@@ -73,9 +79,13 @@ omit_incomplete_record() {
 
 # Prints the last 100 commits and ever fewer of the earlier ones, each with the number of commits from it on.
 sample_commits() {
-  tac | awk 'NR == 1 { print substr($0, length($1) + 2) }
-    NR <= 100 || NR >= next_one { print $1, NR; next_one = NR * 1.05; n = NR }
-    { oldest = $1 } END { if (n != NR) print oldest, NR }' | {
+  awk 'NF { at[++total] = $1; last = substr($0, length($1) + 2) }
+    END { print last
+      for (number = 1; number <= total; number++)
+        if (number <= 100 || number >= next_one || number == total) {
+          print at[total + 1 - number], number; next_one = number * 1.05
+        }
+    }' | {
     read -r last || true
     printf '"last": "%s", "counts": [' "$last"
     while read -r at number; do printf '%s[%s, %s]' "${comma-}" $((0x${at%/*} << 32 | 0x${at#*/})) "$number"; comma=,; done
@@ -102,7 +112,13 @@ find_last_wal() {
   [ "$start" -ge "$first" ] || start=$first
   end=$(find_end "$data/pg_wal" "$start" "$limit")
   why="the WAL is damaged, or files were deleted"
-  [ "$end" ] && ! has_later_records "$data/pg_wal" "$end" "$limit"
+  [ "$end" ] && { ends_with_shutdown || ! has_later_records "$data/pg_wal" "$end" "$limit"; }
+}
+
+# The checkpoint of a clean shutdown is the last record. With the header of a page, it has less than 200 bytes.
+ends_with_shutdown() {
+  [ "$cluster_state" = 'shut down' ] && distance=$((end - $(bytes "$checkpoint"))) &&
+    [ "$distance" -gt 0 ] && [ "$distance" -lt 200 ]
 }
 
 # add_last_wal CHECKPOINT: adds `wal`, `commits` and `logical_slots`. If it cannot read the WAL, it adds `wal_error`.
@@ -113,14 +129,14 @@ add_last_wal() {
     return
   fi
   add "\"wal\": {\"timeline\": \"$timeline\", \"size\": $size, \"first\": $first, \"last\": $end"
-  add "\"unarchived\": \"$(list_unarchived "$end" | sed -n 1p)\"}"
+  add "\"unarchived\": \"$(list_unarchived "$end" | { read -r name && echo "$name"; })\"}"
   add_logical_slots
 }
 
 add_commits() {
   commits=$(list_commits "$data/pg_wal" "$start" "$end") || return
   # pg_waldump skips a record that begins before its start.
-  from=$(dump_wal "$data/pg_wal" "$start" "$end" --limit=1 | sed -nE '1s,.* lsn: ([0-9A-F]+/[0-9A-F]+)\, prev.*,\1,p')
-  [ "$from" ] || return
-  add "\"commits\": {\"from\": $(bytes "$from"), $(echo "$commits" | grep . | sample_commits)}"
+  from=$(dump_wal "$data/pg_wal" "$start" "$end" --limit=1) || true
+  case $from in *' lsn: '*', prev'*) from=${from#* lsn: } ;; *) return 1 ;; esac
+  add "\"commits\": {\"from\": $(bytes "${from%%,*}"), $(echo "$commits" | sample_commits)}"
 }
