@@ -164,12 +164,13 @@ load() {
 }
 
 # In a folder with the sticky bit, only the owner may replace a file. Another user then keeps an own copy.
-# dd only syncs the file, and fails on systems without conv=fsync.
+# dd only syncs the file, and fails on systems without conv=fsync. The folders in memory do not need it.
 store_in() {
     new=$1/new.$$
-    [ ! -d "$1/$name" ] && rm -f "$new" || return
+    [ ! -d "$1/$name" ] || return
+    if [ -e "$new" ] || [ -L "$new" ]; then rm -f "$new" || return; fi
     if (set -C; printf '%s\n' "$content" >"$new"); then
-        dd if=/dev/null of="$new" conv=notrunc,fsync 2>/dev/null
+        [ "$1" = "$run" ] || [ "$1" = "$spare" ] || dd if=/dev/null of="$new" conv=notrunc,fsync 2>/dev/null
         mv -f "$new" "$1/$name" 2>/dev/null && return
         copy=$1/$name@$(id -u)
         [ ! -d "$copy" ] && mv -f "$new" "$copy" && return
@@ -179,7 +180,7 @@ store_in() {
 }
 
 store() {
-    content=$(cat)
+    IFS= read -r content # one line of JSON
     umask 022
     write_all store_in || { echo "quorate cannot write $disk/$name" >&2; exit 1; }
 }

@@ -184,6 +184,6 @@ void memory_file_send(struct arena *a, struct shells *shells, const struct memor
     const struct process_spec process = {.argv = argv, .env = env, .input = content.len ? content.data : NULL,
                                          .input_len = content.len, .timeout_ms = shell_wire_timeout(shells, q->node),
                                          .grace_ms = 500, .ud = q};
-    shell_start(shells, &(struct shell_spec){.node = q->node, .process = process, .done = on_end});
+    shell_start(shells, &(struct shell_spec){.node = q->node, .is_tidy = true, .process = process, .done = on_end});
     buf_done(&content);
 }

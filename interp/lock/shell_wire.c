@@ -157,7 +157,7 @@ static void start_request(struct request *q) {
     const struct process_spec process = {.argv = command_in(a, w->folders, verbs[call->request], ""), .env = env,
                                          .timeout_ms = timeout_ms, .grace_ms = grace_ms, .ud = q};
     const struct shell_spec spec = {.node = call->node, .become = q->denial ? "root" : NULL, .is_look = call->is_first,
-                                    .process = process, .done = on_end};
+                                    .is_tidy = true, .process = process, .done = on_end};
     w->running++;
     shell_start(w->shells, &spec);
     arena_free(a);

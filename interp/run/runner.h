@@ -40,6 +40,7 @@ struct act_call {
     int poll;                   /* for a step with `until`: the number of the try in this attempt, from 1 */
     bool reading;               /* the call changes nothing, so it may run during planning */
     bool is_look;               /* with `reading`: see shell_spec */
+    bool is_tidy;               /* see shell_spec. A shipped script needs no mark */
     bool preview;               /* with `reading`: the runner calls the action's function `preview` */
     const struct val *with;     /* for a command: see command_words */
     const struct val *effect;   /* the step's evaluated `effect`, as a map from path to value. Can be NULL */

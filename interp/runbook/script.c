@@ -240,7 +240,8 @@ const struct script_file *script_load(struct loading *ld, const struct val *name
     if (!src)
         return NULL;
     struct script_file *file = arena_new_of(ld->arena, struct script_file);
-    *file = (struct script_file){.name = val_cstr(name), .mark = name->mark};
+    *file = (struct script_file){.name = val_cstr(name), .mark = name->mark,
+                                 .is_shipped = files_has_embedded(ld->ld->files, src)};
     if (!set_text(ld, file, src))
         return NULL;
     src = file->src;

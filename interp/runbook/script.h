@@ -18,6 +18,7 @@ struct script_file {
     struct script_line *lines;     /* one for each line of src */
     size_t nlines;
     char digest[65];               /* SHA-256 of the text */
+    bool is_shipped;
     const struct val *interpreter; /* a list: the program and its options */
 };
 

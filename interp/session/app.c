@@ -9,6 +9,7 @@
 #include "session/hook_output.h"
 #include "session/locks/lock.h"
 #include "session/prepare/prepare.h"
+#include "session/round.h"
 #include "session/secrets/credentials.h"
 #include "session/secrets/secret.h"
 #include "session/secrets/sudo.h"
@@ -259,6 +260,14 @@ static void set_now(struct app *c) {
     buf_done(&b);
 }
 
+static void continue_watches(struct app *c) {
+    for (struct site_cluster *s = c->site->clusters; s && s < c->site->clusters + c->site->nclusters; s++) {
+        if (!map_get(c->round->leaderless, s->name))
+            map_put(c->round->leaderless, s->name, arena_new_of(c->round->arena, struct leaderless));
+        s->leaderless = map_get(c->round->leaderless, s->name);
+    }
+}
+
 bool app_world(struct app *c, bool may_change) {
     if (c->opt.world && !(c->round && c->world) && !world_load(c))
         return false;
@@ -294,6 +303,8 @@ bool app_world(struct app *c, bool may_change) {
         c->runner = runner_world(c->arena, c->loop, c->sandbox, val_get(c->world, "state"));
         return true;
     }
+    if (c->round)
+        continue_watches(c);
     c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .shells = c->task_world.shells, .engines = c->engines, .sandbox = c->sandbox,
                                         .nodes = val_get(c->site_val, "nodes"), .site = c->site_val, .run = c->run_val, .lib = c->lib,
                                         .arena = c->arena, .contacted = map_new(c->arena),

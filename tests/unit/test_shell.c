@@ -565,6 +565,84 @@ static void nothing_is_left_after_kill_9(void **state) {
                          "sleep 0.05; done; false"));
 }
 
+/* ---- shared shells ---- */
+
+/* The first word of the output is the process group. */
+static struct shell_spec tidy(struct bench *b, const char *text) {
+    const char *body = arena_printf(b->a, "cut -d ' ' -f 5 /proc/$$/stat; %s", text);
+    return (struct shell_spec){.node = "n", .is_tidy = true, .script = body,
+                               .process.argv = memcpy(arena_alloc(b->a, 3 * sizeof(char *)), WORDS("sh", SHELL_SCRIPT_PATH),
+                                                      3 * sizeof(char *))};
+}
+
+static int group_of(struct call c) {
+    assert_string_equal(c.error, "");
+    return (int)strtol(c.out, NULL, 10);
+}
+
+static void tidy_commands_share_a_shell_but_no_state(void **state) {
+    struct bench *b = with_sshd(state, "");
+    struct shell_spec first = tidy(b, "cat; echo \"$A $PWD\" >&2; exit 3");
+    first.process = (struct process_spec){.argv = first.process.argv, .env = WORDS("A=1"), .cwd = "/usr", .input = "in",
+                                          .input_len = 2};
+    const int group = group_of(run(b, first));
+    for (int i = 0; i < 2; i++) {
+        assert_output(run(b, tidy(b, "cat; printf %s \"${A-none}\"; [ \"$PWD\" != /usr ]")),
+                      arena_printf(b->a, "%d\nnone", group));
+        const struct call c = run(b, first);
+        assert_string_equal(c.out, arena_printf(b->a, "%d\nin", group));
+        assert_string_equal(c.err, "1 /usr\n");
+        assert_int_equal(c.r.process.exit_status, 3);
+    }
+    struct shell_spec other = tidy(b, "");
+    other.is_tidy = false;
+    assert_int_not_equal(group_of(run(b, other)), group);
+}
+
+static void a_shared_shell_that_has_ended_is_replaced(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const struct shell_spec count = tidy(b, arena_printf(b->a, "echo >>%s/runs", b->dir));
+    const int group = group_of(run(b, count));
+    assert_int_equal(kill(-group, SIGKILL), 0);
+    assert_int_not_equal(group_of(run(b, count)), group);
+    assert_true(holds(b, "[ $(wc -l <runs) = 2 ]"));
+}
+
+static void a_timeout_ends_a_command_with_its_shared_shell(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const int group = group_of(run(b, tidy(b, "")));
+    struct shell_spec slow = tidy(b, "sleep 600");
+    slow.process.timeout_ms = 2000;
+    const struct call c = run(b, slow);
+    assert_true(c.r.process.timed_out && !c.r.is_broken);
+    assert_int_not_equal(group_of(run(b, tidy(b, ""))), group);
+}
+
+static void an_idle_shell_does_not_hide_a_silent_connection(void **state) {
+    struct bench *b = with_sshd(state, "");
+    assert_output(script(b, "n", "cut -d' ' -f4 /proc/$PPID/stat >$HOME/connection"), "");
+    struct shell_spec look = tidy(b, "");
+    const int group = group_of(run(b, look));
+    assert_true(holds(b, "kill -STOP $(cat connection)"));
+    look.process.timeout_ms = 1100;
+    const struct call late = run(b, look);
+    look.process.timeout_ms = 10000;
+    const struct call next = run(b, look);
+    assert_true(holds(b, "kill -9 $(cat connection)"));
+    assert_not_started(late, SHELL_CONNECT, SSH_OTHER, "before the timeout");
+    assert_int_not_equal(group_of(next), group);
+}
+
+static void an_idle_shell_does_not_take_the_only_session(void **state) {
+    struct bench *b = with_sshd(state, "MaxSessions 1");
+    ssh_keep_logins(shells_ssh(b->shells));
+    for (int i = 0; i < 2; i++) {
+        assert_true(group_of(run(b, tidy(b, ""))) > 0);
+        assert_output(script(b, "n", "echo 1"), "1\n");
+    }
+    assert_int_equal(b->sshd.logins, 1);
+}
+
 #define test(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void) {
@@ -596,6 +674,11 @@ int main(void) {
         test(a_command_can_end_before_its_input),
         test(a_server_without_sessions_is_a_plain_failure),
         test(nothing_is_left_after_kill_9),
+        test(tidy_commands_share_a_shell_but_no_state),
+        test(a_shared_shell_that_has_ended_is_replaced),
+        test(a_timeout_ends_a_command_with_its_shared_shell),
+        test(an_idle_shell_does_not_hide_a_silent_connection),
+        test(an_idle_shell_does_not_take_the_only_session),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -14,6 +14,7 @@ void repair_open(struct repair *r, struct round_role *role, struct app *ret) {
     opt.inputs_file = opt.cluster = NULL;
     role->arena = r->arena;
     role->secrets = r->secrets;
+    role->leaderless = r->leaderless;
     *ret = (struct app){.arena = a, .err = err_new(a), .opt = opt, .style = r->app->style, .round = role, .world = r->world,
                         .env_secrets = r->app->env_secrets};
 }
@@ -278,7 +279,7 @@ int cmd_repair(struct app *c) {
                        .assumed = val_list_new(a), .offered = map_new(a), .refused = map_new(a), .runs = val_list_new(a),
                        .secrets = map_new(a), .incomplete = val_map_new(a), .ended = val_map_new(a),
                        .next = val_list_new(a), .left_out = val_list_new(a), .taken = map_new(a), .spent = map_new(a),
-                       .awaited = val_map_new(a)};
+                       .awaited = val_map_new(a), .leaderless = map_new(a)};
     arena_wipe(a);
     c->env_secrets = map_new(a);
     if (!app_language(c))

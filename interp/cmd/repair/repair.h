@@ -35,7 +35,7 @@ struct repair {
     struct follower follower;
     struct app *app; /* has the options and the library, but reaches no machine */
     struct arena *arena;
-    struct map *secrets;
+    struct map *secrets, *leaderless; /* see round_role */
     const struct val *inputs; /* of --input and --inputs */
     struct decision *decisions;
     size_t ndecisions, capdecisions;

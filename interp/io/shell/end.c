@@ -160,6 +160,7 @@ static void on_stopper_end(void *ud, const struct session_end *end) {
 void job_send_signal(struct shell_job *j, const char *signal, int64_t wait_ms) {
     if (!j->receipt.folder && !j->has_begun)
         return; /* the process group is not known yet */
+    session_stop_sharing(j->session); /* the signal could reach the next command */
     struct arena *a = arena_new();
     const char *call = arena_printf(a, "q_stop %s %d", signal, (int)(wait_ms / 100));
     const struct session_spec spec = {.way = j->way, .become = j->spec.become, .id = j->receipt.id,

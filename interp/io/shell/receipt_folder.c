@@ -109,7 +109,8 @@ bool folder_wait(struct shells *s, const char *run, const char *node, const char
     struct arena *a = arena_new();
     f->path = f->memory = f->boot = f->stored = NULL;
     f->has_answered = false;
-    const struct session_spec spec = {.become = user, .label = w->label, .on_word = on_word, .on_end = on_opened, .ud = f};
+    const struct session_spec spec = {.become = user, .label = w->label, .may_share = w->may_share, .on_word = on_word,
+                                      .on_end = on_opened, .ud = f};
     f->session = call(s, node, spec, arena_printf(a, "q_open %s%s", folder_prefix(a, run), shells_new_id(a)));
     arena_free(a);
     return false;
@@ -184,7 +185,7 @@ void receipts_remove(struct shells *s, const char *run, const struct receipt *r,
         return;
     struct removal *m = arena_new_of(s->arena, struct removal);
     *m = (struct removal){.loop = s->loop, .pending = pending, .timer = loop_timer(s->loop, remove_ms, on_removal_too_slow, m)};
-    m->session = call(s, r->node, (struct session_spec){.become = r->user, .on_end = on_removed, .ud = m},
+    m->session = call(s, r->node, (struct session_spec){.become = r->user, .may_share = true, .on_end = on_removed, .ud = m},
                       arena_printf(s->arena, "q_remove %s", folder_prefix(s->arena, run)));
     folder_of(s, r->node, r->user)->is_known = false;
     ++*pending;

@@ -15,7 +15,8 @@ enum { max_word = 128 * 1024 - 1 /* MAX_ARG_STRLEN in execve(2) */, max_label = 
 #define IN_NEW_SESSION "if command -v setsid >/dev/null; then setsid sh -c \"$1\" sh 0 0; exit; fi"
 /* Another shell that gets a request ends at this word. `reader` needs it, so it never runs the rest of a partly read request. */
 #define FIRST_WORD "exit;:quorate;"
-static const char reader[] = "q_group=$2 q_call=; echo >&2; echo " SHELL_READY " >&2; echo; echo " SHELL_READY "; "
+#define SAY_READY "echo >&2; echo " SHELL_READY " >&2; echo; echo " SHELL_READY
+static const char reader[] = "q_group=$2 q_call=; " SAY_READY "; "
                              "read -r q_word q_line && [ \"$q_word\" = \"" FIRST_WORD "\" ] && eval \"$q_line\"";
 static const char as_user[] = "kill -0 -$$ 2>/dev/null || " IN_NEW_SESSION "; eval \"$1\"";
 static const char after_sudo[] = IN_NEW_SESSION "; eval \"$1\"";
@@ -113,17 +114,20 @@ static void begin_request(struct buf *b, const char *script, const struct receip
     buf_adds(b, node_script);
     buf_adds(b, script);
     buf_adds(b, "{\n");
-    add_variable(b, "q_id", r->id);
     add_variable(b, "q_folder", r->folder);
     add_variable(b, "q_output", r->output);
     add_variable(b, "q_since", r->boot);
 }
 
 /* `read` takes one byte at a time, so it only reads a short first line. dd is as slow, but leaves further input in the pipe. */
-static const char *end_request(struct arena *a, struct buf *b, bool has_more) {
+static const char *end_request(struct arena *a, struct buf *b, const char *id, bool has_more) {
     buf_adds(b, "\n}\n");
     const char *read = has_more ? arena_printf(a, "dd bs=1 count=%zu 2>/dev/null", b->len) : "exec cat";
-    return arena_printf(a, FIRST_WORD " eval \"$(export PATH=\"/usr/bin:/bin:$PATH\" LC_ALL=C; %s)\"\n%s", read, take_text(a, b));
+    const char *body = take_text(a, b);
+    buf_adds(b, FIRST_WORD " q_id=");
+    add_quoted(b, id);
+    buf_printf(b, "; eval \"$(export PATH=\"/usr/bin:/bin:$PATH\" LC_ALL=C; %s)\"\n%s", read, body);
+    return take_text(a, b);
 }
 
 /* Whether sh can export NAME=VALUE. bash has read-only variables, also as sh, and shells compute some others. */
@@ -211,16 +215,32 @@ const char *shell_script_start(struct arena *a, const struct receipt *r, const s
     add_environment(&b, p->env, false);
     add_words(&b, p->argv);
     buf_adds(&b, p->in_path ? "" : " </dev/null");
-    return end_request(a, &b, p->in_path != NULL);
+    return end_request(a, &b, r->id, p->in_path != NULL);
 }
 
 const char *shell_script_call(struct arena *a, const struct receipt *r, long group, const char *call) {
     struct buf b = BUF_INIT;
     begin_request(&b, calls_script, r);
     buf_printf(&b, "q_group=%ld\n$q_call %s", group, call);
-    return end_request(a, &b, false);
+    return end_request(a, &b, r->id, false);
 }
 
 const char *shell_script_encode(struct arena *a, const char *request) {
     return arena_printf(a, FIRST_WORD " q_call=q_call_encoded;%s", request + strlen(FIRST_WORD));
+}
+
+/* ---- a shared shell ---- */
+
+const char shell_script_share[] = FIRST_WORD " exec sh -s \"$q_group\"\nq_group=$1 q_call=\n";
+const char shell_script_wake[] = SAY_READY "\n";
+
+const char *shell_script_body(const char *request) {
+    return strchr(request, '\n') + 1;
+}
+
+/* Nothing runs before the last line is complete. */
+const char *shell_script_run_shared(struct arena *a, const char *id, size_t number, const char *body) {
+    const char *definition = body ? arena_printf(a, "q_request_%zu() (\n%s)\n", number, body) : "";
+    return arena_printf(a, "%s{ q_id=%s; q_request_%zu </dev/null; printf '\\036%s idle\\n'; printf '\\036%s idle\\n' >&2; }\n",
+                        definition, id, number, id, id);
 }

@@ -46,4 +46,13 @@ const char *shell_script_call(struct arena *a, const struct receipt *r, long gro
 /* Returns the same request, but both streams of its answer have each byte as two SHELL_DIGITS. Other bytes mean nothing. */
 const char *shell_script_encode(struct arena *a, const char *request);
 
+/* A shared shell reads its commands from stdin. It keeps each request as a function, so a repeated look costs one short line. */
+
+extern const char shell_script_share[]; /* turns the shell that has printed SHELL_READY into a shared one */
+extern const char shell_script_wake[];  /* lets a shared shell print SHELL_READY again */
+/* Returns the part of a request that does not depend on its ID. */
+const char *shell_script_body(const char *request);
+/* Runs the function with this number, and then says `idle` on both streams. body: defines the function first; or NULL. */
+const char *shell_script_run_shared(struct arena *a, const char *id, size_t number, const char *body);
+
 #endif

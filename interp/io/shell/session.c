@@ -7,12 +7,14 @@
 
 enum { mark_byte = 036, max_line = 400, turn_ms = 20 /* between two calls of sudo_answer */ };
 enum { verdict_ms = 30 * 1000 }; /* how long a dropped session waits for sudo's verdict on its password */
+enum { idle_ms = 10 * 1000, max_idle = 32, max_functions = 32 }; /* limits of shared shells */
 
 struct stream {
     bool is_ready;   /* SHELL_READY has arrived. The text before it comes from the login shell or from sudo */
     char line[max_line + 1]; /* before SHELL_READY: the present line. Afterwards: the beginning of a line of q_say */
     size_t len;
     char said[max_line + 1]; /* the last line before SHELL_READY */
+    bool is_idle;            /* a shared shell has ended its request */
     unsigned digits;         /* of an encoded answer: 0, or 16 plus the first digit of a byte */
 };
 
@@ -20,7 +22,9 @@ struct shell_session {
     struct shells *shells;
     struct shell_session *next, *prev;
     struct arena *arena;
+    struct arena *request_arena; /* for `spec`, `label` and `mark`. A shared shell gets a new one for each request */
     struct session_spec spec;
+    const char *label; /* of `spec`, see shell_line_label */
     const char *line; /* the command for ssh */
     const char *mark; /* the beginning of the lines of q_say */
     struct process *process;
@@ -30,22 +34,34 @@ struct shell_session {
     bool has_sent;
     bool has_sent_early; /* the request has gone out with the command for ssh */
     bool is_dropped;    /* see session_drop */
+    bool is_idle;       /* a shared shell without a request */
+    const char *functions[max_functions]; /* the bodies of the requests that a shared shell knows */
+    size_t nfunctions;                    /* 0: the shell is not shared */
     struct sudo_try sudo;
     struct session_end end;
     uint64_t timer;
 };
 
-static void session_free(void *ud) {
-    struct shell_session *n = ud;
+static void open_shell(struct shell_session *n);
+
+static void close_shell(struct shell_session *n) {
     sudo_end(&n->sudo, n->arena, n->end.is_cut);
     if (n->request)
         ssh_drop(n->request);
     if (n->process)
         process_drop(n->process);
+    n->request = NULL;
+    n->process = NULL;
+}
+
+static void session_free(void *ud) {
+    struct shell_session *n = ud;
+    close_shell(n);
     loop_timer_stop(n->shells->loop, n->timer);
     *(n->prev ? &n->prev->next : &n->shells->sessions) = n->next;
     if (n->next)
         n->next->prev = n->prev;
+    arena_free(n->request_arena);
     arena_free(n->arena);
 }
 
@@ -75,7 +91,79 @@ bool session_has_sent(const struct shell_session *n) {
 }
 
 bool session_is_logged_in(const struct shell_session *n) {
-    return n->process != NULL;
+    return n->process && (!n->nfunctions || n->has_sent);
+}
+
+/* ---- shared shells ---- */
+
+void session_stop_sharing(struct shell_session *n) {
+    if (n)
+        n->spec.may_share = false;
+}
+
+static void forget_answer(struct shell_session *n) {
+    n->streams[0] = n->streams[1] = (struct stream){0};
+    n->end = (struct session_end){0};
+    n->has_sent = false;
+}
+
+static void send_shared(struct shell_session *n) {
+    const char *body = shell_script_body(n->spec.request), *start = n->nfunctions ? "" : shell_script_share;
+    size_t number = 0;
+    while (number < n->nfunctions && strcmp(n->functions[number], body) != 0)
+        number++;
+    const bool is_new = number == n->nfunctions;
+    if (is_new)
+        n->functions[n->nfunctions++] = arena_strdup(n->arena, body);
+    const char *text = arena_printf(n->request_arena, "%s%s", start,
+                                    shell_script_run_shared(n->request_arena, n->spec.id, number, is_new ? body : NULL));
+    ssh_set_use(n->request, SSH_BUSY);
+    process_send(n->process, text, strlen(text), false);
+}
+
+/* The callback can already use this shell for its next request. */
+static void become_idle(void *ud) {
+    struct shell_session *n = ud;
+    const struct session_spec spec = n->spec;
+    size_t count = 0;
+    for (const struct shell_session *other = n->shells->sessions; other; other = other->next)
+        count += other->is_idle;
+    if (spec.may_share && n->request && n->nfunctions < max_functions && count < max_idle) {
+        n->is_idle = true;
+        forget_answer(n);
+        ssh_set_use(n->request, SSH_IDLE);
+        call_later(n, idle_ms, session_free);
+    } else {
+        session_free(n);
+    }
+    spec.on_end(spec.ud, &(struct session_end){0});
+}
+
+static struct shell_session *find_idle(struct shells *s, const struct session_spec *spec) {
+    for (struct shell_session *n = s->sessions; n; n = n->next)
+        if (n->is_idle && n->spec.way == spec->way &&
+            !strcmp(n->spec.become ? n->spec.become : "", spec->become ? spec->become : ""))
+            return n;
+    return NULL;
+}
+
+static void replace_shell(void *ud) {
+    struct shell_session *n = ud;
+    close_shell(n);
+    forget_answer(n);
+    n->nfunctions = 0;
+    n->sudo = (struct sudo_try){0};
+    open_shell(n);
+}
+
+/* Returns true if a shared shell has ended between two requests. The next request was not sent, so a new shell gets it. */
+static bool has_lost_idle_shell(struct shell_session *n) {
+    if (!n->nfunctions || n->has_sent)
+        return false;
+    call_later(n, 0, n->is_idle ? session_free : replace_shell);
+    n->is_idle = false;
+    n->end.stage = SHELL_CONNECT; /* on_data ignores what is left */
+    return true;
 }
 
 /* ---- the end ---- */
@@ -158,7 +246,7 @@ static bool ends_with(const struct stream *s, const char *text) {
 
 static void on_ready(struct shell_session *n, bool is_err) {
     n->spec.way->is_reached = true;
-    if (n->spec.become)
+    if (n->spec.become && !n->nfunctions)
         sudo_pass(&n->sudo);
     if (n->is_dropped) {
         set_failure(n, SHELL_START, "the session was dropped");
@@ -170,7 +258,9 @@ static void on_ready(struct shell_session *n, bool is_err) {
     if (n->has_sent)
         return;
     n->has_sent = true;
-    if (!n->has_sent_early)
+    if (n->spec.may_share && n->request)
+        send_shared(n);
+    else if (!n->has_sent_early)
         process_send(n->process, n->spec.request, strlen(n->spec.request), true);
 }
 
@@ -178,7 +268,7 @@ static void take_early_byte(struct shell_session *n, struct stream *s, char c) {
     if (c != '\n') {
         if (c != '\r' && s->len < max_line)
             s->line[s->len++] = c;
-        if (n->spec.become && !n->has_sent && ends_with(s, SHELL_PROMPT)) {
+        if (n->spec.become && !n->has_sent && !n->nfunctions && ends_with(s, SHELL_PROMPT)) {
             s->len = 0;
             answer_sudo(n);
         }
@@ -206,8 +296,13 @@ static void take_word(struct shell_session *n, bool is_err, struct stream *s) {
     if (*rest)
         *rest++ = '\0';
     s->len = 0;
-    if (n->spec.on_word)
+    if (n->nfunctions && !strcmp(word, "idle")) {
+        s->is_idle = true;
+        if (n->streams[!is_err].is_idle)
+            call_later(n, 0, become_idle);
+    } else if (n->spec.on_word) {
         n->spec.on_word(n->spec.ud, is_err, word, rest);
+    }
 }
 
 /* Returns the number of bytes that it has used. A line of q_say can be incomplete if the file of the output was full. */
@@ -255,7 +350,7 @@ static size_t take_encoded_answer(struct shell_session *n, bool is_err, const ch
 static void on_data(void *ud, bool is_err, const char *data, size_t len) {
     struct shell_session *n = ud;
     struct stream *s = &n->streams[is_err];
-    for (size_t at = 0; at < len && !n->end.stage;)
+    for (size_t at = 0; at < len && !n->end.stage && !n->is_idle && !s->is_idle;)
         if (!s->is_ready)
             take_early_byte(n, s, data[at++]);
         else
@@ -285,6 +380,8 @@ static void on_input_sent(void *ud) {
 static void on_ssh_end(void *ud, const struct ssh_result *r) {
     struct shell_session *n = ud;
     n->request = NULL;
+    if (has_lost_idle_shell(n))
+        return;
     n->end.is_cut = r->failure ? r->has_lost_login : r->exit_status < 0;
     if (!r->failure) {
         process_set_ended(n->process, r->exit_status < 0 ? 128 + SIGTERM : r->exit_status);
@@ -303,29 +400,54 @@ static void on_ssh_end(void *ud, const struct ssh_result *r) {
     n->process = process_start(n->shells->loop, &spec);
 }
 
-struct shell_session *session_start(struct shells *s, const struct session_spec *spec) {
-    struct arena *a = arena_new();
-    struct shell_session *n = arena_new_of(a, struct shell_session);
-    arena_wipe(a);
-    *n = (struct shell_session){.shells = s, .next = s->sessions, .arena = a, .spec = *spec};
-    if (s->sessions)
-        s->sessions->prev = n;
-    s->sessions = n;
-    n->mark = arena_printf(a, "%c%s ", mark_byte, spec->id);
-    n->spec.request = arena_strdup(a, spec->request);
-    n->spec.become = spec->become ? arena_strdup(a, spec->become) : NULL;
-    n->spec.in_path = spec->in_path ? arena_strdup(a, spec->in_path) : NULL;
-    const char **argv = spec->become ? sudo_begin(&n->sudo, a, s, spec->way, n->spec.become) : shell_script_argv(a);
+static void open_shell(struct shell_session *n) {
+    const struct session_spec *spec = &n->spec;
+    struct arena *a = n->arena;
+    const char **argv =
+        spec->become ? sudo_begin(&n->sudo, a, n->shells, spec->way, arena_strdup(a, spec->become)) : shell_script_argv(a);
     if (!spec->way->host) {
         argv[0] = "/bin/sh";
         const struct process_spec process = process_of(n, argv);
-        n->process = process_start(s->loop, &process);
-        return n;
+        n->process = process_start(n->shells->loop, &process);
+        return;
     }
-    n->line = arena_printf(a, "%s%s", shell_line(a, argv), spec->label ? shell_line_label(a, spec->label) : "");
+    n->line = arena_printf(a, "%s%s", shell_line(a, argv), n->label);
     spec->way->is_used = true;
-    const struct ssh_spec request = {.command = n->line, .early_input = spec->may_send_early ? n->spec.request : NULL,
+    const struct ssh_spec request = {.command = n->line, .early_input = spec->may_send_early ? spec->request : NULL,
                                      .open_streams = open_streams, .on_input_sent = on_input_sent, .done = on_ssh_end, .ud = n};
     n->request = ssh_start(spec->way->host, &request);
+}
+
+static struct shell_session *session_new(struct shells *s) {
+    struct arena *a = arena_new();
+    struct shell_session *n = arena_new_of(a, struct shell_session);
+    arena_wipe(a);
+    *n = (struct shell_session){.shells = s, .next = s->sessions, .arena = a};
+    if (s->sessions)
+        s->sessions->prev = n;
+    return s->sessions = n;
+}
+
+struct shell_session *session_start(struct shells *s, const struct session_spec *spec) {
+    struct arena *a = arena_new();
+    arena_wipe(a);
+    struct shell_session *idle = spec->may_share ? find_idle(s, spec) : NULL, *n = idle ? idle : session_new(s);
+    arena_free(n->request_arena);
+    n->request_arena = a;
+    n->mark = arena_printf(a, "%c%s ", mark_byte, spec->id);
+    n->label = spec->label ? shell_line_label(a, spec->label) : "";
+    n->spec = *spec;
+    n->spec.id = arena_strdup(a, spec->id);
+    n->spec.request = arena_strdup(a, spec->request);
+    n->spec.become = spec->become ? arena_strdup(a, spec->become) : NULL;
+    n->spec.in_path = spec->in_path ? arena_strdup(a, spec->in_path) : NULL;
+    if (!idle) {
+        open_shell(n);
+        return n;
+    }
+    n->is_idle = false;
+    loop_timer_stop(s->loop, n->timer);
+    ssh_set_use(n->request, SSH_AWAITED);
+    process_send(n->process, shell_script_wake, strlen(shell_script_wake), false);
     return n;
 }

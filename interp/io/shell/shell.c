@@ -206,6 +206,7 @@ static void start_session(struct shell_job *j) {
     struct session_spec spec = session_of(j, shell_script_start(a, &j->receipt, &command));
     spec.in_path = j->spec.process.in_path;
     spec.has_secrets = j->spec.become && sends_secrets(j);
+    spec.may_share = j->spec.is_tidy && !j->spec.keeper && !spec.in_path;
     spec.may_send_early = may_send_early(j);
     j->phase = PHASE_STARTING;
     j->session = session_start(j->shells, &spec);
@@ -240,7 +241,7 @@ static void on_folder(void *ud, const struct session_end *failure) {
 
 static void prepare(void *ud) {
     struct shell_job *j = ud;
-    j->wait = (struct folder_wait){.label = j->spec.process.argv, .done = on_folder, .ud = j};
+    j->wait = (struct folder_wait){.label = j->spec.process.argv, .may_share = j->spec.is_tidy, .done = on_folder, .ud = j};
     if (folder_wait(j->shells, j->spec.keeper->run, j->spec.node, j->spec.become, &j->wait))
         record(j);
 }

@@ -57,6 +57,8 @@ struct shell_spec {
     const char *become;          /* run the command as this user, through sudo; or NULL */
     const char *script;          /* the text of the last argument, which is SHELL_SCRIPT_PATH; or NULL */
     bool is_look;                /* the command is a repeated look, so it fails at once while ssh_host_watch has a failure */
+    /* The command is quorate's own, and leaves no process behind. Without `keeper`, it can then use a shared shell */
+    bool is_tidy;
     struct receipt_keeper *keeper; /* for a changing command, otherwise NULL. Must live as long as the job */
     /* with `keeper`: the job starts nothing, but follows this earlier command. */
     const struct receipt *attach;

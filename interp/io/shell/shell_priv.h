@@ -85,6 +85,7 @@ struct session_spec {
     const char *request;
     bool has_secrets;         /* the request has a secret */
     bool may_send_early;      /* before SHELL_READY. A receipt must then show whether the command has started */
+    bool may_share;           /* the request can use an idle shell, and leaves its shell idle. Not with the two keys beside it */
     const char *in_path;      /* a file that follows the request, or NULL */
     /* The next two callbacks can be NULL, and must not drop the session. on_word gets each line of q_say. */
     capture_line_fn *on_data;
@@ -97,6 +98,7 @@ struct session_spec {
 struct shell_session *session_start(struct shells *s, const struct session_spec *spec);
 bool session_has_sent(const struct shell_session *n);
 bool session_is_logged_in(const struct shell_session *n);
+void session_stop_sharing(struct shell_session *n); /* after the request was sent. n may be NULL */
 /* Frees *n without a callback, and sets it to NULL. *n may be NULL. The processes on the machine continue.
  * A session whose password is on trial only waits for the verdict, and sends no request. */
 void session_drop(struct shell_session **n);
@@ -110,6 +112,7 @@ struct folder_wait {
     struct receipt_folder *folder;
     struct folder_wait *next;
     const char *const *label; /* as in session_spec. A forced command must treat the folder like the command */
+    bool may_share;           /* as in session_spec */
     /* failure: NULL, or why quorate could not reach the machine. Must not start or drop other waits */
     void (*done)(void *ud, const struct session_end *failure);
     void *ud;

@@ -24,6 +24,7 @@ struct ssh_request {
     struct channel *channel;
     int fds[3];              /* kept until the server accepts the session, because the request may need another attempt */
     bool has_fds, has_sent_input, is_opened, is_failing;
+    enum ssh_use use;
     int refusals, losses;
     int64_t since;
 };
@@ -94,6 +95,7 @@ static void leave_login(struct ssh_request *r) {
         return;
     g->sessions -= r->spec.command ? 1 : 0;
     g->opened -= r->is_opened ? 1 : 0;
+    g->quiet -= r->use != SSH_BUSY ? 1 : 0;
     g->last_used = loop_now(r->host->ssh->loop);
     r->login = NULL;
 }
@@ -102,7 +104,16 @@ static void leave_login(struct ssh_request *r) {
  * login shows that the machine is unreachable. */
 static bool is_unanswered(const struct ssh_request *r) {
     const struct ssh_login *g = r->login;
-    return g && !is_waiting(r) && !g->opened && !g->forwards && loop_now(r->host->ssh->loop) - r->since >= patience_ms;
+    return g && !is_waiting(r) && r->use != SSH_IDLE && g->opened == g->quiet && !g->forwards &&
+           loop_now(r->host->ssh->loop) - r->since >= patience_ms;
+}
+
+void ssh_set_use(struct ssh_request *r, enum ssh_use use) {
+    if (r->login && (use == SSH_BUSY) != (r->use == SSH_BUSY))
+        r->login->quiet = use == SSH_BUSY ? r->login->quiet - 1 : r->login->quiet + 1;
+    r->use = use;
+    r->since = loop_now(r->host->ssh->loop);
+    ssh_schedule(r->host, 0);
 }
 
 void ssh_drop(struct ssh_request *r) {
@@ -281,14 +292,19 @@ static void dispatch(void *ud) {
     struct ssh_host *h = ud;
     const int64_t now = loop_now(h->ssh->loop);
     const struct ssh_request *oldest = NULL;
+    struct ssh_request *idle = NULL;
     for (struct ssh_request *r = h->first; r; r = r->next) {
         struct ssh_login *g = is_waiting(r) ? find_login(r, now) : NULL;
         if (g && !send_request(r, g))
             return; /* the end of the request has scheduled the next call */
         if (is_waiting(r) && !oldest)
             oldest = r;
+        if (r->use == SSH_IDLE && !idle)
+            idle = r;
     }
-    if (oldest)
+    if (idle && (oldest || !idle->login))
+        finish(idle, &(struct ssh_result){.exit_status = -1});
+    else if (oldest)
         add_login_if_needed(oldest, now);
 }
 

@@ -57,6 +57,10 @@ struct ssh_spec {
 
 /* Copies everything in spec, except early_input. The callbacks never run during this call. */
 struct ssh_request *ssh_start(struct ssh_host *h, const struct ssh_spec *spec);
+/* What an accepted command does, if it stays for further input. Only a busy one proves that its connection still works. An idle one
+ * ends with the status -1 as soon as another request waits for a session. */
+enum ssh_use { SSH_BUSY, SSH_IDLE, SSH_AWAITED };
+void ssh_set_use(struct ssh_request *r, enum ssh_use use);
 /* Ends the request without calling `done`. Closes the streams of a command, but does not end the command. */
 void ssh_drop(struct ssh_request *r);
 

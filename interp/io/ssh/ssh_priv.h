@@ -29,6 +29,7 @@ struct ssh_login {
     bool is_watch;        /* see ssh_host_watch. It ends as soon as the machine reacts */
     int attempt;
     size_t sessions, opened; /* the requests that were sent to this login, and those of them that the server has accepted */
+    size_t quiet;            /* those of `opened` that are not SSH_BUSY */
     int64_t started, last_used, paused_until;
     uint64_t timer;
 };

@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "base/map.h"
 #include "run/live/command_live.h"
+#include "runbook/script.h"
 #include "runbook/probe_schema.h"
 
 #include <assert.h>
@@ -118,7 +119,8 @@ static void start_command(struct act *act) {
     struct arena *a = arena_new();
     struct shell_spec spec = {
         .process = {.timeout_ms = act->call.timeout_ms, .line = command_line, .ud = act}, .done = command_done,
-        .keeper = act->call.keeper, .attach = act->call.attach, .is_look = act->call.is_look};
+        .keeper = act->call.keeper, .attach = act->call.attach, .is_look = act->call.is_look,
+        .is_tidy = act->call.is_tidy || (act->call.step->script_file && act->call.step->script_file->is_shipped)};
     if (spec.attach)
         spec.process.cwd = val_get_str(act->call.with, "cwd", NULL);
     else

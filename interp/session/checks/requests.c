@@ -31,7 +31,8 @@ static struct request *add_request(struct requests *f, struct act_call call) {
 }
 
 struct request *requests_add_command(struct requests *f, const char *key, const struct val *with) {
-    return add_request(f, (struct act_call){.step = &plain_command, .path = key, .with = with, .timeout_ms = command_timeout_ms});
+    return add_request(f, (struct act_call){.step = &plain_command, .path = key, .with = with, .is_tidy = true,
+                                            .timeout_ms = command_timeout_ms});
 }
 
 struct request *requests_add_login(struct requests *f, const char *key, const char *node, const char *user) {
