@@ -10,11 +10,13 @@ set -e
 . ./lib/needs.sh # include
 . ./lib/json.sh # include
 . ./lib/logins.sh # include
+. ./lib/answers.sh # include
 find_server
 
 read -r node mode
 [ "$mode" != hurry ] || link_seconds=2
-[ "$mode" = stopped ] || read_info || fail "$info"
+settings='appendonly protected-mode dbfilename bind dir save databases notify-keyspace-events min-replicas-to-write'
+[ "$mode" = stopped ] || ask_all true "$settings replica-read-only masteruser masterauth requirepass" || fail "$info"
 
 # The first element is the cause, and the others are the remedy.
 report_link() {
@@ -36,16 +38,16 @@ report_links() {
 list_file_users() {
   first_password=$(option requirepass)
   if [ "$first_password" ]; then rule=$(hash_rule "$first_password"); else rule=nopass; fi
-  list_stored_users | grep '^default ' || echo "default on $rule"
-  list_stored_users | grep -v '^default ' || true
+  case $newline$stored_users in *"${newline}default "*) ;; *) echo "default on $rule" ;; esac
+  [ -z "$stored_users" ] || printf '%s\n' "$stored_users"
 }
 # Without the right to ACL LIST, the files must do.
 list_users() { [ "$mode" != stopped ] && ask acl list | sed -n 's/^user //p' | grep . || list_file_users; }
 
-hash_rule() { echo "#$(printf '%s' "$1" | sha256sum | cut -c 1-64)"; }
+hash_rule() { printf '#%.64s\n' "$(printf '%s' "$1" | sha256sum)"; }
 
 # Only 16 bits of a digest leave the machine, because the text is a password or has the hashes of passwords.
-digest() { [ -z "$1" ] || printf '%s' "$1" | sha256sum | cut -c 1-4; }
+digest() { [ -z "$1" ] || printf '%.4s\n' "$(printf '%s' "$1" | sha256sum)"; }
 
 # Reads rules, one on each line. Prints the digest of each password, or "nopass".
 digest_passwords() {
@@ -54,7 +56,7 @@ digest_passwords() {
     while read -r rule; do
       case $rule in
       nopass) echo nopass ;;
-      \#*) echo "$rule" | cut -c 2-5 ;;
+      \#*) printf '%.4s\n' "${rule#?}" ;;
       *) digest "${rule#?}" ;;
       esac
     done
@@ -148,6 +150,7 @@ report_next_files() (
   report has_log yes
 )
 
+stored_users=$(list_stored_users) || true
 users=$(list_users)
 echo '{'
 report_map users report_users
@@ -163,7 +166,7 @@ report_map memory report_memory
 report_map next_files report_next_files
 report save_points "$(setting save default)"
 printf '%s\n' "$users" | list_passwords | report_list passwords
-list_stored_users | cut -d ' ' -f 1 | report_list stored_users
+printf '%s' "$stored_users" | cut -d ' ' -f 1 | report_list stored_users
 list_role_files | report_list role_files
 report config "$config"
 report missing_file "$(option @missing)"

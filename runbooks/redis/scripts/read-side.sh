@@ -8,7 +8,8 @@ find_server
 
 # The server compresses a snapshot, so its present files give the better estimate, if it keeps them up to date.
 estimate_snapshot() {
-  in_memory=$(field used_memory_dataset) in_files=$((2 * $(count_file_bytes)))
+  measure_data_files
+  in_memory=$(field used_memory_dataset) in_files=$((2 * file_bytes))
   if [ "$(field aof_enabled)" = 0 ] && [ -z "$(setting save)" ] || [ "$in_files" -lt 1000 ]; then in_files=$in_memory; fi
   echo $((in_files < in_memory ? in_files : in_memory))
 }

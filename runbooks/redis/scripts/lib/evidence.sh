@@ -1,56 +1,75 @@
 # shellcheck shell=sh disable=SC2154
 # The parts of the answer of state.sh that come from the files, the log and the process of the server. They need json.sh.
 
+# Sets `now`, and `clock` in the format of the log.
+read_clock() {
+  clock=$(date '+%s %d %b %Y %H:%M:%S')
+  now=${clock%% *} clock=${clock#* }
+}
+
 # Prints the seconds since the last change of the snapshot and of the append-only files. These are `unused_log` if the
 # server does not use them. `log_began_ago` is the age of their base, or for Redis 6.2 that of the whole file.
+# It needs measure_data_files and read_clock, and sets `snapshot_ago` and `snapshot_bytes`.
 report_ages() {
-  ages=$(list_data_files | (cd "$data" 2>/dev/null && tr '\n' '\0' | xargs -0r stat -Lc '%Y %Z %W %s %n' -- 2>/dev/null) |
-    SNAPSHOT=$(option dbfilename dump.rdb) awk -v now="$(date +%s)" -v has_log="$(option appendonly)" '
-      { name = $0; sub(/^[^ ]+ [^ ]+ [^ ]+ [^ ]+ /, "", name) }
-      name == ENVIRON["SNAPSHOT"] {
-        printf "\"snapshot_ago\": %d,\n\"snapshot_placed_ago\": %d,\n\"snapshot_bytes\": %s,\n", now - $1, now - $2, $4
-        next
-      }
-      { bytes += $4; if ($1 > logged) logged = $1 }
-      name ~ /\.base\.[a-z]+$/ { began = $1; first_base = name ~ /\.1\.base\.[a-z]+$/ ? $4 : "" }
-      name !~ /\// && !began { began = $3 + 0 }
-      END {
-        if (logged && has_log != "yes") printf "\"unused_log\": {\"ago\": %d, \"bytes\": %.0f},\n", now - logged, bytes
-        if (!logged || has_log != "yes") exit
-        print "\"logged_ago\": " now - logged ","
-        if (began) print "\"log_began_ago\": " now - began ","
-        if (first_base != "") print "\"first_base_bytes\": " first_base ","
-      }')
-  echo "$ages"
+  get_option snapshot_name dbfilename dump.rdb
+  snapshot_ago=-1 snapshot_bytes=0 log_bytes=0 logged=0 began=0 first_base=''
+  while read -r bytes written placed created name; do
+    case $name in
+    '') continue ;;
+    "$snapshot_name")
+      snapshot_ago=$((now - written)) snapshot_bytes=$bytes
+      echo "\"snapshot_ago\": $snapshot_ago, \"snapshot_placed_ago\": $((now - placed)), \"snapshot_bytes\": $bytes,"
+      continue ;;
+    *.1.base.rdb | *.1.base.aof) began=$written first_base=$bytes ;;
+    *.base.rdb | *.base.aof) began=$written first_base='' ;;
+    */*) ;;
+    *) case $created in *[!0-9]*) ;; *) began=$created ;; esac ;; # BusyBox does not know this time
+    esac
+    log_bytes=$((log_bytes + bytes)) logged=$((written > logged ? written : logged))
+  done <<END
+$file_lines
+END
+  [ "$logged" != 0 ] || return 0
+  has_option appendonly yes || { echo "\"unused_log\": {\"ago\": $((now - logged)), \"bytes\": $log_bytes},"; return; }
+  echo "\"logged_ago\": $((now - logged)),"
+  [ "$began" = 0 ] || echo "\"log_began_ago\": $((now - began)),"
+  [ -z "$first_base" ] || echo "\"first_base_bytes\": $first_base,"
 }
 
 # A server with append-only files does not read its snapshot. Counts the keys of a snapshot from before the start, if this
 # takes only a moment. It needs report_ages.
 report_unread_file() {
-  [ "$(field aof_enabled)" = 1 ] || return 0
-  age=$(find_last "$ages" '"snapshot_ago": ' -1) bytes=$(find_last "$ages" '"snapshot_bytes": ' 0)
-  [ "${age%,}" -ge "$(field uptime_in_seconds)" ] || return 0
-  snapshot=$data/$(option dbfilename dump.rdb)
+  get_field uptime uptime_in_seconds
+  has_field aof_enabled 1 && [ "$snapshot_ago" -ge "$uptime" ] || return 0
+  snapshot=$data/$snapshot_name
   copy=$snapshot.saved-$(date -r "$snapshot" +%H%M%S)
   report snapshot "$snapshot"
   report snapshot_copy "$copy"
-  [ ! -e "$copy" ] || [ "$(stat -c %s "$copy")" != "${bytes%,}" ] || report is_saved yes
-  [ "${bytes%,}" -le 8000000 ] || return 0
-  program=$(option @program redis-server)
-  timeout 3 "${program%-server}-check-rdb" "$snapshot" 2>/dev/null | awk -v now="$(date +%s)" '
+  [ ! -e "$copy" ] || [ "$(stat -c %s "$copy")" != "$snapshot_bytes" ] || report is_saved yes
+  [ "$snapshot_bytes" -le 8000000 ] || return 0
+  timeout 3 "${program%-server}-check-rdb" "$snapshot" 2>/dev/null | awk -v now="$now" '
     /AUX FIELD ctime/ { gsub(/[^0-9]/, "", $NF); print "\"snapshot_written_ago\": " now - $NF "," }
     /^\[info\] [0-9]+ keys read/ { keys = $2 }
     /^\[info\] [0-9]+ already expired/ { print "\"snapshot_keys\": " keys - $2 "," }'
 }
 
 # Prints the last warnings (#) and the events of the replication. A crash report has the arguments of a client's command.
+# A log can have bytes that are not UTF-8, so only ASCII stays. It needs read_clock.
 report_log() {
   find_log_file
   events='Full resync from|sync: (receiving|Finished)|Successful partial|Ready to accept|REPLICAOF | MODE enabled'
-  report clock "$(date '+%d %b %Y %H:%M:%S')"
+  report clock "$clock"
   if [ -f "$log_file" ]; then tail -c 100000 "$log_file"; else print_server_journal 500; fi |
-    grep -aE "^[0-9]+:[A-Z] [^#*]* (#|\\*.*($events|Connection with replica))" | grep -av 'argv\[' |
-    tail -n 60 | mask_log | cut -c 1-900 | report_list log
+    grep -aE "^[0-9]+:[A-Z] [^#*]* (#|\\*.*($events|Connection with replica))" | mask_log | awk '
+      !/argv\[/ { line[++count] = $0 }
+      END {
+        printf "\"log\": ["
+        for (i = count > 60 ? count - 59 : 1; i <= count; i++) {
+          text = substr(line[i], 1, 900); gsub(/[^ -~]/, "?", text); gsub(/[\\"]/, "\\\\&", text)
+          printf "\"%s\"%s", text, (i < count ? ",\n" : "")
+        }
+        print "],"
+      }'
 }
 
 # report_silence ERROR: what the kernel knows about a server that gives no answer. The fields are in proc_pid_status(5).

@@ -5,7 +5,7 @@
 report() { [ -z "$2" ] || { quote "$1"; printf ': '; quote "$2"; echo ,; }; }
 
 # report_map KEY COMMAND…: the command prints the fields.
-report_map() { printf '"%s": {%s},\n' "$1" "$(shift; "$@" | sed '$s/,$//')"; }
+report_map() { set -- "$1" "$(shift; "$@")"; printf '"%s": {%s},\n' "$1" "${2%,}"; }
 
 # report_list KEY: each line of the input is an element. A log can have bytes that are not UTF-8, so only ASCII stays.
 report_list() {

@@ -70,12 +70,18 @@ explain_rights() {
     "'ACL SETUSER ${replica_user:-default} +psync +replconf +ping'."
 }
 
-has_other_address() { setting bind '*' | tr ' ' '\n' | grep -qvE '^(-?(127\..*|::1|localhost))?$'; }
+has_other_address() (
+  set -f
+  for bound in $(setting bind '*'); do
+    case ${bound#-} in 127.* | ::1 | localhost) ;; *) exit 0 ;; esac
+  done
+  exit 1
+)
 
 # Behind NAT, a machine may not reach its own address.
 explain_own_address() {
   [ "$address" != - ] || return 0
-  ! has_other_address || ip -o address 2>/dev/null | grep -qF " $address/" || return 0
+  ! has_other_address || case $(ip -o address 2>/dev/null) in *" $address/"*) ;; *) return 0 ;; esac
   case $(password='' user=''; ask_at "$address" "$primary_port" ping) in
   *'Connection refused'*) warn_of_copy; explain_closed_port ;;
   *DENIED*) warn_of_copy; explain_protected_mode ;;

@@ -1,7 +1,10 @@
 # shellcheck shell=sh disable=SC2154,SC2034
 # The logins that this server accepts.
 
-list_stored_users() { options user; acl_file=$(option aclfile); (cd "$data" && sed -n 's/^user //p' "${acl_file:-/dev/null}"); }
+list_stored_users() {
+  options user
+  ! has_option aclfile || (cd "$data" && sed -n 's/^user //p' "$(option aclfile)")
+}
 
 # Without masteruser, masterauth is the password of the user default on the primary, which clients use too.
 # Prints "accepted", "refused" or "needless" for a login at this server with that password, or else nothing.

@@ -94,7 +94,8 @@ find_installation() {
   while read -r rank name; do
     [ "$name" ] && [ "${best:-$rank}" = "$rank" ] || continue
     launch_lines=$(read_unit "$name") lines=$launch_lines
-    kind=$(option @kind) kinds="$kinds $kind"
+    get_option kind @kind
+    kinds="$kinds $kind"
     [ "$unit" ] || [ "$kind" = server ] || continue
     if [ "$port" ] && [ -z "$unit" ]; then
       read_config
@@ -176,16 +177,18 @@ refuse_stray_server() {
 
 # The process ID of a server in a container means nothing here.
 refuse_foreign_server() {
-  ! is_server_process "$(field process_id)" || return 0
+  get_field pid process_id
+  ! is_server_process "$pid" || return 0
   ! has_container || refuse_container
-  running_folder=$(readlink "/proc/$(field process_id)/cwd") || true
+  running_folder=$(readlink "/proc/$pid/cwd") || true
   has_read_config && [ "$running_folder" = "$(readlink -f "$(option dir)")" ] ||
     refuse_without_unit "Redis runs outside systemd with its data in $running_folder. $unit would start it differently." \
       "$(field executable) $(field config_file | grep . || echo FILE) --dir $running_folder"
 }
 
 has_local_sentinel() {
-  grep -qsE "^sentinel monitor \S+ \S+ $port " "${config%/*}/sentinel.conf" || return
+  set -- "${config%/*}/sentinel.conf"
+  [ -e "$1" ] && grep -qsE "^sentinel monitor \S+ \S+ $port " "$1" || return
   for name in redis-sentinel valkey-sentinel; do
     ! { is_unit_active $name || is_unit_enabled $name; } 2>/dev/null || return 0
   done
@@ -207,9 +210,10 @@ explain_unit() {
   [ "$info" ] || return 0
   order=' Change one member at a time, and the primary last.'
   [ -z "${is_single-}" ] || order=''
+  get_field pid process_id
   if ! has_read_config; then
     echo "Redis on $node has read ${file:-no file}, but would restart with $config. Correct $unit there, or the setting 'config'."
-  elif ! is_server_process "$(field process_id)"; then
+  elif ! is_server_process "$pid"; then
     echo "Redis on $node runs outside $unit, so quorate cannot stop it.$order" \
       "On $node, send SHUTDOWN SAVE, and run: $(print_chown)systemctl enable --now $unit"
   fi
@@ -224,10 +228,11 @@ is_generated() { options @prepares | grep -F -- "$1" | grep -qE '(^|[ /])(cp|ins
 
 # Prints the other units in use whose role would change with that of this server, because they read one of its files.
 list_sharing_units() (
-  own_unit=$unit own_files=$(list_role_files | xargs -d '\n' readlink -f) unit='' config=''
+  own_unit=$unit own_lines=$lines own_config=$config unit='' config=''
   [ -z "$is_unit_named" ] || ranked=$(rank_units)
-  echo "$ranked" | while read -r rank name; do
-    [ "$rank" != 3 ] && [ "$name" != "$own_unit" ] || continue
+  while read -r rank name; do
+    [ "$name" ] && [ "$rank" != 3 ] && [ "$name" != "$own_unit" ] || continue
+    own_files=$(lines=$own_lines config=$own_config; list_role_files | while read -r file; do readlink -f "$file"; done)
     launch_lines=$(read_unit "$name") lines=$launch_lines
     [ "$(option @kind)" = server ] && [ -z "$(option @role-in-unit)" ] || continue
     read_config
@@ -238,23 +243,26 @@ list_sharing_units() (
     done <<END
 $(printf '%s\n' "$lines" | grep -E '^@(role|file) ')
 END
-    [ -z "$is_affected" ] || echo "$name"
-  done
+    [ -z "$is_affected" ] || printf '%s ' "$name"
+  done <<END
+$ranked
+END
 )
 
 # Prints why the next start would undo or spread a role in the files, or nothing. The argument names this machine.
 explain_role_at_start() {
-  if [ "$(option @role-in-unit)" ]; then
+  if has_option @role-in-unit; then
     echo "The unit $unit of $1 has the role in its command line, so a restart would undo a change. Remove this option" \
       "there, run systemctl daemon-reload, and add this line to $config: replicaof $(option replicaof)"
     return
   fi
-  sharing=$(list_sharing_units | xargs)
+  sharing=$(list_sharing_units)
   if [ "$sharing" ]; then
-    echo "On $1, $sharing also reads $(list_role_files | xargs), so it would get each new role of $unit." \
+    echo "On $1, ${sharing% } also reads $(list_role_files | xargs), so it would get each new role of $unit." \
       "There, move the shared settings to a file without replicaof, and give each server its own main file."
     return
   fi
+  has_option @prepares || return 0
   list_role_files | while read -r file; do
     if is_generated "$file"; then
       echo "The unit $unit of $1 writes $file before each start, so a restart would undo a change of the role." \
@@ -269,11 +277,14 @@ explain_role_at_start() {
 # systemd forgets these facts at a reboot.
 report_ending() {
   ending=$(unit_facts "$unit" Result,ExecMainCode,ExecMainStatus,ExecMainExitTimestamp)
-  report result "$(find_last "$ending" Result=)"
-  echo "\"code\": $(find_last "$ending" ExecMainCode= 0), \"status\": $(find_last "$ending" ExecMainStatus= 0),"
-  ended=$(find_last "$ending" ExecMainExitTimestamp=)
+  get_last result "$ending" Result=
+  get_last code "$ending" ExecMainCode= 0
+  get_last exit_status "$ending" ExecMainStatus= 0
+  get_last ended "$ending" ExecMainExitTimestamp=
+  report result "$result"
+  echo "\"code\": $code, \"status\": $exit_status,"
   if [ "$ended" ] && ended=$(date -d "$ended" +%s 2>/dev/null); then echo "\"ago\": $(($(date +%s) - ended)),"; fi
-  [ "$(find_last "$ending" ExecMainStatus=)" = 1 ] || return 0
+  [ "$exit_status" = 1 ] || return 0
   # Redis writes this error to the journal. The line with >>> quotes the setting, which can be a password.
   mistake=$(print_journal "$unit" 30 | mask_log | awk '/^Start(ing|ed) / { line = why = "" } previous ~ /^>>> / { why = $0 }
     /^Reading the configuration file, at line [0-9]+$/ { line = $NF } { previous = $0 } END { print line, why }')

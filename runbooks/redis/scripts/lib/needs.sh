@@ -13,9 +13,13 @@ explain_command() {
   esac
 }
 
+# The program can be missing, and that of BusyBox lacks these options.
+as_owner() { setpriv --reuid "$owner" --regid "$group" --init-groups "$@" 2>/dev/null; }
+
 # A replica writes the copy of the primary to its data folder, even if it saves nothing else. $room is from print_room.
 explain_disk() {
-  owner=$(option @user root) pid=$(field process_id)
+  get_option owner @user root
+  get_field pid process_id
   # shellcheck disable=SC2086 # five words
   set -- $room
   if [ $# = 0 ]; then
@@ -26,12 +30,11 @@ explain_disk() {
     echo "The disk of $node has no free inodes. Delete files there. To see how many are used: df -i $data"
   elif [ ! -w "$data" ]; then
     echo "The data folder $data is read-only on $node. Repair its file system."
-  elif group=$(id -g "$owner" 2>/dev/null) && command -v setpriv >/dev/null &&
-    ! setpriv --reuid "$owner" --regid "$group" --init-groups test -w "$data"; then
+  elif group=$(id -g "$owner" 2>/dev/null) && ! as_owner test -w "$data" && as_owner true; then
     echo "Redis cannot write to its data folder $data on $node. Let the user $owner write there, or change 'dir'."
   elif [ "$pid" ] && [ -d "/proc/$pid/root$data" ] && [ ! -w "/proc/$pid/root$data" ] && is_server_process "$pid"; then
     explain_read_only_folder "$data"
-  elif [ "$(field rdb_last_bgsave_status)" = err ]; then
+  elif has_field rdb_last_bgsave_status err; then
     echo "$node cannot save its data, so it can neither stop nor accept writes. Repair the cause in its log, and send BGSAVE."
   fi
 }

@@ -4,22 +4,35 @@
 # CONFIG REWRITE would leave a replicaof in an included file. It also needs a file that Redis may write.
 
 # Prints the files that have a replicaof, in the order in which Redis reads them. Without one, prints the main file.
-list_role_files() { options @role | awk '!seen[$0]++' | grep . || echo "$config"; }
+list_role_files() {
+  has_option @role || { echo "$config"; return; }
+  options @role | {
+    listed=$newline
+    while IFS= read -r file; do
+      case $listed in *"$newline$file$newline"*) ;; *) printf '%s\n' "$file"; listed=$listed$file$newline ;; esac
+    done
+  }
+}
 
 # A pattern of `include` does not match a hidden file (glob(7)).
 hidden_name() { echo "${1%/*}/.${1##*/}.$2"; }
 
 # Prints why the role cannot be stored, or nothing. The argument names this machine.
 explain_role_obstacle() {
-  explain_role_at_start "$1" | grep . && return
-  list_role_files | while read -r file; do
-    file=$(readlink -f "$file")
-    if [ ! -w "$file" ] || [ ! -w "${file%/*}" ]; then
+  reason=$(explain_role_at_start "$1") || true
+  [ -z "$reason" ] || { printf '%s\n' "$reason"; return; }
+  while read -r file; do
+    [ ! -L "$file" ] || file=$(readlink -f "$file")
+    if [ ! -w "$file" ] || [ ! -w "${file%/*}/" ]; then
       echo "quorate cannot store the role of $1, because root cannot replace $file. Make it writable there."
-    elif [ "$(count_free_kib "${file%/*}" %f)" -le $(($(wc -c <"$file") / 400 + 8)) ]; then
+      return
+    elif [ "$(count_free_kib "${file%/*}/" %f)" -le $(($(wc -c <"$file") / 400 + 8)) ]; then
       explain_full_disk "$1" "$file"
+      return
     fi
-  done | head -n 1
+  done <<END
+$(list_role_files)
+END
 }
 
 # count_free_kib FOLDER %a|%f: the free space for users, or for root.
@@ -76,4 +89,4 @@ END
 store_role() { prepare_role "$1"; commit_role; }
 
 # Prints the role of the running server, from $info.
-running_role() { [ "$(field role)" = master ] || echo "$(field master_host) $(field master_port)"; }
+running_role() { has_field role master || echo "$(field master_host) $(field master_port)"; }

@@ -2,6 +2,7 @@
 # Finds the Redis or Valkey server of this machine, also while it is down. Each key of `with` is a variable that wins.
 export LC_ALL=C
 : "${unit=}" "${config=}" "${port=}" "${data=}" "${user=}" "${password=}" "${tls_ca=}" "${tls_cert=}" "${tls_key=}"
+answers=''
 
 . quorate/service.sh # include
 . quorate/containers.sh # include
@@ -15,7 +16,7 @@ give_up() { fail "$@"; }
 
 # The PATH of sudo can lack the folder of a server that was built from source.
 find_client() {
-  program=$(option @program redis-server)
+  get_option program @program redis-server
   for client in "${program%-server}-cli" redis-cli valkey-cli /usr/local/bin/redis-cli /usr/local/bin/valkey-cli; do
     ! command -v "$client" >/dev/null || return 0
   done
@@ -29,12 +30,15 @@ find_server() {
   [ -r "$config" ] ||
     give_up "quorate finds no configuration file for $(server_name)." "Add one to its command line, or set 'config'."
   find_client
-  tls_port=$(option tls-port) plain_port=$(option port 6379) replication_port=$plain_port
-  if [ "$plain_port" = 0 ] || [ "$(option tls-replication)" = yes ]; then replication_port=${tls_port:-$port}; fi
-  : "${port:=$replication_port}" "${data:=$(option dir)}"
+  get_option tls_port tls-port
+  get_option plain_port port 6379
+  replication_port=$plain_port
+  if [ "$plain_port" = 0 ] || has_option tls-replication yes; then replication_port=${tls_port:-$port}; fi
+  : "${port:=$replication_port}"
+  [ "$data" ] || get_option data dir
   [ "$port" = "$tls_port" ] || [ "$port" = "$plain_port" ] || replication_port=$port
-  [ "$password$user" ] || password=$(option requirepass)
-  host=$(option bind)
+  [ "$password$user" ] || get_option password requirepass
+  get_option host bind
   case " $host " in '  ' | *' 127.0.0.1 '* | *' * '* | *' 0.0.0.0 '*) host=127.0.0.1 ;; *) host=${host%% *} host=${host#-} ;; esac
   [ "$host" != '::*' ] || host=::1
   uses_tls=no
@@ -44,9 +48,12 @@ find_server() {
 
 # By default, quorate uses the files with which the server connects to its primary.
 find_tls_files() {
-  tls_ca_dir=$(option tls-ca-cert-dir)
-  : "${tls_ca:=$(option tls-ca-cert-file)}" "${tls_cert:=$(option tls-client-cert-file "$(option tls-cert-file)")}"
-  : "${tls_key:=$(option tls-client-key-file "$(option tls-key-file)")}"
+  get_option tls_ca_dir tls-ca-cert-dir
+  [ "$tls_ca" ] || get_option tls_ca tls-ca-cert-file
+  [ "$tls_cert" ] || get_option tls_cert tls-client-cert-file
+  [ "$tls_cert" ] || get_option tls_cert tls-cert-file
+  [ "$tls_key" ] || get_option tls_key tls-client-key-file
+  [ "$tls_key" ] || get_option tls_key tls-key-file
 }
 
 # Runs the client for at most $limit seconds. An error of the server goes to stdout, with the status 0.
@@ -59,22 +66,22 @@ run_client() (
 )
 
 # command_name COMMAND: prints the name after rename-command, or nothing if the command is disabled.
-command_name() {
-  case $lines in *rename-command*) ;; *) echo "$1"; return ;; esac
-  options rename-command | awk -v name="$1" 'tolower($1) == name { new = $2; found = 1 } END { print found ? new : name }'
-}
+command_name() { option "rename-command $1" "$1"; }
+get_command_name() { get_option "$1" "rename-command $2" "$2"; }
+
+explain_timeout() { echo "no answer from $host:$port within ${limit:-10} s"; }
 
 # ask COMMAND ARGUMENT...: prints the answer or the error. A server without a password refuses AUTH, but accepts the command.
 ask() (
-  name=$(command_name "$1")
-  [ "$name" ] || [ "$1" != replicaof ] || name=$(command_name slaveof)
+  get_command_name name "$1"
+  [ "$name" ] || [ "$1" != replicaof ] || get_command_name name slaveof
   [ "$name" ] || { echo "ERR unknown command $1, because rename-command disables it"; exit; }
   shift
   status=0
   answer=$(run_client "$name" "$@" 2>&1 </dev/null) || status=$?
-  [ "$status" != 124 ] || answer="no answer from $host:$port within ${limit:-10} s"
+  [ "$status" != 124 ] || answer=$(explain_timeout)
   case $answer in
-  *AUTH* | *[[:cntrl:]][[:cntrl:]]*) printf '%s\n' "$answer" | sed 's/\r$//; /AUTH.* without any password configured/d' ;;
+  *'any password'* | *[[:cntrl:]][[:cntrl:]]*) printf '%s\n' "$answer" | sed 's/\r$//; /AUTH.* without any password configured/d' ;;
   *) printf '%s\n' "$answer" ;;
   esac
   exit "$status"
@@ -82,7 +89,8 @@ ask() (
 
 # ask_at ADDRESS PORT COMMAND...: asks another member.
 ask_at() (
-  host=$1 port=$2 limit=3 uses_tls=$(option tls-replication no)
+  host=$1 port=$2 limit=3
+  get_option uses_tls tls-replication no
   shift 2
   ask "$@"
 )
@@ -93,18 +101,21 @@ order() {
   case $answer in OK*) ;; *) fail "Redis has refused the command $1: $answer" ;; esac
 }
 
-# field NAME: prints a field of $info, which is the answer to INFO.
+# field NAME: prints a field of $info, which is the answer to INFO. The other two are like get_option and has_option.
 field() { find_last "$info" "$1:"; }
+get_field() { get_last "$1" "$info" "$2:"; }
+has_field() { get_field last_value "$1"; [ "$last_value" ] && [ "$last_value" = "${2-$last_value}" ]; }
 
-read_info() { info=$(ask info) && [ "$(field role)" ]; }
+read_info() { info=$(ask info) && has_field role; }
 
 has_read_config() {
-  file=$(field config_file)
+  get_field file config_file
   [ "$file" = "$config" ] || [ "$(readlink -f "$file")" = "$(readlink -f "$config")" ]
 }
 
-# read_setting NAME: prints the value in the running server. Fails if the server does not tell it.
+# read_setting NAME: prints the value in the running server. Fails if the server refuses. $answers is from ask_all.
 read_setting() {
+  case $answers in *"$newline@setting $1 "*) find_last "$answers" "@setting $1 "; return ;; esac
   answer=$(ask config get "$1") && [ "${answer%%"$newline"*}" = "$1" ] || return
   [ "$answer" = "$1" ] || printf '%s\n' "${answer#"$1$newline"}"
 }
@@ -113,7 +124,7 @@ read_setting() {
 setting() { [ -z "${will_restart-}" ] && read_setting "$1" || option "$@"; }
 
 find_log_file() {
-  log_file=$(option logfile)
+  get_option log_file logfile
   case $log_file in /dev/*) log_file='' ;; /* | '') ;; *) log_file=$data/$log_file ;; esac
 }
 

@@ -22,6 +22,7 @@ awk_words='
   function hex(digit) { return index("0123456789abcdef", tolower(digit)) - 1 }
   function print_option(word, first, last,  name, value, i) {
     name = tolower(word[first]); sub(/^--/, "", name); sub(/slave/, "replica", name); sub(/^primary/, "master", name)
+    if (name == "rename-command") word[first + 1] = tolower(word[first + 1])
     for (i = first + 1; i <= last; i++) value = value (i > first + 1 ? " " : "") word[i]
     print name " " value
     return name
