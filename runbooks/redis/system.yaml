@@ -223,7 +223,9 @@ risks:
     before: [promotes, joins]
     message: ${{ value }}
   - id: disk
-    if: redis.problems(cluster, item).disk
+    if: >-
+      (count(cluster.members) > 1 or not redis.facts(cluster, item).is_cache) and
+      redis.problems(cluster, item).disk
     before: [promotes, joins]
     message: ${{ value }}
   - id: unit

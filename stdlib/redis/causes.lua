@@ -80,8 +80,10 @@ m.full_connections = func {
 
 m.full_disk = func {
   summary = "full_disk(value) → what the disk of the data folder lacks, or nil",
+  why = "A cache saves nothing, so it needs its disk only for a full copy from its primary.",
   call = function(value)
     if not value or not value.inodes then return nil end
+    if value.is_cache and value.link ~= "down" and not value.failed_save then return nil end
     local lack
     if value.free < 1 << 20 and value.disk_bytes ~= 0 then lack = "is full" end -- ramfs reports no size
     if value.inodes > 0 and value.free_inodes == 0 then lack = "has no free inodes" end

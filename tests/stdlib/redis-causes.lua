@@ -47,6 +47,8 @@ cases("full_disk", {
   { "Btrfs", "nil", changed(primary, { free_inodes = 0, inodes = 0 }) },
   { "a file system without a size", "nil", changed(primary, { free = 0, disk_bytes = 0 }) },
   { "read-only", "{/data is read-only}", changed(primary, { is_read_only = true }) },
+  { "a cache", "nil", changed(primary, { is_read_only = true, is_cache = true }) },
+  { "a cache that needs a copy", "{/data is full}", changed(primary, { free = 0, is_cache = true, link = "down" }) },
   { "a refusal", "{/data is full so the primary refuses writes (MISCONF)}",
     changed(refusing "MISCONF no", { free = 0 }) },
 })
