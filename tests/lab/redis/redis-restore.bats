@@ -50,6 +50,7 @@ restores_under_load() {
 	start_client
 	cli node1 del first/1 first/2
 	type_in 'quorate run redis/restore'
+	says_not "$screen" '<depends on'
 	exits "$screen" 5
 	tells '--discard node1,node2,node3'
 	run_killed redis/restore --discard node1,node2,node3
@@ -130,4 +131,34 @@ restores_under_load() {
 	drop_log
 	restores_under_load
 	repairs 0
+}
+
+# kill_backup: kills the script on the member while the child of Redis saves, which takes 5 s.
+kill_backup() {
+	local run
+	quorate_as killed run redis/backup &
+	run=$!
+	until_ 60 on node1 'ls /var/lib/redis/temp-*.rdb'
+	on node1 'for file in /proc/[0-9]*/fd/9; do case $(readlink $file) in */side-*) kill -KILL $(echo $file | cut -d / -f 3) ;; esac
+		done; true'
+	wait "$run" || true
+}
+
+@test "a killed backup leaves no snapshot on a server that saves nothing, and a read-only folder is harmless for it" {
+	keep_one_server
+	drop_log
+	sed -i "s,^    system: redis,&\n    with: { backups: $backups }," "$QUORATE_SITE"
+	cli node1 config set save "''" rdb-key-save-delay 50000
+	on node1 "echo 'save \"\"' >>/etc/redis/redis.conf; rm -f /var/lib/redis/dump.rdb"
+	kill_backup
+	exits killed 1
+	until_ 20 on node1 '! ls /var/lib/redis/temp-*.rdb'
+	same '' on node1 'ls /var/lib/redis'
+	cli node1 config set rdb-key-save-delay 0
+	type_in 'quorate run redis/backup'
+	exits "$screen" 0
+	same '' on node1 'ls /var/lib/redis'
+	on node1 'mount --bind -o ro /var/lib/redis /var/lib/redis'
+	is_healthy
+	says_not "$screen" read-only
 }

@@ -41,7 +41,33 @@ lock_side() {
   until stop_side "$1"; flock -w 1 9; do :; done
 }
 
-remove_side() ( [ ! -d "$1" ] || { lock_side "$1"; rm -rf "$1"; } )
+# Redis has only one child at a time.
+await_child() {
+  while :; do
+    read_info || fail_with_log "Redis does not answer ($info)."
+    ! { has_field rdb_bgsave_in_progress 0 && has_field aof_rewrite_in_progress 0; } || return 0
+    sleep 0.2
+  done
+}
+
+print_snapshot_path() { echo "$(read_setting dir || echo "$data")/$(setting dbfilename dump.rdb)"; }
+
+# A server that saves nothing starts empty. With the snapshot of a backup, it would start with old data.
+# Call this just before BGSAVE, which begins within the 10 s of `ask`. The note outlasts a killed script.
+note_own_snapshot() { echo "$(field run_id) $(($(date +%s) + 12))" >"$SIDE/own-snapshot"; }
+
+# remove_own_snapshot FOLDER: the file stays if a later save has replaced it, or if its server has ended, because it can
+# then be the only copy of the data.
+remove_own_snapshot() {
+  [ -s "$1/own-snapshot" ] && is_running || return 0
+  read -r server_run latest_begin <"$1/own-snapshot"
+  await_child
+  save_began=$(($(field rdb_last_save_time) - $(field rdb_last_bgsave_time_sec)))
+  if has_field run_id "$server_run" && [ "$save_began" -le "$latest_begin" ]; then rm -f "$(print_snapshot_path)"; fi
+  rm "$1/own-snapshot"
+}
+
+remove_side() ( [ ! -d "$1" ] || { lock_side "$1"; remove_own_snapshot "$1"; rm -rf "$1"; } )
 
 # Also removes the folders of earlier runs for this server.
 create_side() {
