@@ -106,7 +106,7 @@ steps:
             effect: {}
     always:
       - id: tidy
-        title: Delete ${{ vars.folder }} on ${{ inputs.node }}
+        title: Delete the subfolder side-PORT-RUN
         script: scripts/remove-side.sh
         repeatable: true
         effect: {}

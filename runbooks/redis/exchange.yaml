@@ -9,7 +9,9 @@ inputs:
   may_delete: { type: boolean, default: false, description: The old files need no copy }
 steps:
   - id: exchange
-    title: Remove the old data files of ${{ inputs.node }}
+    title: >-
+      Remove the old data files of ${{ inputs.node }}${{
+        inputs.side ~= "" and ", and install the backup" or "" }}
     on: ${{ inputs.node }}
     become: true
     env: >-

@@ -120,6 +120,9 @@ steps:
   - id: restore
     setup:
       - id: side
+        title: >-
+          Load ${{ inputs.file or "the backup" }}${{ redis.describe_age(vars.backup) }} in a side
+          server
         on: ${{ inputs.node }}
         become: true
         env: ${{ redis.env(cluster.with, { SIDE = vars.folder }) }}
@@ -132,7 +135,6 @@ steps:
           - id: send
             title: Copy ${{ inputs.file }}
             if: inputs.file ~= nil         # check --live also plans a refused run
-            note: ${{ redis.describe_age(vars.backup) }}
             copy:
               src: ${{ inputs.file }}
               dest: ${{ vars.folder }}/backup.rdb
@@ -179,7 +181,7 @@ steps:
           may_delete: ${{ not inputs.keep }}
     always:
       - id: tidy
-        title: Delete ${{ vars.folder }} on ${{ inputs.node }}
+        title: Delete the subfolder side-PORT-RUN
         on: ${{ inputs.node }}
         become: true
         env: { SIDE: "${{ vars.folder }}" }

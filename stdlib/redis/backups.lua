@@ -36,7 +36,9 @@ end
 local function to_integer(value) return math.tointeger(tonumber(value or "")) end
 
 local function find_damage(found, format)
-  if found.is_unreadable then return "is missing, or you have no permission to read it" end
+  if found.is_unreadable then
+    return "is missing on the machine where you run quorate, or you may not read it. If it is on a member, copy it here"
+  end
   if not format then return "is not an RDB file of Redis. If it is compressed, unpack it" end
   return not found.has_end and "is damaged, because its end is missing" or nil
 end
@@ -118,10 +120,11 @@ local function format_time(seconds)
 end
 
 m.describe_age = func {
-  summary = "describe_age(backup) → a text such as \"It is 5 h old\", or nil",
+  summary = "describe_age(backup) → a suffix for its name, such as \" (5 h old)\", or an empty text",
   call = function(backup)
-    local hours = backup.age and backup.age // hour
-    return hours and "It is " .. (hours < 72 and hours .. " h" or hours // 24 .. " days") .. " old"
+    if not backup.age then return "" end
+    local hours = backup.age // hour
+    return " (" .. (hours < 72 and hours .. " h" or hours // 24 .. " days") .. " old)"
   end,
 }
 

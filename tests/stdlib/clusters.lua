@@ -347,7 +347,7 @@ test("a restore gives up each member that can have data, and no rule refuses its
                                       c = { role = "down", unreachable = true } } }
   local asked = discard.discards(state, { loss = "3 commits" })
   same("a b c", table.concat(E.sorted(E.keys(asked)), " "))
-  same("it goes back in time from an unknown position. The restore loses 3 commits", asked.a)
+  same("it goes back in time. The restore loses 3 commits", asked.a)
   assert(rules.behind.refuses(state, { promotes = "a" }), "without the action, b is ahead")
   same(nil, rules.behind.refuses(state, { promotes = "a", discarded = { a = true, b = true, c = true } }), "in the run")
   discard.effect(state)

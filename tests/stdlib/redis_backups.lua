@@ -20,6 +20,8 @@ cases("read_backups", {
   { "more than 2 GiB of memory are a text", "{files={{format=11 memory=5000000000}}}",
     found { head = "524544495330303131fa08757365642d6d656d0a35303030303030303030fa", has_end = true } },
   { "another kind of file", "{files={{damage=is not an RDB file of Redis. If it is compressed, unpack it}}}", found {} },
+  { "a path of a member", "{files={{damage=is missing on the machine where you run quorate, or you may not read it. If it is " ..
+    "on a member, copy it here}}}", found { is_unreadable = true } },
   { "a folder without permission", "{files={} problem=You have no permission to read /b}", { files = {}, denied = "/b" } },
   { "no answer", "{files={} problem=quorate could not read the folder with the backups}", nil },
 })
@@ -51,7 +53,8 @@ cases("fuller_backup", {
   { "half of the keys", "nil", { { keys = 10 } }, 5 }, { "fewer", "{keys=10}", { { keys = 1 }, { keys = 10 } }, 4 },
   { "an unknown number", "nil", { { keys = 10 } }, nil },
 })
-cases("describe_age", { { "hours", "It is 2 h old", { age = 7200 } }, { "days", "It is 4 days old", { age = 350000 } } })
+cases("describe_age", { { "hours", " (2 h old)", { age = 7200 } }, { "days", " (4 days old)", { age = 350000 } },
+                        { "unknown", "", {} } })
 cases("describe_restore_loss", {
   { "a known backup", "all writes since 2026-12-30 12:53:15 UTC (backup: 7 keys)", { made = 1798635195, keys = 7 } },
   { "January", "all writes since 2027-01-01 00:00:00 UTC", { made = 1798761600 } },

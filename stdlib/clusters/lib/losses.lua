@@ -126,9 +126,9 @@ function lib.restore_discards(c, loss)
     local m = c.members[name]
     local absence = m.unreachable and "it cannot be reached, and " or "it "
     local key_count = members.facts(m).keys
-    local data = key_count and key_count .. text.plural(key_count, " key", " keys") or
-      members.data_text(c, m) .. members.evidence_suffix(m)
-    found[name] = absence .. "goes back in time from " .. data .. (i == 1 and ". The restore loses " .. loss or "")
+    local origin = m.position and " from " .. members.data_text(c, m) .. members.evidence_suffix(m) or ""
+    if key_count then origin = " from " .. key_count .. text.plural(key_count, " key", " keys") end
+    found[name] = absence .. "goes back in time" .. origin .. (i == 1 and ". The restore loses " .. loss or "")
   end
   return found
 end
