@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2154 # the functions of lib set these variables
 # Prints as JSON what a backup or a restore must know about this member.
 set -e
 . ./lib/server.sh # include

@@ -13,7 +13,7 @@ until read_info && [ "$(field loading)" = 0 ]; do
     tries=-1
   else
     tries=$((tries + 1))
-    [ "$tries" -lt 30 ] && is_running || fail_with_log "Redis does not answer. Repair the cause in this log."
+    [ "$tries" -lt 120 ] && is_running || fail_with_log "Redis does not answer. Repair the cause in this log."
   fi
-  sleep 1
+  sleep 0.25
 done

@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2154 # the functions of lib set these variables
 # Prints the facts about this member as JSON. The status 3 means that the server is down. The input is
 # "NODE ADDRESS NUMBER_OF_MEMBERS".
 # stdlib/redis/answers.lua draws the conclusions. The map `problems` has the objections that the other scripts would raise.

@@ -103,20 +103,20 @@ require_link() {
 
 # Waits while the copy makes progress. Returns 1 if the server has ended, or is a primary.
 await_link() {
-  idle=0 told='' first_copies='' restarts=$(count_restarts) began=$(date +%s)
+  pause=0.1 idle=0 told='' first_copies='' restarts=$(count_restarts) began=$(date +%s)
   while :; do
     if ! read_info; then
       is_running || return 1
       # systemd starts a server again that has ended, so it can seem to run.
       [ "$(count_restarts)" -le "$restarts" ] || return 1
       state='Redis does not answer'
-    elif [ "$(field master_link_status)" = up ]; then
+    elif has_field master_link_status up; then
       return 0
-    elif [ "$(field role)" = master ]; then
+    elif has_field role master; then
       return 1
-    elif [ "$(field loading)" = 1 ]; then
+    elif has_field loading 1; then
       state='Redis loads its data' idle=0
-    elif [ "$(field master_sync_in_progress)" = 1 ]; then
+    elif has_field master_sync_in_progress 1; then
       state='Redis receives the data of the primary' idle=0
     else
       state='Redis has no link to the primary'
@@ -130,8 +130,8 @@ await_link() {
     fi
     [ "$idle" != 0 ] || idle=$(date +%s)
     [ $(($(date +%s) - idle)) -lt 30 ] || fail_with_log "$state after 30 s. Repair the cause in this log."
-    if [ "$state" != "$told" ] && [ $(($(date +%s) - began)) -ge 3 ]; then told=$state; echo "$state."; fi
-    sleep 0.5
+    if [ "$state" != "$told" ] && [ $(($(date +%s) - began)) -ge 3 ]; then told=$state pause=0.5; echo "$state."; fi
+    sleep $pause
   done
 }
 

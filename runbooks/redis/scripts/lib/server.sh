@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154
 # Finds the Redis or Valkey server of this machine, also while it is down. Each key of `with` is a variable that wins.
 export LC_ALL=C
 : "${unit=}" "${config=}" "${port=}" "${data=}" "${user=}" "${password=}" "${tls_ca=}" "${tls_cert=}" "${tls_key=}"
@@ -81,7 +81,8 @@ ask() (
   answer=$(run_client "$name" "$@" 2>&1 </dev/null) || status=$?
   [ "$status" != 124 ] || answer=$(explain_timeout)
   case $answer in
-  *'any password'* | *[[:cntrl:]][[:cntrl:]]*) printf '%s\n' "$answer" | sed 's/\r$//; /AUTH.* without any password configured/d' ;;
+  *'any password'* | *[[:cntrl:]][[:cntrl:]]*)
+    printf '%s\n' "$answer" | sed 's/\r$//; /AUTH.* without any password configured/d' ;;
   *) printf '%s\n' "$answer" ;;
   esac
   exit "$status"
