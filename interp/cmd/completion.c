@@ -18,7 +18,7 @@ static const char *names_of(const struct command_info *cmd) {
     return strstr(cmd->args, "RUNBOOK") ? "_quorate_runbooks" : !strncmp(cmd->args, "RUN", 3) || !strncmp(cmd->args, "[RUN]", 5) ? "_quorate_runs" : NULL;
 }
 
-static const char name_functions[] = "_quorate_runbooks() { quorate doc 2>/dev/null | sed -n '/^library/q; s/^  \\([^ ]*\\).*/\\1/p'; }\n"
+static const char name_functions[] = "_quorate_runbooks() { quorate doc 2>/dev/null | sed -n '1,/^$/d; /^library/q; s/^  \\([^ ]*\\).*/\\1/p'; }\n"
                                      "_quorate_runs() { echo last; quorate runs 2>/dev/null | cut -d ' ' -f 1; }\n";
 
 static void bash(struct buf *b) {
@@ -124,7 +124,7 @@ static void add_fish_text(struct buf *b, const char *text) {
 }
 
 static void fish(struct buf *b) {
-    buf_adds(b, "function _quorate_runbooks; quorate doc 2>/dev/null | sed -n '/^library/q; s/^  \\\\([^ ]*\\\\).*/\\\\1/p'; end\n"
+    buf_adds(b, "function _quorate_runbooks; quorate doc 2>/dev/null | sed -n '1,/^$/d; /^library/q; s/^  \\\\([^ ]*\\\\).*/\\\\1/p'; end\n"
                 "function _quorate_runs; echo last; quorate runs 2>/dev/null | cut -d ' ' -f 1; end\n");
     for (const struct command_info *cmd = command_infos; cmd->name; cmd++) {
         buf_printf(b, "complete -c quorate -n __fish_use_subcommand -f -a %s", cmd->name);

@@ -37,7 +37,6 @@ static const struct topic {
     void (*print)(void);
     void (*print_library)(struct app *c); /* instead of `print`, for a topic that depends on the library */
 } topics[] = {
-    {"findings", "the faults that diagnose finds, with causes and remedies", NULL, doc_findings},
     {"cookbook", "complete examples for the usual tasks of a runbook", NULL, list_recipes},
     {"runbook", "the keys of a runbook", doc_runbook_keys, NULL},
     {"step", "the keys of a step", doc_step_keys, NULL},
@@ -47,11 +46,12 @@ static const struct topic {
     {"drill", "the keys of a runbook's drills, and what a site needs for them", doc_drill_keys, NULL},
     {"site", "the keys of a site file", NULL, doc_site_keys},
     {"cluster", "how a site describes a cluster, and what quorate then refuses", doc_cluster_keys, NULL},
+    {"findings", "the faults that diagnose finds, with causes and remedies", NULL, doc_findings},
+    {"exit", "what to do after each exit status", doc_exit, NULL},
     {"family", "how a family describes its system", doc_family, NULL},
     {"schema", "what a probe can return", doc_schema, NULL},
     {"ctx", "how probes and actions reach the cluster", doc_ctx, NULL},
     {"permissions", "the permissions of a site's own Lua files", doc_permissions, NULL},
-    {"exit", "what to do after each exit status", doc_exit, NULL},
     {"world", "the keys of a world file", doc_world_keys, NULL},
     {"worlds", "simulated clusters, for plan and rehearse --world", NULL, doc_worlds},
 };
@@ -137,11 +137,14 @@ static bool print_topic(struct app *c, const char *name) {
     return false;
 }
 
+/* The scripts of completion.c skip this text up to its first empty line. */
 static void list_topics(void) {
-    out_adds(stdout, "\nreference: quorate doc TOPIC\n");
+    out_adds(stdout, "To write your first runbook: quorate doc cookbook/a-site-and-a-first-runbook\n"
+                     "reference: quorate doc TOPIC\n");
     for (size_t i = 0; i < ntopics; i++)
         out_printf(stdout, "  %-26s %s\n", topics[i].name, topics[i].text);
     out_printf(stdout, "  %-26s %s\n", "action, probe, wait ...", "the keys of these Lua files");
+    out_adds(stdout, "\n");
 }
 
 /* ---- lists ---- */
@@ -344,10 +347,10 @@ int cmd_doc(struct app *c) {
     if (is_document) {
         print_document(c, name);
     } else if (!name) {
+        list_topics();
         list(c, NULL);
         out_adds(stdout, "\nquorate doc NAME describes an entry of these lists, and quorate doc NAME --source prints its text.\n"
                          "quorate doc FAMILY lists all entries of a family, including functions.\n");
-        list_topics();
     } else if (d) {
         print_def(c, d, name);
     } else if (helpers && c->opt.source) {

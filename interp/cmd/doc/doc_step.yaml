@@ -1,55 +1,43 @@
 runbook: example/steps
-version: 1.0.0
-title: Each form of a step
+title: The usual forms of a step
 inputs:
-  services: { type: list, items: string, default: [web], description: The names of the services }
-state: { swarm: { probe: swarm.cluster } }
+  hosts: { type: list, items: node, default: [web1, web2], description: The web hosts }
+state:
+  lag: { on: db1, command: [shopctl, lag], parse: tonumber(stdout) }
 steps:
-  # An action of the library, once for each service, with up to three attempts.
-  - id: restart
-    title: Restart the tasks of ${{ item }}
-    for_each: ${{ inputs.services }}
-    uses: swarm.force_update
-    with: { service: "${{ item }}" }
+  # A program on each host, with up to three attempts. Without `on`, it runs on this machine.
+  - id: flush
+    for_each: ${{ inputs.hosts }}
+    on: ${{ item }}
+    command: [shopctl, flush, pages]
     retry: { attempts: 3, delay: 10s }
 
-  # A step that waits until a condition is true.
-  - id: settled
-    title: Wait until every service runs all its tasks
-    wait_for: all(state.swarm.services, function(s) return s.running >= s.desired end)
-    timeout: 2m
-    message: Start more nodes if tasks stay pending.
-
-  # A program on this machine. With `on: NODE`, the program runs on NODE over ssh.
-  - id: log
-    command: [logger, -t, quorate, "restarted ${{ count(inputs.services) }} services"]
-    on_failure: continue
-
-  # A script for each service: first one, then two at a time. Values reach a script through `env`.
+  # A script: first on one host, then on two at a time. Values reach a script through `env`.
   - id: purge
-    for_each: ${{ inputs.services }}
+    for_each: ${{ inputs.hosts }}
     batches: [1, 2]
-    vars: { cache: "/var/cache/${{ item }}" }
-    env: { CACHE: "${{ vars.cache }}" }
+    on: ${{ item }}
+    env: { CACHE: "/var/cache/shop/${{ item }}" }
     shell: find "$CACHE" -name '*.tmp' -delete
     programs: [find]
+
+  # A group with a cleanup, which also runs after a failure or Ctrl-C.
+  - id: database
+    on: db1
+    setup: [{ id: pause, command: [shopctl, pause], repeatable: true }]
+    steps: [{ id: migrate, command: [shopctl, migrate] }]
+    always: [{ id: continue, command: [shopctl, continue], repeatable: true }]
+
+  # A step that waits until a condition is true.
+  - id: replicated
+    wait_for: state.lag.ok and state.lag.value < 10
+    timeout: 2m
+
+  # An action of the library. `uses: runbook:NAME` runs another runbook.
+  - { id: reboot, on: web1, become: true, uses: host.reboot }
 
   # Alternatives. The second step runs only if the first step fails.
   - id: tell
     first_of:
-      - { id: mail, command: [mail, -s, "Services were restarted", ops@example.org] }
-      - { id: wall, command: [wall, "Services were restarted"] }
-    if: not run.rehearsal
-
-  # A group of steps. If a step fails, the steps under `rescue` run.
-  - id: record
-    steps:
-      - { id: look, uses: swarm.cluster }
-      - { id: note, command: [logger, -t, quorate, "${{ count(steps.look.outputs.value.services) }} services"] }
-    rescue:
-      - { id: mark, command: [touch, not-recorded] }
-
-  # Another runbook, which first checks its own preconditions.
-  - id: spread
-    uses: runbook:swarm/rebalance
-    with: { services: "${{ inputs.services }}" }
+      - { id: announce, on: db1, command: [shopctl, announce] }
+      - { id: call, manual: Call the support team }
