@@ -1,4 +1,4 @@
--- The row "backups" of check --live. It reads the leader's answer to the cluster's reading `backups`, see runbooks/CLUSTERS.md.
+-- The row "backups" of check --live. It reads the leader's answer to the cluster's reading `backups`, see stdlib/MEMBERS.md.
 
 local text = library "common/text"
 local lib = {}
