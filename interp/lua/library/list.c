@@ -2,13 +2,21 @@
 
 #include "lua/scan.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Finds all definitions by the names of files, and by the first line of each definition in a module. */
 
 static const char root[] = "stdlib/", old_names[] = "stdlib/old_names.lua";
-static const char name_chars[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+
+/* Each start of quorate calls this for each line of the library. strspn is slower, because it builds a table in each call. */
+static size_t name_length(const char *text) {
+    size_t n = 0;
+    while (isalnum((unsigned char)text[n]) || text[n] == '_')
+        n++;
+    return n;
+}
 
 static int by_name(const void *a, const void *b) {
     return strcmp(*(const char *const *)a, *(const char *const *)b);
@@ -53,17 +61,17 @@ static const struct source *read_quietly(struct library *lib, const char *file) 
 
 /* Parses a line such as `functions.best_survivor = func {`. Returns the length of the name and stores name and kind. Returns 0 for other lines. */
 static size_t begins_definition(const char *line, const char **name, int *kind) {
-    size_t n = strspn(line, name_chars);
+    size_t n = name_length(line);
     if (!n || line[n] != '.')
         return 0;
     const char *p = line + n + 1;
     *name = p;
-    n = strspn(p, name_chars);
+    n = name_length(p);
     p += n + strspn(p + n, " ");
     if (!n || *p++ != '=')
         return 0;
     p += strspn(p, " ");
-    const size_t word = strspn(p, name_chars);
+    const size_t word = name_length(p);
     for (*kind = DEF_ACTION; *kind <= DEF_FUNC; ++*kind) {
         const char *s = def_kind_name((enum def_kind)*kind);
         if (*kind == DEF_WAIT && !strspn(p + word + strspn(p + word, " "), "{(")) /* `m.wait = wait` exports a local function */
@@ -82,7 +90,7 @@ static bool returns_one_definition(const struct source *src) {
         if (!p || strncmp(p, "return ", strlen("return ")) != 0)
             continue;
         p += strlen("return ");
-        const size_t n = strspn(p, name_chars);
+        const size_t n = name_length(p);
         return n && strspn(p + n + strspn(p + n, " "), "{([.");
     }
     return false;
