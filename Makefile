@@ -261,18 +261,18 @@ demo-live:
 
 # --- tests ---------------------------------------------------------------------------------------------------------
 
-.PHONY: test test-long test-unit test-stdlib test-san test-valgrind test-cases test-corpus test-mutate test-fuzz test-store test-crash test-model test-plans test-repair test-members test-screen test-torture test-lab bench
+.PHONY: test test-medium test-long test-unit test-stdlib test-san test-valgrind test-cases test-corpus test-mutate test-fuzz test-store test-crash test-model test-plans test-repair test-members test-screen test-torture test-lab bench
 # Only root can use the lab, so only root installs the lab's packages. Some unit tests also need the sshd of these packages, and are skipped without sshd.
 DEPS_SET := $(if $(filter 0,$(shell id -u)),deps-lab,deps-test)
 ifneq ($(VARIANT),plain)
-ifneq ($(filter test test-long,$(MAKECMDGOALS)),)
+ifneq ($(filter test test-medium test-long,$(MAKECMDGOALS)),)
 $(error The test sets choose compilers and sanitizers themselves: run make without CC= and SAN=)
 endif
 endif
 test: $(DEPS_SET)
 	@+MAKE='$(MAKE)' tests/set short
-test-long: $(DEPS_SET)
-	@+MAKE='$(MAKE)' tests/set long
+test-medium test-long: $(DEPS_SET)
+	@+MAKE='$(MAKE)' tests/set $(@:test-%=%)
 
 SUITE := $(if $(filter plain,$(VARIANT)),,-$(VARIANT))
 
@@ -511,7 +511,8 @@ define HELP
   make                 build/quorate
   make demo            install missing packages, build quorate, and rehearse the recovery of a swarm without a leader
   make demo-live       the same as root with three real engines, on which you practise quorate repair
-  make test            install missing packages and run the short test set: at most 15 minutes on two processors
+  make test            install missing packages and run the short test set: about 8 minutes on two processors
+  make test-medium     the further tests of CI: sanitizers, old releases, more real servers, lint of all files
   make test-long       run all other tests
 
   make test-unit       unit tests; T=yaml selects by name; SAN=address,undefined or CC=clang selects another build
