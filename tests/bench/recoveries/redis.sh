@@ -2,7 +2,7 @@
 # The machine of the primary is off, and two replicas remain. They have noticed the loss before the measurement begins.
 
 silent_node=1 writable=1
-export REDISCLI_AUTH=bench
+export REDISCLI_AUTH=s3cret
 
 # ask NUMBER COMMAND...: as a client. `send` is the same command over ssh.
 ask() { timeout 0.5 redis-cli -e -h "$net.$1" "${@:2}"; }
@@ -57,7 +57,7 @@ with_manual() {
 
 with_quorate() {
     ! "$is_hasty" || echo '    confirm: 1ms' >>site.yaml
-    quorate repair --attest node1 --yes || [ $? = 1 ] # node1 stays a fault
+    quorate repair --attest node1 --approve redis/failover --yes || [ $? = 1 ] # node1 stays a fault
 }
 
 is_whole() { { has_link 2 up || has_link 3 up; } && [ "$(ask 2 get before)$(ask 3 get before)" = lossloss ]; }
