@@ -41,6 +41,10 @@ steps:
   - id: stream
     title: Wait until ${{ inputs.node }} streams
     if: inputs.wait
+    unless: >-
+      contains(cluster.following, inputs.node) and
+      postgresql.facts(cluster, inputs.node).source == site.nodes[inputs.primary].address
+    message: it streams already
     on: ${{ inputs.node }}
     become: postgres
     cwd: /

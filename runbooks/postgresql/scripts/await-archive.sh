@@ -3,17 +3,21 @@
 set -e
 . ./lib/server.sh # include
 
-[ "$(ask 'show archive_mode')" != off ] || exit 0
-[ "$(ask "select current_setting('archive_command') || coalesce(current_setting('archive_library', true), '')")" ] ||
-  fail "archive_mode is on, but archive_command is empty. WAL stays on this disk until it is full"
+has_command=$(ask "select current_setting('archive_command') || coalesce(current_setting('archive_library', true), '') <> ''
+  where current_setting('archive_mode') <> 'off'")
+[ "$has_command" ] || exit 0
+[ "$has_command" = t ] || fail "archive_mode is on, but archive_command is empty. WAL stays on this disk until it is full"
 count_tries() { ask "select archived_count || ' ' || failed_count from pg_stat_archiver"; }
-before=$(count_tries) begin=$(date +%s)
+read_clock
+before=$(count_tries) begin=$now
 name=$(ask 'select pg_walfile_name(pg_switch_wal() - 1)')
 
 while [ -e "$PGDATA/pg_wal/archive_status/$name.ready" ]; do
   sleep 0.1
-  now=$(count_tries) seconds=$(($(date +%s) - begin))
-  successes=$((${now% *} - ${before% *})) failures=$((${now#* } - ${before#* }))
+  [ -e "$PGDATA/pg_wal/archive_status/$name.ready" ] || break
+  read_clock
+  after=$(count_tries) seconds=$((now - begin))
+  successes=$((${after% *} - ${before% *})) failures=$((${after#* } - ${before#* }))
   # The archiver pauses for a minute after three failures of a file. diagnose reports this after 3 s.
   if [ "$failures" -ge 3 ] && [ "$seconds" -ge 5 ]; then
     fail_with_log "archive_command fails, so WAL stays on this disk until it is full"

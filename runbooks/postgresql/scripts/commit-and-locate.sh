@@ -1,8 +1,4 @@
 #!/bin/sh
 # Checks that this primary can commit a write, and prints the position of its WAL afterwards.
-set -e
-. ./lib/session.sh # include
-(
+set -- -c "select 'The WAL ends at ' || pg_catalog.pg_current_wal_flush_lsn()"
 . ./commit.sh # include
-)
-query -c "select 'The WAL ends at ' || pg_current_wal_flush_lsn()"

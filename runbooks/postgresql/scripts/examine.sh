@@ -11,7 +11,9 @@ add_answer() { name=$1; shift; if "$@"; then add "\"$name\": true"; else add "\"
 
 # A former primary on the primary's timeline has been promoted at the same position, and has other WAL under this name.
 is_ancestor() { [ "$SHARED" != 0 ] && { [ -e standby.signal ] || [ "$TIMELINE" != "$CURRENT" ]; }; }
-has_same_system() { [ "$(read_control 'Database system identifier')" = "$SYSTEM" ]; }
+# The script reads pg_control only before it replays the WAL.
+read_old_control() { find_control_line "$control" "$1"; }
+has_same_system() { [ "$(read_old_control 'Database system identifier')" = "$SYSTEM" ]; }
 
 # After a switchover, the last record is the checkpoint of the clean stop, and the primary's timeline begins right after it.
 is_handed_over() {
@@ -20,7 +22,7 @@ is_handed_over() {
 
 # Prints the end of a cleanly stopped primary's WAL if it needs no replay, which would empty the unlogged tables.
 find_clean_end() {
-  [ "$state" = 'shut down' ] && checkpoint=$(bytes "$(read_control 'Latest checkpoint location')") || return 0
+  [ "$state" = 'shut down' ] && checkpoint=$(bytes "$(read_old_control 'Latest checkpoint location')") || return 0
   if is_handed_over; then
     echo "$SHARED"
   elif [ "$checkpoint" -ge "$SHARED" ] && range=$(find_range pg_wal) && [ "$range" ]; then
@@ -45,14 +47,17 @@ cut_incomplete_record() {
 
 # Prints the end of the WAL, or fails with the reason why the WAL cannot be used.
 read_wal() {
-  state=$(read_control 'Database cluster state')
+  state=$(read_old_control 'Database cluster state')
   # Only after a clean shutdown is the end of the WAL known without pg_waldump.
   [ "$TIMELINE" = "$CURRENT" ] || [ "$state" = 'shut down' ] || why=$(check_wal_reader) ||
     fail "quorate cannot read the WAL of this member: $why."
   mark_as_replica
   end=$(find_clean_end)
-  [ "$end" ] || end=$(replay_own_wal)
-  [ "$TIMELINE" = "$CURRENT" ] || cut_incomplete_record
+  # The checkpoint of a handover is the last record, and it is complete.
+  if [ "$end" != "$SHARED" ]; then
+    [ "$end" ] || end=$(replay_own_wal)
+    [ "$TIMELINE" = "$CURRENT" ] || cut_incomplete_record
+  fi
   [ "$end" -gt "$SHARED" ] || : >standby.signal
   echo "$end"
 }
@@ -83,25 +88,26 @@ add_rewind_facts() {
 }
 
 accept_login
-PGDATA=$(realpath -m "$PGDATA")
+PGDATA=$(resolve_path "$PGDATA")
 stop_replay
 if [ -d "$(saved_folder "$PGDATA")" ]; then add_text unfinished pg_rewind; finish 0; fi
 if has_half_copy "$PGDATA"; then add_text unfinished copy; finish 0; fi
 cd "$PGDATA"
+control=$(print_control_file)
 add_answer is_synced is_synced
 add_answer has_data test -e global/pg_control
 add_answer has_same_system has_same_system
 add_answer is_ancestor is_ancestor
 [ "$READS_WAL" = true ] && ! is_synced && has_same_system && is_ancestor || finish 0
 
-size=$(read_control 'Bytes per WAL segment') timeline=$(printf %08X "$TIMELINE")
+size=$(read_old_control 'Bytes per WAL segment') timeline=$(printf %08X "$TIMELINE")
 # In a condition, the shell would ignore set -e inside the function.
 set +e
 said=$(set -e; read_wal 2>&1)
 status=$?
 set -e
 if [ "$status" != 0 ]; then add_text wal_error "$said"; finish 0; fi
-end=$(printf '%s\n' "$said" | tail -n 1)
+end=${said##*"$line_end"}
 add "\"wal_end\": $end"
 add_answer has_restore_command test -n "$(read_setting restore_command)"
 [ "$end" -le "$SHARED" ] || add_rewind_facts

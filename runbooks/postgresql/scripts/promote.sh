@@ -6,7 +6,8 @@
 set -e
 . ./lib/mark.sh # include
 
-"$BIN/psql" -XAtqw -d postgres -v slots="$(cat)" <<'SQL'
+read -r slots || true
+"$BIN/psql" -XAtqw -d postgres -v slots="$slots" <<'SQL'
 select count(pg_create_physical_replication_slot(name, true)) from (
   select unnest(string_to_array(:'slots', ' ')) except select ''
   except select slot_name from pg_replication_slots) as missing (name) \gset

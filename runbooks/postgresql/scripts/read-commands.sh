@@ -6,8 +6,7 @@ set -e
 . ./lib/session.sh # include
 export PGDATABASE=postgres LC_ALL=C
 
-lost=$(cat)
-server_path=$(tr '\0' '\n' <"/proc/$(head -n 1 "$PGDATA/postmaster.pid")/environ" | sed -n 's/^PATH=//p')
+read -r lost || true
 
 # report KIND NAME ADDRESSES STATE [ERROR]: one thing that the command in `setting` uses.
 report() {
@@ -129,15 +128,19 @@ inspect_command() {
 
 archive=$(query -c "select current_setting('archive_command') where current_setting('archive_mode') <> 'off'")
 restore=$(query -c 'show restore_command')
+if [ "$archive$restore" ]; then
+  read -r postmaster <"$PGDATA/postmaster.pid"
+  server_path=$(tr '\0' '\n' <"/proc/$postmaster/environ" | sed -n 's/^PATH=//p')
+fi
 uses=$(
   setting=archive_command; [ -z "$archive" ] || inspect_command "$archive" &
   setting=restore_command; [ -z "$restore" ] || inspect_command "$restore"
   wait $!
 )
 
-query -v uses="$uses" -v addresses="$(hostname -I 2>/dev/null | xargs)" <<'SQL'
+query -v uses="$uses" -v addresses="$(hostname -I 2>/dev/null || true)" <<'SQL'
 select json_strip_nulls(json_build_object(
-  'addresses', string_to_array(:'addresses', ' '),
+  'addresses', string_to_array(btrim(:'addresses'), ' '),
   'has_library', current_setting('archive_mode') <> 'off' and coalesce(current_setting('archive_library', true), '') <> '',
   'uses', array(select json_build_object('setting', field[1], 'kind', field[2], 'name', field[3],
       'addresses', string_to_array(field[4], ' '), 'state', field[5], 'error', nullif(btrim(field[6]), ''))

@@ -11,7 +11,8 @@ export PGDATABASE=postgres
 if [ -e "$PGDATA/standby.signal" ]; then echo 0; exit; fi
 
 # An inactive physical slot usually belongs to a member that is down, and diagnose reports it.
-query -v members="$(cat)" <<'SQL'
+read -r members || true
+query -v members="$members" <<'SQL'
 select format('the %s slot %s', slot_type, slot_name) from pg_replication_slots
   where not temporary and (slot_type = 'logical' or active) and slot_name <> all (string_to_array(:'members', ' '))
   order by 1
@@ -19,7 +20,7 @@ SQL
 
 # A replica has each unlogged table without its rows. Only such a table has a file NUMBER_init, so most databases need no login.
 files=$(find -L "$PGDATA/base" "$PGDATA/pg_tblspc" -ignore_readdir_race -name lost+found -prune -o -name '*_init' -printf '%h\n')
-for oid in $(printf '%s\n' "$files" | sed 's,.*/,,' | sort -u); do
+for oid in $([ -z "$files" ] || printf '%s\n' "$files" | sed 's,.*/,,' | sort -u); do
   name=$(query -c "select datname from pg_database where oid::text = '$oid'")
   [ "$name" ] || continue
   (export PGDATABASE="$name"; query -c "
@@ -30,7 +31,9 @@ done
 
 # A stop waits for the WAL that exists now, so the receivers and the archiver get 15 s for it.
 # Only a replica reports at once what it has written. For other receivers, the sent WAL counts.
-position=$(query -c 'select pg_current_wal_flush_lsn()')
+waiting="from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off'"
+ends=$(query -c "select pg_current_wal_flush_lsn(), max(name) $waiting")
+position=${ends%|*} newest=${ends#*|}
 list_slow_receivers() {
   query -v position="$position" <<'SQL'
 select json_build_object('name', coalesce(slot_name, application_name), 'is_subscriber', slot_type = 'logical',
@@ -40,12 +43,11 @@ select json_build_object('name', coalesce(slot_name, application_name), 'is_subs
     and (sent_lsn < :'position' or write_lsn < :'position' and replay_lsn is not null and slot_type is distinct from 'logical')
 SQL
 }
-waiting="from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off'"
-newest=$(query -c "select max(name) $waiting")
 is_waiting() { [ "$newest" ] && [ -e "$PGDATA/pg_wal/archive_status/$newest" ]; }
-deadline=$(($(date +%s) + 15))
+read_clock
+deadline=$((now + 15))
 receivers=$(list_slow_receivers)
-while { [ "$receivers" ] || is_waiting; } && [ "$(date +%s)" -lt "$deadline" ]; do
+while { [ "$receivers" ] || is_waiting; } && read_clock && [ "$now" -lt "$deadline" ]; do
   sleep 0.2
   [ -z "$receivers" ] || receivers=$(list_slow_receivers)
 done

@@ -7,11 +7,11 @@
 # is 0 if the primary knows another timeline under this number.
 set -e
 . ./lib/mark.sh # include
+. ./lib/records.sh # include
 . ./lib/session.sh # include
 
 mark_rejoin "$MARK" "$WAS_PRIMARY" || warn_of_mark
-file=$PGDATA/pg_wal/$(printf %08X "$TIMELINE").history
-[ "$(cat "$file" 2>/dev/null | md5sum | cut -c 1-32)" = "$PAST" ] || TIMELINE=0
+[ "$(digest_history "$(printf %08X "$TIMELINE")")" = "$PAST" ] || TIMELINE=0
 PGDATABASE=postgres "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -v slot="$SLOT" -v timeline="$TIMELINE" <<'SQL'
 select count(pg_drop_replication_slot(slot_name)) from pg_replication_slots
   where slot_name = :'slot' and wal_status = 'lost' \gset

@@ -18,14 +18,17 @@ print_boolean() { if "$@" >/dev/null 2>&1; then echo true; else echo false; fi; 
 
 read -r STANDBY OWNER SITE_LOGIN
 read -r borrowed
-members=$(cat)
+members='' addresses=''
+while read -r name address port || [ "$name" ]; do
+  members="$members$name $address $port$line_end" addresses="$addresses${addresses:+ }$address"
+done
 
 # ---- logins
 
 # A member that was always the primary will get the login of a replica. Its password is not known here.
 if [ "$SITE_LOGIN$(query -c 'show primary_conninfo')" ]; then
   is_borrowed=false both=$(read_login)
-  login=$(printf '%s\n' "$both" | sed -n 1p) password=$(printf '%s\n' "$both" | sed -n 2p)
+  login=${both%%"$line_end"*} password=${both#"$login"} password=${password#"$line_end"}
 else
   is_borrowed=true password='' login=$borrowed
 fi
@@ -63,8 +66,9 @@ logins=$(printf '%s\n' "$members" | {
 
 # ---- the host
 
-postmaster=$(head -n 1 "$PGDATA/postmaster.pid")
-folders=$(printf '%s\n' "$CONFIG" "$BIN"; list_folders "$PGDATA" | cut -d ' ' -f 2-)
+read -r postmaster <"$PGDATA/postmaster.pid"
+folders=$(printf '%s\n' "$CONFIG" "$BIN"
+  list_folders "$PGDATA" | while read -r _ folder; do printf '%s\n' "$folder"; done)
 # pg_basebackup fails at a file that it cannot read. The runbooks replace postgresql.auto.conf.
 unusable=$(find "$PGDATA/" -ignore_readdir_race \( -name base -o -name pg_wal \) -prune -o ! -type l ! -readable -print -quit \
   2>/dev/null) || true
@@ -77,7 +81,7 @@ wal_reader=$(check_wal_reader) || wal_reader=${wal_reader:-pg_waldump fails}
 query -v logins="$logins" -v role="$(name_role)" -v is_borrowed="$is_borrowed" \
   -v has_password="$(print_boolean test "$password")" -v lack="$lack" -v folders="$folders" -v unusable="$unusable" \
   -v missing="$missing" -v wal_reader="$wal_reader" -v libc="$(getconf GNU_LIBC_VERSION 2>/dev/null || true)" \
-  -v addresses="$(printf '%s\n' "$members" | cut -d ' ' -f 2 | xargs)" \
+  -v addresses="$addresses" \
   -v runs_in_unit="$(print_boolean runs_in_service "$postmaster")" \
   -v is_enabled="$(print_boolean does_service_start_at_boot)" -v loses_memory="$(print_boolean is_memory_removed_at_logout)" \
   -v has_signal="$(print_boolean test -e "$PGDATA/standby.signal")" <<'SQL'

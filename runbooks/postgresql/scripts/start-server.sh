@@ -6,7 +6,9 @@ set -e
 
 [ ! -d "$(saved_folder "$PGDATA")" ] || fail "A pg_rewind did not finish. Run postgresql/rejoin."
 ! has_half_copy "$PGDATA" || fail "A copy did not finish. Run postgresql/rejoin."
-list_folders "$PGDATA" | while read -r _ folder; do rmdir "$folder.quorate" "$folder/quorate" 2>/dev/null || true; done
+list_folders "$PGDATA" | while read -r _ folder; do
+  for side in "$folder.quorate" "$folder/quorate"; do [ ! -d "$side" ] || rmdir "$side" 2>/dev/null || true; done
+done
 # A stop that has failed or timed out continues, and PostgreSQL cannot cancel it.
 ! is_server_stopping || stop_server
 [ ! -e "$(kept_note "$PGDATA")" ] || as_postgres rm "$(kept_note "$PGDATA")"

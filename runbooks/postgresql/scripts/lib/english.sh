@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2016,SC2034
+# shellcheck shell=sh disable=SC2016,SC2034,SC2154
 # Turns the server's messages back into English with the server's own catalogs, so that one set of rules fits each language.
 # The functions read BIN, CONFIG and PGDATA.
 . ./session.sh # include
@@ -107,8 +107,12 @@ english_awk='
 # shorten_login_error ERROR: prints the cause in an error of psql, in English and in one line.
 # A server refuses a login before it reads the options of the client, so it uses its own language.
 shorten_login_error() {
-  { print_catalogs; printf '%s\n' "$1" | sed 's/^psql: error: //; s/.* failed: //; q'; } |
-    LC_ALL=C awk "$english_awk"'
+  set -- "${1%%"$line_end"*}"
+  set -- "${1#psql: error: }"
+  set -- "${1##* failed: }"
+  # Only a message of the server has a severity.
+  case $1 in *':  '*) ;; *) printf '%s\n' "$1"; return ;; esac
+  { print_catalogs; printf '%s\n' "$1"; } | LC_ALL=C awk "$english_awk"'
     { gsub(/\t/, " ") }
     { if ((at = index($0, ":  ")) && find_level(substr($0, 1, at - 1))) $0 = to_english(substr($0, at + 3)); print }'
 }

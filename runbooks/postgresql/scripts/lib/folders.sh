@@ -50,7 +50,7 @@ create_folder() (
     fi
     above=${above%/*}
   done
-  create_private_folder "$1" && [ -w "$1" ] ||
+  { [ -d "$1" ] || create_private_folder "$1"; } && [ -w "$1" ] ||
     fail "postgres cannot write $1. Run this as root: install -d -o postgres -g postgres -m 700 '$1'"
 )
 
@@ -121,7 +121,9 @@ restore_own_entries() {
 # find_lack: reads lines "KILOBYTES FOLDER", and prints a sentence for each file system without this room.
 # The margin of 5 % and 16 MB is for the WAL of the copy, and for other programs.
 find_lack() {
-  while read -r need folder; do echo "$need $(df -k --output=avail,target "$folder" | tail -n 1)"; done | awk '
+  while read -r need folder; do
+    df -k --output=avail,target "$folder" | { read -r _ && read -r room || room=''; echo "$need $room"; }
+  done | awk '
     { need = $1; room = $2; sub(/^[^ ]+ +[^ ]+ +/, ""); needs[$0] += need; rooms[$0] = room }
     END { for (disk in needs) if ((need = needs[disk] * 1.05 + 16384) > rooms[disk])
       printf "%s has %d MB free, but needs %d MB.\n", disk, rooms[disk] / 1024, need / 1024 + 1 }'

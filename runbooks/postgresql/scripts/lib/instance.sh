@@ -98,8 +98,7 @@ ask_running_server() {
   read_pid_file "$folder" && [ "/proc/$postmaster/cwd" -ef "$folder" ] || return
   choose_session_options "$folder"
   answer=$(query_server "$config") || return
-  data=${answer%%"
-"*}
+  data=${answer%%"$line_end"*}
   [ "$data" -ef "$folder" ]
 }
 

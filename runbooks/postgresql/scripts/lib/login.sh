@@ -15,7 +15,10 @@ accept_login() {
 # ask_primary COMMAND [OPTION…]
 ask_primary() { "$BIN/psql" -XAtw -d "$login $primary replication=true dbname=replication" -c "$@"; }
 
-name_role() { printf '%s\n' " user=postgres $login" | sed -E 's/.* user=([^ ]*).*/\1/'; }
+name_role() (
+  role=" user=postgres $login" role=${role##* user=}
+  printf '%s\n' "${role%% *}"
+)
 
 # print_rule HOST: prints the line for pg_hba.conf. It has the type and the method of this member's own rule for a replica.
 print_rule() {
@@ -48,4 +51,5 @@ explain_login() {
   esac
 }
 
+# Sets `said` to the answer.
 require_login() { said=$(ask_primary IDENTIFY_SYSTEM 2>&1) || { explain_login "$said" >&2; exit 1; }; }

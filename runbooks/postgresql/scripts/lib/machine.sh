@@ -10,6 +10,19 @@ unfence_service() { unfence_unit "$UNIT"; }
 is_service_fenced() { is_fenced "$UNIT"; }
 
 start_service() { start_unit "$UNIT"; }
+
+# After the server has started, pg_ctlcluster needs 2 s for tests whose result Debian's unit ignores (postgresql-common 248).
+can_skip_service_wait() {
+  is_debian_unit "$UNIT" || return
+  case $(unit_facts "$UNIT" ExecStart,ExecStartPost) in
+  *'ExecStartPost={'*) false ;;
+  *path=/usr/bin/pg_ctlcluster\ *ignore_errors=yes*) ;;
+  *) false ;;
+  esac
+}
+begin_service_start() { start_unit "$UNIT" 0 --no-block; }
+is_service_starting() { case $(unit_property "$UNIT" Job) in [1-9]*) ;; *) false ;; esac; }
+
 print_start_command() { unit_command start "$UNIT"; }
 
 # stop_service SECONDS. After this time, the status is 124, and the stop continues.
@@ -18,7 +31,10 @@ is_service_stopping() { [ "$(unit_property "$UNIT" ActiveState)" = deactivating 
 kill_service() { signal_unit "$UNIT" KILL; }
 
 # Without ExecStop, systemd's defaults end the WAL senders before they have sent the last commits (systemd.kill(5)).
-does_service_stop_cleanly() { [ "$(unit_property "$UNIT" ExecStop)" ]; }
+# It also omits ExecStop for a unit that is still starting (systemd.service(5)).
+does_service_stop_cleanly() {
+  case $(unit_facts "$UNIT" ExecStop,ActiveState) in *ActiveState=activating*) false ;; *'ExecStop={'*) ;; *) false ;; esac
+}
 
 # Debian's unit is active even if the server has not started, and a simple unit before the server starts.
 is_service_active() { is_unit_active "$UNIT"; }

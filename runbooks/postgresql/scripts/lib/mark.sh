@@ -5,18 +5,27 @@
 . ./login.sh # include
 
 # read_mark DATA
-read_mark() { sed -n "s/^quorate\.timeline = '\(.*\)'\$/\1/p" "$1/postgresql.auto.conf" 2>/dev/null | tail -n 1; }
+read_mark() {
+  found_mark=''
+  while IFS= read -r mark_line || [ "$mark_line" ]; do
+    case $mark_line in "quorate.timeline = '"*"'") found_mark=${mark_line#*\'} found_mark=${found_mark%\'} ;; esac
+  done 2>/dev/null <"$1/postgresql.auto.conf" || true
+  [ -z "$found_mark" ] || printf '%s\n' "$found_mark"
+}
 
-# edit_mark MARK: reads postgresql.auto.conf, and prints it with this mark. An empty MARK removes the mark.
+# edit_mark MARK [SETTING]: reads postgresql.auto.conf, and prints it with this mark, and without the setting. An empty MARK
+# removes the mark.
 edit_mark() {
-  sed -E '/^\s*quorate\.timeline[[:space:]=]/Id'
+  sed -E "/^\\s*(quorate\\.timeline${2:+|$2})[[:space:]=]/Id"
   [ -z "$1" ] || echo "quorate.timeline = '$1'"
 }
 
-# Prints the mark of the primary, or nothing. On the first timeline, the question would usually put an error into the log.
+# read_primary_mark IDENTITY: prints the mark of the primary with this answer to IDENTIFY_SYSTEM, or nothing. On the first
+# timeline, the question would usually put an error into the log.
 read_primary_mark() {
-  [ "$(ask_primary IDENTIFY_SYSTEM | cut -d '|' -f 2)" = 1 ] ||
-    ask_primary 'SHOW quorate.timeline' 2>/dev/null | grep -oE '^[0-9]+ [0-9]+' || true
+  case $1 in *'|1|'*) return 0 ;; esac
+  found_mark=$(ask_primary 'SHOW quorate.timeline' 2>/dev/null) || return 0
+  case ${found_mark% contested} in *[!0-9\ ]* | *\ *\ *) ;; [0-9]*\ [0-9]*) echo "${found_mark% contested}" ;; esac
 }
 
 # write_mark MARK: gives this running server the mark, and reads it back. A new session reads the files as the server has them.
@@ -35,7 +44,13 @@ read_own_timeline() {
 
 # choose_time MARK…: prints the present time, or a time after all these marks if the clock of this host is behind.
 choose_time() {
-  printf '%s\n' "$@" | awk -v time="$(date +%s)" '$2 >= time { time = $2 + 1 } END { printf "%.0f\n", time }'
+  chosen_time=$(date +%s)
+  for earlier_mark; do
+    earlier_mark=${earlier_mark% contested}
+    case ${earlier_mark#* } in '' | 0* | *[!0-9]*) continue ;; esac
+    [ "${earlier_mark#* }" -lt "$chosen_time" ] || chosen_time=$((${earlier_mark#* } + 1))
+  done
+  echo "$chosen_time"
 }
 
 warn_of_mark() { echo "quorate cannot set quorate.timeline, so a boot guard can take another member for the primary." >&2; }

@@ -21,6 +21,13 @@ newest_timeline() (
   echo "${name%????????????????}"
 )
 
+# digest_history TIMELINE: prints a digest of its history file in PGDATA. A missing file counts as an empty one.
+digest_history() (
+  file=$PGDATA/pg_wal/$1.history
+  [ -r "$file" ] || file=/dev/null
+  digest=$(md5sum <"$file") && echo "${digest%% *}"
+)
+
 # The first page of a file has its position at byte 8, and the system ID at byte 24 (XLogLongPageHeaderData, 15 and 17).
 read_header() { od -An -t u8 -j "$2" -N 8 "$1" 2>/dev/null | tr -d ' '; }
 

@@ -15,7 +15,7 @@ is_synced() { [ -e backup_label ] && [ -e standby.signal ]; }
 # member was a primary. Old slots would keep WAL for ever.
 mark_as_replica() {
   [ ! -e standby.signal ] || return 0
-  rm -rf pg_replslot/*
+  for slot_folder in pg_replslot/*; do [ ! -e "$slot_folder" ] || rm -rf "$slot_folder"; done
   echo '# quorate: a former primary' >standby.signal
   sync standby.signal .
 }

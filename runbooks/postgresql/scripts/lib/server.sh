@@ -17,21 +17,31 @@ require_fence() { is_service_fenced || fail "This member has no fence. Use postg
 unfence_data() { ! has_data_fence "$1" || { as_postgres rm "$1/recovery.conf" && sync "$1"; }; }
 
 # After a crash, another process can have the ID in postmaster.pid. Only the server works in the data folder.
+# In a container, root can lack the right to see this folder.
 is_server_running() {
-  [ -e "$PGDATA/postmaster.pid" ] && pid=$(head -n 1 "$PGDATA/postmaster.pid" 2>/dev/null) &&
-    as_postgres test "/proc/$pid/cwd" -ef "$PGDATA"
+  { read -r pid <"$PGDATA/postmaster.pid"; } 2>/dev/null && [ "$pid" ] && [ -d "/proc/$pid" ] || return
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have `test -ef`
+  [ "/proc/$pid/cwd" -ef "$PGDATA" ] || { is_root && as_postgres test "/proc/$pid/cwd" -ef "$PGDATA"; }
 }
 
 # has_server_status WORD. Line 8 of postmaster.pid has starting, ready, standby or stopping (pidfile.h).
-has_server_status() { as_postgres sed -n 8p "$PGDATA/postmaster.pid" 2>/dev/null | grep -q "^$1"; }
+has_server_status() {
+  { for _ in 1 2 3 4 5 6 7 8; do read -r server_status || return; done <"$PGDATA/postmaster.pid"; } 2>/dev/null &&
+    [ "$server_status" = "$1" ]
+}
 
 is_server_stopping() { is_service_stopping || { is_server_running && has_server_status stopping; }; }
 
 # ask SQL: asks the running server.
-ask() {
-  as_postgres env PGOPTIONS="$local_options -c default_transaction_read_only=off" \
-    "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -d postgres -c "$1"
-}
+ask() { run_psql -c "$1"; }
+
+# ask_after CONDITION SQL: like ask, but it first waits for the condition, for at most a second.
+ask_after() { { print_wait "$1"; printf '%s\n' "$2"; } | run_psql; }
+
+run_psql() (
+  export PGOPTIONS="$local_options -c default_transaction_read_only=off"
+  as_postgres "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -d postgres "$@"
+)
 
 fail_with_log() {
   log_state=stopped
@@ -44,13 +54,27 @@ fail_with_log() {
   fail "$1"
 }
 
+is_server_up() { is_server_running && { has_server_status ready || has_server_status standby; }; }
+
+# Returns as soon as the server is up, or the start of its service has ended.
+await_server_or_service() {
+  tries=0
+  until is_server_up; do
+    if [ $((tries += 1)) -le 15 ]; then sleep 0.1; else is_service_starting || return 0; sleep 0.3; fi
+  done
+}
+
 start_server() {
-  if start_service; then
-    for _ in $(seq 120); do
-      is_service_active || break
-      ! is_server_running || return 0
-      sleep 0.5
-    done
+  if can_skip_service_wait; then
+    begin_service_start && await_server_or_service || fail_with_log "PostgreSQL does not start. Its unit is $UNIT."
+    ! is_server_up || return 0
+  else
+    start_service || fail_with_log "PostgreSQL does not start. Its unit is $UNIT."
   fi
+  tries=0
+  while [ $((tries += 1)) -le 120 ] && is_service_active; do
+    ! is_server_running || return 0
+    sleep 0.5
+  done
   fail_with_log "PostgreSQL does not start. Its unit is $UNIT."
 }

@@ -27,6 +27,19 @@ query() {
     "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 "$@"
 }
 
+# print_wait CONDITION: prints commands for psql that wait until the condition is true, for at most a second. Each statement
+# has its own snapshot, so the wait blocks no replay.
+print_wait() {
+  printf '%s\n' '\o /dev/null' "select \$\$select pg_sleep(0.02) where not ($1)\$\$ from generate_series(1, 50) \\gexec" '\o'
+}
+
+# shellcheck disable=SC2034 # for the scripts
+line_end='
+'
+
+# read_clock: sets `now` to the seconds since the boot.
+read_clock() { read -r now _ </proc/uptime; now=${now%.*}; }
+
 user_id=''
 is_root() {
   [ "$user_id" ] || while read -r status_key _ user_id _ && [ "$status_key" != Uid: ]; do :; done </proc/self/status

@@ -1,20 +1,26 @@
-# shellcheck shell=sh disable=SC2034
+# shellcheck shell=sh disable=SC2034,SC2154
 # Reads settings from the files. `postgres -C` prints only one setting, and needs 30 ms to load its libraries. It must have
 # accepted the files before, because these functions find no error.
 # The format: https://www.postgresql.org/docs/15/config-setting.html#CONFIG-SETTING-CONFIGURATION-FILE
+. ./session.sh # include
 
 are_settings_loaded=false
 
 # load_settings CONFIG DATA: reads the files as a start of the server would.
 load_settings() {
   loaded_settings='' are_settings_loaded=true
-  load_settings_file "$1/postgresql.conf"
+  # The shell reads byte by byte, and this file has 30 kB of comments.
+  settings_text=$(grep -a '^[[:space:]]*[^#[:space:]]' "$1/postgresql.conf") || are_settings_loaded=false
+  load_settings_lines "$1" <<END
+$settings_text
+END
   load_settings_file "$2/postgresql.auto.conf"
 }
 
-# Collects the lines "NAME VALUE", with the last one first. The value has the quotes of the file.
-load_settings_file() {
-  [ -e "$1" ] || return 0
+load_settings_file() { [ ! -e "$1" ] || load_settings_lines "${1%/*}" <"$1" || are_settings_loaded=false; }
+
+# load_settings_lines FOLDER: collects the lines "NAME VALUE", with the last one first. The value has the quotes of the file.
+load_settings_lines() {
   while read -r settings_line || [ "$settings_line" ]; do
     case $settings_line in '' | '#'*) continue ;; esac
     settings_name=${settings_line%%[[:space:]=\']*}
@@ -23,13 +29,12 @@ load_settings_file() {
     case $settings_name in
     '') ;;
     *.*) ;; # a setting of an extension
-    include | include_if_exists | include_dir) load_included_settings "$settings_name" "${1%/*}" ;;
+    include | include_if_exists | include_dir) load_included_settings "$settings_name" "$1" ;;
     DateStyle | IntervalStyle | TimeZone) ;;
     *[[:upper:]]*) are_settings_loaded=false ;; # the server ignores the case
-    *) loaded_settings="
-$settings_name $settings_value$loaded_settings" ;;
+    *) loaded_settings="$line_end$settings_name $settings_value$loaded_settings" ;;
     esac
-  done <"$1" || are_settings_loaded=false
+  done
 }
 
 # load_included_settings DIRECTIVE FOLDER
@@ -57,11 +62,10 @@ unquote_setting() {
 # find_setting NAME [DEFAULT]: sets settings_value. Fails if only the server knows the value.
 find_setting() {
   $are_settings_loaded || return
-  while read -r settings_name settings_value; do
-    [ "$settings_name" != "$1" ] || { unquote_setting; return; }
-  done <<END
-$loaded_settings
-END
-  settings_value=${2-}
-  [ $# = 2 ]
+  case $loaded_settings in
+  *"$line_end$1 "*)
+    settings_value=${loaded_settings#*"$line_end$1 "} settings_value=${settings_value%%"$line_end"*}
+    unquote_setting ;;
+  *) settings_value=${2-}; [ $# = 2 ] ;;
+  esac
 }

@@ -44,7 +44,8 @@ await_stop() {
 # shellcheck disable=SC2046,SC2086 # lists of process IDs
 stop_server() {
   has_cut_replicas=false subscribers='' state=''
-  ! is_server_running || subscribers=$(as_postgres timeout 5 "$BIN/psql" -XAtqw -d postgres \
+  set -- "$PGDATA"/pg_replslot/*
+  [ ! -e "$1" ] || ! is_server_running || subscribers=$(as_postgres timeout 5 "$BIN/psql" -XAtqw -d postgres \
     -c "select active_pid from pg_replication_slots where slot_type = 'logical' and active" 2>/dev/null) || true
   ! await_stop 30 || return 0
 
