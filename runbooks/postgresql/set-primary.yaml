@@ -40,11 +40,9 @@ steps:
 
   - id: stream
     title: Wait until ${{ inputs.node }} streams
-    if: inputs.wait
-    unless: >-
-      contains(cluster.following, inputs.node) and
-      postgresql.facts(cluster, inputs.node).source == site.nodes[inputs.primary].address
-    message: it streams already
+    if: >-
+      inputs.wait and not (contains(cluster.following, inputs.node) and
+      postgresql.facts(cluster, inputs.node).source == site.nodes[inputs.primary].address)
     on: ${{ inputs.node }}
     become: postgres
     cwd: /

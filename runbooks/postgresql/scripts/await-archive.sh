@@ -1,5 +1,6 @@
 #!/bin/sh
 # Checks that this primary archives a new WAL file, if it has an archive. An archiver with a backlog must make progress.
+# shellcheck disable=SC2154 # read_clock sets `now`
 set -e
 . ./lib/server.sh # include
 

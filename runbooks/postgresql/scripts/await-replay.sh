@@ -1,6 +1,7 @@
 #!/bin/sh
 # Checks that this replica replays the WAL up to the LSN at the end of the input. Without one, it
 # must replay the WAL that it has received. A replica with a backlog must make progress.
+# shellcheck disable=SC2154 # read_clock sets `now`
 set -e
 . ./lib/server.sh # include
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Waits until this replica streams. Ends early if the server stops, or if its replay stands still for a minute.
+# shellcheck disable=SC2154 # read_clock sets `now`
 set -e
 . ./lib/server.sh # include
 

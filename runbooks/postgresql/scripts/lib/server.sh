@@ -39,6 +39,7 @@ ask() { run_psql -c "$1"; }
 ask_after() { { print_wait "$1"; printf '%s\n' "$2"; } | run_psql; }
 
 run_psql() (
+  # shellcheck disable=SC2090 # the server reads the backslash
   export PGOPTIONS="$local_options -c default_transaction_read_only=off"
   as_postgres "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -d postgres "$@"
 )
