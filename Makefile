@@ -396,7 +396,7 @@ bench-restore: $(BIN)
 	@tests/bench/restore $(BIN)
 
 bench-switchover: $(BIN)
-	@.ci/install --no-services 'To compare with repmgr' postgresql repmgr
+	@.ci/install --no-services 'To compare with repmgr' postgresql repmgr linux-perf
 	@tests/bench/switchover $(BIN)
 
 bench-recovery: $(BIN) deps-lab
