@@ -4,7 +4,7 @@
 . ./lib/member.sh # include
 . ./lib/hashes.sh # include
 
-peers=$(cat)
+peers=$(cat) db_bytes=$(stat -c %s "$db")
 # shellcheck disable=SC2086
 compare_hashes $peers
 # shellcheck disable=SC2086

@@ -5,7 +5,6 @@
 . ./lib/severe.sh # include
 
 read -r SHOWS_PEERS || true
-pid=$(machine pid)
 since=${pid:+$(($(date +%s) - 600))}
 # The gateway of etcd calls its own client port with the server's certificate, again and again if this is not allowed for
 # clients (etcd-io/etcd#16590).

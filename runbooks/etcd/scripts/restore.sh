@@ -63,7 +63,8 @@ if [ ! -e "$restored.done" ]; then
 fi
 if [ -e "$restored/member" ]; then
   machine stop 0
-  set_aside
+  # Between the two renames, the member has no data, and must form no cluster. A drop-in costs two reloads of systemd.
+  if machine is_joiner; then move_aside; else set_aside; fi
   mv -T "$restored/member" "$data/member"
   rmdir "$restored"
 fi

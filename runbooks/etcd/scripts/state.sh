@@ -17,7 +17,7 @@ refuse_distributions
 # quote_lines TEXT: a list in JSON.
 quote_lines() {
   [ -n "$1" ] || { echo '[]'; return; }
-  printf '[%s]' "$(printf '%s\n' "$1" | tr '\1-\11\13-\37' ' ' | sed 's/[\\"]/\\&/g; s/.*/"&"/' | paste -sd ,)"
+  printf '[%s]' "$(printf '%s\n' "$1" | sed 's/[[:cntrl:]]/ /g; s/[\\"]/\\&/g; s/.*/"&"/; $!s/$/,/')"
 }
 
 # Like refuse, but a unit that quorate does not understand is the more likely cause.
@@ -39,7 +39,6 @@ find_value "$boot_options" force-new-cluster false
 command -v curl >/dev/null || refuse "curl is missing" "Install it. On Debian: apt install curl"
 [ "$MEMBERS" = 1 ] || [ "$peer" != http://localhost:2380 ] || {
   refuse_pods
-  pid=$(machine pid)
   [ -n "$named_by_site" ] || refuse_container
   [ "$layout" != systemd ] || refuse_other_servers "$unit"
   give_up "${unit:-etcd} has no initial-advertise-peer-urls" \
@@ -53,16 +52,26 @@ metric() { find_value "$page" "etcd_$1"; }
 is_metric() { metric "$1"; [ "$value" = "$2" ]; }
 peer_answers() { get_as_peer "$peer/version" >/dev/null 2>&1; }
 
+# Reads both numbers from the file of the database, once. Sets `position`.
+read_position() { [ -n "${position+set}" ] || position=$([ ! -s "$db" ] || read_database "$db") || position=; }
+take_stored_revision() { read_position; revision=${position% *}; revision=${revision:-null}; }
+
+# cut_at TEXT: removes the start of `rest`, up to the end of this text, and sets `skipped` to the part before the text.
+cut_at() { case $rest in *"$1"*) skipped=${rest%%"$1"*} rest=${rest#*"$1"} ;; *) return 1 ;; esac; }
+
 read_members() {
   # A firewall can block the peer port also on its own machine. The gateway can need a login.
-  list=$(get_as_peer "$peer/members" 2>&1) ||
-    { is_troubled=true error=${list%%"$newline"*} && list=$(get_as_client /v3/cluster/member/list -d '{}'); } ||
+  [ -n "$list" ] || { is_troubled=true && list=$(get_as_client /v3/cluster/member/list -d '{}'); } ||
     give_up_request "etcd runs, but does not answer at $peer: $error" \
       "Check the firewall, and the names in the peer certificates."
-  [ "$(echo "$list" | grep -o '"clientURLs"' | wc -l)" -le "$MEMBERS" ] ||
+  rest=$list count=0
+  while cut_at '"clientURLs"'; do count=$((count + 1)); done
+  [ "$count" -le "$MEMBERS" ] ||
     refuse "etcd has more members than the $MEMBERS in the site file" "Add each one to the site: etcdctl member list"
   # The peer port sends the IDs as numbers, which JSON would round. The gateway sends them like this.
-  add_raw member_list "$(printf '%s\n' "$list" | sed -E 's/"id":([0-9]+)/"ID":"\1"/g')"
+  rest=$list quoted=
+  while cut_at '"id":'; do id=${rest%%[!0-9]*}; quoted="$quoted$skipped\"ID\":\"$id\"" rest=${rest#"$id"}; done
+  add_raw member_list "$quoted$rest"
   add_text old_peer "$(find_old_peer "$list")"
   option initial-cluster-state new
   add_text started_as "$value"
@@ -72,8 +81,8 @@ read_members() {
 # Each restore leaves a .snap file, and so does a cluster with a long log. After --force-new-cluster,
 # the log still has the former members.
 has_past() {
-  ls "$data"/member/snap/*.snap >/dev/null 2>&1 ||
-    [ "$(grep -ahoz '{"id":[0-9]*,"peerURLs"' "$wal"/*.wal | sort -zu | tr -cd '{')" != '{' ]
+  set -- "$data"/member/snap/*.snap
+  [ -e "$1" ] || [ "$(grep -ahoz '{"id":[0-9]*,"peerURLs"' "$wal"/*.wal | sort -zu | tr -cd '{')" != '{' ]
 }
 
 # Whether the member has ever stored a key through the API v2. A snapshot of etcd lacks these keys.
@@ -116,12 +125,15 @@ test_work() {
   [ "$role" = alone ] || add stalled true
 }
 
-# Prints the peer URLs of the voters that are connected to this member.
-list_connected() {
-  echo "$list" | awk -F '"' -v RS='{' '$2 == "id" && !/"isLearner":true/ { gsub(/[:,]/, "", $3); print $3, $6 }' |
-    while read -r id member; do
-      case $page in *"Remote=\"$(printf %x "$id")\"}=1"*) echo "$member" ;; esac
-    done
+# Sets `connected` to the peer URLs of the voters that are connected to this member, and `connections` to their number.
+find_connected() {
+  rest=$list connected='' connections=0
+  while cut_at '{"id":'; do
+    case ${rest%%\}*} in *'"isLearner":true'*) continue ;; esac
+    case $page in *"Remote=\"$(printf %x "${rest%%,*}")\"}=1"*) ;; *) continue ;; esac
+    cut_at '"peerURLs":["' || break
+    connected="$connected ${rest%%\"*}" connections=$((connections + 1))
+  done
 }
 
 # A hash reads the whole database, and a run reads the state often. So above 64 MiB, a good result
@@ -135,9 +147,29 @@ compare_members() {
   [ "$verdict" != equal ] || [ "$db_mib" -le 64 ] || echo "$connected" 2>/dev/null >"$mark" || true
 }
 
+# Prints NAME=VALUE for the metrics that count, and for the other lines of read_pages.
 select_metrics() {
   awk '/^etcd_(server_(has_leader|is_|version|quota|proposals_(pending|failed))|mvcc_db_total_size_in_bytes)/ ||
-    /^etcd_(debugging_((auth|mvcc_current)_revision|mvcc_keys)|network_active_peers)/ { printf "%s=%.0f\n", $1, $2 }'
+    /^etcd_(debugging_((auth|mvcc_current)_revision|mvcc_keys)|network_active_peers)/ { printf "%s=%.0f\n", $1, $2 }
+    /^\[/ { print "list=" $0 }
+    /^(code [0-9]+|peer port)$/ { print $1 "=" $2 }
+    match($0, /curl: /) && !errors++ { print "error=" substr($0, RSTART) }'
+}
+
+# Sets `page` to the metrics, `code` to curl's status for them, `list` to the member list or to nothing, and `error`.
+read_pages() {
+  page=$({ metrics_and_members 2>&1 || printf '\ncode %s\n' $?; } | select_metrics)
+  find_value "$page" error; error=$value
+  find_value "$page" code 0; code=$value
+  find_value "$page" list; list=$value
+  [ "$code" = 0 ] || list=
+  find_value "$page" peer
+  [ -z "$value" ] || code=0
+  # curl 8 refuses its whole command with this status if the file of an authority is missing.
+  [ "$code" = 2 ] || return 0
+  code=0
+  page=$(metrics 2>&1) || { code=$? error=${page%%"$newline"*}; }
+  page=$(printf '%s\n' "$page" | select_metrics)
 }
 
 read_role() {
@@ -149,7 +181,6 @@ read_role() {
 
 read_running() {
   [ -d "$wal" ] || give_up "etcd runs, but its data is not in $data" "Set data_dir under 'with' in the site."
-  page=$(echo "$page" | select_metrics)
   case $page in *server_version=*) read_minor "${page#*server_version=}" && server_minor=$value ;; esac
   metric debugging_mvcc_keys_total
   add_raw keys "$value"
@@ -159,15 +190,15 @@ read_running() {
   add_raw used_bytes "$value"
   metric debugging_mvcc_current_revision
   revision=$value
-  [ -n "$revision" ] || revision=$(read_revision "$db") || revision=null
+  [ -n "$revision" ] || take_stored_revision
   read_members
   check_login
   read_role
   [ "$role" = alone ] || ! read_alarms || test_work
   if [ "$role" != alone ]; then
-    connected=$(list_connected)
+    find_connected
     [ "$role" = follower ] || [ -z "$connected" ] || compare_members
-    case $list in '[{"id"'*) add_raw connections "$(echo "$connected" | grep -c .)" ;; esac
+    case $list in '[{"id"'*) add_raw connections "$connections" ;; esac
   fi
   read -r _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ _ start_time _ 2>/dev/null <"/proc/$pid/stat" || start_time=
   add started "\"$pid-$start_time\""
@@ -175,13 +206,14 @@ read_running() {
 
 # A disk that is not mounted looks like a member without data.
 check_mounts() {
+  checked=$newline
+  set -- /etc/systemd/system/*.mount
   for folder in "$data" "$wal" "$(readlink -m "$data")" "$(readlink -m "$wal")"; do
-    while [ -n "$folder" ]; do
-      if mountpoint -q "$folder"; then
-        :
-      elif findmnt --fstab -M "$folder" >/dev/null 2>&1; then
+    while [ -n "$folder" ] && [ "${checked#*"$newline$folder$newline"}" = "$checked" ]; do
+      checked=$checked$folder$newline
+      if findmnt --fstab -M "$folder" >/dev/null 2>&1 && ! mountpoint -q "$folder"; then
         refuse "$folder is in /etc/fstab, but is not mounted" "Mount it: sudo mount $folder"
-      elif has_mount_unit "$folder"; then
+      elif { [ $# != 1 ] || [ -e "$1" ]; } && has_mount_unit "$folder" && ! mountpoint -q "$folder"; then
         refuse "$folder has a mount unit, but is not mounted" "Mount it: $(unit_command start "$folder")"
       elif [ -L "$folder" ] && [ ! -e "$folder" ]; then
         refuse "$folder is a link to a missing folder" \
@@ -213,9 +245,10 @@ check_candidates() {
 
 read_stopped() {
   ! machine is_fenced || add fenced true
-  ! machine has_crashed || add crashed true
-  if machine was_stopped; then add last_stop '"clean"'; else add last_stop '"crash"'; fi
-  add_text ending "$(machine explain_end)"
+  ending=$(machine print_end) || true
+  [ "$ending" != exit-code ] || add crashed true
+  [ "$ending" != oom-kill ] || add_text ending "the kernel has killed it for lack of memory"
+  if [ "$ending" = success ]; then add last_stop '"clean"'; else add last_stop '"crash"'; fi
   has_log || { check_mounts; check_folders; add no_log true; }
   read_minor "$(machine version)"
   server_minor=$value
@@ -230,17 +263,14 @@ read_stopped() {
   # The kubelet can start etcd at any time. The tool would then wait for etcd's lock for ever.
   # With this lock, etcd waits for the tool instead.
   exec 9<"$db"
-  if ! has_fitting_tool || ! flock -sn 9 || revision_of "$db" >/dev/null; then
-    revision=$(read_revision "$db") || revision=null
-  fi
+  if ! has_fitting_tool || ! flock -sn 9 || revision_of "$db" >/dev/null; then take_stored_revision; fi
   exec 9<&-
 }
 
-# Fails if etcd has stopped or started meanwhile.
+# Fails if etcd has stopped or started meanwhile, and then updates `pid`.
 read_member() {
-  pid=$(machine pid) || fail "quorate cannot ask systemd for the state of etcd"
   role=stopped revision=null facts='' raw='' page='' code=0
-  [ -z "$pid" ] || page=$(metrics 2>&1) || code=$?
+  [ -z "$pid" ] || read_pages
   if [ -n "$pid" ] && [ "$code" = 0 ]; then
     role=running
   elif [ -n "$pid" ] && has_log; then
@@ -249,17 +279,20 @@ read_member() {
   elif [ -z "$pid" ] && peer_answers; then
     role=foreign
   fi
-  [ "$role" = running ] || [ "$(machine pid)" = "$pid" ]
+  [ "$role" != running ] || return 0
+  earlier_pid=$pid
+  pid=$(machine pid) || fail "quorate cannot ask systemd for the state of etcd"
+  [ "$pid" = "$earlier_pid" ]
 }
 
 read -r db_bytes db_changed <<END
 $(stat -c '%s %Y' "$db" 2>/dev/null || echo 0)
 END
 db_mib=$((db_bytes / 1048576))
-find_tools
 server_minor='' is_troubled=false
 # A server that ends soon after each start is stopped, and so is one that has never got a log.
 read_member || read_member || role=stopped
+find_tools
 case $role in
   running) read_running ;;
   stopped) read_stopped ;;
@@ -273,11 +306,11 @@ case $role in
       28) ;;
       7) ! peer_answers || metrics >/dev/null 2>&1 || [ $? != 7 ] ||
         refuse "etcd runs, but does not listen at $url" "Set client_url under 'with' in the site." ;;
-      *) give_up_request "quorate cannot read $url/metrics: ${page%%"$newline"*}" \
+      *) give_up_request "quorate cannot read $url/metrics: $error" \
         "Under 'with' in the site, set ca, cert and key as for etcdctl." ;;
     esac
     add_text old_peer "$(find_old_peer "$(get_as_peer "$peer/members" 2>/dev/null)")"
-    revision=$(read_revision "$db") || revision=null ;;
+    take_stored_revision ;;
 esac
 
 check_candidates
@@ -303,8 +336,9 @@ if "$is_troubled"; then
   [ -z "$expired" ] || add_raw client_certificates "$(quote_lines "$(list_certificates client)")"
   add_raw log_lines "$(quote_lines "$(list_complaints)")"
   ! has_log || add_raw log_end "$(print_log_end)"
-  add_raw applied "$(read_index "$db")"
-  add_raw snap_files "$(quote_lines "$(ls "${db%/*}" 2>/dev/null)")"
+  read_position
+  add_raw applied "${position#* }"
+  add_raw snap_files "$(quote_lines "$(for file in "${db%/*}"/*.snap*; do [ ! -e "$file" ] || echo "${file##*/}"; done)")"
 fi
 
 option enable-v2
@@ -317,7 +351,7 @@ set -- "$wal"/*.wal
 if changed=$(stat -c %Y "$1" 2>/dev/null); then
   case $role,$revision in stopped,[01] | starting,[01]) bytes=196608 ;; *) bytes=6144 ;; esac
   add wal "$(quote "$wal")"
-  start=$(head -c "$bytes" "$1" | base64 | tr -d '\n')
+  start=$(head -c "$bytes" "$1" | base64 -w 0)
   names=
   for file; do names=$names${names:+, }\"${file##*/}\"; done
   add_raw log "{\"files\": $#, \"names\": [$names], \"changed\": $changed, \"start\": \"$start\"}"

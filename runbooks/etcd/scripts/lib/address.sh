@@ -4,13 +4,14 @@
 # Prints a problem if etcd would listen at an address that this machine lacks.
 explain_listening() {
   read -r value </proc/sys/net/ipv4/ip_nonlocal_bind && [ "$value" = 0 ] && command -v ip >/dev/null || return 0
+  local_host=
   for setting in listen-peer-urls listen-client-urls; do
     find_value "$boot_options" "$setting"
     while [ -n "$value" ]; do
       host=${value%%,*} && host=${host#*://} && host=${host%:*}
       case $value in *,*) value=${value#*,} ;; *) value= ;; esac
-      case $host in '' | *[!0-9.]* | 0.0.0.0 | 127.*) continue ;; esac
-      case $(ip route get "$host") in local*) continue ;; esac
+      case $host in '' | *[!0-9.]* | 0.0.0.0 | 127.* | "$local_host") continue ;; esac
+      case $(ip route get "$host") in local*) local_host=$host; continue ;; esac
       echo "etcd would not start, because this machine lacks the address $host in $setting." \
         "Give it this address, or write its new address into all URLs in the settings of etcd."
       return

@@ -63,7 +63,7 @@ k_read() {
       }
     }' "$1"
 }
-k_value() { printf '%s\n' "$k_settings" | sed -n "/^$1=/h; \${g; s/^$1=//p;}"; }
+k_value() { value_in "$k_settings" "$1"; }
 
 # k_processes NAME: prints the IDs of the processes with this name that use the host's network.
 k_processes() {
@@ -91,7 +91,7 @@ k_check() {
         "${k_live##*/}. Move it out of this folder."
   done
   command -v ctr >/dev/null || fail "ctr is missing. The layout kubeadm needs containerd and ctr."
-  k_pid=$(kubeadm_pid)
+  k_pid=$pid
   [ -n "$k_pid" ] || return 0
   k_parent=$(sed -n 's/^PPid:[[:space:]]*//p' "/proc/$k_pid/status" 2>/dev/null) || return 0
   # The parent is containerd-shim, with the option `-namespace k8s.io`.
@@ -117,9 +117,8 @@ kubeadm_version() { k_value image | sed -n 's/^.*etcd[^:/]*:v\{0,1\}\(3\.[0-9]*\
 
 # The kubelet starts a failed pod again and again.
 kubeadm_has_failed() { false; }
-kubeadm_has_crashed() { false; }
-kubeadm_explain_end() { :; }
-kubeadm_was_stopped() { [ ! -f "$k_live" ] || ! is_unit_active kubelet; }
+kubeadm_print_end() { if [ -f "$k_live" ] && is_unit_active kubelet; then echo unknown; else echo success; fi; }
+kubeadm_is_joiner() { [ "$(k_value initial-cluster-state)" = existing ]; }
 
 # k_list_logs COUNT: each start of the container has its own file. The newest comes last.
 # shellcheck disable=SC2012 # the kubelet chooses these names

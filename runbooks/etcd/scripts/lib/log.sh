@@ -5,7 +5,7 @@
 # A value can have zeros too, so each test covers the whole rest.
 print_tail() {
   low=0 high=$(stat -c %s "$1")
-  while [ $((high - low)) -gt 4096 ]; do
+  while [ $((high - low)) -gt 16384 ]; do
     middle=$((((low + high) >> 4) << 3))
     if cmp -s -n $((high - middle)) -i "$middle:0" "$1" /dev/zero; then high=$middle; else low=$middle; fi
   done

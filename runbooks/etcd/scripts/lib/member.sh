@@ -3,7 +3,7 @@
 #
 # A layout L says how the machine runs etcd. It has these functions:
 #   L_find                whether the machine has this layout
-#   L_options             prints the present options as name=value, and owner=USER
+#   L_options             prints the options of the process $pid, or else of the next start, as name=value, and owner=USER
 #   L_boot_options        prints those of the next start
 #   L_explain             prints why quorate cannot start this member as it runs now, or nothing
 #   L_explain_folder      prints why the data can be in another folder than the options say, or nothing
@@ -16,9 +16,9 @@
 #   L_start               lifts a fence and starts the server. Does not wait for a quorum
 #   L_has_failed, L_log   whether the last start has failed for good; prints the end of its log
 #   L_records COUNT       prints the end of each of its logs with the times, for severe.sh
-#   L_explain_end         prints why the machine has ended the server, or nothing
-#   L_has_crashed         whether the stopped server has ended with an error of its own
-#   L_was_stopped         whether it has stopped on request, or was not started since the boot
+#   L_print_end           prints how the stopped server has ended: exit-code (its own error), oom-kill, another cause, or
+#                         success (on request, or it was not started since the boot)
+#   L_is_joiner           whether its own settings certainly keep it from forming a cluster without data
 #   L_set_options N=V…    sets options for a start without data. L_reset_options ends this
 #   L_test_options N=V…   prints why L_set_options would have no effect, or nothing. Changes nothing
 #   L_note_options        notes the options of the running server, until the next boot or L_forget_options
@@ -53,8 +53,12 @@ find_value() {
   case $old_flags in *f*) ;; *) set +f ;; esac
 }
 value_in() { find_value "$@"; printf '%s\n' "$value"; }
-# with_files COMMAND…: adds each line of the input as an argument. The xargs of BusyBox lacks -d.
-with_files() { tr '\n' '\0' | xargs -0r "$@"; }
+# with_files COMMAND…: adds each line of the input as an argument. Without a line, it runs nothing.
+with_files() {
+  has_arguments=false
+  while IFS= read -r line; do [ -z "$line" ] || { has_arguments=true; set -- "$@" "$line"; }; done
+  ! "$has_arguments" || "$@"
+}
 # The spellings of Go's flags, and of YAML.
 is_true() { case $1 in 1 | [tTyY] | true | True | TRUE | yes | Yes | YES | on | On | ON) ;; *) return 1 ;; esac; }
 
@@ -68,6 +72,7 @@ for candidate in ${layout:-$layouts} ''; do
   ! "${candidate}_find" || break
 done
 layout=$candidate
+pid=$(machine pid) || fail "quorate cannot ask systemd for the state of etcd"
 options=$(machine options)
 
 # option NAME [DEFAULT]: sets `value`. Of several URLs, the first counts.
@@ -173,7 +178,8 @@ snapshot() {
 # call shows its messages.
 revision_of() {
   answer=$(snapshot status -w json "$1" 2>&1) || { echo "$answer" >&2; return 1; }
-  echo "$answer" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p' | grep .
+  case $answer in *'"revision":'[0-9]*) answer=${answer##*'"revision":'} ;; *) return 1 ;; esac
+  echo "${answer%%[!0-9]*}"
 }
 can_bump() { snapshot restore --help 2>&1 | grep -q bump-revision; }
 
@@ -195,6 +201,13 @@ get_as_client() {
   get "$ca" "$cert" "$key" "$value" "$@"
 }
 metrics() { get_as_client /metrics; }
+
+# metrics_and_members: asks both ports with one curl. The line "peer port" shows that the first request has succeeded.
+metrics_and_members() {
+  case $peer_ca in none) set -- -k ;; *) set -- ${peer_ca:+--cacert "$peer_ca"} ;; esac
+  get_as_client /metrics --fail-early --next -gf --http1.1 -m 2 --noproxy '*' "$@" \
+    ${peer_cert:+--cert "$peer_cert" --key "$peer_key"} --connect-to "$peer_route" -w '\npeer port\n' "$peer/members"
+}
 
 has_log() { set -- "$wal"/*.wal; [ -e "$1" ]; }
 has_own_log_folder() { [ "$wal" != "$data/member/wal" ]; }
@@ -235,6 +248,10 @@ has_files() { [ -n "$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found)" ];
 # its own, so the state comes first.
 set_aside() {
   machine set_options initial-cluster-state=existing "$@"
+  move_aside
+}
+
+move_aside() {
   make_data_folder
   for folder in "$data/member" "$wal"; do
     [ -e "$folder" ] || continue
@@ -256,7 +273,12 @@ errors='"level":"(error|fatal|panic)"| [CE] \| |^(panic|fatal error):|^(flag|inv
 # Under systemd, the lines of etcd 3.4 have no level.
 warnings='"level":"warn".*"error":|could not connect|rejected connection|cluster ID mismatch|permanently removed'
 # shorten BYTES: the cut can split a character, and JSON needs whole ones.
-shorten() { sed 's/,"stacktrace":.*//; s/"ts":"[^"]*","caller":"[^"]*",//' | cut -c 1-"$1" | tr '\200-\377' '?'; }
+shorten() {
+  awk -v bytes="$1" '{
+    sub(/,"stacktrace":.*/, ""); sub(/"ts":"[^"]*","caller":"[^"]*",/, "")
+    line = substr($0, 1, bytes); gsub(/[^\001-\177]/, "?", line); print line
+  }'
+}
 
 # list_errors COUNT: prints the last errors of the server, or else its last lines.
 list_errors() {
@@ -266,8 +288,10 @@ list_errors() {
 
 # Prints the last errors and warnings of the server, and then its last line.
 list_complaints() {
-  log=$(machine log 2>/dev/null) || true
-  { printf '%s\n' "$log" | grep -E "$errors|$warnings" | tail -n 12; printf '%s\n' "$log" | tail -n 1; } | shorten 700
+  { machine log 2>/dev/null || true; } | PATTERN="$errors|$warnings" awk '
+    $0 ~ ENVIRON["PATTERN"] { found[++count] = $0 }
+    $0 != "" { last = $0 }
+    END { for (i = count > 12 ? count - 11 : 1; i <= count; i++) print found[i]; print last }' | shorten 700
 }
 
 show_errors() {
@@ -279,6 +303,8 @@ show_errors() {
 # data has as much time as it needs.
 await_member() {
   idle=0 size=
+  # An open port holds the request until etcd is ready, so only the first moments need short pauses.
+  for _ in 1 2 3; do sleep 0.1; ! metrics >/dev/null 2>&1 || return 0; done
   until metrics >/dev/null 2>&1; do
     ! machine has_failed || { show_errors >&2; fail "etcd has stopped. $1"; }
     before=$size size=$(du -sk "$data/member" 2>/dev/null) || true

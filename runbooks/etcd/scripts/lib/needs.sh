@@ -11,8 +11,9 @@ explain_start() {
 
 # quorate sets these folders aside, and etcd creates its log under another name first.
 explain_folders() {
+  mounted=$(grep -osF -e " $data/member " -e " $wal " /proc/self/mounts) || true
   for folder in "$data/member" "$wal"; do
-    if [ -L "$folder" ] || [ "$folder" = "$data" ] || grep -qsF " $folder " /proc/self/mounts; then
+    if [ -L "$folder" ] || [ "$folder" = "$data" ] || [ "${mounted#*" $folder "}" != "$mounted" ]; then
       echo "$folder is a link, a mount point or the data folder itself, so quorate cannot set it aside." \
         "Let data-dir and wal-dir name plain folders on their disks."
     fi
@@ -37,10 +38,15 @@ find_tools() {
     answer=$(etcdctl --version 2>/dev/null) && client_error= || answer=
   }
   read_minor "${answer#*etcdctl version}"
-  client_minor=$value restorer='' can_bump=false
-  answer=$(snapshot restore --help 2>&1) || true
-  case $answer in *etcdutl\ snapshot\ restore\ \<*) restorer=etcdutl ;; *initial-cluster-token*) restorer=etcdctl ;; esac
-  case $answer in *bump-revision*) can_bump=true ;; esac
+  client_minor=$value client_version=${answer#*etcdctl version: } restorer='' can_bump=false
+  if answer=$(machine tool etcdutl snapshot restore --help 2>&1); then
+    case $answer in *initial-cluster-token*) restorer=etcdutl ;; esac
+    case $answer in *bump-revision*) can_bump=true ;; esac
+  elif [ $? = 127 ]; then
+    # etcdctl restores up to 3.5. It has --bump-revision from 3.4.27 and 3.5.10 on (see the assumptions in README.md).
+    case $client_version in 3.[45].*) restorer=etcdctl ;; esac
+    case $client_version in 3.4.2[7-9]* | 3.4.[3-9][0-9]* | 3.5.[1-9][0-9]*) can_bump=true ;; esac
+  fi
 }
 
 # etcdctl reads only a database of its own version.

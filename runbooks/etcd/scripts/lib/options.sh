@@ -8,22 +8,31 @@
 
 o_functions='
   function is_etcd(path) { return path ~ /(^|\/)etcd(\.bin|[-_.]?v?[0-9][0-9.]*)?$/ }
+  function emit(line,   field) {
+    if (index(line, "\001") && split(line, field, "=")) {
+      line = "unread=quorate cannot compute the value of " (field[1] ~ /^(flag|variable)$/ ? field[2] : field[1])
+    }
+    print line
+  }
   function print_options(word, first, last,   i, name, flag) {
     for (name in env) if (name ~ /^ETCD_/ && env[name] != "") {
-      flag = tolower(substr(name, 6)); gsub(/_/, "-", flag); print flag "=" env[name]
+      flag = tolower(substr(name, 6)); gsub(/_/, "-", flag); emit(flag "=" env[name])
     }
     for (i = first; i <= last && word[i] ~ /^[-\001]/; i++) {
-      if (word[i] !~ /^-/) { print "arguments=\001"; continue }
+      if (word[i] !~ /^-/) { emit("arguments=\001"); continue }
       flag = word[i]; sub(/^--?/, "", flag)
       if (flag !~ /=/) flag = flag "=" (i < last && word[i + 1] !~ /^(-|[0-9]?[<>|&;])/ ? word[++i] : "true")
-      print flag "\nflag=" flag
+      emit(flag); emit("flag=" flag)
     }
   }'
 
 # read_process PID
 read_process() {
+  o_cwd=/
+  # shellcheck disable=SC3013 # dash and BusyBox have -ef
+  [ "/proc/$1/cwd" -ef / ] || o_cwd=$(readlink "/proc/$1/cwd") || true
   cat "/proc/$1/environ" "/proc/$1/cmdline" 2>/dev/null | tr '\0' '\n' |
-    awk -v cwd="$(readlink "/proc/$1/cwd")" "$o_functions"'
+    awk -v cwd="$o_cwd" "$o_functions"'
       !first && (at = index($0, "=")) { env[substr($0, 1, at - 1)] = substr($0, at + 1); next }
       { word[++n] = $0; if (!first && is_etcd($0)) first = n }
       END { if (first) { print "cwd=" cwd; print_options(word, first + 1, n) } }'
@@ -33,7 +42,7 @@ read_process() {
 # understands assignments and one call of etcd. The character \001 stands for a value that only a
 # shell could compute.
 read_unit() {
-  read_unit_files "$@" | awk -v host="$(uname -n)" "$o_functions"'
+  read_unit_files "$@" | awk "$o_functions"'
     function assign(text,   at) {
       if (text !~ /^[A-Za-z_][A-Za-z_0-9]*=/) return ""
       at = index(text, "="); env[substr(text, 1, at - 1)] = substr(text, at + 1)
@@ -108,7 +117,7 @@ read_unit() {
       }
     }
     function keep_flags(word, i, n) { for (flags = 0; i <= n; i++) flag_word[++flags] = word[i] }
-    BEGIN { split(host, label, ".") }
+    BEGIN { getline host <"/proc/sys/kernel/hostname"; split(host, label, ".") }
     sub(/^set /, "") { at = index($0, "="); setting[substr($0, 1, at - 1)] = substr($0, at + 1); next }
     sub(/^env /, "") { assign($0); next }
     sub(/^missing /, "") { missing = $0; next }
@@ -120,18 +129,17 @@ read_unit() {
       if (!program && !unread) unread = "quorate finds no call of etcd in " command[1]
       if (missing) unread = "its file " missing " is missing"
       if (setting["Type"] ~ /forking|oneshot/) unread = "it has Type=" setting["Type"]
-      print "program=" program "\nwrapper=" wrapper "\nunread=" unread
+      emit("program=" program); emit("wrapper=" wrapper); emit("unread=" unread)
       cwd = setting["WorkingDirectory"]
       if (cwd ~ /^~/) {
         lookup = "getent passwd \047" (setting["User"] ? setting["User"] : 0) "\047"; lookup | getline account
         split(account, part, ":"); cwd = part[6] substr(cwd, 2)
       }
       # Only relative paths need this folder, so the script continues if the folder is unknown.
-      print "owner=" setting["User"] "\ncwd=" (index(cwd, "\001") ? "?" : cwd)
-      for (name in is_wrapped) if (name ~ /^ETCD_/) print "variable=" name "=" env[name]
+      emit("owner=" setting["User"]); print "cwd=" (index(cwd, "\001") ? "?" : cwd)
+      for (name in is_wrapped) if (name ~ /^ETCD_/) emit("variable=" name "=" env[name])
       print_options(flag_word, 1, flags)
-    }' | awk -F = 'index($0, "\001") { print "unread=quorate cannot compute the value of " \
-      ($1 ~ /^(flag|variable)$/ ? $2 : $1); next } 1'
+    }'
 }
 
 # read_config FILE: YAML in the style of etcd's sample, or JSON. The keys of the two sections for

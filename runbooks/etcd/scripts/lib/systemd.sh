@@ -65,7 +65,7 @@ systemd_version() {
 }
 
 systemd_options() {
-  s_pid=$(systemd_pid) && [ -n "$s_pid" ] && s_running=$(read_process "$s_pid") || s_running=
+  [ -n "$pid" ] && s_running=$(read_process "$pid") || s_running=
   [ -n "$s_running" ] || { systemd_boot_options; return; }
   find_value "$s_boot" owner
   echo "owner=$value"
@@ -135,6 +135,7 @@ systemd_tool() (
 # A plain stop would also stop each service with Requires= on etcd, such as Patroni with its database.
 # systemd stops a service with BindsTo= in any case, so systemd_start starts it again.
 systemd_stop() {
+  ! s_is_idle || return 0
   list_dependents "$unit" BoundBy >>"$s_bound" || true
   stop_unit "$unit" 0 --no-block --job-mode ignore-dependencies
   s_left=$(($1 * 20))
@@ -143,6 +144,14 @@ systemd_stop() {
     sleep 0.05
   done
   stop_unit "$unit" 0 --job-mode ignore-dependencies
+}
+
+# Whether the unit has stopped, and no start is pending.
+s_is_idle() {
+  s_facts=$(unit_facts "$unit" ActiveState,Job) || return
+  find_value "$s_facts" Job 0
+  [ "$value" = 0 ] && find_value "$s_facts" ActiveState || return
+  [ "$value" = inactive ] || [ "$value" = failed ]
 }
 
 systemd_is_fenced() { is_fenced "$unit"; }
@@ -175,19 +184,28 @@ s_start() {
 }
 
 systemd_has_failed() { has_unit_failed "$unit"; }
-systemd_has_crashed() { [ "$(unit_property "$unit" Result)" = exit-code ]; }
-systemd_was_stopped() { [ "$(unit_property "$unit" Result)" = success ]; }
+systemd_print_end() { unit_property "$unit" Result; }
 
-systemd_explain_end() { [ "$(unit_property "$unit" Result)" != oom-kill ] || echo "the kernel has killed it for lack of memory"; }
+# A wrapper can choose the state at each start.
+systemd_is_joiner() {
+  find_value "$s_boot" initial-cluster-state
+  [ "$value" = existing ] || return
+  for s_name in wrapper unread; do find_value "$s_boot" "$s_name"; [ -z "$value" ] || return; done
+  [ "$(unit_property "$unit" NeedDaemonReload)" = no ]
+}
 
 # Prints the files that get the log instead of the journal. Only the process shows the redirection of a wrapper.
 s_list_logs() {
+  find_value "$options" log-outputs
+  s_seen=$newline
   {
-    value_in "$options" log-outputs | tr -d '[]" ' | tr , '\n'
+    (IFS='[]", '; set -f; printf '%s\n' $value)
     printf '%s\n' "$s_files" | with_files sed -nE 's/^Standard(Output|Error) *= *(file|append|truncate)://p' || true
-    [ -z "${pid-}" ] || readlink "/proc/$pid/fd/2" || true
-  } | sort -u | while IFS= read -r s_name; do
+    [ -z "$pid" ] || [ ! -f "/proc/$pid/fd/2" ] || readlink "/proc/$pid/fd/2" || true
+  } | while IFS= read -r s_name; do
     case $s_name in /*) ;; *) s_name=${cwd%/}/$s_name ;; esac
+    case $s_seen in *"$newline$s_name$newline"*) continue ;; esac
+    s_seen=$s_seen$s_name$newline
     [ ! -f "$s_name" ] || printf '%s\n' "$s_name"
   done
 }
