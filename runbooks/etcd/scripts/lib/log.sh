@@ -28,5 +28,6 @@ print_log_end() {
   command -v cmp >/dev/null || return
   set -- "$wal"/*.wal
   [ $# -le 2 ] || shift $(($# - 2))
-  print_tail "${2:-$1}" 16384 | print_heads || for file; do print_tail "$file" 4194304; done | print_heads
+  print_tail "${2:-$1}" 16384 | print_heads || print_tail "${2:-$1}" 262144 | print_heads ||
+    for file; do print_tail "$file" 4194304; done | print_heads
 }
