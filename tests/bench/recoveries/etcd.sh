@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # ../recovery shares the variables
 # Two of three members are replaced by empty machines, on which etcd is installed and stopped.
 #
-# The end includes a wait of etcd itself. A learner that gets a database from its leader misses the answer to its first
-# announcement, and serves no client until this request times out after 7 s (seen on 3.4.23).
+# The end includes a wait of etcd itself: a new learner serves clients only about 7 s after it has received the database from its
+# leader (seen on 3.4.23). This is the timeout of a request in etcd.
 
 data=/var/lib/etcd/default
 

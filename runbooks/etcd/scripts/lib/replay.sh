@@ -20,7 +20,7 @@ await_private() {
   until "$@" >/dev/null 2>&1; do
     kill -0 "$server" 2>/dev/null ||
       { grep -E 'panic|fatal| C \| |unshare' "$work/log" | head -n 2 | cut -c 1-400 >&2; return 1; }
-    sleep 0.05
+    sleep 0.1
   done
 }
 
@@ -69,9 +69,6 @@ has_replayed() {
   [ -s "$replayed" ] && [ $((0x${index%.snap})) -gt "$log_index" ]
 }
 
-# etcd logs this after it has stored its database and the whole file $replayed (seen on 3.4.23, 3.5.16 and 3.5.30).
-has_saved() { grep -qE "saved snapshot.*(at index |\"snapshot-index\":)$((0x${index%.snap}))([^0-9]|\$)" "$work/log"; }
-
 # copy_database DATABASE: copies it with the .snap files from which etcd can start. etcd takes the newest one, and fails if the
 # database is older, as after a power cut (etcd-io/etcd#12237). From an older one, it replays more of the log.
 copy_database() {
@@ -98,8 +95,9 @@ replay_log() {
   # etcd 3.6.0 to 3.6.7 call this flag deprecated, but etcd keeps it (etcd-io/etcd#21162).
   start_private "$work/copy" --snapshot-count 1
   await_private has_replayed || return
-  has_saved || { sleep 0.05; has_saved; } || sleep 0.5
+  sleep 0.5
   stop_private
+  has_replayed
 }
 
 # Replays onto the member's database. If this fails and HAS_WHOLE_LOG is set, it builds a new one. Only the tool checks all pages.
