@@ -43,7 +43,8 @@ find_tools() {
     case $answer in *initial-cluster-token*) restorer=etcdutl ;; esac
     case $answer in *bump-revision*) can_bump=true ;; esac
   elif [ $? = 127 ]; then
-    # etcdctl restores up to 3.5. It has --bump-revision from 3.4.27 and 3.5.10 on (see the assumptions in README.md).
+    # etcdctl restores up to 3.5. It has --bump-revision from 3.4.27 and 3.5.10 on:
+    # https://github.com/etcd-io/etcd/tree/c34dc7ee0/CHANGELOG
     case $client_version in 3.[45].*) restorer=etcdctl ;; esac
     case $client_version in 3.4.2[7-9]* | 3.4.[3-9][0-9]* | 3.5.[1-9][0-9]*) can_bump=true ;; esac
   fi
