@@ -344,11 +344,22 @@ void diagnosis_judge(struct app *c, struct diagnosis *d, bool may_probe) {
     list_wrong(c, d);
 }
 
+/* The shipped runbooks without a system need an engine. Loading them would be most of a diagnosis. */
+static struct advise_scope scope_of(struct app *c, const struct diagnosis *d) {
+    struct map *clusters = d->focus ? map_new(c->arena) : NULL;
+    if (clusters) {
+        map_put(clusters, d->focus, clusters);
+        layer_add_needs(c->lib, d->focus, clusters);
+    }
+    const bool has_only_systems = !c->world && c->site->nclusters && !site_has_engines(c->site);
+    return (struct advise_scope){.has_only_systems = has_only_systems, .clusters = clusters};
+}
+
 bool diagnosis_make(struct app *c, struct diagnosis *d) {
     if (!app_language(c) || !app_world(c, false) || !credentials_for(c, NULL))
         return false;
     c->loader.cache = map_new(c->arena); /* vetting loads the runbooks again */
-    d->advisor = advise_load(&c->loader);
+    d->advisor = advise_load_within(&c->loader, scope_of(c, d));
     if (!c->opt.site && c->site->src && !c->round) /* monitoring can pass the commands to a shell without $QUORATE_SITE */
         c->opt.site = c->site->src->name;
     struct progress progress;

@@ -20,6 +20,7 @@ struct entry {
 
 struct advisor {
     struct loader *ld;
+    struct advise_scope scope;
     struct entry *entries; /* sorted by layer, then by name */
     size_t n;
     const struct runbook **good;
@@ -90,17 +91,26 @@ static void entry_load(struct loader *ld, struct entry *e, bool head) {
     e->fault = first_fault(ld->arena, faults);
 }
 
+bool advisor_covers(const struct advisor *ad, const char *cluster) {
+    return !ad->scope.clusters || map_get(ad->scope.clusters, cluster);
+}
+
 static void add_entries(struct advisor *ad, const char *name, bool head) {
     const struct site *site = ad->ld->site;
     const struct system *system = system_of_runbook(ad->ld, name);
     struct entry e = {.name = name};
     if (system && !site_uses_system(site, system->name))
         return;
+    const char *file = arena_printf(ad->ld->arena, "runbooks/%s.yaml", name);
+    if (!system && ad->scope.has_only_systems && files_is_embedded(ad->ld->files, file))
+        return;
     entry_load(ad->ld, &e, head);
     const size_t before = ad->n;
     bool is_helper = e.rb && e.rb->helper;
     for (size_t i = 0; e.is_ambiguous && i < site->nclusters; i++) {
         struct entry own = {.name = name, .cluster = site->clusters[i].name};
+        if (!advisor_covers(ad, own.cluster))
+            continue;
         entry_load(ad->ld, &own, head);
         is_helper |= own.rb && own.rb->helper;
         if (own.rb && !is_helper)
@@ -110,10 +120,11 @@ static void add_entries(struct advisor *ad, const char *name, bool head) {
         ad->entries[ad->n++] = e;
 }
 
-static struct advisor *load(struct loader *ld, bool head) {
+static struct advisor *load(struct loader *ld, struct advise_scope scope, bool head) {
     struct advisor *ad = arena_new_of(ld->arena, struct advisor);
     const char *const *names;
     ad->ld = ld;
+    ad->scope = scope;
     const size_t n = runbook_names(ld, &names);
     const size_t most = n * (ld->site && ld->site->nclusters ? ld->site->nclusters : 1);
     ad->entries = arena_array(ld->arena, struct entry, most + 1);
@@ -128,11 +139,15 @@ static struct advisor *load(struct loader *ld, bool head) {
 }
 
 struct advisor *advise_load(struct loader *ld) {
-    return load(ld, false);
+    return load(ld, (struct advise_scope){0}, false);
+}
+
+struct advisor *advise_load_within(struct loader *ld, struct advise_scope scope) {
+    return load(ld, scope, false);
 }
 
 struct advisor *advise_load_heads(struct loader *ld) {
-    return load(ld, true);
+    return load(ld, (struct advise_scope){0}, true);
 }
 
 size_t advise_runbooks(const struct advisor *ad, const struct runbook *const **ret) {

@@ -36,6 +36,12 @@ struct advisor;
 
 /* Loads all runbooks that the loader can find. For runbooks with errors, advise_on returns ADVICE_BROKEN. The result is in the loader's arena. */
 struct advisor *advise_load(struct loader *ld);
+struct advise_scope {
+    bool has_only_systems;      /* leave out the shipped runbooks that belong to no system */
+    const struct map *clusters; /* keys: the only clusters to observe and to advise on. NULL: all */
+};
+struct advisor *advise_load_within(struct loader *ld, struct advise_scope scope);
+bool advisor_covers(const struct advisor *ad, const char *cluster);
 /* Loads only the sections that decide whether a runbook applies (runbook_load_head). This function is faster than advise_load, but only advise_names can use
  * the result. */
 struct advisor *advise_load_heads(struct loader *ld);

@@ -1,5 +1,6 @@
 #include "cmd/repair/repair.h"
 
+#include "base/clock.h"
 #include "runbook/site/health.h"
 #include "session/picture.h"
 #include "ui/run/next.h"
@@ -40,6 +41,8 @@ const struct val *repair_assume(struct repair *r, const char *layer, const struc
 
 /* ---- a look ---- */
 
+enum { few_clusters = 4, queue_ms = 30 * 1000 /* the longest time for which a new outage can stay unseen between rounds */ };
+
 const char *repair_render(struct repair *r, struct app *c, const struct diagnosis *d, enum diagnosis_form form) {
     struct buf b = BUF_INIT;
     c->style = repair_style(r);
@@ -78,14 +81,38 @@ static void describe_fault(struct app *c, const struct diagnosis *d, const struc
     val_map_set(a, seen, "causes", causes);
     val_map_set(a, seen, "repairs", first->repairs);
     val_map_set(a, seen, "is_outage", val_bool(a, first->is_outage || d->has_outage));
-    val_map_set(a, seen, "has_other", val_bool(a, has_other));
+    val_map_set(a, seen, "has_other", val_bool(a, has_other || d->focus));
     val_map_set(a, seen, "is_first_try", val_bool(a, first->is_first_try));
     val_map_set(a, seen, "is_harmless", val_bool(a, first->is_accepted && !first->has_loss));
+}
+
+static void fill_queue(struct repair *r, const struct app *c, const struct diagnosis *d) {
+    r->queue = val_list_new(r->arena);
+    r->queue_at = 0;
+    r->queued_ms = clock_system()->mono_ms(clock_system());
+    if (c->world || c->site->nclusters <= few_clusters || !d->first || !d->first->fault)
+        return;
+    for (const struct finding *f = d->first + 1; f < d->found.list + d->found.n && f->is_outage == d->first->is_outage; f++)
+        if (f->fault && strcmp(f->layer, f[-1].layer) != 0 && site_cluster(c->site, f->layer))
+            val_list_add(r->arena, r->queue, val_str(r->arena, arena_strdup(r->arena, f->layer)));
+}
+
+/* Whether a look with a focus has found what the look at the whole site has left. */
+static bool confirms_queue(const struct repair *r, const struct diagnosis *d) {
+    const struct finding *f = d->first;
+    return f && f->fault && !strcmp(f->layer, d->focus) && finding_has_command(f) && !d->run.id &&
+           d->has_outage == val_get_bool(r->seen, "is_outage", false);
 }
 
 static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
     decisions_update(r, c, d);
     diagnosis_complete(c, d);
+    if (!d->focus) {
+        fill_queue(r, c, d);
+    } else if (!confirms_queue(r, d)) {
+        r->queue = NULL;
+        return;
+    }
     struct val *seen = follow_describe(c, d, false);
     if (!d->anything)
         val_map_set_text(c->arena, seen, "fault", "nothing was probed");
@@ -111,9 +138,10 @@ static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
         r->world = val_detach(r->arena, c->world);
 }
 
-static bool look_once(struct repair *r) {
+/* focus: see struct diagnosis. */
+static bool look_at(struct repair *r, const char *focus) {
     struct round_role role = {0};
-    struct diagnosis d = {.inputs = r->inputs, .cluster = r->app->opt.cluster, .assumed = r->assumed,
+    struct diagnosis d = {.inputs = r->inputs, .cluster = r->app->opt.cluster, .focus = focus, .assumed = r->assumed,
                           .setbacks = setback_entries(r), .runs = r->runs, .spent = r->spent};
     struct app c;
     const bool is_first = !r->seen;
@@ -128,9 +156,24 @@ static bool look_once(struct repair *r) {
     return ok || repair_stop(r, status ? status : EXIT_INVALID, NULL);
 }
 
+static bool look_once(struct repair *r) {
+    return look_at(r, NULL);
+}
+
+/* A look at all clusters for each round would take the square of the time. So in a large site, a look after a successful round
+ * asks only the next cluster with a fault. Anything unexpected leads to a look at all, and so does the end of the queue. */
+static bool look_at_next(struct repair *r) {
+    const bool is_recent = clock_system()->mono_ms(clock_system()) - r->queued_ms < queue_ms;
+    const bool has_next = r->has_succeeded && is_recent && r->queue_at < val_len(r->queue);
+    r->has_succeeded = false;
+    if (has_next && !look_at(r, val_cstr(val_at(r->queue, r->queue_at++))))
+        return false;
+    return (has_next && r->queue) || look_once(r);
+}
+
 static const struct val *look(struct follower *f) {
     struct repair *r = (struct repair *)f;
-    while (look_once(r)) {
+    while (look_at_next(r)) {
         const struct val *run = val_get(r->seen, "run");
         const char *id = val_get_str(run, "run", NULL);
         struct task_of_round task = {0};
@@ -175,6 +218,7 @@ static const struct val *act(struct follower *f, const struct val *seen) {
     if (!task.way)
         return val_null();
     const enum round_end end = repair_run_round(r, &task);
+    r->has_succeeded = val_len(r->runs) > runs && !val_get_int(val_at(r->runs, runs), "exit", EXIT_STEP);
     if (end != ROUND_STOPPED)
         return end == ROUND_OVER ? task.way : val_null();
     return r->status == EXIT_REFUSED && val_len(r->runs) == runs && has_fault_ended(r) ? val_null() : NULL;

@@ -56,6 +56,11 @@ struct repair {
      * `is_first_try`: as in struct finding. `values`: see round_role.seen_parts. `untested`: see diagnosis_untested */
     const struct val *seen;
     const char *brief, *full; /* its screens */
+    /* The clusters whose turn comes next after the last look at the whole site, and its monotonic time. See look_at_next */
+    struct val *queue;
+    size_t queue_at;
+    int64_t queued_ms;
+    bool has_succeeded;       /* a round has succeeded since the last look */
     struct val *ended;        /* layer → the end of its last run, in monotonic ms */
     struct val *awaited;      /* the `text` of a wait → its end, in monotonic ms */
     const char *settling;     /* the layer whose wait the screen has named, or NULL */

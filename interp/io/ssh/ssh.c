@@ -29,6 +29,14 @@ struct ssh_request {
     int64_t since;
 };
 
+/* A repair has new connections for each look and each round. They continue the watches of the last ones. */
+struct left_watch {
+    struct ssh_failure failure;
+    int64_t at; /* when it has ended */
+};
+static struct arena *left_arena;
+static struct map *left_watches; /* the key of a host → struct left_watch */
+
 struct ssh *ssh_new(struct loop *l, const char *folder) {
     struct arena *a = arena_new();
     struct ssh *s = arena_new_of(a, struct ssh);
@@ -55,6 +63,7 @@ struct ssh_host *ssh_host(struct ssh *s, const char *const *words, bool is_stric
         *h = (struct ssh_host){.ssh = s, .words = arena_array(s->arena, const char *, n + 1)};
         for (size_t i = 0; i < n; i++)
             h->words[i] = arena_strdup(s->arena, words[i]);
+        h->key = arena_strdup(s->arena, key.data);
         map_put(s->hosts, key.data, h);
     }
     h->is_strict |= is_strict;
@@ -70,11 +79,36 @@ static bool is_unreached(const struct ssh_failure *f) {
     return f->cause == SSH_UNREACHABLE || f->cause == SSH_SILENT;
 }
 
+static bool is_still_unreached(const struct ssh_host *h) {
+    const bool is_watched = h->logins && h->logins->is_watch;
+    return is_watched && is_unreached(&h->failure) && loop_now(h->ssh->loop) - h->failed_at <= evidence_ms;
+}
+
+static void leave_watch(const struct ssh_host *h) {
+    if (!left_watches)
+        left_watches = map_new(left_arena = arena_new());
+    struct left_watch *w = arena_new_of(left_arena, struct left_watch);
+    *w = (struct left_watch){h->failure, loop_now(h->ssh->loop)};
+    map_put(left_watches, h->key, w);
+}
+
+static void continue_watch(struct ssh_host *h, int64_t now) {
+    struct left_watch *w = left_watches ? map_get(left_watches, h->key) : NULL;
+    if (w && is_unreached(&w->failure) && now - w->at <= evidence_ms && !h->logins && !h->first && !h->watched_until) {
+        h->failure = w->failure;
+        h->failed_at = now;
+        ssh_login_start(h);
+        h->logins->is_watch = true;
+    }
+    if (w)
+        w->failure.cause = SSH_OK;
+}
+
 const struct ssh_failure *ssh_host_watch(struct ssh_host *h) {
     const int64_t now = loop_now(h->ssh->loop);
+    continue_watch(h, now);
     h->watched_until = now + watch_ms;
-    const bool is_watched = h->logins && h->logins->is_watch;
-    return is_watched && is_unreached(&h->failure) && now - h->failed_at <= evidence_ms ? &h->failure : NULL;
+    return is_still_unreached(h) ? &h->failure : NULL;
 }
 
 /* ---- the end of a request ---- */
@@ -332,6 +366,8 @@ struct ssh_request *ssh_start(struct ssh_host *h, const struct ssh_spec *spec) {
 void ssh_free(struct ssh *s) {
     for (struct map_iter it = map_iter(s->hosts); map_next(&it);) {
         struct ssh_host *h = it.value;
+        if (is_still_unreached(h))
+            leave_watch(h);
         while (h->first)
             ssh_drop(h->first);
         while (h->logins)

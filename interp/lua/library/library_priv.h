@@ -108,4 +108,9 @@ bool def_fn_allowed(enum def_kind kind, enum def_fn fn);
 /* Checks the keys of a definition. decl has a string in place of each function. Errors refer to positions in src. */
 bool decl_check(struct arena *a, enum def_kind kind, const struct val *decl, const struct source *src, struct err *err);
 
+/* ---- compiled.c ---- */
+
+/* Like luaL_loadbuffer. */
+int compiled_load(lua_State *L, const struct source *src, const char *name, bool is_embedded);
+
 #endif

@@ -29,10 +29,9 @@ static const struct source *read_file(struct library *lib, const char *file, str
 }
 
 /* Pushes the compiled file with its environment. Raises a Lua error if the syntax is wrong. */
-static void compile(lua_State *L, const struct source *src, const char *family, bool own) {
-    const size_t bom = src->len >= 3 && !memcmp(src->text, "\xef\xbb\xbf", 3) ? 3 : 0; /* skip a byte order mark, which is not Lua syntax */
+static void compile(lua_State *L, const struct library *lib, const struct source *src, const char *family, bool own) {
     lua_pushfstring(L, "@%s", src->name);
-    if (luaL_loadbufferx(L, src->text + bom, src->len - bom, lua_tostring(L, -1), "t") != LUA_OK)
+    if (compiled_load(L, src, lua_tostring(L, -1), files_has_embedded(lib->files, src)) != LUA_OK)
         lua_error(L);
     env_push(L, family, own ? READER_SITE : READER_SHIPPED);
     lua_setupvalue(L, -2, 1);
@@ -174,7 +173,7 @@ static int load_definition(lua_State *L) {
         lua_rawgeti(L, LUA_REGISTRYINDEX, e->module->ref);
         lua_getfield(L, -1, e->member);
     } else {
-        compile(L, ld->src, e->family, e->own);
+        compile(L, ld->lib, ld->src, e->family, e->own);
         lua_pushstring(L, e->family);
         lua_call(L, 1, 1);
     }
@@ -221,7 +220,7 @@ struct load_module {
 
 static int run_module(lua_State *L) {
     struct load_module *ld = lua_touserdata(L, 1);
-    compile(L, ld->m->src, ld->family, files_is_own(ld->lib->files, ld->m->file));
+    compile(L, ld->lib, ld->m->src, ld->family, files_is_own(ld->lib->files, ld->m->file));
     lua_pushstring(L, ld->family);
     lua_call(L, 1, 1);
     if (!lua_istable(L, -1))
@@ -352,7 +351,7 @@ bool library_push_lib(struct library *lib, lua_State *L, const char *name, enum 
             return true;
         }
         h->loading = true;
-        compile(L, src, h->family, files_is_own(lib->files, h->file));
+        compile(L, lib, src, h->family, files_is_own(lib->files, h->file));
         lua_call(L, 0, 1);
         if (!lua_istable(L, -1))
             luaL_error(L, "%s must return a table, but returned a %s", files_path(h->file), view_type(L, -1));

@@ -264,7 +264,8 @@ struct observed observe_all(struct app *c, const struct advisor *ad, bool for_pl
     struct observed o = {.state = model_new(c->sandbox), .parts = arena_array(c->arena, struct seen, n + 1),
                          .decls = arena_array(c->arena, struct part, n + 1)};
     for (size_t i = 0; i < n; i++) {
-        if (is_foreign(c, all, n, &all[i]))
+        const bool is_left_out = all[i].part.cluster && !is_entry(&all[i]) && !advisor_covers(ad, all[i].part.name);
+        if (is_left_out || is_foreign(c, all, n, &all[i]))
             continue;
         choices[o.n] = choices[i];
         o.decls[o.n] = all[i].part;
