@@ -565,6 +565,27 @@ static void nothing_is_left_after_kill_9(void **state) {
                          "sleep 0.05; done; false"));
 }
 
+static void new_connections_continue_the_watch_of_the_last_ones(void **state) {
+    struct bench *b = with_sshd(state, "");
+    const char *proxy = arena_printf(b->a, "-oProxyCommand=sh -c 'cd %s; [ ! -e off ] || exec sleep 9; "
+                                           "exec ssh -F %s -W %%h:%%p host'", b->dir, b->sshd.config);
+    const char *const *words = WORDS("-F", b->sshd.config, proxy, "-oConnectTimeout=2", "host");
+    const struct shell_spec look = {.node = "one", .is_look = true, .process.argv = WORDS("echo", "seen")};
+    assert_true(holds(b, "touch off"));
+    shells_add(b->shells, "one", ssh_host(shells_ssh(b->shells), words, false));
+    assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
+    shells_free(b->shells);
+
+    assert_true(holds(b, "rm off"));
+    b->shells = shells_new(b->loop, arena_printf(b->a, "%s/run", b->dir));
+    struct ssh_host *host = ssh_host(shells_ssh(b->shells), words, false);
+    shells_add(b->shells, "one", host);
+    assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
+    while (ssh_host_watch(host))
+        assert_true(loop_once(b->loop));
+    assert_output(run(b, look), "seen\n");
+}
+
 /* ---- shared shells ---- */
 
 /* The first word of the output is the process group. */
@@ -674,6 +695,7 @@ int main(void) {
         test(a_command_can_end_before_its_input),
         test(a_server_without_sessions_is_a_plain_failure),
         test(nothing_is_left_after_kill_9),
+        test(new_connections_continue_the_watch_of_the_last_ones),
         test(tidy_commands_share_a_shell_but_no_state),
         test(a_shared_shell_that_has_ended_is_replaced),
         test(a_timeout_ends_a_command_with_its_shared_shell),

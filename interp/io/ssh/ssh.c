@@ -97,6 +97,7 @@ static void continue_watch(struct ssh_host *h, int64_t now) {
     if (w && is_unreached(&w->failure) && now - w->at <= evidence_ms && !h->logins && !h->first && !h->watched_until) {
         h->failure = w->failure;
         h->failed_at = now;
+        h->was_slow = true;
         ssh_login_start(h);
         h->logins->is_watch = true;
     }
@@ -229,7 +230,7 @@ static void on_event(void *ud, enum mux_event event, int status, const char *tex
 void ssh_login_ended(struct ssh_login *g, const struct ssh_failure *failure) {
     struct ssh_host *h = g->host;
     const int64_t now = loop_now(h->ssh->loop);
-    const bool was_slow = now - g->started >= patience_ms;
+    const bool was_slow = now - g->started >= patience_ms, was_watch = g->is_watch;
     for (struct ssh_request *r = h->first; r; r = r->next)
         if (r->login == g)
             r->login = NULL; /* the request still receives the end of its control connection */
@@ -242,7 +243,10 @@ void ssh_login_ended(struct ssh_login *g, const struct ssh_failure *failure) {
         return;
     h->failure = *failure;
     h->failed_at = now;
-    if (was_slow && is_unreached(failure) && now < h->watched_until) {
+    /* All attempts that wait for one ARP request fail together, so a single quick failure says nothing about the next one. */
+    const bool may_be_slow = was_slow || (was_watch && h->was_slow);
+    h->was_slow = was_slow;
+    if (may_be_slow && is_unreached(failure) && now < h->watched_until) {
         ssh_login_start(h);
         h->logins->is_watch = true;
     }

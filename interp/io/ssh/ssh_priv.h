@@ -44,6 +44,7 @@ struct ssh_host {
     struct ssh_login *logins;
     struct ssh_request *first, *last; /* all requests, from the oldest to the newest */
     uint64_t timer;
+    bool was_slow;      /* the last failed login */
     const char *key;    /* in ssh.hosts */
     size_t most_opened; /* the largest number of sessions that the server has accepted on one login */
     bool has_refused;   /* the server has refused a session, so most_opened is its limit */
