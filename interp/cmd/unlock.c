@@ -212,7 +212,7 @@ static int unlock(struct app *c, const struct places *p, const char *run) {
     int status = unlock_confirm(c, &h, arena_new_of(c->arena, struct lock_waiting));
     if (!status && in_journal) {
         const size_t errors = c->err->nerrors;
-        status = journal_locks_remove(c, &p->journal, run, p->nlocks > 0);
+        status = journal_locks_remove(c, &p->journal, run, p->nlocks ? "journal: removed" : "removed");
         if (c->err->nerrors > errors) /* another process may have resumed the run */
             return status;
     }

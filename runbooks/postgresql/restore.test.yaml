@@ -26,19 +26,16 @@ mock:
       "folder": "/side", "data": "/side/data", "socket": "/tmp/side"}
   count: { stdout: "commits\t37\t1\t2026-03-14 01:10:02\t2026-03-14 01:31:07\n" }
   login: { stdout: "user=replicator\nmade-up-password\n" }
-unreachable:
-  "side.source: if true": The side copy of a restore is always on the member.
-  "side.source: ok": The same.
-  "side.source: failed": The same.
 cases:
   - name: the cluster goes back to a time, and the primary stops last
     expect:
-      order: [mark, fetch, replay, report, count, decide, finish, "fence[db2]",
+      order: [mark, fetch, replay, report, count, decide, finish, ready, "fence[db2]",
         "fence[db1]", exchange, promote, tidy, "rejoin[db2]", commits]
       never: [discard, in_place, doubt, queue]
       with:
         decide: 37 commits from 2026-03-14 01:10:00+00 on, the last at 2026-03-14 01:31:07+00
         count: 'OWN_XID: 801'
+        show: The restore loses 37 commits
       state: cluster.leader == "db1" and count(cluster.following) == 1
 
   - name: without --discard, the run measures the loss, and stops before the first fence
@@ -50,7 +47,7 @@ cases:
     expect: { order: [promote], with: { decide: all commits from 2026-03-14 01:10:00+00 on } }
 
   - name: production stays untouched until the side copy works
-    fail_each: [fetch, replay, unlock, report, show, decide, finish]
+    fail_each: [fetch, replay, unlock, report, show, decide, finish, ready]
     expect: { exit: 1, never: [fence], state: count(cluster.following) == 1 }
 
   - name: a replay that misses the target leaves no copy
@@ -139,10 +136,33 @@ cases:
     expect: { verdict: refused, check: member }
 
   - name: a working server is never restored in place
-    mock:
-      state.pg_restore_backups: &no_room
+    mock: &no_room
+      state.pg_restore_room: &too_little
+        stdout: "need\t1024\t1\t/data\nroom\t10\t1\t/data\ntables\t2000\t1\t/data/base\n"
+      state.pg_restore_backups: &tight
         stdout: "now\t1773460000\nroom\t10\ntool\tplain\n\
           backup\tfirst\t7\t1\t0/2000028\t0/2000100\t1773446400\t1773446460\t1048576\n"
+    expect: { verdict: refused, check: room, message: set restore_folder }
+
+  - name: without room beside production, the operator can take tables from another machine
+    set: &spare { cluster.with.restore_on: db2 }
+    discard: []
+    mock: *no_room
+    expect:
+      order: [side.source, fetch, report, elsewhere]
+      never: [discard, decide, finish, fence, exchange, promote, works]
+      with: { fetch: db2, report: db2 }
+
+  - name: a copy on another machine stops at its first failure
+    set: *spare
+    discard: []
+    mock: *no_room
+    fail_each: [side.source, elsewhere]
+    expect: { exit: 1, never: [fence] }
+
+  - name: a copy on another machine never replaces production
+    set: *spare
+    mock: *no_room
     expect: { verdict: refused, check: room }
 
   - name: without usable data, the copy replays the archive and then the WAL on the disk
@@ -184,13 +204,24 @@ cases:
   - name: a dead server without room loses its tables first
     inputs: *to_the_end
     set: *dead
-    mock: { <<: *at_the_end, state.pg_restore_backups: *no_room }
+    mock: { <<: [*at_the_end, *no_room] }
     expect: { order: [discard, in_place.fence, delete, fetch, exchange, promote] }
+
+  - name: the tables stay if the disk has grown since the plan
+    inputs: *to_the_end
+    set: *dead
+    mock:
+      <<: *at_the_end
+      state.pg_restore_backups: *tight
+      state.pg_restore_room:
+        - *too_little
+        - { after: in_place.fence, stdout: "need\t1024\t1\t/data\nroom\t9999\t1\t/data\n" }
+    expect: { order: [in_place.fence, fetch, promote], never: [delete] }
 
   - name: a restore in place stops at its first failure
     inputs: *to_the_end
     set: *dead
-    mock: { state.pg_restore_backups: *no_room }
+    mock: *no_room
     fail_each: [discard, in_place.fence, delete]
     expect: { exit: 1, never: [fetch] }
 
@@ -199,7 +230,7 @@ cases:
     inputs: *to_the_end
     set: { cluster.members.db1: { role: down, value: { env: *env } } }
     discard: [db1]
-    mock: { <<: *at_the_end, state.pg_restore_backups: *no_room }
+    mock: { <<: [*at_the_end, *no_room] }
     expect: { order: [in_place.fence, exchange, promote], never: ["fence[db1]"] }
 
   - name: the backup goes to the member that has lost its control file, but not its WAL

@@ -28,6 +28,14 @@ state:
     script: scripts/side/list.sh
     parse: postgresql.parse_backups(stdout)
     timeout: 5m
+  pg_restore_room:
+    for_each: ${{ list{ inputs.node and vars.beside.is_tight and inputs.node or nil } }}
+    on: ${{ item }}
+    become: postgres
+    cwd: /
+    env: ${{ vars.beside.env }}
+    script: scripts/side/measure.sh
+    timeout: 5m
   pg_restore_commits:
     for_each: >-
       ${{ not inputs.before and postgresql.has_working_data(cluster) and not cluster.promoted
@@ -46,14 +54,27 @@ vars:
   backups: ${{ state.pg_restore_backups[inputs.node or ""] }}
   commits: ${{ seen(seen(state, "pg_restore_commits") or {}, cluster.leader or "") }}
   # The backup and the timeline of the side copy, the `env` of its scripts, or a `refusal`.
-  side: >-
+  beside: >-
     ${{ postgresql.plan_side(cluster, cluster.with, site, vars.backups, { beside = true,
       member = inputs.node, purpose = "restore", before = inputs.before, backup = inputs.backup,
       timeline = inputs.timeline }) }}
+  room: >-
+    ${{ postgresql.judge_room(vars.beside,
+      vars.beside.is_tight and state.pg_restore_room[inputs.node]) }}
   is_working: ${{ postgresql.has_working_data(cluster) }}
-  is_in_place: ${{ vars.side.kind == "room" and contains(cluster.down, inputs.node) }}
+  is_in_place: ${{ vars.room.fits_in_place == true and contains(cluster.down, inputs.node) }}
+  # A copy in another place cannot replace production, but the operator can take tables from it.
+  is_elsewhere: >-
+    ${{ vars.room.lack ~= nil and vars.is_working and count(run.discarded) == 0 and
+      (cluster.with.restore_folder ~= nil or
+        (cluster.with.restore_on or inputs.node) ~= inputs.node) }}
+  side: >-
+    ${{ not vars.is_elsewhere and vars.beside or
+      postgresql.plan_side(cluster, cluster.with, site, vars.backups, { member = inputs.node,
+        purpose = "restore", before = inputs.before, backup = inputs.backup,
+        timeline = inputs.timeline }) }}
   newer: ${{ postgresql.list_beyond_archive(cluster, vars.backups, run.discarded) }}
-  can_measure: ${{ inputs.before ~= nil and not vars.is_in_place }}
+  can_measure: ${{ inputs.before ~= nil and not vars.is_in_place and not vars.is_elsewhere }}
 preconditions:
   - id: manager
     check: postgresql.manager(cluster) == nil
@@ -74,7 +95,7 @@ preconditions:
     check: cluster.leader == nil or cluster.leader == inputs.node
     message: The backup must go to the primary, ${{ cluster.leader }}. Omit --input node.
   - id: backup
-    check: vars.member.env == nil or vars.side.refusal == nil or vars.side.kind == "room"
+    check: vars.member.env == nil or vars.side.refusal == nil
     message: ${{ vars.side.refusal }}
     fix: ${{ postgresql.timeline_choices(vars.side, inputs.before) }}
   - id: target
@@ -84,10 +105,8 @@ preconditions:
       '2026-03-14 02:10:00+01'. ${{ postgresql.describe_search(vars.commits, vars.backups) }}
     fix: ${{ postgresql.restore_targets(vars.commits, vars.backups) }}
   - id: room
-    check: vars.side.kind ~= "room" or vars.is_in_place
-    message: >-
-      ${{ vars.side.refusal }} Only a stopped server can be restored without a side copy, and
-      this deletes its tables first.
+    check: vars.room.lack == nil or vars.is_in_place or vars.is_elsewhere
+    message: ${{ vars.room.lack }} ${{ postgresql.advise_room(vars.room, vars.is_working) }}
   - id: newer-replica
     check: inputs.before ~= nil or vars.is_working or vars.newer[1] == nil
     message: >-
@@ -105,7 +124,7 @@ steps:
   # Each member with data goes back in time, so each needs --discard. The plan asks for it, unless
   # the side copy can measure the loss first.
   - id: discard
-    if: not vars.can_measure
+    if: not vars.can_measure and not vars.is_elsewhere
     uses: clusters.discard
     with:
       loss: >-
@@ -118,7 +137,10 @@ steps:
       - { id: fence, uses: "runbook:postgresql/fence", with: &node { node: "${{ inputs.node }}" } }
       - id: delete
         title: Delete the tables of ${{ inputs.node }}, because no side copy fits
-        note: ${{ vars.side.refusal }} Otherwise, quorate cannot test the backup before this step.
+        # During a break, the operator can have enlarged the disk.
+        if: >-
+          postgresql.judge_room(vars.side, state.pg_restore_room[inputs.node]).fits_in_place == true
+        note: ${{ vars.room.lack }} With more room, quorate would test the backup first.
         destroys: the only copy of the old tables of ${{ inputs.node }}. Its pg_wal stays
         <<: &on_member
           on: ${{ inputs.node }}
@@ -144,12 +166,12 @@ steps:
     with: { plan: "${{ vars.side }}" }
     outputs:
       kept: >-
-        The side copy on ${{ inputs.node }} is in a folder whose name ends with
+        The side copy on ${{ vars.side.node }} is in a folder whose name contains
         quorate-side-restore. Its script `remove` deletes it.
 
   - id: check
     title: Check the side copy
-    on: ${{ inputs.node }}
+    on: ${{ vars.side.node }}
     become: postgres
     cwd: /
     env: ${{ postgresql.restore_env(cluster, vars.side) }}
@@ -176,7 +198,10 @@ steps:
       - id: show
         title: Show the result
         command: [echo, "${{ steps.report.outputs.side.summary }}",
-          "${{ steps.report.outputs.side.check }}"]
+          "${{ steps.report.outputs.side.check }}",
+          "${{ vars.can_measure and 'The restore loses ' .. postgresql.describe_lost_commits(
+            vars.side, steps.count.ok and steps.count.outputs.stdout or '', vars.is_working) ..
+            '.' or '' }}"]
         outputs: { kept: "${{ steps.report.outputs.side.reach }}" }
         <<: *harmless
     outputs:
@@ -187,8 +212,14 @@ steps:
         ${{ postgresql.describe_lost_commits(vars.side,
           steps.count.ok and steps.count.outputs.stdout or "", vars.is_working) }}
 
+  - id: elsewhere
+    title: Leave production as it is, because no side copy fits beside its data
+    if: vars.is_elsewhere
+    command: [echo, "${{ vars.room.lack }} So you can only take tables from this copy."]
+    <<: *harmless
+
   - id: doubt
-    if: postgresql.describe_doubt(steps.check.outputs.side) ~= nil
+    if: not vars.is_elsewhere and postgresql.describe_doubt(steps.check.outputs.side) ~= nil
     manual: >-
       Decide to use the side copy despite this result:
       ${{ postgresql.describe_doubt(steps.check.outputs.side) }}
@@ -196,7 +227,7 @@ steps:
 
   # Without --discard, the run asks or pauses here. Production is still unchanged.
   - id: decide
-    title: Give up the present data. Without --discard, ask you first
+    title: Give up the present data
     if: vars.can_measure
     uses: clusters.discard
     with: { loss: "${{ steps.check.outputs.loss }}" }
@@ -205,6 +236,7 @@ steps:
   # renames and a start, and production never gets a recovery target.
   - id: finish
     title: End the recovery of the side copy, and stop it
+    if: &replaces not vars.is_elsewhere
     <<: *on_member
     env: &at_position >-
       ${{ postgresql.restore_env(cluster, vars.side, steps.check.outputs.copy.position) }}
@@ -213,25 +245,39 @@ steps:
       removed: ${{ steps.check.outputs.side.reach }}
       kept: The restored data waits for its exchange in ${{ steps.check.outputs.copy.folder }}.
 
+  # After a break, the run repeats this guard.
+  - id: ready
+    title: Check that the copy is complete, and that its timeline is free
+    if: *replaces
+    <<: *on_member
+    env: *at_position
+    script: scripts/restore/check-copy.sh
+    until: outputs.status == 0
+    every: 20s
+    timeout: 1m
+
   - id: fence
+    if: *replaces
     for_each: ${{ postgresql.members_to_replace(cluster, inputs.node) }}
     uses: runbook:postgresql/fence
     with: { node: "${{ item }}" }
 
   - id: queue
     title: Keep the WAL that the archive lacks
-    if: steps.check.outputs.copy.from_disk > 0
+    if: not vars.is_elsewhere and steps.check.outputs.copy.from_disk > 0
     <<: *on_member
     env: *at_position
     script: scripts/restore/queue-wal.sh
     on_failure: continue
 
   - id: exchange
+    if: *replaces
     uses: runbook:postgresql/exchange
     with: { <<: *node, folder: "${{ steps.check.outputs.copy.data }}" }
 
   # A member that quorate cannot reach has no fence, so you must attest that it stays off.
   - id: promote
+    if: *replaces
     title: Start ${{ inputs.node }} as the primary
     promotes: ${{ inputs.node }}
     on: ${{ inputs.node }}
@@ -242,13 +288,15 @@ steps:
     timeout: 1h
 
   - id: tidy
-    title: Mark the new timeline for the boot guard, and delete the rest of the side copy
+    if: *replaces
+    title: Mark the new timeline, and delete the rest of the side copy
     <<: *on_member
     script: scripts/restore/tidy.sh
     outputs: { removed: "${{ steps.finish.outputs.kept }}" }
 
   # A rewind would need the WAL from before the target, which the new primary lacks.
   - id: rejoin
+    if: *replaces
     title: Copy the restored data to ${{ item }}, and keep its old data
     for_each: ${{ postgresql.members_to_copy(cluster, site, cluster.with.login) }}
     uses: runbook:postgresql/rejoin
@@ -256,10 +304,10 @@ steps:
     on_failure: continue
     max_failures: 100
 
-  - { id: works, uses: "runbook:postgresql/test-work" }
+  - { id: works, if: *replaces, uses: "runbook:postgresql/test-work" }
 postconditions:
   - id: all-members
-    check: count(cluster.down) == 0
+    check: count(cluster.down) == 0 or vars.is_elsewhere
     message: >-
       The restored primary works, but ${{ table.concat(cluster.down, " and ") }} must still rejoin
       it. Never start a member with its old data.

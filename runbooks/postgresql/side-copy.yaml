@@ -56,9 +56,10 @@ steps:
     title: Fail if the replay has missed its target
     if: postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) ~= nil
     fail: ${{ postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) }}
+    effect: {}
 always:
   - id: remove
-    title: Delete the side copy, unless it has reached its target
+    title: Delete the copy if it fails
     unless: outcome == "ok"
     message: the side copy stays
     on: ${{ vars.node }}

@@ -171,7 +171,8 @@ functions.picture = func {
     end
     local may_lead = #members.with_role(c, "unknown") + #members.with_role(c, "following") > 0
     return text.members(all) .. (#leaders > 1 and ". SPLIT BRAIN" or #leaders == 1 and "" or
-                                 may_lead and ". No leader answers" or ". NO LEADER")
+                                 may_lead and ". No leader answers" or ". NO LEADER") ..
+      (c.is_discarded and ", with the restored data" or "")
   end,
 }
 

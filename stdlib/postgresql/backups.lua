@@ -55,10 +55,11 @@ local function add_pgbackrest(found, info, segment)
   return systems
 end
 
+-- The start has the form of backup_label: "0/2000028 (file 000000010000000000000002)".
 local function read_plain_backup(field)
   return { label = field[2], system = field[3] ~= "" and field[3] or nil, timeline = tonumber(field[4]),
-    stop = times.parse_lsn(field[6]) or times.parse_lsn(field[5]), started = tonumber(field[7]), stopped = tonumber(field[8]),
-    bytes = tonumber(field[9]) }
+    stop = times.parse_lsn(field[6]) or times.parse_lsn(string.match(field[5], "%S*")), started = tonumber(field[7]),
+    stopped = tonumber(field[8]), bytes = tonumber(field[9]), first_file = string.match(field[5], "file (%x+)") }
 end
 
 -- The member's files come first, and count before those of the archive.

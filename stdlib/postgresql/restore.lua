@@ -60,9 +60,22 @@ m.timeline_choices = func {
   end,
 }
 
+m.advise_room = func {
+  summary = "advise_room(room, is_working) → the remedy for the `lack` of judge_room",
+  call = function(room, is_working)
+    if is_working then
+      return "A fifth of the disk stays free. Free space there, or enlarge the disk. To take only some tables, set " ..
+        "restore_folder or restore_on under 'with', and omit --discard."
+    end
+    return "Free space there, or enlarge the disk." ..
+      (room.fits_in_place and " Or stop the server: the restore then deletes its tables first." or "")
+  end,
+}
+
 m.restore_env = func {
   summary = "restore_env(cluster, plan, position) → the variables of scripts/restore, for a side copy that has this position",
   call = function(cluster, plan, position)
+    if not plan.is_beside then return plan.env end
     local timelines = sorted(map(values(cluster.members), read_timeline))
     return postgresql.extend(postgresql.env(cluster, plan.member, plan.env),
       { POSITION = position or "", HIGHEST_TIMELINE = timelines[#timelines] })

@@ -19,12 +19,14 @@ m.parse_target = func {
   end,
 }
 
-local function find_tool_problem(settings, answer, name)
-  local host = postgresql.backups_host(settings, name)
-  if not answer.ok then
-    return "quorate cannot list the backups on " .. host .. ": " ..
-      without_period(text.without_credentials(lines(trim(answer.stderr))[1] or "the exit status is " .. answer.status)) .. "."
-  end
+local function describe_error(answer)
+  return without_period(text.without_credentials(lines(trim(answer.stderr))[1] or "the exit status is " .. answer.status)) .. "."
+end
+
+local function find_tool_problem(settings, answer, plan)
+  local name = plan.member
+  local host = plan.purpose == "test" and postgresql.backups_host(settings, name) or name
+  if not answer.ok then return "quorate cannot list the backups on " .. host .. ": " .. describe_error(answer) end
   local found = answer.value
   if found.why then return "pgBackRest cannot list the backups on " .. host .. ": " .. without_period(found.why) .. "." end
   if not found.tool then
@@ -90,6 +92,8 @@ local function build_env(cluster, settings, site, found, plan, choice, options)
     SIDE_FOLDER = not options.beside and settings.restore_folder or "",
     SIDE_OWNER = "-" .. string.gsub(owner, "[^%w.-]", "_"),
     BACKUP = plan.backup.label, BACKUP_TIMELINE = plan.backup.timeline, BACKUP_KIB = plan.backup.bytes // 1024,
+    BACKUP_FILE = plan.backup.first_file or "", IS_MEASURED = options.beside == true,
+    IF_FULL = "Free space there" .. (options.beside and "" or ", or set restore_folder or restore_on under 'with'"),
     IF_DAMAGED = plan.if_damaged, SYSTEM = plan.system or "", TIMELINE = plan.timeline,
     HISTORY = table.concat(map(choice.path, function(entry) return entry.timeline .. ":" .. entry.begin end), " "),
     TARGET_TYPE = target.lsn and "lsn" or target.seconds and "time" or "", TARGET = target.text or "",
@@ -107,7 +111,7 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   if not lib.facts(cluster, plan.member).env then
     return "tool", "quorate knows no instance of this cluster on " .. plan.member .. ". Run diagnose."
   end
-  local problem = find_tool_problem(settings, answer, plan.member)
+  local problem = find_tool_problem(settings, answer, plan)
   if problem then return "tool", problem end
   local found, target = answer.value, plan.target
   if not found.backups[1] then return "none", describe_no_backup(settings, found) end
@@ -149,12 +153,9 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   plan.if_damaged = advise_other_backup(usable, plan.backup, target, found.tool)
   plan.env = build_env(cluster, settings, site, found, plan, choice, options)
   plan.size, plan.age = text.bytes(plan.backup.bytes), text.span(found.now - plan.backup.started)
-  -- The reading knows only the room beside the member. A test has its own old copy, which fetch.sh removes first.
-  local is_room_known = plan.is_beside and options.purpose ~= "test" and found.room ~= nil
-  if is_room_known and found.room < plan.backup.bytes then
-    return "room", "The side copy needs " .. plan.size .. " on " .. plan.node .. ", but may take only " ..
-      text.bytes(found.room) .. (cluster.leader and ", so that a fifth of the disk stays free" or "") ..
-      ". Free space there, or enlarge the disk."
+  plan.is_tight = (found.room or 0) < plan.backup.bytes
+  if options.beside and (settings.restore_on or settings.restore_folder) then
+    table.insert(plan.notes, "It ignores restore_on and restore_folder, because only a copy beside the data can replace it.")
   end
 end
 
@@ -167,8 +168,42 @@ m.plan_side = func {
     local plan = { member = options.member, node = node, purpose = options.purpose, env = {}, notes = list{},
                    target = postgresql.parse_target(options.before),
                    is_beside = node == options.member and (options.beside or not settings.restore_folder) }
+    local own = cluster.leader == options.member and lib.facts(cluster, options.member).env or {}
+    plan.production = own.PGHOST and { host = own.PGHOST, port = own.PGPORT or 5432 } or nil
     plan.kind, plan.refusal = fill_plan(plan, cluster, settings, site, answer, options)
     return plan
+  end,
+}
+
+local function sum_by_disk(stdout)
+  local disks = {}
+  for kind, kib, id, folder in string.gmatch(stdout, "(%l+)\t(%-?%d+)\t(%d+)\t([^\n]*)") do
+    disks[id] = disks[id] or { need = 0, room = 0, copy = 0, tables = 0, folder = folder }
+    disks[id][kind] = disks[id][kind] + tonumber(kib) * 1024
+  end
+  return disks
+end
+
+m.judge_room = func {
+  summary = "judge_room(plan, reading) → { lack, fits_in_place }: a sentence if the side copy does not fit beside the member",
+  description = "The reading is that of scripts/side/measure.sh. Only a plan with `is_tight` needs it. A restore in place " ..
+    "first deletes the member's tables.",
+  call = function(plan, answer)
+    if not plan.is_tight then return {} end
+    if not answer.ok then return { lack = "quorate cannot measure the room for a side copy: " .. describe_error(answer) } end
+    local disks, verdict = sum_by_disk(answer.stdout), {}
+    for _, id in ipairs(sorted(keys(disks))) do
+      local disk = disks[id]
+      local room = disk.room + disk.copy -- a new copy replaces the old one
+      if disk.need > room then
+        local words = "The side copy needs " .. text.bytes(disk.need) .. " in " .. disk.folder .. " on " .. plan.node ..
+          ", but may take only " .. text.bytes(room) .. "."
+        -- A twentieth of the free space stays free.
+        if disk.need > room + disk.tables * 19 // 20 then return { lack = words } end
+        verdict = { lack = words, fits_in_place = true }
+      end
+    end
+    return verdict
   end,
 }
 
@@ -251,19 +286,38 @@ local function describe_check(plan, report)
     without_period(report.check_error or "") .. "."
 end
 
+-- A table that production still has can have newer rows, so the old rows get a new table.
+local function list_loads(plan, report)
+  local database = text.shell_word(plan.env.DATABASE)
+  local function client(program, host, port)
+    return "sudo -u postgres " .. text.shell_word(plan.env.BIN .. "/" .. program) .. " -h " .. text.shell_word(host) .. " -p " .. port
+  end
+  local dump = client("pg_dump", report.socket, 5432) .. " --table=TABLE " .. database
+  local found = list{ "To take one table from it: " .. dump }
+  if not plan.production then return found end
+  local load = client("psql", plan.production.host, plan.production.port) .. " -X1 -v ON_ERROR_STOP=1 -d " .. database
+  if plan.node ~= plan.member then
+    return concat(found, list{ "To load a dropped table back, give that output to this command on " .. plan.member .. ": " ..
+      load .. " -f -" })
+  end
+  return concat(found, list{ "To load a dropped table back: " .. dump .. " | " .. load .. " -f -",
+    "To load the old rows of a table into the new table TABLE_restored: " .. client("psql", report.socket, 5432) .. " -X -d " ..
+    database .. " -c 'copy (table TABLE) to stdout' | " .. load ..
+    " -c 'create table TABLE_restored (like TABLE)' -c 'copy TABLE_restored from stdin'" })
+end
+
 m.describe_side = func {
   summary = "describe_side(plan, report) → { summary, check, check_passed, gap, reach } for scripts/side/report.sh",
   call = function(plan, report)
     local gap = report.outcome == "end" and not plan.target.text and describe_gap(plan, report)
     local reached = plan.purpose == "test" and "the restore point of this run" or describe_reach(report)
-    local client = "sudo -u postgres " .. text.shell_word(plan.env.BIN .. "/pg_dump") .. " -h " .. report.socket .. " -p 5432"
     return {
       summary = "The backup " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) has reached " ..
         reached .. ". This took " .. text.span(report.seconds) .. ".",
       check = describe_check(plan, report), check_passed = report.check == "true",
       gap = gap and gap .. ". The copy ends with " .. describe_reach(report) .. "." or nil,
-      reach = "The side copy runs in " .. report.folder .. " on " .. plan.node .. ". To take one table from it: " .. client ..
-        " --table=TABLE " .. text.shell_word(plan.env.DATABASE) .. "\nTo delete it: sudo -u postgres sh " ..
+      reach = "The side copy runs in " .. report.folder .. " on " .. plan.node .. ". " ..
+        table.concat(list_loads(plan, report), "\n") .. "\nTo delete it: sudo -u postgres sh " ..
         text.shell_word(report.folder .. "/remove"),
     }
   end,

@@ -59,9 +59,32 @@ H.test("each refusal names the remedy", function()
   has(plan({ first }, { backup = "third" }).refusal, "The newest ones are first")
   has(plan({ first }, { timeline = 9 }).refusal, "Omit --input timeline")
   has(plan({}).refusal, "/b has no complete backup")
-  H.same("room", plan({ first, "room\t100" }).kind)
   H.same("system", plan({ backup("other", 1, "0/2000100", -1, "5") }).kind)
   has(plan({ backup("tar", 1, "0/2000100", -90000, "") }).refusal, "older than its initdb")
+end)
+
+H.test("each disk must have the room for its own part of the backup", function()
+  local function judge(rows)
+    local stdout = table.concat(rows, "\n"):gsub(" ", "\t")
+    return postgresql.judge_room(plan({ first, "room\t100" }), { ok = true, stdout = stdout })
+  end
+  local wal, tables = "room 900000 2 /wal", "tables 40000 1 /data/base"
+  H.same(nil, postgresql.judge_room(plan({ first }), false).lack)
+  has(judge({ "need 51200 1 /data", "room 100 1 /data", wal, tables }).lack, "needs 50 MB in /data")
+  H.same(nil, judge({ "need 51200 1 /data", "room 100 1 /data", wal, tables }).fits_in_place)
+  H.same(true, judge({ "need 51200 1 /data", "room 20000 1 /data", wal, tables }).fits_in_place)
+  H.same(nil, judge({ "need 51200 1 /data", "room 100 1 /data", "copy 51200 1 /data/side" }).lack)
+  H.same(nil, judge({ "need 51150 3 /ssd", "need 50 1 /data", "room 100 1 /data", "room 60000 3 /ssd" }).lack)
+  H.same(nil, judge({ "need 50000 3 /ssd", "need 1200 1 /data", "room 100 1 /data", "room 9 3 /ssd", tables }).fits_in_place)
+  local failed = postgresql.judge_room(plan({ first, "room\t100" }), { ok = false, status = 1, stderr = "no manifest" })
+  has(failed.lack, "no manifest")
+  H.same(nil, failed.fits_in_place)
+end)
+
+H.test("only a running primary gets the commands that load a table", function()
+  local report = { position = 1, socket = "/s", folder = "/f", seconds = 3, check = "true" }
+  has(postgresql.describe_side(plan({ first }), report).reach, "--table=TABLE postgres | sudo -u postgres /bin/psql -h /run -p 5432")
+  H.same(nil, postgresql.describe_side(plan({ first }, nil, { role = "down" }), report).reach:find("To load"))
 end)
 
 H.test("an empty server does not decide which database is restored", function()

@@ -430,6 +430,8 @@ int lock_begin(struct app *c, const struct runbook *rb, const struct lock_before
     loop_signals_end(c->loop, interrupted, w);
     struct quorum_lock *engines = needs_site && !destroys_engines(c) ? lock_on_engines(c, e->run_id, held) : NULL;
     const bool is_site_in_journal = needs_site && !engines && (e->store->excludes || !members);
+    if (!before)
+        lock_abandon_killed_routine(c, rb, e);
     int status = is_site_in_journal || val_len(names) ? lock_journal(c, names, is_site_in_journal, before != NULL, w, e) : 0;
     if (!status && engines)
         status = take(c, &engines, before, w, e);

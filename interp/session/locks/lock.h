@@ -88,8 +88,10 @@ struct journal_locks {
 /* Prints and returns the holders. with_site: the site's lock is in the journal. false: c->err has an error. */
 bool journal_locks_show(struct app *c, bool with_site, struct journal_locks *ret);
 /* Removes the locks of this run. Returns the exit status. After an error, also returns EXIT_DONE, so the caller must check
- * c->err. */
-int journal_locks_remove(struct app *c, const struct journal_locks *locks, const char *run_id, bool has_other_locks);
+ * c->err. Prints `success`, unless it is NULL. */
+int journal_locks_remove(struct app *c, const struct journal_locks *locks, const char *run_id, const char *success);
+/* Call this before a new run takes its locks. */
+void lock_abandon_killed_routine(struct app *c, const struct runbook *rb, struct execution *e);
 
 /* ---- unlock_confirm.c ---- */
 

@@ -1,7 +1,9 @@
 #include "session/locks/lock.h"
 
+#include "session/advice/unfinished.h"
 #include "store/store.h"
 #include "ui/terminal/out.h"
+#include "value/files.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -101,6 +103,18 @@ static const char *quote_names(struct arena *a, const struct val *names) {
     for (size_t i = 0; i < val_len(names); i++)
         text = arena_printf(a, "%s%s'%s'", text, i ? ", " : "", val_cstr(val_at(names, i)));
     return text;
+}
+
+/* A shipped routine with its own lock removes what an earlier run has left. So a killed run must not block each later one from cron. */
+void lock_abandon_killed_routine(struct app *c, const struct runbook *rb, struct execution *e) {
+    struct journal_lock lock = {.name = rb->lock};
+    if (!rb->routine || !e->store->excludes || !rb->lock || !files_has_embedded(c->files, rb->src) ||
+        !e->store->ops->site_taker(e->store, store_lock_id(c->arena, c->site->name, rb->lock), c->arena, &lock.by, err_new(c->arena)) ||
+        !lock.by.owner || !lock.by.broke_off || owner_life(lock.by.owner) != OWNER_GONE)
+        return;
+    out_printf(stderr, "quorate: the process of the run %s has died, so this run replaces it\n", lock.by.owner->run);
+    if (!journal_locks_remove(c, &(struct journal_locks){.list = &lock, .n = 1}, lock.by.owner->run, NULL) && !c->err->nerrors)
+        unfinished_abandon(c, lock.by.owner->run);
 }
 
 static int take(struct app *c, const char *name, struct execution *e) {
@@ -208,7 +222,7 @@ bool journal_locks_show(struct app *c, bool with_site, struct journal_locks *ret
     return ok || !with_site;
 }
 
-int journal_locks_remove(struct app *c, const struct journal_locks *locks, const char *run_id, bool has_other_locks) {
+int journal_locks_remove(struct app *c, const struct journal_locks *locks, const char *run_id, const char *success) {
     int status = EXIT_DONE;
     struct store *s;
     if (!journal_open(c, JOURNAL_WRITE, &s))
@@ -224,8 +238,8 @@ int journal_locks_remove(struct app *c, const struct journal_locks *locks, const
             status = refused(c, s, l->name, &now);
         ok = ok && s->ops->give_site(s, id, false, c->err);
     }
-    if (ok)
-        out_printf(stdout, "%sremoved\n", has_other_locks ? "journal: " : "");
+    if (ok && success)
+        out_printf(stdout, "%s\n", success);
     s->ops->close(s);
     return status;
 }

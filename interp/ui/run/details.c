@@ -30,6 +30,8 @@ bool event_is_detail(struct arena *a, const struct live_spec *spec, const struct
     case EV_OPENED:
         return true;
     case EV_SKIPPED:
+        if (!strcmp(val_get_str(e->data, "cause", ""), "needs"))
+            return true; /* the summary counts the steps that a failure or a pause has kept from running */
         return is_idle_skip && !(spec->tree && plan_tree_find_loop(spec->tree, e->path)) &&
                !val_get_bool(e->data, "blocked", false) && !fan->claimed;
     case EV_STARTED:

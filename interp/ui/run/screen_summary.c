@@ -3,6 +3,7 @@
 #include "plan/advise.h"
 #include "plan/attest.h"
 #include "plan/losses.h"
+#include "runbook/site/clusters.h"
 #include "ui/plan/screen.h"
 #include "ui/terminal/out.h"
 #include "ui/terminal/para.h"
@@ -97,6 +98,7 @@ static const char *describe_losses(struct arena *a, const struct item *it) {
 static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
     struct buf texts = BUF_INIT;
     struct val *named = val_map_new(a);
+    struct val *discarded = val_map_new(a); /* clusters whose restore has named its whole loss, which the later steps only repeat */
     const struct val *restored = find_restored(a, r);
     *ret_final = false;
     *ret_all_failed = true;
@@ -111,8 +113,11 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
             *ret_all_failed &= it->outcome == OUT_FAILED;
         }
         text = text ? losses_remaining(a, it->losses, text, restored, it->started_at) : NULL;
-        if (!text)
+        const struct step *st = it->fan->step;
+        if (!text || (st->change && val_get(discarded, st->change->cluster->name)))
             continue;
+        if (!st->change && st->def && st->def->fn[FN_DISCARDS] && val_len(val_get(st->def->decl, "changes")) == 1)
+            val_map_set(a, discarded, val_cstr(val_at(val_get(st->def->decl, "changes"), 0)), val_null());
         text = it->outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
         text = it->undone == OUT_OK ? arena_printf(a, "%s, unless its undo steps have restored it", text) : text;
         if (!val_get(named, text))

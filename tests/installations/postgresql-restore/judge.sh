@@ -22,8 +22,10 @@ has_kept_later_keys() {
 	done | sort -u | comm -23 <(list_undone_keys) - | sed 's/^/no named copy has /' | { ! grep .; }
 }
 
+# A search of / would read all files of the machine that runs the lab.
 has_no_leftover() {
-	expect '' on "$1" "find / /mnt/* ${data%/*} $data -xdev -name '*quorate-side*' -o -name '*quorate-copy' 2>/dev/null; true" &&
+	local folders='/var/lib/postgresql /tmp /srv /mnt/wal /ssd /nvme'
+	expect '' on "$1" "find $folders -name '*quorate-side*' -o -name '*quorate-copy' 2>/dev/null; true" &&
 		expect '' administer "$1" "select name from pg_settings where name ~ '^recovery_target(_(lsn|time|name))?$' and setting <> ''"
 }
 

@@ -93,10 +93,13 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	[[ $output = *'Read-only file system'* ]]
 	run ask_copy "copy (select 1) to program '$bin/pg_isready -h 127.0.0.1'"
 	[[ $output = *'exit code 2'* ]]
+	socket=$(sql node1 'show unix_socket_directories' | cut -d , -f 1)
+	as_postgres node1 "$bin/psql -X -h $socket -c select"
+	run ask_copy "copy (select 1) to program '$bin/psql -X -h $socket -c select'"
+	[[ $output = *'exit code 2'* ]]
 	type_in 'quorate check --live'
 	says_words 'its process has died'
 
-	type_in "quorate unlock --yes \$(grep -om 1 '2[0-9]*-[0-9]*-[0-9a-f]*' run.out)"
 	use_site 'base_backups: /srv/base'
 	test_restore 0 'No restore_check tests its data'
 }

@@ -5,18 +5,6 @@
 set -e
 . ./lib/promotion.sh # include
 
-check_timeline() {
-  [ "$(read_copy 'Database cluster state')" = 'shut down' ] ||
-    fail "The server of the side copy has ended, perhaps with a reboot. Start this runbook again"
-  number=$(cat "$side/timeline")
-  ! is_timeline_taken "$number" ||
-    fail "Another server has begun the timeline $number since quorate made the side copy. Start this runbook again"
-  timeline=$(printf %08X "$number")
-  fork=$(awk '/^[0-9]/ { fork = $2 } END { print fork }' "$data/pg_wal/$timeline.history")
-  [ "$(bytes "$fork")" = "$POSITION" ] ||
-    fail "The side copy has replayed the WAL up to $fork instead of $(lsn "$POSITION"). Start this runbook again"
-}
-
 # The copy had no archiver. The server would queue each old file again, and many commands refuse a file that the archive has.
 queue_new_files() (
   cd "$data/pg_wal"
@@ -57,7 +45,7 @@ choose_folders() {
 ! is_replaying || promote_side
 stop_side
 link_parts
-check_timeline
+check_finished_copy
 queue_new_files
 [ ! -e "$side/postgresql.auto.conf" ] || mv "$side/postgresql.auto.conf" "$data"
 touch "$data/postgresql.auto.conf"

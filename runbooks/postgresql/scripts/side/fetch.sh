@@ -18,10 +18,26 @@ END_OF_REMOVER
   touch "$side/folders" "$side/limits" "$side/redirected" "$side/from-disk"
 }
 
+require_room() {
+  room=$(list_disks | awk '{ sum += $1 } END { printf "%.0f\n", sum }')
+  [ "$room" -ge "$BACKUP_KIB" ] ||
+    fail "The side copy needs $((BACKUP_KIB / 1024 + 1)) MB, but may take only $((room / 1024)) MB in $(dirname "$side")." \
+      "A fifth of the disk of a running server stays free. $IF_FULL"
+}
+
 has_fetched() { ! is_alive "$fetcher"; }
 print_progress() { echo "Fetched $(($(measure_kib) / 1024)) of about $((BACKUP_KIB / 1024)) MB."; }
 
+# pgBackRest uses one process by default, which waits for the processor. A test is not urgent, and a site's own number stays.
+raise_processes() {
+  [ "$tool:$SIDE" = pgbackrest:quorate-side-restore ] || return 0
+  ! run_pgbackrest help restore process-max | grep -q '^current:' || return 0
+  processors=$(nproc)
+  export PGBACKREST_PROCESS_MAX=$((processors < 4 ? processors : 4))
+}
+
 fetch_backup() {
+  raise_processes
   "${tool}_fetch" "$BACKUP" "$data" >&2 2>"$side/log" &
   fetcher=$!
   watch_until has_fetched print_progress
@@ -69,10 +85,7 @@ if [ -d "$side" ]; then
   remove_side
   use_side ''
 fi
-room=$(sum_room_kib)
-[ "$room" -ge "$BACKUP_KIB" ] ||
-  fail "The side copy needs $((BACKUP_KIB / 1024 + 1)) MB, but may take only $((room / 1024)) MB in $(dirname "$side")." \
-    "A fifth of the disk of a running server stays free. Free space, or set restore_folder or restore_on under 'with'"
+[ "$IS_MEASURED" = true ] || require_room
 
 trap '[ -z "$fetcher" ] || kill_tree "$fetcher"; remove_side' EXIT
 trap 'exit 1' HUP INT TERM

@@ -37,7 +37,7 @@ for purpose in test restore; do
   path=$(find_side "quorate-side-$purpose")
   [ -z "$path" ] || ! flock -n "$path" true || put copy "$path$tab$(stat -c %Y "$path")"
 done
-# A new copy replaces the old one.
-[ "${BRIEF-}" ] || [ -z "${PGDATA-}" ] || put room $(($(sum_room_kib) + $(measure_kib)))
+# A backup that fits on the fullest disk needs no measure.sh.
+[ "${BRIEF-}" ] || [ -z "${PGDATA-}" ] || put room "$(list_disks | sort -n | sed 's/ .*//; q')"
 side=''
 "${tool}_list"

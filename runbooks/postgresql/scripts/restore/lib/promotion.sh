@@ -29,7 +29,7 @@ choose_timeline() {
 
 # The copy gets no further WAL: each request of its restore_command finds the answer 1 in the pipe.
 promote_side() {
-  choose_timeline
+  [ "$SIDE_FOLDER" ] || choose_timeline # a copy in another place never replaces production
   : >"$side/fetched" # no other run may replay this copy
   printf '%s\n' 'autovacuum = off' 'default_transaction_read_only = on' 'wal_keep_size = 1GB' >>"$side/postgresql.conf"
   "$BIN/pg_ctl" reload -s -D "$data"
@@ -40,6 +40,20 @@ promote_side() {
   while is_replaying; do sleep 0.05; done
   exec 3<&- 4<&-
   is_side_running || fail "The side copy has stopped at its promotion: $(grep -E 'FATAL|PANIC' "$side/log" | tail -n 1)"
+}
+
+# Sets `number` to the new timeline, and `timeline` to its form in the names of files.
+check_finished_copy() {
+  [ -e "$side/timeline" ] && [ "$(read_copy 'Database cluster state')" = 'shut down' ] ||
+    fail "The side copy has changed, or its server has ended, perhaps with a reboot. Start this runbook again"
+  number=$(cat "$side/timeline")
+  timeline=$(printf %08X "$number")
+  fork=$(awk '/^[0-9]/ { fork = $2 } END { print fork }' "$data/pg_wal/$timeline.history")
+  [ "$(bytes "$fork")" = "$POSITION" ] ||
+    fail "The side copy has replayed the WAL up to $fork instead of $(lsn "$POSITION"). Start this runbook again"
+  for link in "$data/pg_wal" "$data"/pg_tblspc/*; do
+    [ ! -L "$link" ] || [ -d "$link" ] || fail "The folder $(readlink "$link") of the side copy is gone. Start this runbook again"
+  done
 }
 
 [ -d "$data" ] && [ -e "$side/result" ] || fail "The side copy in $side is gone. Start this runbook again"

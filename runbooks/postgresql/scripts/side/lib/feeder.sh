@@ -23,7 +23,16 @@ deliver() {
   archive=has
   reason=$(fetch_wal "$1" "$2") && return
   if [ $? = 1 ]; then archive=lacks; else archive=fails; fi
-  is_on_disk "$1" && cp "$file" "$data/$2" && echo "$1" >>"$side/from-disk"
+  if is_on_disk "$1"; then cp "$file" "$data/$2" && echo "$1" >>"$side/from-disk"; return; fi
+  [ "$archive:$tool" != lacks:plain ] || check_archive
+  return 1
+}
+
+# A restore_command has one status for a missing file and for a lost archive. So it must return its last file again.
+check_archive() {
+  read -r known 2>/dev/null <"$side/archive-works" || return 0
+  fetch_wal "$known" ../probe >/dev/null || archive=fails reason="the archive has stopped returning $known, too"
+  rm -f "$side/probe"
 }
 
 # note_stop FILE ARCHIVE REASON: ends the feeder. The server then waits for its answer for ever, and still answers queries.
@@ -33,7 +42,7 @@ note_stop() { printf '%s\n' "$@" >"$side/stop.part"; mv "$side/stop.part" "$side
 # A start needs a file up to twice.
 note_request() {
   echo "$1" >"$side/replaying"
-  [ "$archive" != has ] || : >"$side/archive-works"
+  [ "$archive" != has ] || echo "$1" >"$side/archive-works"
   request=$1:$archive
   recent="$request $recent"
   [ ${#recent} -lt 25000 ] || recent=${recent% ?*}

@@ -68,10 +68,10 @@ list_busy_disks() {
 }
 read_free_kib() { set -- "$(stat -f -c '%a * %S' "$1")"; echo $(($1 / 1024)); }
 
-# Prints a line "ALLOWED FREE FOLDER" in KiB for each disk that the copy can use. A running server keeps a fifth of its disks.
-list_disks() (
+# Reads folders, and prints a line "ALLOWED FREE FOLDER" in KiB for each of their disks. A running server keeps a fifth.
+find_disks() (
   busy=$(list_busy_disks) seen=''
-  { list_parts; [ "$SIDE_FOLDER" ] || list_folders "$PGDATA" | sed '1d; s/^[^ ]* //'; } | while IFS= read -r folder; do
+  while IFS= read -r folder; do
     while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done
     disk=$(stat -L -c %d "$folder") free=$(read_free_kib "$folder")
     case "$seen " in *" $disk "*) continue ;; esac
@@ -80,14 +80,14 @@ list_disks() (
     echo "$allowed $free $folder"
   done
 )
-sum_room_kib() { list_disks | awk '{ sum += $1 } END { printf "%.0f\n", sum }'; }
+list_disks() { { list_parts; [ "$SIDE_FOLDER" ] || list_folders "$PGDATA" | sed '1d; s/^[^ ]* //'; } | find_disks; }
 
 # The copy stops when half of the reserve of a disk is gone.
 check_room() {
   while read -r allowed free folder; do
     [ "$(read_free_kib "$folder")" -gt $(((free - allowed) / 2)) ] ||
       fail "quorate has stopped the side copy, because the disk of $folder has only $(($(read_free_kib "$folder") / 1024)) MB" \
-        "left. Free space there, or set restore_folder or restore_on under 'with'"
+        "left. $IF_FULL"
   done <<END
 $disks
 END

@@ -51,6 +51,9 @@ pgbackrest_list() {
   done
 }
 
+# Reads the text of `info --set`, and prints a line "OID LOCATION" for each tablespace.
+find_pgbackrest_tablespaces() { sed -nE '/^ *tablespaces:$/,/^ *$/s,^.* \(([0-9]+)\) => (/.*)$,\1 \2,p'; }
+
 # The site's settings can name production's folders, or ask for a part of the databases. Without --delta, pgBackRest
 # writes only into empty folders. It checks each file against its checksum.
 pgbackrest_fetch() {
@@ -60,7 +63,7 @@ pgbackrest_fetch() {
   while read -r oid location; do
     [ -z "$oid" ] || set -- "$@" "--tablespace-map=$oid=$(place_tablespace "$oid" "$location")"
   done <<END
-$(printf '%s\n' "$about" | sed -nE '/^ *tablespaces:$/,/^ *$/s,^.* \(([0-9]+)\) => (/.*)$,\1 \2,p')
+$(printf '%s\n' "$about" | find_pgbackrest_tablespaces)
 END
   run_pgbackrest restore --set="$label" --pg1-path="$target" --type=none --no-delta --no-link-all --reset-link-map \
     --reset-pg1-host --reset-db-include --reset-db-exclude --reset-recovery-option \

@@ -40,7 +40,7 @@ print_plain_backup() (
   else
     length=$(du -sbL "$backup" | cut -f 1) stopped=$(stat -L -c %Y "${base:-$backup/global/pg_control}")
   fi
-  printf 'backup\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$1" "$system" "$(field 'START TIMELINE')" "${start%% *}" "$stop" \
+  printf 'backup\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$1" "$system" "$(field 'START TIMELINE')" "$start" "$stop" \
     "$(date -d "${began:-@$stopped}" +%s 2>/dev/null || echo "$stopped")" "$stopped" "$length"
 )
 
