@@ -56,7 +56,6 @@ steps:
     title: Fail if the replay has missed its target
     if: postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) ~= nil
     fail: ${{ postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) }}
-    effect: {}
 always:
   - id: remove
     title: Delete the copy if it fails

@@ -290,7 +290,8 @@ end
 local function list_loads(plan, report)
   local database = text.shell_word(plan.env.DATABASE)
   local function client(program, host, port)
-    return "sudo -u postgres " .. text.shell_word(plan.env.BIN .. "/" .. program) .. " -h " .. text.shell_word(host) .. " -p " .. port
+    return "sudo -u postgres " .. text.shell_word(plan.env.BIN .. "/" .. program) .. " -h " .. text.shell_word(host) ..
+      " -p " .. port
   end
   local dump = client("pg_dump", report.socket, 5432) .. " --table=TABLE " .. database
   local found = list{ "To take one table from it: " .. dump }

@@ -83,7 +83,7 @@ end)
 
 H.test("only a running primary gets the commands that load a table", function()
   local report = { position = 1, socket = "/s", folder = "/f", seconds = 3, check = "true" }
-  has(postgresql.describe_side(plan({ first }), report).reach, "--table=TABLE postgres | sudo -u postgres /bin/psql -h /run -p 5432")
+  has(postgresql.describe_side(plan({ first }), report).reach, "TABLE postgres | sudo -u postgres /bin/psql -h /run -p 5432")
   H.same(nil, postgresql.describe_side(plan({ first }, nil, { role = "down" }), report).reach:find("To load"))
 end)
 

@@ -105,11 +105,13 @@ static const char *quote_names(struct arena *a, const struct val *names) {
     return text;
 }
 
-/* A shipped routine with its own lock removes what an earlier run has left. So a killed run must not block each later one from cron. */
+/* A shipped routine with its own lock removes what an earlier run has left.
+ * So a killed run must not block each later run from cron. */
 void lock_abandon_killed_routine(struct app *c, const struct runbook *rb, struct execution *e) {
     struct journal_lock lock = {.name = rb->lock};
+    const char *id = store_lock_id(c->arena, c->site->name, rb->lock);
     if (!rb->routine || !e->store->excludes || !rb->lock || !files_has_embedded(c->files, rb->src) ||
-        !e->store->ops->site_taker(e->store, store_lock_id(c->arena, c->site->name, rb->lock), c->arena, &lock.by, err_new(c->arena)) ||
+        !e->store->ops->site_taker(e->store, id, c->arena, &lock.by, err_new(c->arena)) ||
         !lock.by.owner || !lock.by.broke_off || owner_life(lock.by.owner) != OWNER_GONE)
         return;
     out_printf(stderr, "quorate: the process of the run %s has died, so this run replaces it\n", lock.by.owner->run);

@@ -98,7 +98,7 @@ static const char *describe_losses(struct arena *a, const struct item *it) {
 static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
     struct buf texts = BUF_INIT;
     struct val *named = val_map_new(a);
-    struct val *discarded = val_map_new(a); /* clusters whose restore has named its whole loss, which the later steps only repeat */
+    struct val *discarded = val_map_new(a); /* clusters whose restore has named its loss, which later steps repeat */
     const struct val *restored = find_restored(a, r);
     *ret_final = false;
     *ret_all_failed = true;
