@@ -349,7 +349,9 @@ static struct advise_scope scope_of(struct app *c, const struct diagnosis *d) {
     struct map *clusters = d->focus ? map_new(c->arena) : NULL;
     if (clusters) {
         map_put(clusters, d->focus, clusters);
+        map_put(clusters, d->repaired, clusters);
         layer_add_needs(c->lib, d->focus, clusters);
+        layer_add_needs(c->lib, d->repaired, clusters);
     }
     const bool has_only_systems = !c->world && c->site->nclusters && !site_has_engines(c->site);
     return (struct advise_scope){.has_only_systems = has_only_systems, .clusters = clusters};
@@ -412,6 +414,8 @@ static void withdraw_retry(struct app *c, struct diagnosis *d) {
 void diagnosis_complete(struct app *c, struct diagnosis *d) {
     struct arena *a = c->arena;
     struct val *unchecked = d->found.unchecked;
+    if (d->focus)
+        val_list_add(a, unchecked, val_printf(a, "this look has left out the clusters that %s does not need", d->focus));
     if (d->seen.skipped)
         val_list_add(a, unchecked, val_str(a, d->seen.skipped));
     else if (!d->anything)

@@ -14,7 +14,8 @@ struct diagnosis {
     const struct val *attested;  /* likewise */
     const struct val *discarded; /* likewise */
     const char *cluster;         /* ignore other layers, except for the outages of those that this cluster needs */
-    const char *focus;           /* observe no other cluster, except those that this one needs */
+    const char *focus;           /* observe only this cluster, `repaired`, and the clusters that they need */
+    const char *repaired;        /* with `focus`: the layer of the last round. A decision ends when a look sees its rejoin */
     const struct val *assumed;   /* a list of layers whose faults count as repaired */
     /* a list of {layer, repairs, fix, advice}: the fault with these `repairs` gets these fixes instead. `advice` is a text */
     const struct val *setbacks;

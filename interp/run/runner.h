@@ -21,7 +21,6 @@ struct probe_call {
     const struct site_cluster *cluster; /* if the part is a cluster of the site */
     const struct val *change; /* for a cluster: the members that the step changes (steps/change.h), or NULL */
     bool asks_all;           /* for a cluster: also ask the members that could not be reached a moment ago */
-    bool trusts_watch; /* with asks_all: ssh_host_watch can still answer for a silent machine */
     bool is_look;            /* for a reading: see shell_spec */
     bool keeps_failures;     /* for a reading: the value of each item is {is_observation, outputs, message, ended_ms} */
     const struct val *hooks; /* the hook permissions that the runbook requests, or NULL */

@@ -581,8 +581,14 @@ static void new_connections_continue_the_watch_of_the_last_ones(void **state) {
     struct ssh_host *host = ssh_host(shells_ssh(b->shells), words, false);
     shells_add(b->shells, "one", host);
     assert_not_started(run(b, look), SHELL_CONNECT, SSH_SILENT, "no answer");
-    while (ssh_host_watch(host))
-        assert_true(loop_once(b->loop));
+    /* These connections end before their own watch can succeed. They must not renew the evidence. */
+    for (int seconds = 0; ssh_host_watch(host); seconds++) {
+        assert_true(seconds < 10);
+        shells_free(b->shells);
+        sleep(1);
+        b->shells = shells_new(b->loop, arena_printf(b->a, "%s/run", b->dir));
+        shells_add(b->shells, "one", host = ssh_host(shells_ssh(b->shells), words, false));
+    }
     assert_output(run(b, look), "seen\n");
 }
 

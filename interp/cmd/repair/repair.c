@@ -81,7 +81,7 @@ static void describe_fault(struct app *c, const struct diagnosis *d, const struc
     val_map_set(a, seen, "causes", causes);
     val_map_set(a, seen, "repairs", first->repairs);
     val_map_set(a, seen, "is_outage", val_bool(a, first->is_outage || d->has_outage));
-    val_map_set(a, seen, "has_other", val_bool(a, has_other || d->focus));
+    val_map_set(a, seen, "has_other", val_bool(a, has_other));
     val_map_set(a, seen, "is_first_try", val_bool(a, first->is_first_try));
     val_map_set(a, seen, "is_harmless", val_bool(a, first->is_accepted && !first->has_loss));
 }
@@ -122,6 +122,8 @@ static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
     val_map_set_text(c->arena, seen, "untested", diagnosis_untested(c, d));
     if (d->first && d->first->fault)
         describe_fault(c, d, values, seen);
+    if (d->focus && r->queue_at < val_len(r->queue))
+        val_map_set(c->arena, seen, "has_other", val_bool(c->arena, true));
     for (size_t i = 0; !c->world && !val_get(seen, "fault") && !val_get(seen, "wait") && i < d->found.n; i++)
         if (d->found.list[i].awaits) /* the site does not work until this warning has ended */
             describe_wait(c->arena, &d->found.list[i], seen);
@@ -141,8 +143,8 @@ static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
 /* focus: see struct diagnosis. */
 static bool look_at(struct repair *r, const char *focus) {
     struct round_role role = {0};
-    struct diagnosis d = {.inputs = r->inputs, .cluster = r->app->opt.cluster, .focus = focus, .assumed = r->assumed,
-                          .setbacks = setback_entries(r), .runs = r->runs, .spent = r->spent};
+    struct diagnosis d = {.inputs = r->inputs, .cluster = r->app->opt.cluster, .focus = focus, .repaired = r->repaired,
+                          .assumed = r->assumed, .setbacks = setback_entries(r), .runs = r->runs, .spent = r->spent};
     struct app c;
     const bool is_first = !r->seen;
     repair_open(r, &role, &c);
@@ -164,11 +166,10 @@ static bool look_once(struct repair *r) {
  * asks only the next cluster with a fault. Anything unexpected leads to a look at all, and so does the end of the queue. */
 static bool look_at_next(struct repair *r) {
     const bool is_recent = clock_system()->mono_ms(clock_system()) - r->queued_ms < queue_ms;
-    const bool has_next = r->has_succeeded && is_recent && r->queue_at < val_len(r->queue);
-    r->has_succeeded = false;
-    if (has_next && !look_at(r, val_cstr(val_at(r->queue, r->queue_at++))))
-        return false;
-    return (has_next && r->queue) || look_once(r);
+    const bool has_next = r->repaired && is_recent && r->queue_at < val_len(r->queue);
+    const bool ok = !has_next || look_at(r, val_cstr(val_at(r->queue, r->queue_at++)));
+    r->repaired = NULL;
+    return ok && ((has_next && r->queue) || look_once(r));
 }
 
 static const struct val *look(struct follower *f) {
@@ -218,7 +219,8 @@ static const struct val *act(struct follower *f, const struct val *seen) {
     if (!task.way)
         return val_null();
     const enum round_end end = repair_run_round(r, &task);
-    r->has_succeeded = val_len(r->runs) > runs && !val_get_int(val_at(r->runs, runs), "exit", EXIT_STEP);
+    if (val_len(r->runs) > runs && !val_get_int(val_at(r->runs, runs), "exit", EXIT_STEP))
+        r->repaired = task.layer;
     if (end != ROUND_STOPPED)
         return end == ROUND_OVER ? task.way : val_null();
     return r->status == EXIT_REFUSED && val_len(r->runs) == runs && has_fault_ended(r) ? val_null() : NULL;

@@ -60,7 +60,7 @@ struct repair {
     struct val *queue;
     size_t queue_at;
     int64_t queued_ms;
-    bool has_succeeded;       /* a round has succeeded since the last look */
+    const char *repaired;     /* the layer of a round that has succeeded since the last look, or NULL */
     struct val *ended;        /* layer → the end of its last run, in monotonic ms */
     struct val *awaited;      /* the `text` of a wait → its end, in monotonic ms */
     const char *settling;     /* the layer whose wait the screen has named, or NULL */

@@ -109,8 +109,7 @@ bool folder_wait(struct shells *s, const char *run, const char *node, const char
     struct arena *a = arena_new();
     f->path = f->memory = f->boot = f->stored = NULL;
     f->has_answered = false;
-    const struct session_spec spec = {.become = user, .label = w->label, .may_share = w->may_share, .on_word = on_word,
-                                      .on_end = on_opened, .ud = f};
+    const struct session_spec spec = {.become = user, .label = w->label, .on_word = on_word, .on_end = on_opened, .ud = f};
     f->session = call(s, node, spec, arena_printf(a, "q_open %s%s", folder_prefix(a, run), shells_new_id(a)));
     arena_free(a);
     return false;

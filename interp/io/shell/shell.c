@@ -241,7 +241,7 @@ static void on_folder(void *ud, const struct session_end *failure) {
 
 static void prepare(void *ud) {
     struct shell_job *j = ud;
-    j->wait = (struct folder_wait){.label = j->spec.process.argv, .may_share = j->spec.is_tidy, .done = on_folder, .ud = j};
+    j->wait = (struct folder_wait){.label = j->spec.process.argv, .done = on_folder, .ud = j};
     if (folder_wait(j->shells, j->spec.keeper->run, j->spec.node, j->spec.become, &j->wait))
         record(j);
 }

@@ -112,7 +112,6 @@ struct folder_wait {
     struct receipt_folder *folder;
     struct folder_wait *next;
     const char *const *label; /* as in session_spec. A forced command must treat the folder like the command */
-    bool may_share;           /* as in session_spec */
     /* failure: NULL, or why quorate could not reach the machine. Must not start or drop other waits */
     void (*done)(void *ud, const struct session_end *failure);
     void *ud;

@@ -10,6 +10,7 @@
 
 enum { max_logins = 32, max_refusals = 8, max_losses = 3 };
 static const int64_t patience_ms = 1000; /* after this wait for a free session, another login is worth its cost */
+static const int64_t freeing_ms = 5000;  /* sshd frees the session of an idle command only after its shell and sudo have ended */
 /* A failure is evidence for one more attempt, which lasts 5 s (ConnectTimeout in login.c). */
 static const int64_t evidence_ms = 6000, watch_ms = 30 * 1000;
 
@@ -32,7 +33,7 @@ struct ssh_request {
 /* A repair has new connections for each look and each round. They continue the watches of the last ones. */
 struct left_watch {
     struct ssh_failure failure;
-    int64_t at; /* when it has ended */
+    int64_t at; /* when a login has last shown this failure */
 };
 static struct arena *left_arena;
 static struct map *left_watches; /* the key of a host → struct left_watch */
@@ -84,19 +85,23 @@ static bool is_still_unreached(const struct ssh_host *h) {
     return is_watched && is_unreached(&h->failure) && loop_now(h->ssh->loop) - h->failed_at <= evidence_ms;
 }
 
+/* A watch that has only just begun proves nothing, so it does not renew the evidence. */
 static void leave_watch(const struct ssh_host *h) {
+    const int64_t now = loop_now(h->ssh->loop);
     if (!left_watches)
         left_watches = map_new(left_arena = arena_new());
-    struct left_watch *w = arena_new_of(left_arena, struct left_watch);
-    *w = (struct left_watch){h->failure, loop_now(h->ssh->loop)};
-    map_put(left_watches, h->key, w);
+    struct left_watch *w = map_get(left_watches, h->key);
+    if (!w)
+        map_put(left_watches, h->key, w = arena_new_of(left_arena, struct left_watch));
+    const bool has_tried = h->logins->started && now - h->logins->started >= patience_ms;
+    *w = (struct left_watch){h->failure, has_tried ? now : h->failed_at};
 }
 
 static void continue_watch(struct ssh_host *h, int64_t now) {
     struct left_watch *w = left_watches ? map_get(left_watches, h->key) : NULL;
     if (w && is_unreached(&w->failure) && now - w->at <= evidence_ms && !h->logins && !h->first && !h->watched_until) {
         h->failure = w->failure;
-        h->failed_at = now;
+        h->failed_at = w->at;
         h->was_slow = true;
         ssh_login_start(h);
         h->logins->is_watch = true;
@@ -219,6 +224,8 @@ static void on_event(void *ud, enum mux_event event, int status, const char *tex
         retry_later(r, g, 100);
     } else if (event == MUX_LOST) {
         fail(r, SSH_OTHER, "ssh: the connection was closed after each login", "");
+    } else if (r->spec.command && loop_now(h->ssh->loop) < h->freeing_until) {
+        retry_later(r, g, 50);
     } else if (r->spec.command && ++r->refusals < max_refusals) { /* the server may also need a moment to free an ended session */
         h->has_refused = true;
         retry_later(r, g, (int64_t)r->refusals * 20);
@@ -340,10 +347,12 @@ static void dispatch(void *ud) {
         if (r->use == SSH_IDLE && !idle)
             idle = r;
     }
-    if (idle && (oldest || !idle->login))
+    if (idle && (oldest || !idle->login)) {
+        h->freeing_until = now + freeing_ms;
         finish(idle, &(struct ssh_result){.exit_status = -1});
-    else if (oldest)
+    } else if (oldest) {
         add_login_if_needed(oldest, now);
+    }
 }
 
 void ssh_schedule(struct ssh_host *h, int64_t ms) {

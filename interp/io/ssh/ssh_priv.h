@@ -50,7 +50,7 @@ struct ssh_host {
     bool has_refused;   /* the server has refused a session, so most_opened is its limit */
     bool is_crowded;    /* an additional login has failed, so the requests wait for the existing logins */
     struct ssh_failure failure; /* of the last login */
-    int64_t failed_at, watched_until; /* monotonic ms */
+    int64_t failed_at, watched_until, freeing_until; /* monotonic ms */
 };
 
 /* ---- login.c ---- */

@@ -276,6 +276,6 @@ void runner_ask_members(struct runner *r, const struct probe_call *call) {
     }
     const struct probe_call read = {.def = c->asking->parts[0].probe, .part = c->name, .reading = q->call.reading,
                                     .with = val_map_with(a, c->calls, "calls", q->calls), .keeps_failures = true,
-                                    .is_look = !call->asks_all || call->trusts_watch, .done = answered, .ud = q};
+                                    .is_look = !call->asks_all, .done = answered, .ud = q};
     runner_read(r, c->ld->sandbox, &read);
 }

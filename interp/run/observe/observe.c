@@ -136,8 +136,7 @@ static void ask_go(struct live *l, void *arg) {
     q->began = now_ms(l->x);
     struct probe_call call = {.def = q->part->probe, .part = q->part->name, .hooks = q->part->hooks, .with = q->with, .done = answered,
                               .reading = q->part->reading, .cluster = q->part->cluster, .change = change_in_progress(l),
-                              .asks_all = q->part->cluster && change_asks_all(l, q->part),
-                              .trusts_watch = !l->item->fan, .ud = q};
+                              .asks_all = q->part->cluster && change_asks_all(l, q->part), .ud = q};
     r->ops->probe(r, &call);
 }
 
