@@ -1,7 +1,7 @@
 # Hooks for https://pre-commit.com in a repository created by `quorate new site DIR`. Both need quorate in PATH.
 - id: quorate-check
   name: quorate check
-  description: Check the changed runbooks.
+  description: Check the changed runbooks, drills and systems.
   entry: quorate check
   language: system
   files: ^runbooks/.*\.ya?ml$

@@ -228,7 +228,8 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 # The tests start their own etcd, so they do not need the services of these packages.
 DEPS_ETCD := etcd-server etcd-client
 DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg \
-	shellcheck lua-check clang libclang-rt-dev clang-tidy lua5.4 git gpg gpg-agent sudo acl attr sqlite3 busybox|busybox-static
+	shellcheck lua-check clang libclang-rt-dev clang-tidy lua5.4 git gpg gpg-agent sudo acl attr sqlite3 busybox|busybox-static \
+	python3-jsonschema python3-yaml
 
 DEPS_PORTABLE := libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
 DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base musl-tools tcl qemu-user

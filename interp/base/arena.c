@@ -174,21 +174,6 @@ char *arena_strdup(struct arena *a, const char *s) {
     return arena_strndup(a, s, strlen(s));
 }
 
-const char *arena_shell_word(struct arena *a, const char *s) {
-    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,";
-    if (*s && !s[strspn(s, plain)])
-        return s;
-    char *word = arena_alloc(a, 4 * strlen(s) + 3), *to = word;
-    *to++ = '\'';
-    for (; *s; s++) {
-        for (const char *q = *s == '\'' ? "'\\'" : ""; *q; q++) /* '\'' ends the quoted text, adds a quote, and begins a new quoted text */
-            *to++ = *q;
-        *to++ = *s;
-    }
-    *to = '\'';
-    return word;
-}
-
 char *arena_vprintf(struct arena *a, const char *fmt, va_list ap) {
     va_list again;
     va_copy(again, ap);

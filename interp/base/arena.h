@@ -23,7 +23,8 @@ void *arena_alloc(struct arena *a, size_t size);
 char *arena_strdup(struct arena *a, const char *s);
 char *arena_strndup(struct arena *a, const char *s, size_t len); /* copies len bytes, including NUL bytes, and adds a NUL */
 char *arena_printf(struct arena *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Returns s as one shell word, in quotes if necessary. Used for commands that are shown to users. */
+/* Returns s as one word of a command that users paste into a POSIX shell. The word has one line and only visible characters, and
+ * the shell makes exactly s of it. Defined in quote.c. */
 const char *arena_shell_word(struct arena *a, const char *s);
 char *arena_vprintf(struct arena *a, const char *fmt, va_list ap) __attribute__((format(printf, 2, 0)));
 size_t arena_used(const struct arena *a); /* bytes allocated since arena_new or arena_clear */

@@ -126,6 +126,14 @@ struct diag *err_warn(struct err *e, struct mark at, const char *code, const cha
     return d;
 }
 
+struct diag *err_mistake(struct err *e, struct mark at, const char *code, const char *fmt, ...) {
+    va_list ap;
+    va_start(ap, fmt);
+    struct diag *d = add(e, at, e->advice ? SEV_ERROR : SEV_WARNING, code, fmt, ap);
+    va_end(ap);
+    return d;
+}
+
 struct diag *err_advise(struct err *e, struct mark at, const char *code, const char *fmt, ...) {
     va_list ap;
     va_start(ap, fmt);

@@ -64,6 +64,9 @@ struct diag *err_add_lookalike(struct err *e, struct mark at, const char *code, 
     __attribute__((format(printf, 4, 5)));
 struct diag *err_warn(struct err *e, struct mark at, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 struct diag *err_advise(struct err *e, struct mark at, const char *code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+/* For a mistake that earlier releases have accepted. It is an error if e takes advice, and otherwise only a warning. */
+struct diag *err_mistake(struct err *e, struct mark at, const char *code, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
 void diag_hint(struct err *e, struct diag *d, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 void diag_note(struct err *e, struct diag *d, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* If a name is similar to word, sets the hint "did you mean 'x'?". Also adds the note "accepted: a, b, c", which lists at most 12 names. */

@@ -2,8 +2,67 @@
 
 #include "base/err.h"
 #include "base/redact.h"
+#include "base/utf8.h"
 
 #include <string.h>
+
+static const char *keep_text(struct arena *a, struct buf *b) {
+    const char *text = arena_strdup(a, b->data);
+    buf_done(b);
+    return text;
+}
+
+static const char *put_in_quotes(struct arena *a, const char *s) {
+    struct buf b = BUF_INIT;
+    buf_addc(&b, '\'');
+    for (; *s; s++)
+        buf_adds(&b, *s == '\'' ? "'\\''" : (const char[]){*s, 0});
+    buf_addc(&b, '\'');
+    return keep_text(a, &b);
+}
+
+/* Returns the length of the character at s, or 0 if a screen would not show it as it is. A paragraph joins adjacent spaces. */
+static size_t measure_visible(const char *s, const char *end) {
+    uint32_t c;
+    const size_t n = utf8_decode(s, (size_t)(end - s), &c);
+    return n && c >= ' ' && !utf8_hidden(s, (size_t)(end - s), c) && strncmp(s, "  ", 2) != 0 ? n : 0;
+}
+
+/* dash 0.5.12 does not know $'…'. A command substitution drops the line breaks at its end, so these come from the default of
+ * IFS: a space, a tab and a line break (POSIX, Shell Command Language, 2.5.3 and 2.6.3). */
+static const char *put_in_printf(struct arena *a, const char *text) {
+    struct buf b = BUF_INIT;
+    const char *end = text + strlen(text);
+    while (end > text && end[-1] == '\n')
+        end--;
+    buf_adds(&b, "\"$(printf '");
+    for (const char *s = text; s < end;) {
+        const bool is_special = strchr("'\\%!", *s) || (s == text && *s == '-'); /* `!` begins bash's history expansion */
+        const size_t n = is_special ? 0 : measure_visible(s, end);
+        if (n)
+            buf_add(&b, s, n);
+        else if (*s == '\n' || *s == '\t' || *s == '%')
+            buf_adds(&b, *s == '\n' ? "\\n" : *s == '\t' ? "\\t" : "%%");
+        else
+            buf_printf(&b, "\\%03o", (unsigned char)*s);
+        s += n ? n : 1;
+    }
+    buf_adds(&b, "')");
+    for (; *end; end++)
+        buf_adds(&b, "${IFS#??}");
+    buf_addc(&b, '"');
+    return keep_text(a, &b);
+}
+
+const char *arena_shell_word(struct arena *a, const char *s) {
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,";
+    if (*s && !s[strspn(s, plain)])
+        return s;
+    const char *at = s, *end = s + strlen(s);
+    for (size_t n; at < end && (n = measure_visible(at, end));)
+        at += n;
+    return at == end ? put_in_quotes(a, s) : put_in_printf(a, redact_str(a, s)); /* escapes would hide a secret from the mask */
+}
 
 /* The form $'…' makes control characters visible (POSIX.1-2024, "Dollar-Single-Quotes"). */
 const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word) {
@@ -23,7 +82,7 @@ const char *quote_for_shell(struct arena *a, const char *text, bool is_first_wor
             buf_printf(&b, "\\%03o", *c);
         else
             buf_printf(&b, "%s%c", *c == '\'' || *c == '\\' ? "\\" : "", *c);
-    const char *quoted = is_visible ? arena_shell_word(a, text) : arena_printf(a, "$'%s'", b.data);
+    const char *quoted = is_visible ? put_in_quotes(a, text) : arena_printf(a, "$'%s'", b.data);
     buf_done(&b);
     return quoted;
 }

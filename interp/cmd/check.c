@@ -43,7 +43,43 @@ static size_t check_drill(struct app *c, const char *path) {
     return drill_load(c, path, true, &file, &rb) ? file.ncases : 0;
 }
 
+/* Returns the system if the name or the path stands for its system.yaml, otherwise NULL. */
+static const struct system *find_system(struct app *c, const char *word) {
+    const char *stem = path_stem_len(word) ? arena_strndup(c->arena, word, (size_t)(strrchr(word, '.') - word)) : word;
+    return !strcmp(strrchr(stem, '/') ? strrchr(stem, '/') + 1 : stem, "system") ? system_of_runbook(&c->loader, word) : NULL;
+}
+
+/* A system of a cluster was checked with the site, which can supply some of its keys. */
+static bool is_used(const struct site *site, const struct system *system) {
+    for (size_t i = 0; site && i < site->nclusters; i++)
+        if (site->clusters[i].system && !strcmp(site->clusters[i].system->src->text, system->src->text))
+            return true;
+    return false;
+}
+
+static bool check_system(struct app *c, const struct system *system) {
+    if (is_used(c->site, system))
+        return true;
+    const size_t errors = c->err->nerrors;
+    struct loader *trial = system_trial_loader(&c->loader, system, c->err);
+    if (trial) {
+        syntax_check_site(trial->site, c->err);
+        site_review(trial, NULL, 0, c->err);
+    }
+    return c->err->nerrors == errors;
+}
+
 /* ---- finding the files ---- */
+
+static void add_unused_systems(struct app *c, struct files *files, struct val *words) {
+    const char *const *names;
+    for (size_t i = 0, n = files_list(files, "runbooks/", "system.yaml", &names); i < n; i++) {
+        const char *path = files_on_disk(files, names[i]);
+        const struct system *system = path ? find_system(c, path) : NULL;
+        if (system && !is_used(c->site, system))
+            val_list_add(c->arena, words, val_str(c->arena, path));
+    }
+}
 
 static void add_drills(struct app *c, struct files *files, struct val *words) {
     const char *const *names;
@@ -61,6 +97,7 @@ static void add_folder(struct app *c, const char *folder, struct val *words) {
     } else if (files_add_dir(files, folder, "runbooks/", mark_none(), c->err)) {
         own_runbooks_in(c, files, false, true, words);
         add_drills(c, files, words);
+        add_unused_systems(c, files, words);
         if (val_len(words) == before)
             err_add(c->err, mark_none(), "no-runbook", "the folder '%s' has no runbooks", folder);
     }
@@ -81,6 +118,7 @@ static const struct val *choose_files(struct app *c, bool has_library) {
         return words;
     words = own_runbooks(c, true);
     add_drills(c, c->files, words);
+    add_unused_systems(c, c->files, words);
     const struct val *drills = c->commit ? NULL : files_beside_site(c, ".drill");
     val_list_add_all(c->arena, words, drills);
     own_name_unlisted_folder(c);
@@ -109,13 +147,17 @@ int cmd_check(struct app *c) {
     const struct runbook **runbooks = arena_array(c->arena, const struct runbook *, n + 1);
     if (!c->argc && (c->site_text || !language)) {
         *next = (struct checked){.name = c->site_text ? c->site_text->name : "site.yaml", .is_site = true,
-                                 .is_valid_site = !c->err->nerrors};
+                                 .is_valid = !c->err->nerrors};
         found_since(c, NULL, next++);
     }
     for (size_t i = 0; i < n; i++) {
         const struct diag *before = language ? c->err->last : NULL;
         *next = (struct checked){.name = val_cstr(val_at(words, i))};
-        if (language && drill_stem_len(next->name))
+        const struct system *system = language ? find_system(c, next->name) : NULL;
+        next->is_system = system != NULL;
+        if (system)
+            next->is_valid = check_system(c, system);
+        else if (language && drill_stem_len(next->name))
             next->ncases = check_drill(c, next->name);
         else if (language)
             runbooks[i] = next->rb = check_runbook(c, next->name);

@@ -184,6 +184,15 @@ struct place {
     bool condition;         /* the expression is a condition, so its result can be wrong if it reads a missing value */
 };
 
+enum ref_kind { REF_VALUE, REF_SANDBOX, REF_LIBRARY, REF_UNKNOWN };
+/* Returns what the first name of the reference stands for. */
+enum ref_kind refs_classify(const struct place *p, const struct expr_ref *r);
+/* Whether the sandbox defines this name for all expressions. */
+bool refs_is_global(const char *name);
+
+/* ---- refs_calls.c ---- */
+void refs_check_calls(const struct place *p, const struct expr *e);
+
 /* ---- refs_steps.c ---- */
 bool step_is_among(const struct step *st, struct step *const *list, size_t n);
 /* Checks a reference to steps.ID. */

@@ -27,7 +27,7 @@ static bool is_one(const char *word, const char *const *names, size_t n) {
     return false;
 }
 
-static bool is_global(const char *name) {
+bool refs_is_global(const char *name) {
     return is_one(name, globals, nglobals);
 }
 
@@ -189,21 +189,31 @@ static void check_family(const struct place *p, const struct expr_ref *r) {
                     val_cstr(val_at(needs, i)));
 }
 
-static void check_other(const struct place *p, const struct expr_ref *r) {
-    struct loading *ld = p->ld;
+enum ref_kind refs_classify(const struct place *p, const struct expr_ref *r) {
+    const struct loading *ld = p->ld;
     for (const char *const *name = p->names; name && *name; name++)
         if (!strcmp(*name, r->names[0]))
-            return;
+            return REF_VALUE;
     for (const struct step *s = p->st; s && !strcmp(r->names[0], "outcome"); s = s->parent)
         if (s->role == ROLE_ALWAYS)
-            return;
-    if (is_one(r->names[0], globals, nglobals) &&
+            return REF_VALUE;
+    if (is_one(r->names[0], roots, nroots) || ref_reads_alias(ld->ld->lib, r))
+        return REF_VALUE;
+    if (refs_is_global(r->names[0]) &&
         (!library_hides_global(ld->ld->lib, r->names[0]) || files_has_embedded(ld->ld->files, ld->rb->src)))
-        return;
-    if (library_is_family(ld->ld->lib, r->names[0])) {
+        return REF_SANDBOX;
+    if (library_is_family(ld->ld->lib, r->names[0]))
+        return REF_LIBRARY;
+    return r->n > 1 && ref_reads_var(r, NULL) && refs_resolve_var(p, r->names[1], &(struct place){0}) ? REF_VALUE : REF_UNKNOWN;
+}
+
+static void check_other(const struct place *p, const struct expr_ref *r) {
+    struct loading *ld = p->ld;
+    const enum ref_kind kind = refs_classify(p, r);
+    if (kind == REF_LIBRARY)
         check_family(p, r);
+    if (kind != REF_UNKNOWN)
         return;
-    }
     const char **names = arena_array(ld->arena, const char *, nroots + nglobals);
     memcpy(names, roots, sizeof roots);
     memcpy(names + nroots, globals, sizeof globals);
@@ -249,7 +259,8 @@ static void see(void *ud, const struct expr *e) {
     if (!e || !refs_bind_cluster(p->ld, e))
         return;
     check_encoded_secret(p->ld, e);
-    foreign_check_expr(p->ld, e, is_global);
+    foreign_check_expr(p->ld, e, refs_is_global);
+    refs_check_calls(p, e);
     for (size_t i = 0; i < e->nrefs; i++) {
         const struct expr_ref *r = &e->refs[i];
         size_t k = 0;

@@ -168,6 +168,8 @@ static bool include(struct expansion *x, const char *path, struct mark at) {
                 src ? "the script would exceed 256 KiB" : failure->first ? failure->first->message : "the file does not exist");
         return false;
     }
+    *arena_push(ld->arena, x->file->includes, x->file->nincludes, x->file->includes_cap) =
+        (struct script_include){.name = path, .src = src, .by = at.src};
     if (map_get(x->file->files, src->name))
         return true;
     if (!expand(x, src))

@@ -10,11 +10,18 @@ struct script_line {
     uint32_t number;
 };
 
+struct script_include {
+    const char *name; /* as it is written in the line with `# include` */
+    const struct source *src, *by;
+};
+
 struct script_file {
     const char *name;              /* as it is written in the step */
     struct mark mark;              /* of this name */
     const struct source *src;      /* the path and the text, with the included files */
     struct map *files;             /* path → const struct source *, for the file itself and each included file */
+    struct script_include *includes; /* one for each such line in these files */
+    size_t nincludes, includes_cap;
     struct script_line *lines;     /* one for each line of src */
     size_t nlines;
     char digest[65];               /* SHA-256 of the text */

@@ -45,7 +45,7 @@ static const char *level(const struct diag *d) {
 }
 
 static bool is_valid(const struct checked *c) {
-    return c->rb || c->ncases || c->is_valid_site;
+    return c->rb || c->ncases || c->is_valid;
 }
 
 static void text(const struct check_report *r, struct arena *a, struct buf *out) {
@@ -56,7 +56,7 @@ static void text(const struct check_report *r, struct arena *a, struct buf *out)
         if (!is_valid(&r->checked[i]))
             continue;
         buf_add_visible(out, r->checked[i].name, strlen(r->checked[i].name));
-        if (r->checked[i].is_site)
+        if (r->checked[i].is_valid)
             buf_adds(out, ": ok\n");
         else
             buf_printf(out, ": ok, %zu %s%s\n", n, rb ? "step" : "case", n == 1 ? "" : "s");
@@ -98,7 +98,7 @@ static void json(const struct check_report *r, struct arena *a, struct buf *out)
         json_line(m, out);
     }
     for (size_t i = 0; i < r->n; i++) {
-        struct val *m = record(a, r->checked[i].is_site ? "site" : "runbook");
+        struct val *m = record(a, r->checked[i].is_site ? "site" : r->checked[i].is_system ? "system" : "runbook");
         val_map_set_text(a, m, "name", r->checked[i].name);
         val_map_set(a, m, "valid", val_bool(a, is_valid(&r->checked[i])));
         if (r->checked[i].rb)

@@ -19,6 +19,7 @@ struct printer {
     struct map *runbooks;   /* has the names of the runbooks that are printed already */
     struct map *clusters;   /* the same for the clusters, whose reading is printed once */
     struct map *scripts;    /* name and digest → const struct step *, a step with this script */
+    struct map *headings;   /* the text of a script or an included file → the heading under which it is printed */
     struct map *definitions; /* name → const struct def * */
     struct val *settings;    /* the settings of the site that expressions read: name → value */
     struct val *fields;      /* a field of the state → its description */
@@ -315,18 +316,52 @@ static void print_settings(const struct printer *p) {
     }
 }
 
+/* Prints the text of the file, or says where it is. */
+static void print_file(const struct printer *p, const struct source *src, const char *heading, const char *language) {
+    const char *earlier = map_get(p->headings, src->text);
+    if (earlier) {
+        add_lines(p, arena_printf(p->arena, "This is the same text as %s.", earlier));
+        return;
+    }
+    map_put(p->headings, src->text, arena_strdup(p->arena, heading));
+    buf_addc(p->out, '\n');
+    markdown_add_block(p->out, 0, language, src->text, src->len);
+}
+
 static void print_scripts(const struct printer *p) {
+    struct arena *a = p->arena;
+    struct map *included = map_new(a); /* name and text → const struct script_include * */
     if (map_count(p->scripts))
         print_heading(p, "##", "Appendix: scripts");
     for (struct map_iter i = map_iter(p->scripts); map_next(&i);) {
         const struct step *st = i.value;
+        const struct script_file *file = st->script_file;
         const char *words = "";
-        for (size_t k = 0; k < val_len(st->script_file->interpreter); k++)
-            words = arena_printf(p->arena, "%s%s%s", words, k ? " " : "", val_cstr(val_at(st->script_file->interpreter, k)));
-        const char *owner = st->in->name ? arena_printf(p->arena, ", first used by %s", st->in->name) : "";
-        print_heading(p, "###", arena_printf(p->arena, "%s%s", mark_as_code(p->arena, st->script_file->name), owner));
-        buf_printf(p->out, "\nRun this text with %s.\n\n", code(p, words));
-        markdown_add_block(p->out, 0, script_shell(st) ? "sh" : "text", st->script, strlen(st->script));
+        for (size_t k = 0; k < val_len(file->interpreter); k++)
+            words = arena_printf(a, "%s%s%s", words, k ? " " : "", val_cstr(val_at(file->interpreter, k)));
+        const char *owner = st->in->name ? arena_printf(a, ", first used by %s", st->in->name) : "";
+        const char *heading = arena_printf(a, "%s%s", mark_as_code(a, file->name), owner);
+        print_heading(p, "###", heading);
+        buf_printf(p->out, "\nRun this text with %s.\n", code(p, words));
+        print_file(p, map_get(file->files, file->src->name), heading, script_shell(st) ? "sh" : "text");
+        for (size_t k = 0; k < file->nincludes; k++) {
+            const char *key = arena_printf(a, "%s\n%s", file->includes[k].name, file->includes[k].src->text);
+            if (!map_get(included, key))
+                map_put(included, key, &file->includes[k]);
+        }
+    }
+    if (map_count(included)) {
+        print_heading(p, "##", "Appendix: included files");
+        buf_adds(p->out,
+                 "\nIn a script, replace each line `. FILE # include` by the text of this file. Insert each file once.\n");
+    }
+    for (struct map_iter i = map_iter(included); map_next(&i);) {
+        const struct script_include *include = i.value;
+        const char *slash = strrchr(include->by->name, '/');
+        const char *heading = arena_printf(a, "%s, first included by %s", mark_as_code(a, include->name),
+                                           mark_as_code(a, slash ? slash + 1 : include->by->name));
+        print_heading(p, "###", heading);
+        print_file(p, include->src, heading, "sh");
     }
 }
 
@@ -353,7 +388,7 @@ static void print_definitions(const struct printer *p) {
 void document_print(struct arena *a, const struct loader *ld, const struct runbook *rb, struct buf *out) {
     struct printer p = {.arena = a, .ld = ld, .out = out, .runbooks = map_new(a), .scripts = map_new(a),
                         .definitions = map_new(a), .fields = val_map_new(a), .settings = val_map_new(a),
-                        .clusters = map_new(a)};
+                        .clusters = map_new(a), .headings = map_new(a)};
     print_heading(&p, "#", rb->title ? rb->title : rb->name);
     print_purpose(&p, rb);
     document_print_outline(a, ld, rb, out);

@@ -3,6 +3,7 @@
 #include "base/map.h"
 #include "base/utf8.h"
 #include "value/yaml_scalar.h"
+#include "value/yaml_surrogates.h"
 
 #include <string.h>
 #include <yaml.h>
@@ -399,6 +400,7 @@ static void syntax_error(struct reader *r, const yaml_parser_t *p) {
         {"cannot start any token", "put the text in quotes"},
         {"unexpected end of stream", "is a bracket still open?"},
         {"expected alphabetic or numeric character", "a * or & begins an alias or an anchor. Put the text in quotes"},
+        {"invalid Unicode character escape", "an escape from \\ud800 to \\udfff is only half of a character. Write both halves"},
         {"found undefined tag", "put the text in quotes"},
         {"did not find expected ',' or", "is a comma or a closing bracket missing?"},
     };
@@ -447,7 +449,8 @@ static void parse(struct reader *r) {
     if (!yaml_parser_initialize(&p))
         mem_none();
     yaml_parser_set_encoding(&p, YAML_UTF8_ENCODING);
-    yaml_parser_set_input_string(&p, (const unsigned char *)r->src->text + r->bom, r->src->len - r->bom);
+    const char *text = yaml_join_surrogates(r->arena, r->src->text + r->bom);
+    yaml_parser_set_input_string(&p, (const unsigned char *)text, r->src->len - r->bom);
     size_t documents = 0;
     for (bool more = true; more && !r->stopped;) {
         yaml_event_t e;

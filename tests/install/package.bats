@@ -41,6 +41,7 @@ setup() {
 	grep -q '"preconditions"' <(jq . "$share/quorate/runbook.schema.json")
 	grep -q '"cases"' <(jq . "$share/quorate/test.schema.json")
 	grep -q '"nodes"' <(jq . "$share/quorate/site.schema.json")
+	grep -q '"leads"' <(jq . "$share/quorate/system.schema.json")
 }
 
 # completes SHELL SETUP: types incomplete commands into a shell on a terminal.
@@ -63,6 +64,8 @@ completes() {
 	cp "$root/.pre-commit-hooks.yaml" hooks
 	commit_all hooks
 	quorate new site shop
+	mkdir shop/runbooks/queue
+	echo '{ kind: primary, command: [cat, role], leads: status == 0, follows: status == 1 }' >shop/runbooks/queue/system.yaml
 	commit_all shop
 	cd shop
 	run -0 pre-commit try-repo ../hooks --all-files

@@ -452,6 +452,24 @@ static void every_prefix_of_a_document_is_parsed_or_refused(void **state) {
     }
 }
 
+static void surrogate_pairs_are_joined_only_in_double_quotes(void **state) {
+    (void)state;
+    struct doc d = read_text("\"ü\\ud83d\\ude00\": [\"\\uD83D\\uDE00\\\\ud83d\\\"\\udbff\\udfff\", '\\ud83d\\ude00', after]\n"
+                             "block: |\n  \"\\ud83d\\ude00\"\n");
+    const struct val *list = val_get(d.val, "ü😀");
+    assert_string_equal(val_cstr(val_at(list, 0)), "😀\\ud83d\"\xf4\x8f\xbf\xbf");
+    assert_string_equal(val_cstr(val_at(list, 1)), "\\ud83d\\ude00");
+    assert_int_equal(val_at(list, 2)->mark.col, 73);
+    assert_string_equal(val_get_str(d.val, "block", ""), "\"\\ud83d\\ude00\"\n");
+    done(&d);
+    static const char *const halves[] = {"\"\\ud83d\"", "\"\\ude00\\ud83d\"", "\"\\\\ud83d\\ude00\"", "\"\\ud83d\\ude0"};
+    for (size_t i = 0; i < sizeof halves / sizeof *halves; i++) {
+        d = read_text(halves[i]);
+        assert_null(d.val);
+        done(&d);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(scalars_follow_the_core_schema),
@@ -478,6 +496,7 @@ int main(void) {
         cmocka_unit_test(nested_aliases_need_little_time_and_memory),
         cmocka_unit_test(depth_is_counted_through_aliases),
         cmocka_unit_test(aliases_of_a_long_text_are_limited_by_their_bytes),
+        cmocka_unit_test(surrogate_pairs_are_joined_only_in_double_quotes),
         cmocka_unit_test(the_limits_are_exact),
         cmocka_unit_test(very_large_documents_are_refused_quickly),
         cmocka_unit_test(every_prefix_of_a_document_is_parsed_or_refused),

@@ -1,14 +1,12 @@
 #include "cmd/doc/doc.h"
 
 #include "runbook/drill.h"
-#include "runbook/site/health.h"
 #include "runbook/site/settings.h"
 #include "runbook/site/system.h"
 #include "session/embedded.h"
 #include "ui/document.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
-#include "value/json.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -370,62 +368,4 @@ int cmd_doc(struct app *c) {
         unknown(c, name);
     }
     return app_report(c);
-}
-
-/* A system can have each key of a cluster, so an editor must require none. */
-static const struct field *keys_beside_system(struct arena *a) {
-    size_t n = 0;
-    while (cluster_fields[n].key)
-        n++;
-    struct field *fields = memcpy(arena_array(a, struct field, n + 1), cluster_fields, n * sizeof *fields);
-    for (size_t i = 0; i < n; i++)
-        fields[i].required = false;
-    return fields;
-}
-
-/* The library declares some keys of a site. Errors in the site are ignored, because the schema helps to correct them. */
-static int print_site_schema(struct app *c) {
-    (void)app_language(c);
-    if (!c->lib) {
-        c->files = files_new(c->arena);
-        files_add_embedded(c->files, embedded_files);
-        c->sandbox = sandbox_new(NULL);
-        c->lib = library_new(c->arena, c->sandbox, c->files);
-    }
-    const struct field *declared = settings_fields(c->arena, c->lib, site_fields);
-    size_t n = 0;
-    while (declared[n].key)
-        n++;
-    struct field *fields = arena_array(c->arena, struct field, n + 1);
-    for (size_t i = 0; i < n; i++) {
-        fields[i] = declared[i];
-        const bool is_nodes = !strcmp(fields[i].key, "nodes");
-        if (is_nodes || !strcmp(fields[i].key, "clusters")) {
-            fields[i].kind |= F_NAMED;
-            fields[i].of = is_nodes ? node_fields : keys_beside_system(c->arena);
-        } else if (!strcmp(fields[i].key, "health")) {
-            fields[i].kind |= F_NAMED;
-            fields[i].of = health_fields;
-        }
-    }
-    out_json(stdout, schema_json(c->arena, fields), JSON_INDENT);
-    return EXIT_DONE;
-}
-
-int cmd_schema(struct app *c) {
-    if (c->argc && !strcmp(c->argv[0], "site"))
-        return print_site_schema(c);
-    static const struct {
-        const char *name;
-        const struct field *fields;
-    } schemas[] = {{"runbook", runbook_fields}, {"test", test_fields}, {"drill", drill_fields}, {0}};
-    size_t i = 0;
-    while (c->argc && schemas[i].name && strcmp(schemas[i].name, c->argv[0]) != 0)
-        i++;
-    if (!schemas[i].name) {
-        out_printf(stderr, "quorate: unknown schema '%s'. Accepted: runbook, test, drill, site\n", c->argv[0]);
-        return EXIT_USAGE;
-    }
-    out_json(stdout, schema_json(c->arena, schemas[i].fields), JSON_INDENT);
-    return EXIT_DONE;
 }

@@ -1,8 +1,8 @@
 #include "cmd/new/example.h"
 
 #include "cmd/new/new_site.h"
+#include "cmd/new/repository.h"
 #include "session/embedded.h"
-#include "session/new_repository.h"
 
 #include <string.h>
 
@@ -42,8 +42,10 @@ static bool check_options(struct app *c) {
 }
 
 int new_site_from_example(struct app *c) {
-    if (check_name(c) && check_options(c) && repository_check_folder(c, c->argv[1]) &&
-        repository_write(c, c->argv[1], "", new_site_name(c->arena, c->argv[1], NULL)))
-        repository_finish(c, c->argv[1]);
+    if (!check_name(c) || !check_options(c) || !repository_check_folder(c, c->argv[1]))
+        return app_report(c);
+    const struct val *written = repository_write(c, c->argv[1], "", new_site_name(c->arena, c->argv[1], NULL));
+    if (written)
+        repository_finish(c, c->argv[1], written);
     return app_report(c);
 }

@@ -1,6 +1,7 @@
 #include "cmd/new/inventory.h"
 
 #include "base/map.h"
+#include "cmd/new/group_vars.h"
 #include "cmd/new/inventory_ssh.h"
 #include "value/file.h"
 #include "value/yaml_edit.h"
@@ -16,6 +17,7 @@ enum { max_depth = 100, max_site_mib = 4 /* as in runbook/site/site.c */ };
 struct group {
     const char *name;
     const struct val *vars; /* only those for connections and for `become` */
+    const struct val *filed; /* the variables in its files below group_vars. NULL: unknown */
     int64_t priority;
     struct group **parents;
     size_t nparents, cap;
@@ -34,6 +36,7 @@ struct reader {
     struct err *err;
     const struct val *hostvars;
     const char *folder;
+    bool is_export;       /* ansible-inventory has written the JSON. An inventory script knows no group_vars */
     struct map *groups, *hosts;
     struct map *used;     /* has the variables that quorate has read for the present host */
     struct map *warnings; /* text → list of host names */
@@ -93,6 +96,12 @@ static const struct val *connection_variables(struct arena *a, const struct val 
     return some;
 }
 
+static int64_t read_priority(const struct val *v) {
+    if (val_cstr(v))
+        return strtoll(val_cstr(v), NULL, 10);
+    return val_is(v, VAL_INT) ? v->integer : 1;
+}
+
 static bool read_group(struct reader *r, const struct val_pair *p) {
     const struct val *hosts = val_is(p->val, VAL_LIST) ? p->val : val_get(p->val, "hosts");
     const struct val *children = val_get(p->val, "children");
@@ -102,9 +111,8 @@ static bool read_group(struct reader *r, const struct val_pair *p) {
         return false;
     }
     struct group *g = group_named(r, p->key);
-    const struct val *priority = val_get(val_get(p->val, "vars"), "ansible_group_priority");
     g->vars = connection_variables(r->arena, val_get(p->val, "vars"));
-    g->priority = val_cstr(priority) ? strtoll(val_cstr(priority), NULL, 10) : val_is(priority, VAL_INT) ? priority->integer : 1;
+    g->priority = read_priority(val_get(val_get(p->val, "vars"), "ansible_group_priority"));
     for (size_t i = 0; i < val_len(hosts); i++) {
         struct host *h = host_named(r, val_cstr(unwrapped(val_at(hosts, i))));
         *arena_push(r->arena, h->groups, h->ngroups, h->cap) = g;
@@ -114,6 +122,36 @@ static bool read_group(struct reader *r, const struct val_pair *p) {
         *arena_push(r->arena, child->parents, child->nparents, child->cap) = g;
     }
     return true;
+}
+
+/* Whether the exported value can come from this value of a file. Ansible reads YAML 1.1, and exports encrypted texts as maps. */
+static bool is_exported_as(const struct val *filed, const struct val *exported) {
+    return exported && (filed->kind != unwrapped(exported)->kind || val_equal(filed, unwrapped(exported)));
+}
+
+/* An export merges the variables of a group from the inventory and from group_vars, so only this folder shows where each comes
+ * from. The folder belongs to the export if it has some of its variables, and no others. */
+static void read_group_files(struct reader *r, const struct val *inventory, const char *folder) {
+    bool has_some = false, has_others = false;
+    for (struct map_iter i = map_iter(r->groups); map_next(&i);) {
+        struct group *g = i.value;
+        const struct val *exported = val_get(val_get(inventory, g->name), "vars");
+        g->filed = group_vars_read(r->arena, folder, g->name);
+        for (size_t k = 0; k < val_len(g->filed); k++) {
+            const struct val_pair *p = &g->filed->map.pairs[k];
+            has_some = true;
+            has_others |= is_connection_variable(p->key) ? !is_exported_as(p->val, val_get(exported, p->key))
+                                                         : !val_pair(exported, p->key);
+        }
+    }
+    for (struct map_iter i = map_iter(r->groups); map_next(&i);) {
+        struct group *g = i.value;
+        const struct val *priority = val_get(g->filed, "ansible_group_priority");
+        if (!has_some || has_others)
+            g->filed = NULL;
+        else if (priority && read_priority(priority) == g->priority)
+            g->priority = 1; /* Ansible sorts the groups before it reads these files */
+    }
 }
 
 static bool set_depth(struct reader *r, struct group *g, int level) {
@@ -171,19 +209,42 @@ static void warn(struct reader *r, const char *host, const char *text) {
     val_list_add(r->arena, map_get(r->warnings, text), val_str(r->arena, host));
 }
 
-static const struct val *variable(const struct reader *r, const char *host, const char *name) {
+/* With --export, the variables stay in their groups. Each file in group_vars overrides each group of the inventory itself, so
+ * group_vars/all overrides [web:vars] ("Understanding variable precedence" in
+ * https://docs.ansible.com/ansible/latest/playbook_guide/playbooks_variables.html; seen on Ansible 2.14.18). */
+static const struct val *group_variable(struct reader *r, const char *host, const char *name) {
     const struct host *h = map_get(r->hosts, host);
+    const struct group *winner = NULL, *rival = NULL;
+    for (size_t i = 0; i < h->ngroups; i++) {
+        const struct group *g = h->groups[i];
+        const bool is_filed = val_pair(g->filed, name), is_overridden = winner && val_pair(winner->filed, name) && g->filed;
+        if (val_pair(g->vars, name) && (is_filed || !is_overridden))
+            winner = g;
+    }
+    for (size_t i = 0; r->is_export && winner && !val_pair(winner->filed, name) && i < h->ngroups; i++) {
+        const struct group *g = h->groups[i];
+        const bool can_be_filed = g->filed ? val_pair(g->filed, name) != NULL : val_pair(g->vars, name) != NULL;
+        if (can_be_filed && !val_equal(val_get(g->vars, name), val_get(winner->vars, name)))
+            rival = g;
+    }
+    if (rival && !map_get(r->used, name))
+        warn(r, host, arena_printf(r->arena, "quorate has taken %s from the group %s. Ansible can take it from %s, if group_vars "
+                                   "sets it there. To be sure, convert the inventory without --export", name, winner->name,
+                                   rival->name));
+    return winner ? val_get(winner->vars, name) : NULL;
+}
+
+static const struct val *variable(struct reader *r, const char *host, const char *name) {
     const struct val *v = val_get(val_get(r->hostvars, host), name);
+    v = v ? v : group_variable(r, host, name);
     map_put(r->used, name, r->used);
-    for (size_t i = h->ngroups; !v && i-- > 0;) /* with --export, the variables stay in their groups */
-        v = val_get(h->groups[i]->vars, name);
     return val_is_null(v) ? NULL : unwrapped(v);
 }
 
 /* Returns the last of the names that has a value, or else the first. Ansible merges each name by itself, and then takes the last
  * one of a plugin's list (_loop_entries in lib/ansible/config/manager.py of 2.14). So an old name in a group overrides a new name
  * of the host. The arguments can be NULL, apart from the first name. */
-static const char *last_name(const struct reader *r, const char *host, const char *first, const char *second, const char *third) {
+static const char *last_name(struct reader *r, const char *host, const char *first, const char *second, const char *third) {
     const char *const names[] = {first, second, third};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         first = names[i] && variable(r, host, names[i]) ? names[i] : first;
@@ -349,12 +410,17 @@ static size_t printed_size(struct arena *a, const char *name, const struct val *
     return size;
 }
 
-const struct val *inventory_nodes(struct arena *a, const struct val *inventory, const char *folder, struct err *err) {
+const struct val *inventory_nodes(struct arena *a, const struct val *inventory, const char *folder, const char *file,
+                                  struct err *err) {
     struct reader r = {.arena = a, .err = err, .hostvars = val_get(val_get(inventory, "_meta"), "hostvars"), .folder = folder,
                        .groups = map_new(a), .hosts = map_new(a), .warnings = map_new(a)};
     for (size_t i = 0; val_is(inventory, VAL_MAP) && i < val_len(inventory); i++)
         if (strcmp(inventory->map.pairs[i].key, "_meta") && !read_group(&r, &inventory->map.pairs[i]))
             return NULL;
+    const char *group_vars = group_vars_find(a, file);
+    r.is_export = r.hostvars && names_has(val_get(val_get(inventory, "all"), "children"), "ungrouped");
+    if (r.is_export && group_vars)
+        read_group_files(&r, inventory, group_vars);
     for (size_t i = 0; val_is(r.hostvars, VAL_MAP) && i < val_len(r.hostvars); i++)
         (void)host_named(&r, r.hostvars->map.pairs[i].key);
     for (struct map_iter i = map_iter(r.groups); map_next(&i);)

@@ -8,8 +8,9 @@
 #include "value/val.h"
 
 /* Returns the value of `nodes` for a site file, or NULL with an error in err. Adds a warning for each kind of setting that the
- * site cannot express. A relative path of a key gets the prefix `folder`. */
-const struct val *inventory_nodes(struct arena *a, const struct val *inventory, const char *folder, struct err *err);
+ * site cannot express. A relative path of a key gets the prefix `folder`. file: the path of the inventory. */
+const struct val *inventory_nodes(struct arena *a, const struct val *inventory, const char *folder, const char *file,
+                                  struct err *err);
 
 struct app;
 /* Carries out `quorate new site --inventory FILE`, and returns the exit status. */

@@ -1,7 +1,7 @@
 #include "cmd/new/inventory.h"
 
 #include "cmd/new/new_site.h"
-#include "session/new_repository.h"
+#include "cmd/new/repository.h"
 #include "session/session.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
@@ -69,7 +69,7 @@ int new_site_from_inventory(struct app *c) {
         return app_report(c);
     }
     const struct val *inventory = new_site_check_target(c, target) ? read_inventory(c) : NULL;
-    const struct val *nodes = inventory ? inventory_nodes(a, inventory, key_folder(a, target), c->err) : NULL;
+    const struct val *nodes = inventory ? inventory_nodes(a, inventory, key_folder(a, target), c->opt.inventory, c->err) : NULL;
     if (!nodes || !check_nodes(c, nodes))
         return app_report(c);
     struct buf text = BUF_INIT;

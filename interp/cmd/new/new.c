@@ -3,6 +3,7 @@
 #include "cmd/new/example.h"
 #include "cmd/new/inventory.h"
 #include "cmd/new/new_site.h"
+#include "cmd/new/repository.h"
 #include "runbook/drill.h"
 #include "session/embedded.h"
 #include "ui/terminal/out.h"
@@ -43,7 +44,8 @@ static const char *name_of(struct app *c, const char *stem) {
     return NULL;
 }
 
-/* Writes an embedded file to path. In the line `runbook: NAME`, replaces NAME with the name of the runbook. */
+/* Writes an embedded file to path. In the line `runbook: NAME`, replaces NAME with the name of the runbook.
+ * A runbook also gets a line that names its schema for editors. */
 static bool write_from(struct app *c, const char *embedded, const char *name, const char *path) {
     static const char hole[] = "runbook: NAME\n";
     const struct embedded_file *f = embedded_files;
@@ -52,6 +54,12 @@ static bool write_from(struct app *c, const char *embedded, const char *name, co
     const char *text = (const char *)f->data, *at = strstr(text, hole);
     struct buf b = BUF_INIT;
     if (at) {
+        const char *schema = repository_find_schema(c->arena, path);
+        if (schema)
+            buf_printf(&b, "# yaml-language-server: $schema=%s\n", schema);
+        else
+            buf_adds(&b, "# yaml-language-server: $schema=runbook.schema.json\n"
+                         "# `quorate schema > runbook.schema.json` lets editors complete the keys.\n");
         struct val *line = val_map_new(c->arena);
         val_map_set(c->arena, line, "runbook", val_str(c->arena, name));
         buf_add(&b, text, (size_t)(at - text));

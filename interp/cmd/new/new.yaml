@@ -1,6 +1,5 @@
-# yaml-language-server: $schema=runbook.schema.json
 # Change this example. Only `steps` is required. `quorate doc step` lists the keys of a step, and
-# `quorate doc` the actions. `quorate schema > runbook.schema.json` lets editors complete the keys.
+# `quorate doc` the actions.
 runbook: NAME
 title: Pack a folder into an archive
 description: |

@@ -1,6 +1,6 @@
 #include "cmd/new/search.h"
 
-#include "session/new_repository.h"
+#include "cmd/new/repository.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
 
@@ -32,18 +32,18 @@ static int write_site(struct search *s, const char *target) {
     search_print_gap(s, &table);
     search_print_table(&s->all, &table);
     struct site *site;
+    const struct val *written = is_folder ? repository_write(c, target, text.data, NULL) : NULL;
     bool ok = true;
     if (piped)
         out_buf(stdout, &text);
     else
-        ok = (is_folder ? repository_write(c, target, text.data, NULL)
-                        : file_write_there(file, 0644, text.data, text.len, c->err)) &&
+        ok = (is_folder ? written != NULL : file_write_there(file, 0644, text.data, text.len, c->err)) &&
              site_load(c->arena, file, engines_check_url, &site, c->err);
     if (ok) {
         FILE *to = piped ? stderr : stdout;
         out_buf(to, &table);
         if (is_folder) {
-            repository_finish(c, target);
+            repository_finish(c, target, written);
         } else if (!piped) {
             out_printf(to, "quorate created %s. If an engine does not answer, correct its URL in this file. Then run:\n", file);
             out_printf(to, "  quorate diagnose --site %s\n", arena_shell_word(c->arena, file));
@@ -62,8 +62,9 @@ static int write_example(struct app *c, const char *dir) {
                                "nodes:\n"
                                "  app1: { ssh: deploy@app1.example.org }\n"
                                "  app2: { ssh: deploy@app2.example.org }\n";
-    if (repository_write(c, dir, head, new_site_name(c->arena, dir, NULL)))
-        repository_finish(c, dir);
+    const struct val *written = repository_write(c, dir, head, new_site_name(c->arena, dir, NULL));
+    if (written)
+        repository_finish(c, dir, written);
     return app_report(c);
 }
 

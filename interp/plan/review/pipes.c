@@ -5,7 +5,7 @@
 #include <string.h>
 
 /* The status of a pipe is that of its last command, also with `set -e` (POSIX, Shell Command Language, 2.9.2). This file reads
- * only as much of the shell's grammar as it needs to find the pipes. */
+ * only as much of the shell's grammar as it needs to find the pipes, and to feed folders.c. */
 
 enum { deepest = 50 };
 
@@ -17,6 +17,7 @@ struct reader {
     int depth;
     struct hiding_pipe found;
     size_t offset; /* of the pipe that was found */
+    const char *unchecked_cd; /* or NULL */
 };
 
 /* The pipe that is being read, and its last command. */
@@ -27,7 +28,7 @@ struct pipeline {
     bool is_redirected, needs_input;
 };
 
-static bool is_among(const char *word, const char *words) {
+bool word_is_among(const char *word, const char *words) {
     const size_t len = strlen(word);
     for (const char *at = words; len && (at = strstr(at, word)); at++)
         if ((at == words || at[-1] == ' ') && (!at[len] || at[len] == ' '))
@@ -36,7 +37,7 @@ static bool is_among(const char *word, const char *words) {
 }
 
 static bool is_filter(const char *program) {
-    return is_among(program, "awk cat cut grep head jq od paste sed sort tail tr uniq wc");
+    return word_is_among(program, "awk cat cut grep head jq od paste sed sort tail tr uniq wc");
 }
 
 static void read_list(struct reader *r, bool is_substitution);
@@ -99,19 +100,19 @@ static void skip_document(struct reader *r) {
 static void add_word(struct reader *r, struct pipeline *p, const char *word) {
     if (p->program) {
         r->has_pipefail |= !strcmp(word, "pipefail");
-        p->needs_input |= !strcmp(p->program, "jq") && is_among(word, "-e -er -re --exit-status");
+        p->needs_input |= !strcmp(p->program, "jq") && word_is_among(word, "-e -er -re --exit-status");
     } else if (!strcmp(word, "!")) {
         p->is_negated = true;
-    } else if (!is_among(word, "if then else elif while until do { time") && word[strcspn(word, "=\"'$/")] != '=') {
+    } else if (!word_is_among(word, "if then else elif while until do { time") && word[strcspn(word, "=\"'$/")] != '=') {
         p->program = word;
-        p->needs_input = is_among(word, "grep egrep fgrep cmp diff read");
+        p->needs_input = word_is_among(word, "grep egrep fgrep cmp diff read");
         r->found.is_last = false;
     }
 }
 
 /* A group such as { dump || touch failed; } usually exists to handle the failure. */
 static void add_bar(struct pipeline *p, const char *bar) {
-    const bool is_harmless = !p->program || is_among(p->program, "echo printf yes true : } done fi esac [[") ||
+    const bool is_harmless = !p->program || word_is_among(p->program, "echo printf yes true : } done fi esac [[") ||
                              (p->has_input && is_filter(p->program));
     if (!p->hidden && !is_harmless) {
         p->hidden = p->program;
@@ -139,11 +140,12 @@ static bool is_ignored(struct arena *a, const char *at) {
     if (strncmp(at, "||", 2) != 0)
         return false;
     at += strspn(at, "| \t");
-    return is_among(arena_strndup(a, at, strcspn(at, " \t\n;)")), "true :");
+    return word_is_among(arena_strndup(a, at, strcspn(at, " \t\n;)")), "true :");
 }
 
 static void read_list(struct reader *r, bool is_substitution) {
     struct pipeline p = {0};
+    struct folder_watch folder = {0};
     int brackets = 0;
     bool is_pattern = false; /* of `case`, where `|` separates alternatives */
     r->depth++;
@@ -156,8 +158,10 @@ static void read_list(struct reader *r, bool is_substitution) {
         } else if (c == '<' || c == '>') {
             read_redirection(r, &p);
         } else if (!strchr("\n|&;()", c)) {
-            const char *word = read_word(r);
-            if (!p.program && is_among(word, "case esac"))
+            const char *start = r->at, *word = read_word(r);
+            if (!p.program && (!is_pattern || !strcmp(word, "esac")))
+                folder_watch_word(&folder, word, start);
+            if (!p.program && word_is_among(word, "case esac"))
                 is_pattern = *word == 'c';
             else if (!p.program && !strcmp(word, "[[") && strstr(r->at, " ]]"))
                 r->at = strstr(r->at, " ]]");
@@ -171,12 +175,13 @@ static void read_list(struct reader *r, bool is_substitution) {
             add_bar(&p, r->at);
             r->at += 1 + (r->at[1] == '&');
         } else {
+            folder_watch_operator(&folder, r->at, p.program != NULL);
             if (is_ignored(r->arena, r->at) && !r->is_answer)
                 p.hidden = NULL;
             if (p.program || !p.has_input) /* a pipe can continue on the next line */
                 end_pipeline(r, &p, is_substitution);
             is_pattern = c == ';' && r->at[1] == ';';
-            r->at += 1 + (c == '|');
+            r->at += 1 + (c == '|' || !strncmp(r->at, "&&", 2));
             brackets += (c == '(') - (c == ')');
             if (c == '\n')
                 skip_document(r);
@@ -185,6 +190,7 @@ static void read_list(struct reader *r, bool is_substitution) {
         }
     }
     end_pipeline(r, &p, is_substitution);
+    r->unchecked_cd = r->unchecked_cd ? r->unchecked_cd : folder.found;
     r->depth--;
 }
 
@@ -198,7 +204,7 @@ static const char *find_script(const struct step *st) {
             return NULL;
         if (has_shell && !st->script && word[0] == '-' && word[1] != '-' && strchr(word, 'c'))
             return val_cstr(val_at(words, i + 1));
-        has_shell |= is_among(strrchr(word, '/') ? strrchr(word, '/') + 1 : word, "sh bash dash ksh");
+        has_shell |= word_is_among(strrchr(word, '/') ? strrchr(word, '/') + 1 : word, "sh bash dash ksh");
     }
     return script_shell(st) ? st->script : NULL;
 }
@@ -213,8 +219,15 @@ struct hiding_pipe pipe_find(struct arena *a, const struct step *st, bool is_ans
     return r.found;
 }
 
+struct mark script_find_unchecked_cd(struct arena *a, const struct step *st) {
+    struct reader r = {.arena = a, .text = st->script, .at = st->script};
+    if (script_shell(st) && strstr(st->script, "&&"))
+        read_list(&r, false);
+    return r.unchecked_cd ? script_mark(st, (size_t)(r.unchecked_cd - r.text), strlen("cd")) : mark_none();
+}
+
 void pipe_hint(struct err *err, struct diag *d, const struct step *st) {
-    if (script_shell(st) && is_among(script_shell(st), "bash ksh"))
+    if (script_shell(st) && word_is_among(script_shell(st), "bash ksh"))
         diag_hint(err, d, "add the line: set -eo pipefail");
     else
         diag_hint(err, d, "write the output to a file first, or use a script with #!/bin/bash and set -eo pipefail");

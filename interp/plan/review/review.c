@@ -1,6 +1,7 @@
 #include "plan/review/review_priv.h"
 
 #include "runbook/load.h"
+#include "runbook/script.h"
 #include "steps/rules.h"
 
 #include <ctype.h>
@@ -201,6 +202,26 @@ static void review_reload(const struct review *r, const struct step *st) {
                   "move this 'undo' to a step before '%s', because a rollback goes backwards", copy->id);
 }
 
+/* ---- a script that continues in the wrong folder ---- */
+
+/* Returns false if the review has been here before. Several steps can have the same script. */
+static bool visit_place(const struct review *r, struct mark at) {
+    const char *place = arena_printf(r->arena, "%s:%u:%u", at.src->name, at.line, at.col);
+    const bool is_new = !map_get(r->visited, place);
+    map_put(r->visited, place, r->visited);
+    return is_new;
+}
+
+static void review_cd(void *review, const struct step *st) {
+    const struct review *r = review;
+    if (!st->uses_mark.src || files_has_embedded(r->ld->files, st->uses_mark.src))
+        return;
+    const struct mark at = script_find_unchecked_cd(r->arena, st);
+    if (at.src && visit_place(r, at))
+        diag_hint(r->err, err_advise(r->err, at, "unchecked-cd", "if this cd fails, the script continues in the old folder"),
+                  "write cd DIR || exit on its own line. A failure before && does not stop a script");
+}
+
 /* ---- pipes before a destructive step ---- */
 
 bool step_is_destructive(const struct step *st) {
@@ -214,13 +235,11 @@ static void review_pipe(const struct review *r, const struct step *st, const str
     const struct hiding_pipe pipe = pipe_find(r->arena, st, false);
     if (!pipe.program || (!later && pipe.is_last))
         return;
-    const char *place = arena_printf(r->arena, "%s:%u:%u", pipe.mark.src->name, pipe.mark.line, pipe.mark.col);
-    if (!map_get(r->visited, place))
+    if (visit_place(r, pipe.mark))
         pipe_hint(r->err, err_advise(r->err, pipe.mark, "hidden-failure",
                                      "this pipe hides a failure of %s, and '%s' then destroys data",
                                      pipe.program, (later ? later : st)->id),
                   st);
-    map_put(r->visited, place, r->visited);
 }
 
 /* later: the first destructive step after st, or NULL. Returns the same for the place before st. */
@@ -335,13 +354,15 @@ static struct review begin_review(struct loader *ld, const struct val *site, str
 }
 
 void runbook_review(struct loader *ld, const struct runbook *rb, const struct val *site, struct err *err) {
-    const struct review r = begin_review(ld, site, err);
+    struct review r = begin_review(ld, site, err);
     review_runbook(&r, rb, true);
     (void)review_pipes(&r, rb->root, NULL);
+    runbook_each_command(rb, review_cd, &r);
 }
 
 void site_review(struct loader *ld, const struct runbook *const *runbooks, size_t n, struct err *err) {
-    const struct review r = begin_review(ld, NULL, err);
+    struct review r = begin_review(ld, NULL, err);
+    site_each_command(ld->site, review_cd, &r);
     review_site(&r, runbooks, n);
 }
 
@@ -350,6 +371,7 @@ const struct diag *plan_review(struct arena *a, struct loader *ld, const struct 
     r.err->advice = r.is_for_plan = true;
     review_runbook(&r, rb, true);
     (void)review_pipes(&r, rb->root, NULL);
+    runbook_each_command(rb, review_cd, &r);
     review_site(&r, &rb, 1);
     err_sort(r.err);
     return r.err->first;

@@ -42,6 +42,25 @@ struct hiding_pipe {
 /* Returns the first such pipe of a command or a script. is_answer: with `output`, or else without. */
 struct hiding_pipe pipe_find(struct arena *a, const struct step *st, bool is_answer);
 void pipe_hint(struct err *err, struct diag *d, const struct step *st);
+/* Returns the position of the first `cd DIR && …` whose failure does not stop the next command, or mark_none. */
+struct mark script_find_unchecked_cd(struct arena *a, const struct step *st);
+/* words: separated by spaces. */
+bool word_is_among(const char *word, const char *words);
+
+/* ---- folders.c ---- */
+
+/* Follows the words and operators of a script. The pointers are places in its text, or NULL. */
+struct folder_watch {
+    const char *found;
+    const char *last_cd; /* the present command, if it is cd */
+    const char *cd;      /* a `cd DIR && …` that has no next command yet */
+    int depth, cd_depth; /* the number of open blocks, now and at `cd` */
+    bool is_list_over, is_condition;
+};
+/* For each word up to the name of a command, including keywords. */
+void folder_watch_word(struct folder_watch *w, const char *word, const char *at);
+/* For each operator apart from a pipe. ends_command: a command stands before it on its line. */
+void folder_watch_operator(struct folder_watch *w, const char *at, bool ends_command);
 
 /* ---- guards.c, secrets.c, site.c ---- */
 

@@ -18,13 +18,18 @@ const struct field risk_fields[] = {
     {0},
 };
 
+const struct field cluster_mock_fields[] = {
+    {"stdout", F_STRING, false, "the output", NULL, NULL},
+    {"stderr", F_STRING, false, "the error output", NULL, NULL},
+    {"body", F_ANY, false, "the answer to a request", NULL, NULL},
+    {"status", F_INT, false, "the status", NULL, NULL},
+    {"value", F_ANY, false, "the output as JSON", NULL, NULL},
+    {0},
+};
+
 /* ---- loading ---- */
 
 static void load_reading(struct loading *ld, struct site_cluster *c, const struct val_pair *p) {
-    static const struct field mock_fields[] = {
-        {"stdout", F_STRING, false, "the output", NULL, NULL}, {"stderr", F_STRING, false, "the error output", NULL, NULL},
-        {"body", F_ANY, false, "the answer to a request", NULL, NULL}, {"status", F_INT, false, "the status", NULL, NULL},
-        {"value", F_ANY, false, "the output as JSON", NULL, NULL}, {0}};
     struct arena *a = ld->arena;
     struct cluster_reading *r = &c->state->readings[c->state->nreadings];
     struct val *keys = val_map_new(a);
@@ -40,7 +45,7 @@ static void load_reading(struct loading *ld, struct site_cluster *c, const struc
             val_map_set_marked(a, keys, key->key, key->mark, key->val);
     *r = (struct cluster_reading){.name = p->key, .mock = val_get(p->val, "mock")};
     if (r->mock)
-        (void)schema_check(r->mock, mock_fields, NULL, "a mock", ld->err);
+        (void)schema_check(r->mock, cluster_mock_fields, NULL, "a mock", ld->err);
     const struct val_pair named = {.key = arena_printf(a, "%s.state.%s", c->name, p->key), .mark = p->mark, .val = keys};
     if (!reading_load(ld, &named, &r->part))
         return;

@@ -30,7 +30,7 @@ struct cluster_state {
     const struct val *known; /* the result of cluster_state_judge in a live runner, or NULL */
 };
 
-extern const struct field risk_fields[];
+extern const struct field risk_fields[], cluster_mock_fields[];
 
 /* Sets c->state if the cluster has one of the keys. Call this after the site has its clusters. written: the entry of the site. */
 void cluster_state_load(struct site_cluster *c, const struct val *written, struct err *err);

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 static const struct field ssh_fields[] = {
     {"host", F_STRING, false, "[USER@]HOST, or a name from the configuration of ssh", NULL, NULL},
@@ -120,7 +121,19 @@ const struct val *site_groups_val(struct arena *a, const struct val *nodes) {
     return all;
 }
 
+void become_check_word(const struct val *v, struct err *err) {
+    static const char *const words[][2] = {{"yes", "true"}, {"on", "true"}, {"no", "false"}, {"off", "false"}};
+    const char *line = val_cstr(v) && v->mark.src ? source_line(v->mark.src, v->mark.line) : NULL;
+    if (!line || strchr("\"'!|>", line[v->mark.col - 1])) /* quotes, a tag or a block make it a name */
+        return;
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (!strcasecmp(val_cstr(v), words[i][0]))
+            diag_hint(err, err_mistake(err, v->mark, "become-word", "YAML 1.2 reads %s as the name of a user", val_cstr(v)),
+                      "write become: %s. If the user has this name, write \"%s\"", words[i][1], val_cstr(v));
+}
+
 static const char *read_become(const struct val *v, struct err *err) {
+    become_check_word(v, err);
     if (val_is(v, VAL_BOOL))
         return v->boolean ? "root" : NULL;
     if (v && (!is_name(val_cstr(v)) || *val_cstr(v) == '-'))

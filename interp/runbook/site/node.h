@@ -36,5 +36,7 @@ const struct val *site_groups_val(struct arena *a, const struct val *nodes);
 const char **site_sudo_read(struct arena *a, const struct val *owner, struct err *err);
 /* Reads the key `ssh`, a string or a checked map. Returns the value for site_node.ssh. */
 const char **site_ssh_read(struct arena *a, const struct val *ssh, const char *dir, struct err *err);
+/* Reports `become: yes` and the other booleans of YAML 1.1, which Ansible reads. v is the value of `become`, or NULL. */
+void become_check_word(const struct val *v, struct err *err);
 
 #endif

@@ -1,6 +1,7 @@
 #include "runbook/load.h"
 
 #include "runbook/script.h"
+#include "runbook/site/node.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -49,6 +50,7 @@ struct tmpl *context_load(struct loading *ld, const struct val *v) {
     }
     check_node(ld, val_get(v, "on"));
     check_env(ld, val_get(v, "env"));
+    become_check_word(val_get(v, "become"), ld->err);
     return val_len(context) ? parse(ld, context) : NULL;
 }
 

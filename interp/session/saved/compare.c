@@ -150,13 +150,20 @@ static size_t list_changes(struct app *c, const struct val *then, const struct v
 static const char *plan_again_command(struct app *c) {
     struct arena *a = c->arena;
     struct val *values = val_map_new(a), *out = val_list_new(a);
+    const char *file = NULL;
     for (size_t i = 0; i < val_len(c->saved->inputs); i++) {
         const struct val_pair *p = &c->saved->inputs->map.pairs[i];
         const char *from = val_get_str(p->val, "from", "argument");
         if (!strncmp(from, "argument:", 9))
             val_map_set(a, values, p->key, val_printf(a, "@%s", from + 9));
+        else if (!strncmp(from, "inputs:", 7) && *val_get_str(p->val, "value", "") == '@') /* --input would read a file */
+            file = from + 7;
         else if (val_get(p->val, "value") && (!strcmp(from, "argument") || !strncmp(from, "inputs:", 7)))
             val_map_set(a, values, p->key, val_as_text(a, val_with_texts(a, val_get(p->val, "value"), val_get(p->val, "texts"))));
+    }
+    if (file) {
+        val_list_add(a, out, val_str(a, "--inputs"));
+        val_list_add(a, out, val_str(a, file));
     }
     for (size_t i = 0; i < val_len(val_get(c->saved->doc, "limit")); i++) {
         val_list_add(a, out, val_str(a, "--limit"));

@@ -21,6 +21,26 @@ bool is_spare_by_condition(const struct node *n) {
     return n->parent->step->kind != STEP_FIRST_OF || n == n->parent->first;
 }
 
+/* A false `if` and an empty list pass the turn to the next alternative. A true `unless` ends the first_of. */
+static bool can_pass_turn(const struct step *st) {
+    return st->cond || st->for_each || (st->wrapped && can_pass_turn(st->wrapped));
+}
+
+const char *describe_turn(struct arena *a, const struct node *first, const struct node *alternative) {
+    const char *text = "";
+    for (const struct node *n = first; n != alternative; n = n->next) {
+        const struct step *st = n->step;
+        const char *failure = arena_printf(a, "%s fails%s", node_reference(a, n), st->try_each ? " for all items" : "");
+        const bool has_unless = st->unless || (st->wrapped && st->wrapped->unless);
+        if (can_pass_turn(st))
+            text = arena_printf(a, "%s%s%s or is skipped%s", text, *text ? ", and " : "", failure,
+                                has_unless ? " (but not because its work is done)" : "");
+        else
+            text = failure; /* the step can only fail after all earlier ones have passed their turn */
+    }
+    return arena_printf(a, "only if %s", text);
+}
+
 /* The long expressions of a shipped runbook would hide its steps, so the short form only says that there is a condition. */
 static const char *add_condition(const struct tree_builder *b, const struct node *n, const char *so_far, const char *words,
                                  const struct expr *e) {

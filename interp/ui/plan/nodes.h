@@ -190,6 +190,8 @@ bool node_is_rescue(const struct node *n);
 bool is_spare_by_condition(const struct node *n);
 /* Returns the conditions of a step as text, or NULL. *ret_is_heading: the text must be a heading, even above a single row. */
 const char *describe_conditions(const struct tree_builder *b, const struct node *n, bool *ret_is_heading);
+/* Returns the heading of an alternative in a document, which knows the result of no condition. */
+const char *describe_turn(struct arena *a, const struct node *first, const struct node *alternative);
 /* Returns a text about the values that the run reads again, or NULL. */
 const char *describe_reread_values(const struct tree_builder *b, const struct node *n);
 

@@ -238,7 +238,11 @@ static void add_alternatives(struct layout *y, struct level *at, struct node *fi
     const struct node *previous = NULL;
     for (struct node *n = first; n != end; n = n->next) {
         const bool may_be_replaced = previous && previous->first_row && previous->reread && previous->reread->may_run;
-        if (n->is_shown && (n->is_spare || may_be_replaced) && n != first) {
+        if (y->b->form == TREE_DOCUMENT && n != first) {
+            struct node *heading = make_heading(y->b->arena, describe_turn(y->b->arena, first, n));
+            struct level inner = open_heading(y, at, heading, n->step->id);
+            rows_add_node(y, &inner, n);
+        } else if (n->is_shown && (n->is_spare || may_be_replaced) && n != first) {
             const bool may_skip = previous && previous->first_row && (previous->first_row->unsure || previous->is_spare);
             const struct node *failed = previous ? previous : first;
             const char *also = arena_printf(y->b->arena, "%s%s", failed->step->try_each ? " for all items" : "",

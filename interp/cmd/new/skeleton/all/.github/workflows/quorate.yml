@@ -1,6 +1,7 @@
 # Checks and tests the runbooks, and shows in each pull request how their procedures change.
 # The runner needs no access to the machines.
-# If the runner does not have quorate, set the repository variable QUORATE_URL to an https:// URL of quorate's portable file.
+# If the runner does not have quorate, set two repository variables: QUORATE_URL is an https:// URL
+# of quorate's portable file, and QUORATE_SHA256 its checksum from sha256sum.
 name: quorate
 on: [push, pull_request]
 permissions:
@@ -15,6 +16,7 @@ jobs:
       - name: Check, test and compare the runbooks
         env:
           QUORATE_URL: ${{ vars.QUORATE_URL }}
+          QUORATE_SHA256: ${{ vars.QUORATE_SHA256 }}
           BASE: ${{ github.event.pull_request.base.sha }}
           # The token for a pull request from a fork cannot comment. The summary of the job has the same text.
           PULL: ${{ !github.event.pull_request.head.repo.fork && github.event.pull_request.number || '' }}
@@ -22,6 +24,8 @@ jobs:
         run: |
           if ! command -v quorate >/dev/null; then
             curl -fsSL -o "$RUNNER_TEMP/quorate" "${QUORATE_URL:?set this repository variable to the URL of the portable file}"
+            echo "${QUORATE_SHA256:?set this repository variable to the checksum of the portable file}  $RUNNER_TEMP/quorate" |
+              sha256sum -c || exit
             chmod +x "$RUNNER_TEMP/quorate"
             PATH=$RUNNER_TEMP:$PATH
           fi

@@ -1,15 +1,18 @@
-#include "session/new_repository.h"
+#include "cmd/new/repository.h"
 
+#include "cmd/doc/schemas.h"
 #include "session/embedded.h"
 #include "session/git/git.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
+#include "value/json.h"
 #include "value/yaml_print.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define SKELETON "interp/cmd/new/skeleton/"
 
@@ -24,11 +27,30 @@ static const char *repository_path(struct app *c, const struct embedded_file *f)
     return NULL;
 }
 
+/* An existing repository can have its own settings for the editor and for GitLab. */
+static bool may_exist(const char *name) {
+    return !strncmp(name, ".vscode/", strlen(".vscode/")) || !strcmp(name, ".gitlab-ci.yml");
+}
+
+static const char *schema_path(struct arena *a, const char *name) {
+    return arena_printf(a, ".schemas/%s.json", name);
+}
+
+const char *repository_find_schema(struct arena *a, const char *file) {
+    char *real = realpath(path_dir(a, file), NULL);
+    const char *folder = real ? arena_strdup(a, real) : "/", *path = schema_path(a, "runbook");
+    free(real);
+    for (const char *up = ""; strcmp(folder, "/") != 0; folder = path_dir(a, folder), up = arena_printf(a, "../%s", up))
+        if (!access(path_join(a, folder, path), R_OK))
+            return arena_printf(a, "%s%s", up, path);
+    return NULL;
+}
+
 bool repository_check_folder(struct app *c, const char *dir) {
     if (!*dir)
         err_add(c->err, mark_none(), "usage", "the name of the folder is empty. Name a folder: quorate new site DIR");
     for (const struct embedded_file *f = embedded_files; f->name && !c->err->nerrors; f++) {
-        if (!repository_path(c, f))
+        if (!repository_path(c, f) || may_exist(repository_path(c, f)))
             continue;
         const char *path = path_join(c->arena, dir, repository_path(c, f));
         struct stat st;
@@ -75,26 +97,46 @@ const char site_health_example[] = "\n# What must work? With these lines, a repa
                                    "# health:\n"
                                    "#   shop: { http: { url: \"https://shop.example.org/health\" } }\n";
 
-bool repository_write(struct app *c, const char *dir, const char *site_head, const char *site_name) {
-    struct val *created = val_list_new(c->arena);
+/* Returns {path → text}. */
+static const struct val *make_files(struct app *c, const char *site_head, const char *site_name) {
+    struct arena *a = c->arena;
+    struct val *files = val_map_new(a);
     for (const struct embedded_file *f = embedded_files; f->name; f++) {
-        const char *name = repository_path(c, f);
-        if (!name)
+        const char *name = repository_path(c, f), *text = (const char *)f->data;
+        if (name && !strcmp(name, "site.yaml")) {
+            text = arena_printf(a, "%s%s%s", site_head, text, site_health_example);
+            text = site_name ? rename_site(a, text, site_name) : text;
+        }
+        if (name)
+            val_map_set_text(a, files, name, text);
+    }
+    for (const char *const *name = schema_names; *name; name++) {
+        struct buf b = BUF_INIT;
+        json_print(schema_named(a, NULL, *name), JSON_INDENT, &b);
+        val_map_set(a, files, schema_path(a, *name), val_printf(a, "%s\n", b.data));
+        buf_done(&b);
+    }
+    return files;
+}
+
+const struct val *repository_write(struct app *c, const char *dir, const char *site_head, const char *site_name) {
+    const struct val *files = make_files(c, site_head, site_name);
+    struct val *created = val_list_new(c->arena), *written = val_map_new(c->arena);
+    for (const struct val_pair *p = files->map.pairs; p < files->map.pairs + val_len(files); p++) {
+        const char *path = path_join(c->arena, dir, p->key);
+        struct stat st;
+        const bool is_new = lstat(path, &st) != 0;
+        val_map_set(c->arena, written, p->key, val_bool(c->arena, is_new));
+        if (!is_new)
             continue;
-        const char *path = path_join(c->arena, dir, name);
-        const char *text = arena_printf(c->arena, "%s%s", strcmp(name, "site.yaml") ? "" : site_head, (const char *)f->data);
-        if (site_name && !strcmp(name, "site.yaml"))
-            text = rename_site(c->arena, text, site_name);
-        if (!strcmp(name, "site.yaml"))
-            text = arena_printf(c->arena, "%s%s", text, site_health_example);
-        if (!create_parents(c, path, created) || !file_write_there(path, 0644, text, strlen(text), c->err)) {
+        if (!create_parents(c, path, created) || !file_write_there(path, 0644, p->val->string.s, p->val->string.len, c->err)) {
             for (size_t i = val_len(created); i-- > 0;)
                 (void)remove(val_cstr(val_at(created, i)));
-            return false;
+            return NULL;
         }
         val_list_add(c->arena, created, val_str(c->arena, path));
     }
-    return true;
+    return written;
 }
 
 /* Returns the name of the first runbook of the new repository, or NULL. */
@@ -131,12 +173,16 @@ void repository_print_cron(struct app *c, const char *site_file) {
     free(folder);
 }
 
-void repository_finish(struct app *c, const char *dir) {
+void repository_finish(struct app *c, const char *dir, const struct val *written) {
     const char *why = git_init(c->arena, dir);
+    const struct val_pair *first = written->map.pairs, *end = first + val_len(written);
     out_printf(stdout, "quorate created these files in %s:\n", dir);
-    for (const struct embedded_file *f = embedded_files; f->name; f++)
-        if (repository_path(c, f))
-            out_printf(stdout, "  %s\n", repository_path(c, f));
+    for (const struct val_pair *p = first; p < end; p++)
+        if (p->val->boolean)
+            out_printf(stdout, "  %s\n", p->key);
+    for (const struct val_pair *p = first; p < end; p++)
+        if (!p->val->boolean)
+            out_printf(stdout, "quorate has kept your %s. To see its own version, create a site in an empty folder.\n", p->key);
     if (why)
         out_printf(stdout, "The files work without git, but 'git init' failed: %s\n", why);
     out_adds(stdout, c->opt.example ? "Read README.md, and put your nodes and settings in site.yaml. Then run:\n"
