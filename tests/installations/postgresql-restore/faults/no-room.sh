@@ -22,5 +22,6 @@ cause_fault() {
 	on "$primary" "systemctl stop $unit; dd if=/dev/urandom of=$data/global/pg_control bs=512 count=1 conv=notrunc
 		fallocate -l \$((\$(df -m --output=avail $data | tail -n 1) - 55))M ${data%/*}/other-files"
 	repair_by_restore
+	on "$primary" rm "${data%/*}/other-files" # the judge's restore test needs room for a side copy
 	verdict 'the plan names the deletion' has_text 'only copy of the old tables' "$records/repair-offer.out"
 }
