@@ -7,11 +7,11 @@ inputs:
   node: { type: node, required: true, description: The member }
   side: { type: string, default: "", description: The folder of the side server }
   may_delete: { type: boolean, default: false, description: The old files need no copy }
+vars:
+  installing: ${{ inputs.side ~= "" and ", and install the backup" or "" }}
 steps:
   - id: exchange
-    title: >-
-      Remove the old data files of ${{ inputs.node }}${{
-        inputs.side ~= "" and ", and install the backup" or "" }}
+    title: Remove the old data files of ${{ inputs.node }}${{ vars.installing }}
     on: ${{ inputs.node }}
     become: true
     env: >-

@@ -38,6 +38,7 @@ vars:
   version: ${{ redis.facts(cluster, inputs.node).version }}
   backups: ${{ state.redis_backups.value }}
   backup: ${{ state.redis_chosen_backup.value }}
+  described: ${{ inputs.file or "the backup" }}${{ redis.describe_age(vars.backup) }}
   unusable: ${{ redis.explain_unusable(vars.backup, vars.version) }}
   other: ${{ redis.other_backup(vars.backups.files, vars.backup, vars.version) }}
   fuller: ${{ redis.fuller_backup(vars.backups.files, vars.backup.keys) or {} }}
@@ -120,9 +121,7 @@ steps:
   - id: restore
     setup:
       - id: side
-        title: >-
-          Load ${{ inputs.file or "the backup" }}${{ redis.describe_age(vars.backup) }} in a side
-          server
+        title: Load ${{ vars.described }} in a side server
         on: ${{ inputs.node }}
         become: true
         env: ${{ redis.env(cluster.with, { SIDE = vars.folder }) }}
