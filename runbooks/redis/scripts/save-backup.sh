@@ -16,7 +16,9 @@ trap 'exit 1' HUP INT TERM PIPE
 while :; do
   await_child # a present child has older data
   old_stamp=$(stamp_snapshot)
-  if [ -z "$old_stamp" ] && [ -z "$(setting save default)" ]; then note_own_snapshot; fi
+  # The files count only if nothing can change the setting in the running server.
+  save_points=$(read_setting save) || { save_points=unknown; [ "$(command_name config)" ] || save_points=$(option save default); }
+  if [ -z "$old_stamp$save_points" ]; then note_own_snapshot; fi
   answer=$(ask bgsave) || true
   case $answer in
   'Background saving started'*) break ;;

@@ -12,7 +12,7 @@ until read_info && [ "$(field loading)" = 0 ]; do
     [ "$tries" = -1 ] || echo 'Redis loads its data.'
     tries=-1
   else
-    tries=$((tries + 1))
+    case $info in 'no answer from '*) tries=$((tries + 4)) ;; *) tries=$((tries + 1)) ;; esac
     [ "$tries" -lt 120 ] && is_running || fail_with_log "Redis does not answer. Repair the cause in this log."
   fi
   sleep 0.25

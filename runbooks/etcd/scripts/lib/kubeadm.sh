@@ -118,7 +118,7 @@ kubeadm_version() { k_value image | sed -n 's/^.*etcd[^:/]*:v\{0,1\}\(3\.[0-9]*\
 # The kubelet starts a failed pod again and again.
 kubeadm_has_failed() { false; }
 kubeadm_print_end() { if [ -f "$k_live" ] && is_unit_active kubelet; then echo unknown; else echo success; fi; }
-kubeadm_is_joiner() { [ "$(k_value initial-cluster-state)" = existing ]; }
+kubeadm_is_joiner() { [ ! -f "$k_live" ] && [ "$(k_value initial-cluster-state)" = existing ]; }
 
 # k_list_logs COUNT: each start of the container has its own file. The newest comes last.
 # shellcheck disable=SC2012 # the kubelet chooses these names

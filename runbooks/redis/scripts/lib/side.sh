@@ -63,7 +63,11 @@ remove_own_snapshot() {
   read -r server_run latest_begin <"$1/own-snapshot"
   await_child
   save_began=$(($(field rdb_last_save_time) - $(field rdb_last_bgsave_time_sec)))
-  if has_field run_id "$server_run" && [ "$save_began" -le "$latest_begin" ]; then rm -f "$(print_snapshot_path)"; fi
+  # A person can have put another file there.
+  own_file=$(print_snapshot_path)
+  written=$(stat -c %Y "$own_file" 2>/dev/null) || written=0
+  if has_field run_id "$server_run" && [ "$save_began" -le "$latest_begin" ] &&
+    [ "$written" -ge $((latest_begin - 13)) ] && [ "$written" -le "$(field rdb_last_save_time)" ]; then rm -f "$own_file"; fi
   rm "$1/own-snapshot"
 }
 
