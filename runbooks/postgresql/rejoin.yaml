@@ -108,7 +108,6 @@ steps:
 
       - id: member
         title: Read the timeline and the slot of ${{ inputs.node }}
-        needs: []   # beside the login, so that one look at the members serves both steps
         script: scripts/read-member.sh
         programs: [findmnt, mountpoint]
         # An interrupted rejoin can have made the copy.
@@ -117,7 +116,6 @@ steps:
 
       - id: primary
         title: Reserve WAL on the primary, and read its history
-        needs: [login, member]
         on: ${{ vars.primary }}
         env: >-
           ${{ postgresql.extend(vars.primary_env,

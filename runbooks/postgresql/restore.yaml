@@ -157,6 +157,7 @@ steps:
     title: Archive the present WAL of ${{ inputs.node }}
     if: vars.is_working
     <<: *on_member
+    env: ${{ postgresql.env(cluster, inputs.node) }}
     script: scripts/side/mark.sh
     on_failure: continue
 
@@ -245,16 +246,21 @@ steps:
       removed: ${{ steps.check.outputs.side.reach }}
       kept: The restored data waits for its exchange in ${{ steps.check.outputs.copy.folder }}.
 
-  # After a break, the run repeats this guard.
-  - id: ready
-    title: Check that the copy is complete, and that its timeline is free
+  # After a break, the run repeats an `until` without `effect`. In a group, this ends
+  # with the first fence.
+  - id: guard
     if: *replaces
-    <<: *on_member
-    env: *at_position
-    script: scripts/restore/check-copy.sh
-    until: outputs.status == 0
-    every: 20s
-    timeout: 1m
+    steps:
+      - id: ready
+        title: Check that the copy is complete, and that its timeline is free
+        on: ${{ inputs.node }}
+        become: postgres
+        cwd: /
+        env: *at_position
+        script: scripts/restore/check-copy.sh
+        until: outputs.status == 0
+        every: 20s
+        timeout: 1m
 
   - id: fence
     if: *replaces
