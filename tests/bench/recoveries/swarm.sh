@@ -31,6 +31,6 @@ with_manual() {
     for node in 2 3; do remote root "$node" "docker swarm join --token $token $net.1:2377"; done
 }
 
-with_quorate() { quorate repair --yes; }
+with_quorate() { quorate repair --approve swarm/recover-quorum --yes; }
 
 is_whole() { [ "$("$lab" docker node1 node ls --format '{{.ManagerStatus}}' | grep -c 'Leader\|Reachable')" = 3 ]; }

@@ -142,7 +142,7 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	same replica role node2
 }
 
-@test "the drill of test-restore passes" {
+@test "the drills of test-restore and restore pass" {
 	use_plain_backups
 	take_backup one
 	write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}", with: { base_backups: /srv/base } }'
@@ -150,11 +150,5 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	# A drill resets the lab to its saved disks. So this test comes last.
 	"$lab" save
 	drill postgresql/test-restore
-}
-
-@test "the drills of restore pass" {
-	use_plain_backups
-	take_backup one
-	until_ 30 led_by node1
 	drill postgresql/restore
 }
