@@ -67,10 +67,23 @@ static void check_chain(const struct calls *c, const struct place *p, const stru
         suggest_function(c, d, last);
 }
 
-/* Whether the expression can give a table its own function with this name. */
+static bool calls_own_function(const struct calls *c, const struct expr_ref *r) {
+    struct library *lib = c->ld->ld->lib;
+    if (r->n != 2 || !library_is_family(lib, r->names[0]))
+        return false;
+    const char *name = arena_printf(c->ld->arena, "%s.%s", r->names[0], r->names[1]);
+    const struct def *d = library_get(lib, name, DEF_FUNC, mark_none(), err_new(c->ld->arena));
+    return d && d->own;
+}
+
+/* Whether the expression, or a function of the site, can give a table its own function with this name. */
 static bool defines_method(const struct calls *c, const char *name) {
     for (const struct tok *t = c->tokens; t->kind != TOK_END; t++)
-        if (((is(c, t, name) || is(c, t, "]")) && is(c, t + 1, "=")) || (is(c, t, "function") && t[1].kind == TOK_NAME))
+        if (((is(c, t, name) || is(c, t, "]")) && is(c, t + 1, "=")) || (is(c, t, "function") && t[1].kind == TOK_NAME) ||
+            is(c, t, "local"))
+            return true;
+    for (const struct expr_ref *r = c->e->refs; r && r < c->e->refs + c->e->nrefs; r++)
+        if (calls_own_function(c, r))
             return true;
     return false;
 }

@@ -328,9 +328,33 @@ static void print_file(const struct printer *p, const struct source *src, const 
     markdown_add_block(p->out, 0, language, src->text, src->len);
 }
 
+struct numbered_include {
+    const struct script_include *include;
+    size_t number;
+};
+
+/* Scripts in two folders can include different files under one name, so each script lists the numbers of its own.
+ * included: name and text → struct numbered_include * */
+static void print_includes(const struct printer *p, const struct script_file *file, struct map *included) {
+    struct map *listed = map_new(p->arena);
+    for (const struct script_include *i = file->includes; i && i < file->includes + file->nincludes; i++) {
+        const char *key = arena_printf(p->arena, "%s\n%s", i->name, i->src->text);
+        struct numbered_include *n = map_get(included, key);
+        if (!n) {
+            n = arena_new_of(p->arena, struct numbered_include);
+            *n = (struct numbered_include){i, map_count(included) + 1};
+            map_put(included, key, n);
+        }
+        if (!map_get(listed, key))
+            buf_printf(p->out, "%s%zu", map_count(listed) ? ", " : " Its included files: ", n->number);
+        map_put(listed, key, n);
+    }
+    buf_adds(p->out, map_count(listed) ? ".\n" : "\n");
+}
+
 static void print_scripts(const struct printer *p) {
     struct arena *a = p->arena;
-    struct map *included = map_new(a); /* name and text → const struct script_include * */
+    struct map *included = map_new(a);
     if (map_count(p->scripts))
         print_heading(p, "##", "Appendix: scripts");
     for (struct map_iter i = map_iter(p->scripts); map_next(&i);) {
@@ -342,13 +366,9 @@ static void print_scripts(const struct printer *p) {
         const char *owner = st->in->name ? arena_printf(a, ", first used by %s", st->in->name) : "";
         const char *heading = arena_printf(a, "%s%s", mark_as_code(a, file->name), owner);
         print_heading(p, "###", heading);
-        buf_printf(p->out, "\nRun this text with %s.\n", code(p, words));
+        buf_printf(p->out, "\nRun this text with %s.", code(p, words));
+        print_includes(p, file, included);
         print_file(p, map_get(file->files, file->src->name), heading, script_shell(st) ? "sh" : "text");
-        for (size_t k = 0; k < file->nincludes; k++) {
-            const char *key = arena_printf(a, "%s\n%s", file->includes[k].name, file->includes[k].src->text);
-            if (!map_get(included, key))
-                map_put(included, key, &file->includes[k]);
-        }
     }
     if (map_count(included)) {
         print_heading(p, "##", "Appendix: included files");
@@ -356,9 +376,10 @@ static void print_scripts(const struct printer *p) {
                  "\nIn a script, replace each line `. FILE # include` by the text of this file. Insert each file once.\n");
     }
     for (struct map_iter i = map_iter(included); map_next(&i);) {
-        const struct script_include *include = i.value;
+        const struct numbered_include *n = i.value;
+        const struct script_include *include = n->include;
         const char *slash = strrchr(include->by->name, '/');
-        const char *heading = arena_printf(a, "%s, first included by %s", mark_as_code(a, include->name),
+        const char *heading = arena_printf(a, "File %zu: %s, first included by %s", n->number, mark_as_code(a, include->name),
                                            mark_as_code(a, slash ? slash + 1 : include->by->name));
         print_heading(p, "###", heading);
         print_file(p, include->src, heading, "sh");

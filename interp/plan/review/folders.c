@@ -19,10 +19,17 @@ static void leave_branch(struct folder_watch *w) {
 }
 
 void folder_watch_word(struct folder_watch *w, const char *word, const char *at) {
+    if (w->follows_parentheses && *word == '{')
+        w->function_depth = w->depth + 1;
+    w->follows_parentheses = false;
     if (word_is_among(word, "fi done esac }")) {
-        leave_block(w, *word == '}');
+        const bool ends_function = *word == '}' && w->depth == w->function_depth;
+        w->function_depth *= !ends_function;
+        leave_block(w, ends_function);
         return;
     }
+    if (w->cd && !w->is_list_over && w->depth == w->cd_depth && word_is_among(word, "exit return exec"))
+        w->cd = NULL; /* the next command handles the failure */
     if (word_is_among(word, "else elif"))
         leave_branch(w);
     if (w->cd && w->is_list_over && w->depth == w->cd_depth) {
@@ -41,7 +48,8 @@ void folder_watch_operator(struct folder_watch *w, const char *at, bool ends_com
     const bool is_own_list = w->depth == w->cd_depth;
     if (!strncmp(at, "&&", 2)) {
         if (w->last_cd && !w->is_condition && !w->cd)
-            *w = (struct folder_watch){.found = w->found, .cd = w->last_cd, .depth = w->depth, .cd_depth = w->depth};
+            *w = (struct folder_watch){.found = w->found, .cd = w->last_cd, .depth = w->depth, .cd_depth = w->depth,
+                                       .function_depth = w->function_depth};
     } else if (*at == '|' || *at == '&') { /* `||` handles the failure, and a list in the background has its own folder */
         w->cd = is_own_list ? NULL : w->cd;
     } else if (*at == '(') {
@@ -54,4 +62,5 @@ void folder_watch_operator(struct folder_watch *w, const char *at, bool ends_com
             leave_branch(w);
     }
     w->last_cd = NULL;
+    w->follows_parentheses = *at == ')' || (w->follows_parentheses && *at == '\n');
 }

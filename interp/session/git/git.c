@@ -186,7 +186,12 @@ static struct git_objection difference(struct arena *a, const struct source *src
         return strstr(w.said, "exists on disk, but not in") ? (struct git_objection){.text = "is not a file of the commit"}
                                                             : git_failure(a, w.said);
     const struct source *then = source_decoded(a, src->name, w.text, w.len);
-    return (struct git_objection){.text = same_text(src, then->text, then->len) ? NULL : "differs from the commit"};
+    struct stat st;
+    if (same_text(src, then->text, then->len))
+        return (struct git_objection){0};
+    const bool is_link = lstat(src->name, &st) == 0 && S_ISLNK(st.st_mode);
+    return (struct git_objection){.text = is_link ? "is not a file of the commit (links are not followed)"
+                                                  : "differs from the commit"};
 }
 
 /* Returns the first file or folder of the library that differs from its commit or could not be compared. *why is the reason. Returns NULL if all files are the

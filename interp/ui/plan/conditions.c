@@ -32,7 +32,10 @@ const char *describe_turn(struct arena *a, const struct node *first, const struc
         const struct step *st = n->step;
         const char *failure = arena_printf(a, "%s fails%s", node_reference(a, n), st->try_each ? " for all items" : "");
         const bool has_unless = st->unless || (st->wrapped && st->wrapped->unless);
-        if (can_pass_turn(st))
+        if (st->kind == STEP_FIRST_OF && n->first_row && n->first_row != n->last_row)
+            text = arena_printf(a, "%s%snone of the steps %s-%s succeeds", text, *text ? ", and " : "", n->first_row->number,
+                                n->last_row->number);
+        else if (can_pass_turn(st))
             text = arena_printf(a, "%s%s%s or is skipped%s", text, *text ? ", and " : "", failure,
                                 has_unless ? " (but not because its work is done)" : "");
         else

@@ -11,7 +11,7 @@ set_up() {
     cp "$("$lab" site)" "$QUORATE_LAB/ssh_config" .
 }
 
-lacks_leader() { "$lab" docker node1 node ls 2>&1 | grep -q 'does not have a leader'; }
+lacks_leader() { [[ $("$lab" docker node1 node ls 2>&1) == *'does not have a leader'* ]]; }
 
 cause_loss() {
     "$lab" kill node2 node3

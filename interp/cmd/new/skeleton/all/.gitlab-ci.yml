@@ -16,6 +16,7 @@ quorate:
     paths: [plan.md]
   script:
     - |
+      set -e
       if ! command -v quorate >/dev/null; then
         folder=$(mktemp -d)
         curl -fsSL -o "$folder/quorate" "${QUORATE_URL:?set this variable to the URL of the portable file}"
