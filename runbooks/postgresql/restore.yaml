@@ -276,8 +276,11 @@ steps:
     script: scripts/restore/queue-wal.sh
     on_failure: continue
 
+  # The member gets other data. Without `stops`, a resume would take them for new writes.
   - id: exchange
     if: *replaces
+    title: Exchange the data of ${{ inputs.node }}, and keep the old data
+    stops: ${{ inputs.node }}
     uses: runbook:postgresql/exchange
     with: { <<: *node, folder: "${{ steps.check.outputs.copy.data }}" }
 
