@@ -133,14 +133,21 @@ restores_under_load() {
 	repairs 0
 }
 
-# kill_backup: kills the script on the member while the child of Redis saves, which takes 5 s.
+# kill_backup [COMMAND]: kills the script on the member while the child of Redis saves, which takes 5 s.
+# The command runs on the member after the save, and before quorate's cleanup.
 kill_backup() {
 	local run
 	quorate_as killed run redis/backup &
 	run=$!
 	until_ 60 on node1 'ls /var/lib/redis/temp-*.rdb'
+	[ -z "${1-}" ] || pkill -STOP -P "$(<"$BATS_FILE_TMPDIR/killed.pid")"
 	on node1 'for file in /proc/[0-9]*/fd/9; do case $(readlink $file) in */side-*) kill -KILL $(echo $file | cut -d / -f 3) ;; esac
 		done; true'
+	if [ "${1-}" ]; then
+		until_ 60 on node1 '! ls /var/lib/redis/temp-*.rdb'
+		on node1 "$1"
+		pkill -CONT -P "$(<"$BATS_FILE_TMPDIR/killed.pid")"
+	fi
 	wait "$run" || true
 }
 
@@ -154,6 +161,8 @@ kill_backup() {
 	exits killed 1
 	until_ 20 on node1 '! ls /var/lib/redis/temp-*.rdb'
 	same '' on node1 'ls /var/lib/redis'
+	kill_backup 'echo of a person >/var/lib/redis/dump.rdb; touch -d yesterday /var/lib/redis/dump.rdb'
+	same 'of a person' on node1 'cat /var/lib/redis/dump.rdb; rm /var/lib/redis/dump.rdb'
 	cli node1 config set rdb-key-save-delay 0
 	type_in 'quorate run redis/backup'
 	exits "$screen" 0
