@@ -151,7 +151,7 @@ cases:
     expect:
       order: [side.source, fetch, report, elsewhere]
       never: [discard, decide, finish, fence, exchange, promote, works]
-      with: { mark: 'PGPORT: "5432"', fetch: db2, report: db2 }
+      with: { mark: 'UNIT: postgresql@17-main', fetch: db2, report: db2 }
 
   - name: a copy on another machine stops at its first failure
     set: *spare
