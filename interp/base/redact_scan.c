@@ -106,6 +106,8 @@ size_t redact_scan(const struct redact_trie *t, const struct redact_view *w, str
     const size_t base = spans->n;
     uint32_t at = 0;
     for (size_t i = 0; i < w->len; i++) {
+        if (!at && !t->first[(unsigned char)w->text[i]])
+            continue;
         at = step(t, at, (unsigned char)w->text[i]);
         const uint32_t term = t->nodes[at].term;
         if (term)
@@ -217,9 +219,13 @@ size_t redact_decode(enum redact_escape e, const struct redact_view *from, char 
     size_t n = 0;
     for (size_t i = 0; i < from->len;) {
         const char c = from->text[i];
-        struct meant m = {0};
-        if (c == escapes[e].begins || (e == REDACT_PLUS && c == '%'))
-            m = escapes[e].decode(from->text + i, from->len - i);
+        if (c != escapes[e].begins && (e != REDACT_PLUS || c != '%')) {
+            text[n] = c;
+            pos[n++] = from->pos ? from->pos[i] : i;
+            i++;
+            continue;
+        }
+        struct meant m = escapes[e].decode(from->text + i, from->len - i);
         if (!m.len)
             m = meant_byte(1, (unsigned char)c);
         for (size_t k = 0; k < m.n; k++, n++) {
