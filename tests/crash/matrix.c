@@ -7,6 +7,7 @@
 #include "tester/test.h"
 
 #include "base/clock.h"
+#include "base/redact.h"
 #include "run/events/record.h"
 #include "run/observe/compare.h"
 #include "run/resume/rest.h"
@@ -450,6 +451,7 @@ static void one_case(struct tester *t, struct matrix *mx, const struct test_file
     mx->parsed = map_new(mx->arena);
     mx->kill_at = 0;
     mx->appends = 0;
+    redact_wipe(); /* with the secrets of earlier cases, each record would be searched */
     test_run(t, f, kase, &r);
     const size_t appends = mx->appends, before = mx->points;
     for (mx->way = BEFORE; mx->way < ways; mx->way++)
