@@ -194,7 +194,8 @@ static bool release_stopped_run(struct app *c, const char *run) {
     const struct unfinished u = unfinished_find(c);
     if (!u.id || !u.is_midway || strcmp(u.id, run) != 0 || strcmp(u.state, "stopped") != 0)
         return false;
-    out_printf(stderr, "quorate: the run %s holds no lock, and no repair waits for it any more. Its changes stay\n", run);
+    out_printf(stderr, "quorate: no repair waits for the run %s any more. Its changes stay, and quorate has found no lock of it\n",
+               run);
     return true;
 }
 
