@@ -451,13 +451,13 @@ static void one_case(struct tester *t, struct matrix *mx, const struct test_file
     mx->parsed = map_new(mx->arena);
     mx->kill_at = 0;
     mx->appends = 0;
-    redact_wipe(); /* with the secrets of earlier cases, each record would be searched */
     test_run(t, f, kase, &r);
     const size_t appends = mx->appends, before = mx->points;
     for (mx->way = BEFORE; mx->way < ways; mx->way++)
         for (mx->kill_at = 1; mx->kill_at <= appends && (mx->way != BACK || can_be_undone(f->rb)); mx->kill_at++) {
             if (!is_new(mx, t->c->arena, mx->kill_at))
                 continue;
+            redact_wipe(); /* a new process knows no secret, and so need not search its first records */
             test_run(t, f, kase, &r);
             tell(mx, f, &r);
         }
