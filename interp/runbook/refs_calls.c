@@ -80,7 +80,7 @@ static bool calls_own_function(const struct calls *c, const struct expr_ref *r) 
 static bool defines_method(const struct calls *c, const char *name) {
     for (const struct tok *t = c->tokens; t->kind != TOK_END; t++)
         if (((is(c, t, name) || is(c, t, "]")) && is(c, t + 1, "=")) || (is(c, t, "function") && t[1].kind == TOK_NAME) ||
-            is(c, t, "local"))
+            (is(c, t, ".") && is(c, t + 1, name) && is(c, t + 2, ",")))
             return true;
     for (const struct expr_ref *r = c->e->refs; r && r < c->e->refs + c->e->nrefs; r++)
         if (calls_own_function(c, r))

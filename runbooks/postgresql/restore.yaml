@@ -246,8 +246,7 @@ steps:
       removed: ${{ steps.check.outputs.side.reach }}
       kept: The restored data waits for its exchange in ${{ steps.check.outputs.copy.folder }}.
 
-  # After a break, the run repeats an `until` without `effect`. In a group, this ends
-  # with the first fence.
+  # After a break, the run repeats an `until` without `effect`. In a group, the next change ends it.
   - id: guard
     if: *replaces
     steps:

@@ -4,7 +4,7 @@ cases:
       tag: ${{ run.id }}
       primary: ${{ cluster.leader }}
       # Among the site's backups, the drill's keys would look like data that the reset has lost.
-      folder: ${{ cluster.with.backups }}/drill-${{ run.id }}
+      folder: ${{ cluster.with.backups }}-drill-${{ run.id }}
     break:
       - on: ${{ vars.primary }}
         become: true

@@ -19,7 +19,7 @@ static void leave_branch(struct folder_watch *w) {
 }
 
 void folder_watch_word(struct folder_watch *w, const char *word, const char *at) {
-    if (w->follows_parentheses && *word == '{')
+    if (w->follows_parentheses && *at == '{')
         w->function_depth = w->depth + 1;
     w->follows_parentheses = false;
     if (word_is_among(word, "fi done esac }")) {
@@ -28,7 +28,7 @@ void folder_watch_word(struct folder_watch *w, const char *word, const char *at)
         leave_block(w, ends_function);
         return;
     }
-    if (w->cd && !w->is_list_over && w->depth == w->cd_depth && word_is_among(word, "exit return exec"))
+    if (w->cd && !w->is_list_over && w->depth == w->cd_depth && word_is_among(word, "exit return"))
         w->cd = NULL; /* the next command handles the failure */
     if (word_is_among(word, "else elif"))
         leave_branch(w);
@@ -62,5 +62,5 @@ void folder_watch_operator(struct folder_watch *w, const char *at, bool ends_com
             leave_branch(w);
     }
     w->last_cd = NULL;
-    w->follows_parentheses = *at == ')' || (w->follows_parentheses && *at == '\n');
+    w->follows_parentheses = !strncmp(at, "()", 2) || (w->follows_parentheses && (*at == ')' || *at == '\n'));
 }
