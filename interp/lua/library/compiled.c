@@ -6,12 +6,12 @@
 #include <string.h>
 
 /* Each cluster loads its own copy of a family, and each round of a repair loads the library again. Lua reads its own dump of a
- * file several times faster than the text. Only files in the binary get one, because their texts never change. */
+ * file several times faster than the text. Only files in the binary get one, so the number of dumps is limited. */
 
 struct dump {
-    const char *text; /* of the file */
     const char *data; /* NULL: the file was compiled only once */
-    size_t len;
+    const char *text; /* a copy of the compiled text. Its address would not do, because another text can get it */
+    size_t len, text_len;
 };
 
 static struct arena *arena;
@@ -23,17 +23,19 @@ static int add_piece(lua_State *L, const void *piece, size_t len, void *ud) {
     return 0;
 }
 
-static void keep_dump(lua_State *L, struct dump *d) {
+static void keep_dump(lua_State *L, const struct source *src, struct dump *d) {
     struct buf b = BUF_INIT;
     (void)lua_dump(L, add_piece, &b, 0);
     d->data = memcpy(arena_alloc(arena, b.len), b.data, b.len);
     d->len = b.len;
+    d->text = memcpy(arena_alloc(arena, src->len + 1), src->text, src->len);
+    d->text_len = src->len;
     buf_done(&b);
 }
 
 int compiled_load(lua_State *L, const struct source *src, const char *name, bool is_embedded) {
     struct dump *d = is_embedded && dumps ? map_get(dumps, name) : NULL;
-    if (d && d->text == src->text && d->data)
+    if (d && d->data && d->text_len == src->len && !memcmp(d->text, src->text, src->len))
         return luaL_loadbufferx(L, d->data, d->len, name, "b");
     const size_t bom = src->len >= 3 && !memcmp(src->text, "\xef\xbb\xbf", 3) ? 3 : 0; /* a byte order mark is not Lua syntax */
     const int status = luaL_loadbufferx(L, src->text + bom, src->len - bom, name, "t");
@@ -41,11 +43,9 @@ int compiled_load(lua_State *L, const struct source *src, const char *name, bool
         return status;
     if (!dumps)
         dumps = map_new(arena = arena_new());
-    if (!d) {
-        map_put(dumps, name, d = arena_new_of(arena, struct dump));
-        d->text = src->text;
-    } else if (d->text == src->text) {
-        keep_dump(L, d);
-    }
+    if (!d)
+        map_put(dumps, name, arena_new_of(arena, struct dump));
+    else if (!d->data)
+        keep_dump(L, src, d);
     return status;
 }
