@@ -512,7 +512,7 @@ define HELP
   make                 build/quorate
   make demo            install missing packages, build quorate, and rehearse the recovery of a swarm without a leader
   make demo-live       the same as root with three real engines, on which you practise quorate repair
-  make test            install missing packages and run the short test set: about 8 minutes on two processors
+  make test            install missing packages and run the short test set: about 6 minutes on two processors
   make test-medium     the further tests of CI: sanitizers, old releases, more real servers, lint of all files
   make test-long       run all other tests
 
