@@ -28,7 +28,7 @@ static void keep_dump(lua_State *L, const struct source *src, struct dump *d) {
     (void)lua_dump(L, add_piece, &b, 0);
     d->data = memcpy(arena_alloc(arena, b.len), b.data, b.len);
     d->len = b.len;
-    d->text = memcpy(arena_alloc(arena, src->len + 1), src->text, src->len);
+    d->text = arena_strndup(arena, src->text, src->len);
     d->text_len = src->len;
     buf_done(&b);
 }

@@ -24,7 +24,7 @@ void folder_watch_word(struct folder_watch *w, const char *word, const char *at)
     w->follows_parentheses = false;
     if (word_is_among(word, "fi done esac }")) {
         const bool ends_function = *word == '}' && w->depth == w->function_depth;
-        w->function_depth *= !ends_function;
+        w->function_depth = ends_function ? 0 : w->function_depth;
         leave_block(w, ends_function);
         return;
     }

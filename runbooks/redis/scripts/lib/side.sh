@@ -63,7 +63,7 @@ remove_own_snapshot() {
   read -r server_run latest_begin <"$1/own-snapshot"
   await_child
   save_began=$(($(field rdb_last_save_time) - $(field rdb_last_bgsave_time_sec)))
-  # A person can have put another file there.
+  # A person can have put another file there. The note was written 12 s before latest_begin, and the times are whole seconds.
   own_file=$(print_snapshot_path)
   written=$(stat -c %Y "$own_file" 2>/dev/null) || written=0
   if has_field run_id "$server_run" && [ "$save_began" -le "$latest_begin" ] &&
