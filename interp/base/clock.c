@@ -35,6 +35,10 @@ struct clock *clock_system(void) {
     return &c;
 }
 
+int64_t clock_thread_ms(void) {
+    return now(CLOCK_THREAD_CPUTIME_ID);
+}
+
 static int64_t virtual_mono(struct clock *c) {
     return ((struct clock_virtual *)c)->mono;
 }

@@ -15,6 +15,7 @@ struct clock {
 };
 
 struct clock *clock_system(void);
+int64_t clock_thread_ms(void); /* the processor time that this thread has used */
 
 /* A clock that changes only when the caller sets it. The same seed gives the same random numbers. */
 struct clock_virtual {

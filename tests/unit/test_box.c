@@ -1,6 +1,10 @@
 /* The Lua sandbox: scripts cannot use dangerous functions, and cannot exceed the limits of memory and time. */
 #include "lua_kit.h"
 
+#include <signal.h>
+#include <sys/time.h>
+#include <time.h>
+
 static void dangerous_functions_do_not_exist(void **state) {
     struct kit *k = *state;
     static const char *const names[] = {"os", "io", "debug", "package", "load", "loadstring", "dofile", "loadfile", "require", "coroutine", "pcall",
@@ -37,6 +41,30 @@ static void an_endless_loop_is_stopped_and_the_sandbox_can_be_used_again(void **
     assert_string_equal(kit_eval(k, NULL, "1 + 1"), "2");
     assert_string_equal(kit_eval(k, NULL, "table.sort({3, 2, 1}, function() while true do end end)"), "error");
     assert_has(kit_errors(k), "instruction-limit");
+}
+
+static volatile sig_atomic_t has_paused;
+
+static void pause_process(int signal_number) {
+    (void)signal_number;
+    nanosleep(&(struct timespec){.tv_sec = 1, .tv_nsec = 100000000}, NULL);
+    has_paused = 1;
+}
+
+/* The timer counts processor time, so the pause begins inside the loop. */
+static void a_pause_of_the_process_does_not_count_as_time(void **state) {
+    struct kit *k = *state;
+    struct sandbox *usual = k->sandbox;
+    k->sandbox = sandbox_new(&(struct sandbox_limits){.instructions = INT64_MAX, .ms = 1000});
+    assert_int_equal(sigaction(SIGVTALRM, &(struct sigaction){.sa_handler = pause_process}, NULL), 0);
+    while (!has_paused) {
+        assert_int_equal(setitimer(ITIMER_VIRTUAL, &(struct itimerval){.it_value.tv_usec = 2000}, NULL), 0);
+        assert_string_equal(kit_eval(k, NULL, "(function() for i = 1, 3000000 do end return 1 end)()"), "1");
+    }
+    assert_string_equal(kit_eval(k, NULL, "(function() while true do end end)()"), "error");
+    assert_has(kit_errors(k), "instruction-limit");
+    sandbox_free(k->sandbox);
+    k->sandbox = usual;
 }
 
 static void the_length_of_texts_counts_as_work(void **state) {
@@ -270,7 +298,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         KIT_TEST(dangerous_functions_do_not_exist), KIT_TEST(libraries_cannot_be_changed), KIT_TEST(bytecode_is_refused),
         KIT_TEST(an_endless_loop_is_stopped_and_the_sandbox_can_be_used_again), KIT_TEST(the_length_of_texts_counts_as_work),
-        KIT_TEST(c_functions_cannot_run_without_a_limit),
+        KIT_TEST(c_functions_cannot_run_without_a_limit), KIT_TEST(a_pause_of_the_process_does_not_count_as_time),
         KIT_TEST(the_work_of_c_functions_is_counted), KIT_TEST(memory_is_limited_and_can_be_used_again_after_an_error),
         KIT_TEST(deep_recursion_is_an_error), KIT_TEST(tables_are_iterated_in_order), KIT_TEST(random_numbers_are_the_same_in_every_call),
         KIT_TEST(addresses_are_not_shown), KIT_TEST(helper_functions_return_the_documented_values), KIT_TEST(patterns_work),

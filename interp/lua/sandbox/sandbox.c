@@ -10,14 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct sandbox_limits defaults = {.instructions = 10000000, .memory = (size_t)256 << 20};
+static const struct sandbox_limits defaults = {.instructions = 10000000, .memory = (size_t)256 << 20, .ms = 30000};
 
 /* --- limits --- */
 
 /* The instruction counter does not count the work of C functions. So the allocator also charges for memory, at one instruction per charged_bytes bytes.
  * sandbox_charge charges for other work. The time limit stops scripts that repeatedly call slow functions. The sandbox checks the time limit only between
  * instructions. */
-enum { charged_bytes = 64, longest_ms = 30000 };
+enum { charged_bytes = 64 };
 
 static void *allocate(void *ud, void *p, size_t old, size_t size) {
     struct sandbox *b = ud;
@@ -53,12 +53,31 @@ static void end_call(struct sandbox *b, lua_State *L) {
     lua_error(L);
 }
 
+/* The time limit counts processor time, so that Ctrl-Z or a stalled machine cannot fail a step. Reading this time costs a system
+ * call, so the count begins only after the first of `time_checks` periods. */
+enum { time_checks = 30 };
+
+static struct call_time begin_time(const struct sandbox *b) {
+    return (struct call_time){.next_check = clock_system()->mono_ms(clock_system()) + b->longest_ms / time_checks};
+}
+
+static bool is_out_of_time(struct sandbox *b) {
+    const int64_t now = clock_system()->mono_ms(clock_system()), period = b->longest_ms / time_checks;
+    if (now < b->time.next_check)
+        return false;
+    const int64_t used = clock_thread_ms();
+    if (!b->time.end)
+        b->time.end = used + b->longest_ms - period;
+    b->time.next_check = now + period;
+    return used >= b->time.end;
+}
+
 static void on_count(lua_State *L, lua_Debug *ar) {
     (void)ar;
     struct sandbox *b = sandbox_of(L);
     b->left -= hook_step;
     b->work += (uint64_t)hook_step * charged_bytes;
-    if (b->left <= 0 || clock_system()->mono_ms(clock_system()) >= b->deadline)
+    if (b->left <= 0 || is_out_of_time(b))
         end_call(b, L);
 }
 
@@ -75,7 +94,7 @@ void sandbox_charge(lua_State *L, size_t instructions, size_t bytes) {
 void sandbox_arm(struct sandbox *b, struct lua_State *co, int64_t instructions) {
     lua_sethook(co, on_count, LUA_MASKCOUNT, hook_step);
     b->left = instructions;
-    b->deadline = clock_system()->mono_ms(clock_system()) + longest_ms;
+    b->time = begin_time(b);
     b->over = false;
     b->refused = 0;
 }
@@ -114,6 +133,7 @@ struct sandbox *sandbox_new(const struct sandbox_limits *limits) {
     b->sources = map_new(b->arena);
     b->max = limits->memory ? limits->memory : defaults.memory;
     b->budget = limits->instructions ? limits->instructions : defaults.instructions;
+    b->longest_ms = limits->ms ? limits->ms : defaults.ms;
     b->trusted = 1;
     b->L = lua_newstate(allocate, b);
     if (!b->L)
@@ -418,12 +438,13 @@ enum call_result sandbox_pcall(struct sandbox *b, lua_State *L, int nargs, int n
         mem_none();
     lua_pushcfunction(L, on_error);
     lua_insert(L, base);
-    int64_t left = b->left, deadline = b->deadline;
+    const int64_t left = b->left;
+    const struct call_time time = b->time;
     bool over = b->over, outermost = b->depth == 0;
     const int trusted = b->trusted;
     if (outermost) {
         b->left = b->budget;
-        b->deadline = clock_system()->mono_ms(clock_system()) + longest_ms;
+        b->time = begin_time(b);
         b->over = false;
         b->refused = 0;
         b->since = b->used;
@@ -441,7 +462,7 @@ enum call_result sandbox_pcall(struct sandbox *b, lua_State *L, int nargs, int n
     lua_remove(L, base);
     if (outermost) {
         b->left = left;
-        b->deadline = deadline;
+        b->time = time;
         b->over = over;
     }
     return r;

@@ -33,6 +33,7 @@ struct sandbox;
 struct sandbox_limits {
     int64_t instructions; /* maximum for one pure call (expression, effect, rule or function). Default: 10,000,000 */
     size_t memory;        /* maximum size of the Lua state in bytes. Models (see model.h) do not count. Default: 256 MiB */
+    int64_t ms;           /* maximum processor time of one call. Default: 30,000 */
 };
 
 struct sandbox *sandbox_new(const struct sandbox_limits *limits); /* NULL: default limits */

@@ -26,6 +26,11 @@ struct fault {
     int n;
 };
 
+struct call_time {
+    int64_t next_check; /* in ms, on the monotonic clock */
+    int64_t end;        /* the value of clock_thread_ms at which the call must stop, or 0 before the first check */
+};
+
 struct sandbox {
     lua_State *L;
     struct arena *arena;  /* lives as long as the sandbox */
@@ -38,7 +43,8 @@ struct sandbox {
     size_t since;         /* bytes in use at the start of the outermost call */
     uint64_t work;        /* see sandbox_work */
     int64_t budget, left; /* budget: maximum number of instructions of a call. left: remaining instructions of the current call */
-    int64_t deadline;     /* in ms, on the monotonic clock */
+    int64_t longest_ms;   /* maximum processor time of a call */
+    struct call_time time;
     bool over;            /* the running call has reached the limit of instructions or time */
     int depth;            /* number of nested protected calls */
     uint64_t rng;         /* state of math.random */
