@@ -438,10 +438,22 @@ bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, st
     return true;
 }
 
+/* Returns the ID of a file's content in a commit, or NULL. Follows the links that stay inside the commit, because the blob of a
+ * link is only the name of its target. */
+static const char *find_blob(struct arena *a, struct git_place at, const char *commit) {
+    const char *const find[] = {"git", "-C", at.dir, "cat-file", "--batch-check", "--follow-symlinks", NULL};
+    const char *request = arena_printf(a, "%s:./%s\n", commit, at.rest);
+    const char *found = git_ask_with(a, find, request, strlen(request)).text;
+    const size_t len = found ? strcspn(found, " \n") : 0; /* "ID blob SIZE", see git-cat-file(1) */
+    return found && !strncmp(found + len, " blob ", 6) ? arena_strndup(a, found, len) : NULL;
+}
+
 const struct source *git_read_file(void *app, const char *path, struct err *err) {
     struct app *c = app;
-    const char *commit = git_rev_for(c, git_place_of(c->arena, path).dir);
-    const struct answer w = commit ? read_blob(c->arena, path, commit) : (struct answer){0};
+    const struct git_place at = git_place_of(c->arena, path);
+    const char *commit = git_rev_for(c, at.dir), *id = commit ? find_blob(c->arena, at, commit) : NULL;
+    const char *const cat[] = {"git", "-C", at.dir, "cat-file", "blob", id, NULL};
+    const struct answer w = id ? git_ask_with(c->arena, cat, NULL, 0) : (struct answer){0};
     if (w.text)
         return with_path(c->arena, source_decoded(c->arena, path, w.text, w.len), path);
     err_add(err, mark_none(), "file", "the commit does not have the file '%s'", path);
@@ -465,12 +477,8 @@ bool git_find_versions(struct app *c, const char *path, struct git_versions *ret
     const char *pin = c->commit ? git_rev_for(c, at.dir) : git_pin(c, at.dir, "HEAD"), *commit = pin ? pin : "HEAD";
     const char *const has_commit[] = {"git", "-C", at.dir, "cat-file", "-e", commit, NULL},
                       *const is_ignored[] = {"git", "-C", at.dir, "check-ignore", "--quiet", "--", at.rest, NULL},
-                      *const find[] = {"git", "-C", at.dir, "cat-file", "--batch-check", "--follow-symlinks", NULL},
                       *const hash[] = {"git", "-C", at.dir, "hash-object", "--", at.rest, NULL};
-    const char *request = arena_printf(a, "%s:./%s\n", commit, at.rest);
-    const char *found = pin || !c->commit ? git_ask_with(a, find, request, strlen(request)).text : NULL;
-    const size_t len = found ? strcspn(found, " \n") : 0; /* "ID blob SIZE", see git-cat-file(1) */
-    ret->then = found && !strncmp(found + len, " blob ", 6) ? arena_strndup(a, found, len) : NULL;
+    ret->then = pin || !c->commit ? find_blob(a, at, commit) : NULL;
     if (!ret->then && (!git_ask(a, has_commit) || git_ask(a, is_ignored)))
         return false;
     ret->now = git_ask_word(a, hash);
