@@ -18,13 +18,17 @@ static void leave_branch(struct folder_watch *w) {
     w->cd_depth -= w->cd_depth == w->depth;
 }
 
+static uint64_t depth_bit(int depth) {
+    return depth > 0 && depth < 64 ? (uint64_t)1 << depth : 0;
+}
+
 void folder_watch_word(struct folder_watch *w, const char *word, const char *at) {
     if (w->follows_parentheses && *at == '{')
-        w->function_depth = w->depth + 1;
+        w->functions |= depth_bit(w->depth + 1);
     w->follows_parentheses = false;
     if (word_is_among(word, "fi done esac }")) {
-        const bool ends_function = *word == '}' && w->depth == w->function_depth;
-        w->function_depth = ends_function ? 0 : w->function_depth;
+        const bool ends_function = *word == '}' && (w->functions & depth_bit(w->depth));
+        w->functions &= ~depth_bit(w->depth);
         leave_block(w, ends_function);
         return;
     }
@@ -49,7 +53,7 @@ void folder_watch_operator(struct folder_watch *w, const char *at, bool ends_com
     if (!strncmp(at, "&&", 2)) {
         if (w->last_cd && !w->is_condition && !w->cd)
             *w = (struct folder_watch){.found = w->found, .cd = w->last_cd, .depth = w->depth, .cd_depth = w->depth,
-                                       .function_depth = w->function_depth};
+                                       .functions = w->functions};
     } else if (*at == '|' || *at == '&') { /* `||` handles the failure, and a list in the background has its own folder */
         w->cd = is_own_list ? NULL : w->cd;
     } else if (*at == '(') {

@@ -55,7 +55,7 @@ struct folder_watch {
     const char *last_cd; /* the present command, if it is cd */
     const char *cd;      /* a `cd DIR && …` that has no next command yet */
     int depth, cd_depth; /* the number of open blocks, now and at `cd` */
-    int function_depth;  /* the depth of the body of the open function, or 0 */
+    uint64_t functions;  /* bit N: the open block at depth N is the body of a function */
     bool is_list_over, is_condition, follows_parentheses;
 };
 /* For each word up to the name of a command, including keywords. */
