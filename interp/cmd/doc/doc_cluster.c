@@ -1,6 +1,7 @@
 #include "cmd/doc/doc.h"
 
 #include "runbook/site/cluster_state.h"
+#include "ui/plan/screen.h"
 
 #include <string.h>
 
@@ -86,13 +87,19 @@ void doc_cluster_findings(struct arena *a, const struct site_cluster *cluster) {
     const struct val *risks = val_get(cluster->asking->doc, "risks");
     if (val_len(risks))
         doc_heading("risks. check --live reports them, unless --accept-risk names the ID");
+    struct val *computed = val_map_new(a);
     for (size_t i = 0; i < val_len(risks); i++) {
-        const char *message = val_get_str(val_at(risks, i), "message", "");
+        const char *id = val_get_str(val_at(risks, i), "id", ""), *message = val_get_str(val_at(risks, i), "message", "");
         struct buf b = BUF_INIT;
         for (const char *open; (open = strstr(message, "${{")) && strstr(open, "}}"); message = strstr(open, "}}") + 2)
             buf_printf(&b, "%.*s…", (int)(open - message), message);
         buf_adds(&b, message);
-        doc_beside(29, arena_printf(a, "  %s", val_get_str(val_at(risks, i), "id", "")), b.data);
+        if (strcmp(b.data, "…") != 0)
+            doc_beside(29, arena_printf(a, "  %s", id), b.data);
+        else
+            val_map_set(a, computed, id, val_null());
         buf_done(&b);
     }
+    if (val_len(computed))
+        doc_beside(29, "  with a computed message:", names_text(a, computed));
 }
