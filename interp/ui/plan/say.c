@@ -226,7 +226,9 @@ const char *describe_pace(struct arena *a, const struct node *loop, const struct
     if (st->nbatches)
         pace = arena_printf(a, ", %s", describe_batches(a, loop, in));
     const char *exception = has_canary(loop, in) ? ", but not in the first batch" : "";
-    if (loop->is_open && st->max_failures && !val_get(st->doc, "max_failures")) /* the number of members, for `fences` */
+    const bool is_unlimited = loop->is_open ? !val_get(st->doc, "max_failures") /* the number of members, for `fences` */
+                                            : (size_t)st->max_failures > in->line->items && !*exception;
+    if (st->max_failures && is_unlimited)
         return arena_printf(a, "%s (each may fail)", pace);
     return st->max_failures ? arena_printf(a, "%s (%d may fail%s)", pace, st->max_failures, exception) : pace;
 }
