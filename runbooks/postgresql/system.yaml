@@ -91,7 +91,9 @@ faults:
       the primary refuses writes, because default_transaction_read_only is on. Switch it off, and
       reload the server
     causes: The setting was switched on, for example for maintenance.
-    remedy: If this member should accept writes, switch the setting off, and reload the server.
+    remedy: >-
+      If this member should accept writes, switch the setting off, and reload the server. \drds in
+      psql shows whether a database has its own value.
   - if: value.unfenced_by and status == 0
     message: the server runs, but it is fenced, so it cannot start again
     repair: postgresql/start

@@ -60,3 +60,11 @@ lacks_words() { ! said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1"; }
 	await_fault 'could not load'
 	lacks_words s3cret
 }
+
+@test "a read-only default of the database postgres is a fault only if the clients have no other database" {
+	sql node1 'alter database postgres set default_transaction_read_only = on'
+	await_fault 'default_transaction_read_only is on'
+	as_postgres node1 "$bin/createdb --maintenance-db=template1 shop"
+	type_in 'quorate diagnose'
+	exits "$screen" 0
+}

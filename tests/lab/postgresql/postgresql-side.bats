@@ -152,3 +152,20 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	drill postgresql/test-restore
 	drill postgresql/restore
 }
+
+@test "a restore whose finished side copy vanishes during a break leaves production as it is" {
+	use_pgbackrest
+	use_site
+	archive_rows one
+	target=$(sql node1 'select pg_current_wal_lsn()')
+	archive_rows two
+	type_in "command quorate run postgresql/restore --input before=$target --discard node1 --yes >run.out 2>&1 &
+		until grep -q ' ok .*ready' run.out; do kill -0 \$! || exit; sleep 0.01; done; kill -9 \$!; cat run.out"
+	rows=$(sql node1 'select count(*) from entries')
+	on node1 "$data.quorate-side-restore/remove"
+	type_in 'quorate resume last --yes'
+	exits "$screen" 1
+	says_words 'Start this runbook again'
+	same "$rows" sql node1 'select count(*) from entries'
+	put node1 three
+}

@@ -35,9 +35,11 @@ select case
   'replay_paused', case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
   'listens_locally', regexp_split_to_array(current_setting('listen_addresses'), '[ ,]+')
     <@ array['', 'localhost', '127.0.0.1', '::1'],
-  -- A default of the role postgres does not affect the clients.
+  -- A default of the role postgres does not affect the clients. Neither does that of this database, if they have another one.
   'read_only', case when current_setting('default_transaction_read_only')::boolean then
-    (select source not like '%user' from pg_settings where name = 'default_transaction_read_only') else false end,
+    (select source not like '%user' and (source <> 'database' or not exists (
+       select from pg_database where datallowconn and not datistemplate and datname <> current_database()))
+     from pg_settings where name = 'default_transaction_read_only') else false end,
   'commits_wait', names <> ''
     and (current_setting('synchronous_commit') not in ('off', 'local')
       or exists (select from pg_stat_activity where wait_event = 'SyncRep'))
