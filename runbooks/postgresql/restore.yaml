@@ -168,7 +168,7 @@ steps:
     outputs:
       kept: >-
         The side copy on ${{ vars.side.node }} is in a folder whose name contains
-        quorate-side-restore. Its script `remove` deletes it.
+        quorate-side-restore. To delete it: sudo -u postgres sh FOLDER/remove
 
   - id: check
     title: Check the side copy

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The side copy of postgresql/test-restore on real servers: its refusals, its isolation, and its end.
+# The side copy of postgresql/test-restore and postgresql/restore on real servers: its refusals, its isolation, and its end.
 
 bats_require_minimum_version 1.5.0
 load ../scenario
@@ -162,7 +162,7 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	type_in "command quorate run postgresql/restore --input before=$target --discard node1 --yes >run.out 2>&1 &
 		until grep -q ' ok .*ready' run.out; do kill -0 \$! || exit; sleep 0.01; done; kill -9 \$!; cat run.out"
 	rows=$(sql node1 'select count(*) from entries')
-	on node1 "$data.quorate-side-restore/remove"
+	as_postgres node1 "sh $data.quorate-side-restore/remove"
 	type_in 'quorate resume last --yes'
 	exits "$screen" 1
 	says_words 'Start this runbook again'
