@@ -153,6 +153,7 @@ struct evidence {
     size_t nchecks;             /* those that are left. The last one is in progress */
     int64_t deadline;           /* of this check; monotonic ms. 0: it has not been false yet */
     const struct val *outputs;
+    const char *failure;        /* the message of the command of this check, if it has failed */
     struct item **waiting;
     size_t nwaiting, waiting_cap;
 };
@@ -181,6 +182,8 @@ static void judge(struct live *l) {
         return;
     }
     const char *title = passed_check_title(&x->ev, c);
+    if (e->failure && c->fan->step->until && !c->fan->step->secret)
+        title = arena_printf(x->scratch, "%s (%s)", title, e->failure);
     const struct evaluated timeout = eval_timeout(&x->ev, at), every = eval_every(&x->ev, at);
     if (!e->deadline && c->item && !c->may_be_own && timeout.ok && every.ok) {
         e->deadline = now_ms(x) + timeout.value->integer;
@@ -209,6 +212,7 @@ static void look(struct live *l) {
 static void tried_handle(struct exec *x, struct pending_event *h) {
     h->live->in_act = false;
     x->evidence->outputs = h->value ? val_copy(x->arena, h->value) : NULL;
+    x->evidence->failure = h->text ? arena_strdup(x->arena, h->text) : NULL;
     if (!x->run->ended && !x->broken)
         look(h->live);
 }
@@ -216,7 +220,7 @@ static void tried_handle(struct exec *x, struct pending_event *h) {
 static void tried(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
     struct live *l = ud;
     struct pending_event *h = pending_event_new(l->x, l, tried_handle);
-    (void)outcome, (void)message;
+    h->text = outcome != OUT_OK && message ? arena_strdup(h->arena, message) : NULL;
     h->value = outputs ? val_copy(h->arena, outputs) : NULL;
     add_pending(l->x, h);
 }
@@ -230,6 +234,7 @@ static void try_again(struct live *l, const struct passed_check *c) {
     struct act_call *call = arena_new_of(l->x->arena, struct act_call);
     *call = passed_check_call(&l->x->ev, c);
     l->x->evidence->outputs = NULL;
+    l->x->evidence->failure = NULL;
     if (!call->with) {
         judge(l);
         return;
