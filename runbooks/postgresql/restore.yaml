@@ -168,7 +168,7 @@ steps:
     outputs:
       kept: >-
         The side copy on ${{ vars.side.node }} is in a folder whose name contains
-        quorate-side-restore. To delete it: sudo -u postgres sh FOLDER/remove
+        quorate-side-restore. To delete it, run its script `remove` with sh, as postgres.
 
   - id: check
     title: Check the side copy

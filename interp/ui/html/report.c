@@ -138,6 +138,19 @@ static const struct val *find_restored(const struct report *r) {
     return restored;
 }
 
+/* Like outcome_of_later_loss in run/screen_summary.c, but without the runbook. */
+static enum outcome outcome_of_loss(const struct history *h, const struct history_step *step) {
+    if (!step->later_loss)
+        return step->has_succeeded ? OUT_OK : OUT_UNKNOWN;
+    enum outcome outcome = OUT_SKIPPED;
+    for (struct map_iter it = map_iter(h->steps); outcome != OUT_OK && map_next(&it);) {
+        const struct history_step *s = it.value;
+        if (s->is_change && s->acted_number > step->acted_number)
+            outcome = s->destroys && s->has_succeeded ? OUT_OK : OUT_UNKNOWN;
+    }
+    return outcome;
+}
+
 /* A step that began and did not succeed may still have destroyed the data. */
 static void add_losses(const struct report *r) {
     struct arena *a = r->arena;
@@ -146,14 +159,16 @@ static void add_losses(const struct report *r) {
     bool has_acted = false, is_certain = false;
     for (struct map_iter it = map_iter(r->h->steps); map_next(&it);) {
         const struct history_step *s = it.value;
-        if (!s->destroys || !s->acted_number)
+        const enum outcome outcome = s->destroys && s->acted_number ? outcome_of_loss(r->h, s) : OUT_SKIPPED;
+        if (outcome == OUT_SKIPPED)
             continue;
         has_acted = true;
-        is_certain |= s->has_succeeded;
-        const char *text = losses_remaining(a, s->losses, s->destroys, restored, (int64_t)s->acted_number);
+        is_certain |= outcome == OUT_OK;
+        const char *all = s->later_loss && *s->later_loss ? s->later_loss : s->destroys;
+        const char *text = losses_remaining(a, s->losses, all, restored, (int64_t)s->acted_number);
         if (!text)
             continue;
-        const char *label = s->has_succeeded ? "Destroyed" : "Possibly destroyed";
+        const char *label = outcome == OUT_OK ? "Destroyed" : "Possibly destroyed";
         const char *key = arena_printf(a, "%s %s", label, text);
         if (!map_get(losses, key))
             map_put(losses, key, html_add(a, r->page, "losses", label, html_sentence(a, text)));

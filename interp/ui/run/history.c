@@ -189,6 +189,7 @@ static void add_attempt(struct reader *r, struct history_step *step, const struc
         step->earlier_number = step->acted_number;
         step->acted_number = entry->number;
         step->is_rescued = step->is_group = false;
+        step->is_change = val_get(e->data, "change") != NULL;
     }
     if (r->automatic && val_get_bool(r->approved, e->path, false)) {
         html_add_link(r->arena, r->automatic, entry->number);
@@ -206,6 +207,7 @@ static void read_end(struct reader *r, struct history_step *step, const struct e
     if (!step->last || step->last->ended)
         add_attempt(r, step, e);
     step->last->ended = e;
+    step->later_loss = val_get_str(val_get(e->data, "outputs"), "later_loss", step->later_loss);
     if (history_is_stopped(step->last))
         step->acted_number = step->earlier_number;
     step->has_succeeded |= outcome == OUT_OK && !step->is_rescued && step->last->event->type != EV_UNDO;

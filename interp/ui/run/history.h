@@ -11,11 +11,13 @@ struct history_step {
     const struct val *question; /* the data of the last approval.asked */
     const char *destroys;       /* or NULL */
     const struct val *losses;   /* `destroys` in detail, or NULL */
+    const char *later_loss;     /* this output of a step that has only accepted a loss, or NULL */
     const char *skipped;        /* why the step did not run, or NULL */
     struct history_entry *last; /* or NULL */
     size_t acted_number;        /* the number of the last attempt that may have changed something. 0: there is none */
     size_t earlier_number;      /* acted_number before the last attempt */
     bool is_permanent, is_blocked, is_group, is_rescued;
+    bool is_change;             /* the step changes a member of a cluster */
     bool has_succeeded; /* the action itself has succeeded, not its rescue steps or undo steps */
 };
 

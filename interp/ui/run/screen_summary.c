@@ -93,6 +93,18 @@ static const char *describe_losses(struct arena *a, const struct item *it) {
     return text ? text : step_declared_loss(it->fan->step);
 }
 
+/* A step with the output `later_loss` has only accepted a loss. The data can be gone once a later step has begun to change a
+ * member, and is gone when a change with its own loss has succeeded. Before, the result is OUT_SKIPPED. */
+static enum outcome outcome_of_later_loss(const struct run *r, const struct item *consent) {
+    enum outcome outcome = OUT_SKIPPED;
+    for (struct map_iter i = map_iter(r->items); outcome != OUT_OK && map_next(&i);) {
+        const struct item *it = i.value;
+        if (it->fan && it->fan->step->change && it->attempt && (!it->done_at || it->done_at > consent->done_at))
+            outcome = it->destroys && it->outcome == OUT_OK ? OUT_OK : OUT_UNKNOWN;
+    }
+    return outcome;
+}
+
 /* Prints the data that the run has destroyed, or may have destroyed. Includes failed steps, because an engine could report an error after it has made the
  * change. *ret_final: at least one loss is permanent. *ret_all_failed: all steps with a permanent loss have failed. */
 static void print_gone(struct arena *a, const struct run *r, struct style s, struct buf *out, bool *ret_final, bool *ret_all_failed) {
@@ -116,9 +128,14 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
         const struct step *st = it->fan->step;
         if (!text || (st->change && val_get(discarded, st->change->cluster->name)))
             continue;
-        if (!st->change && st->def && st->def->fn[FN_DISCARDS] && val_len(val_get(st->def->decl, "changes")) == 1)
+        const char *later = st->def ? val_get_str(it->outputs, "later_loss", NULL) : NULL;
+        const enum outcome outcome = later ? outcome_of_later_loss(r, it) : it->outcome;
+        if (outcome == OUT_SKIPPED)
+            continue;
+        if (later && val_len(val_get(st->def->decl, "changes")) == 1)
             val_map_set(a, discarded, val_cstr(val_at(val_get(st->def->decl, "changes"), 0)), val_null());
-        text = it->outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
+        text = later && *later ? later : text;
+        text = outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
         text = it->undone == OUT_OK ? arena_printf(a, "%s, unless its undo steps have restored it", text) : text;
         if (!val_get(named, text))
             buf_printf(&texts, "%s%s", texts.len ? "; " : "", text);

@@ -8,11 +8,14 @@ return action {
     "step. Otherwise, the plan asks. The step itself changes nothing.",
   describe = "give up the present data of " .. name,
   inputs = { loss = { type = "string", default = "all writes since the backup", description = "what the restore loses" } },
+  outputs = {
+    later_loss = { type = "string", description = "`loss`. The end of the run shows it once a later step has changed a member" },
+  },
   destroys = "the writes that the restored data lacks",
   losses = { { text = "${loss}" } },
   discards = function(state, with) return losses.restore_discards(state[name], with.loss) end,
   changes = { name },
   on_unknown = "again",
   effect = function(state) state[name].is_discarded = true end,
-  run = function() end,
+  run = function(_, with) return { later_loss = trim(with.loss) } end,
 }

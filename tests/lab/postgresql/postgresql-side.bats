@@ -164,8 +164,12 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	rows=$(sql node1 'select count(*) from entries')
 	as_postgres node1 "sh $data.quorate-side-restore/remove"
 	type_in 'quorate resume last --yes'
-	exits "$screen" 1
+	exits "$screen" 4
 	says_words 'Start this runbook again'
+	same '' sed -n '/^  gone /p' "$BATS_FILE_TMPDIR/$screen.out"
 	same "$rows" sql node1 'select count(*) from entries'
 	put node1 three
+	type_in "quorate run postgresql/restore --input before=$target --discard node1"
+	exits "$screen" 0
+	says_words 'gone 2 commits from'
 }
