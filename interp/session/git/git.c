@@ -110,9 +110,12 @@ static bool add_submodule(struct arena *a, const char *dir, const char *entry, s
 /* Returns the files that quorate can read from a folder of a commit (name → const struct source *). On failure, returns NULL with the reason in
  * *why. */
 static const struct map *files_at(struct arena *a, const char *dir, const char *commit, const char **why) {
+    const struct git_place place = git_place_of(a, arena_printf(a, "%s/.", dir));
+    const char *linked = strchr(place.rest, '/') ? git_find_object(a, place, commit, "tree") : NULL;
     const char *const list[] = {"git", "-C", dir, "ls-tree", "-r", "-z", commit, "--", ".", NULL};
+    const char *const list_linked[] = {"git", "-C", dir, "ls-tree", "-r", "-z", "--full-tree", linked, NULL};
     const char *const cat[] = {"git", "-C", dir, "cat-file", "--batch", NULL};
-    const struct answer tree = git_ask_with(a, list, NULL, 0);
+    const struct answer tree = git_ask_with(a, linked ? list_linked : list, NULL, 0);
     *why = tree.why;
     if (!tree.text)
         return NULL;
@@ -173,15 +176,17 @@ static bool same_text(const struct source *src, const char *text, size_t len) {
     return text && src->len == len && !memcmp(src->text, text, len);
 }
 
-static struct answer read_blob(struct arena *a, const char *path, const char *commit) {
-    const struct git_place at = git_place_of(a, path);
-    const char *const cat[] = {"git", "-C", at.dir, "cat-file", "blob", arena_printf(a, "%s:./%s", commit, at.rest), NULL};
+/* id: of the file's content. NULL: takes the entry of the commit as it is, also that of a link. */
+static struct answer read_blob(struct arena *a, struct git_place at, const char *commit, const char *id) {
+    const char *name = id ? id : arena_printf(a, "%s:./%s", commit, at.rest);
+    const char *const cat[] = {"git", "-C", at.dir, "cat-file", "blob", name, NULL};
     return git_ask_with(a, cat, NULL, 0);
 }
 
 /* Returns how a file differs from the commit. */
 static struct git_objection difference(struct arena *a, const struct source *src, const char *commit) {
-    const struct answer w = read_blob(a, src->name, commit);
+    const struct git_place at = git_place_of(a, src->name);
+    const struct answer w = read_blob(a, at, commit, strchr(at.rest, '/') ? git_find_object(a, at, commit, "blob") : NULL);
     if (!w.text)
         return strstr(w.said, "exists on disk, but not in") ? (struct git_objection){.text = "is not a file of the commit"}
                                                             : git_failure(a, w.said);
@@ -438,22 +443,11 @@ bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, st
     return true;
 }
 
-/* Returns the ID of a file's content in a commit, or NULL. Follows the links that stay inside the commit, because the blob of a
- * link is only the name of its target. */
-static const char *find_blob(struct arena *a, struct git_place at, const char *commit) {
-    const char *const find[] = {"git", "-C", at.dir, "cat-file", "--batch-check", "--follow-symlinks", NULL};
-    const char *request = arena_printf(a, "%s:./%s\n", commit, at.rest);
-    const char *found = git_ask_with(a, find, request, strlen(request)).text;
-    const size_t len = found ? strcspn(found, " \n") : 0; /* "ID blob SIZE", see git-cat-file(1) */
-    return found && !strncmp(found + len, " blob ", 6) ? arena_strndup(a, found, len) : NULL;
-}
-
 const struct source *git_read_file(void *app, const char *path, struct err *err) {
     struct app *c = app;
     const struct git_place at = git_place_of(c->arena, path);
-    const char *commit = git_rev_for(c, at.dir), *id = commit ? find_blob(c->arena, at, commit) : NULL;
-    const char *const cat[] = {"git", "-C", at.dir, "cat-file", "blob", id, NULL};
-    const struct answer w = id ? git_ask_with(c->arena, cat, NULL, 0) : (struct answer){0};
+    const char *commit = git_rev_for(c, at.dir), *id = commit ? git_find_object(c->arena, at, commit, "blob") : NULL;
+    const struct answer w = id ? read_blob(c->arena, at, commit, id) : (struct answer){0};
     if (w.text)
         return with_path(c->arena, source_decoded(c->arena, path, w.text, w.len), path);
     err_add(err, mark_none(), "file", "the commit does not have the file '%s'", path);
@@ -478,7 +472,7 @@ bool git_find_versions(struct app *c, const char *path, struct git_versions *ret
     const char *const has_commit[] = {"git", "-C", at.dir, "cat-file", "-e", commit, NULL},
                       *const is_ignored[] = {"git", "-C", at.dir, "check-ignore", "--quiet", "--", at.rest, NULL},
                       *const hash[] = {"git", "-C", at.dir, "hash-object", "--", at.rest, NULL};
-    ret->then = pin || !c->commit ? find_blob(a, at, commit) : NULL;
+    ret->then = pin || !c->commit ? git_find_object(a, at, commit, "blob") : NULL;
     if (!ret->then && (!git_ask(a, has_commit) || git_ask(a, is_ignored)))
         return false;
     ret->now = git_ask_word(a, hash);

@@ -4,18 +4,8 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
-
-struct git_place git_place_of(struct arena *a, const char *path) {
-    const char *rest = path + strlen(path), *dir;
-    do {
-        rest -= rest > path;
-        while (rest > path && rest[-1] != '/')
-            rest--;
-        dir = rest > path ? arena_strndup(a, path, (size_t)(rest - path)) : ".";
-    } while (rest > path && access(dir, F_OK) != 0);
-    return (struct git_place){dir, rest};
-}
 
 /* Returns the absolute path of the work tree that contains the folder, or NULL. Looks for .git itself, so that a site without
  * submodules needs no further process. */
@@ -29,6 +19,37 @@ static const char *git_top(struct arena *a, const char *dir) {
         *slash = 0;
     }
     return top;
+}
+
+/* Whether the folder is a link inside one work tree. Then the commit must say where it leads. */
+static bool is_inner_link(struct arena *a, const char *dir) {
+    struct stat st;
+    if (lstat(dir, &st) != 0 || !S_ISLNK(st.st_mode))
+        return false;
+    const char *from = git_top(a, path_dir(a, dir)), *to = git_top(a, dir);
+    return from && to && !strcmp(from, to);
+}
+
+struct git_place git_place_of(struct arena *a, const char *path) {
+    const char *rest = path + strlen(path), *dir;
+    do {
+        rest -= rest > path;
+        while (rest > path && rest[-1] != '/')
+            rest--;
+        dir = rest > path ? arena_strndup(a, path, (size_t)(rest - path)) : ".";
+    } while (rest > path && access(dir, F_OK) != 0);
+    for (const char *name = path; name < rest; name = strchr(name, '/') + 1)
+        if (is_inner_link(a, arena_strndup(a, path, (size_t)(strchr(name, '/') - path))))
+            return (struct git_place){name > path ? arena_strndup(a, path, (size_t)(name - path)) : ".", name};
+    return (struct git_place){dir, rest};
+}
+
+const char *git_find_object(struct arena *a, struct git_place at, const char *commit, const char *type) {
+    const char *const find[] = {"git", "-C", at.dir, "cat-file", "--batch-check", "--follow-symlinks", NULL};
+    const char *request = arena_printf(a, "%s:./%s\n", commit, at.rest);
+    const char *found = git_ask_with(a, find, request, strlen(request)).text;
+    const size_t len = found ? strcspn(found, " \n") : 0; /* "ID TYPE SIZE", see git-cat-file(1) */
+    return found && found[len] == ' ' && !strncmp(found + len + 1, type, strlen(type)) ? arena_strndup(a, found, len) : NULL;
 }
 
 const char *git_path_in_site(struct app *c, const char *dir) {
