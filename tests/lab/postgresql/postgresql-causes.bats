@@ -61,10 +61,15 @@ lacks_words() { ! said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1"; }
 	lacks_words s3cret
 }
 
-@test "a read-only default of the database postgres is a fault only if the clients have no other database" {
+@test "a read-only default of the database postgres is a fault only if no other database accepts writes" {
 	sql node1 'alter database postgres set default_transaction_read_only = on'
 	await_fault 'default_transaction_read_only is on'
 	as_postgres node1 "$bin/createdb --maintenance-db=template1 shop"
 	type_in 'quorate diagnose'
 	exits "$screen" 0
+	change() { as_postgres node1 "$bin/psql -X -d template1 $(printf -- '-c "%s" ' "$@")"; }
+	change 'alter database shop set default_transaction_read_only = true'
+	await_fault 'default_transaction_read_only is on'
+	change 'alter database shop reset all' 'alter system set default_transaction_read_only = on' 'select pg_reload_conf()'
+	await_fault 'default_transaction_read_only is on'
 }

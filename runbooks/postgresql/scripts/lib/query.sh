@@ -35,10 +35,15 @@ select case
   'replay_paused', case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
   'listens_locally', regexp_split_to_array(current_setting('listen_addresses'), '[ ,]+')
     <@ array['', 'localhost', '127.0.0.1', '::1'],
-  -- A default of the role postgres does not affect the clients. Neither does that of this database, if they have another one.
+  -- A default of the role postgres does not affect the clients. Neither does that of this database, if another one accepts writes.
   'read_only', case when current_setting('default_transaction_read_only')::boolean then
     (select source not like '%user' and (source <> 'database' or not exists (
-       select from pg_database where datallowconn and not datistemplate and datname <> current_database()))
+       select from pg_database where datallowconn and not datistemplate and datname <> current_database()
+         and not coalesce(
+           (select split_part(entry, '=', 2) from pg_db_role_setting, unnest(setconfig) as entry
+            where setdatabase = pg_database.oid and setrole = 0 and entry like 'default_transaction_read_only=%'),
+           (select setting from pg_file_settings where lower(name) = 'default_transaction_read_only' and error is null
+            order by seqno desc limit 1), 'off')::boolean))
      from pg_settings where name = 'default_transaction_read_only') else false end,
   'commits_wait', names <> ''
     and (current_setting('synchronous_commit') not in ('off', 'local')
