@@ -80,6 +80,11 @@ const struct val *step_losses(struct arena *a, const struct step *st, const stru
     return losses;
 }
 
+const char *later_loss_text(const struct val *outputs, const char *otherwise) {
+    const char *text = val_get_str(outputs, "later_loss", "");
+    return *text && !strstr(text, "***") ? text : otherwise;
+}
+
 /* ---- in a plan ---- */
 
 /* The lines that restore one thing, in the order of the plan. */

@@ -163,6 +163,9 @@ struct blame run_rollback_failure(const struct run *r);
 /* Whether a rollback lets the step run: it is an undo step, an always step, a setup step for undo steps, or is inside one of
  * them. */
 bool run_in_undo(const struct fan *f);
+/* With an empty `effect`, a step promises that the state stays as it is. The steps of an inner runbook have their own records.
+ * The item can be NULL. */
+bool item_keeps_state(const struct item *it);
 /* Returns the paths of the always steps that are still due. has_ended: of the always steps that have run and did not succeed. */
 const struct val *run_cleanup_left(struct arena *a, const struct run *r, bool has_ended);
 

@@ -67,12 +67,6 @@ struct progress_made {
     const struct run *run; /* or NULL */
 };
 
-/* With an empty `effect`, a step promises that the state stays as it is. The steps of an inner runbook have their own records. */
-static bool keeps_state(const struct item *it) {
-    const struct step *st = it && it->fan ? it->fan->step : NULL;
-    return st && !it->change && !st->change && !st->destroys && (st->sub || (st->has_effect && !st->neffects));
-}
-
 static struct progress_made read_progress(struct app *c, struct store *s, const char *id, const struct event *first) {
     struct store_record *records;
     size_t n, begun = 0, unbegun = 0;
@@ -84,7 +78,7 @@ static struct progress_made read_progress(struct app *c, struct store *s, const 
         const struct event *e = event_of(c->arena, records[i].json);
         if (!e || (r && !run_apply(r, e, err_new(c->arena))))
             r = NULL;
-        if (!e || (r && e->path && keeps_state(run_item(r, e->path))))
+        if (!e || (r && e->path && item_keeps_state(run_item(r, e->path))))
             continue;
         begun += e->type == EV_STARTED && val_get(e->data, "with");
         unbegun += e->type == EV_ENDED && val_get_bool(e->data, "again", false) && val_get(e->data, "cause");

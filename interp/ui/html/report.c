@@ -138,17 +138,16 @@ static const struct val *find_restored(const struct report *r) {
     return restored;
 }
 
-/* Like outcome_of_later_loss in run/screen_summary.c, but without the runbook. */
-static enum outcome outcome_of_loss(const struct history *h, const struct history_step *step) {
-    if (!step->later_loss)
-        return step->has_succeeded ? OUT_OK : OUT_UNKNOWN;
-    enum outcome outcome = OUT_SKIPPED;
-    for (struct map_iter it = map_iter(h->steps); outcome != OUT_OK && map_next(&it);) {
+/* A loss that was only accepted is certain after the complete run, or after a later change with its own loss. */
+static bool is_destroyed(const struct history *h, const struct history_step *step) {
+    if (!step->consent)
+        return step->has_succeeded;
+    for (struct map_iter it = map_iter(h->steps); map_next(&it);) {
         const struct history_step *s = it.value;
-        if (s->is_change && s->acted_number > step->acted_number)
-            outcome = s->destroys && s->has_succeeded ? OUT_OK : OUT_UNKNOWN;
+        if (s->is_change && s->destroys && s->has_succeeded && s->acted_number > step->acted_number)
+            return true;
     }
-    return outcome;
+    return h->last->type == EV_RUN_ENDED && outcome_of(val_get_str(h->last->data, "outcome", NULL)) == OUT_OK;
 }
 
 /* A step that began and did not succeed may still have destroyed the data. */
@@ -159,16 +158,16 @@ static void add_losses(const struct report *r) {
     bool has_acted = false, is_certain = false;
     for (struct map_iter it = map_iter(r->h->steps); map_next(&it);) {
         const struct history_step *s = it.value;
-        const enum outcome outcome = s->destroys && s->acted_number ? outcome_of_loss(r->h, s) : OUT_SKIPPED;
-        if (outcome == OUT_SKIPPED)
+        if (!s->destroys || !s->acted_number)
             continue;
+        const bool is_gone = is_destroyed(r->h, s);
         has_acted = true;
-        is_certain |= outcome == OUT_OK;
-        const char *all = s->later_loss && *s->later_loss ? s->later_loss : s->destroys;
+        is_certain |= is_gone;
+        const char *all = later_loss_text(s->consent, s->destroys);
         const char *text = losses_remaining(a, s->losses, all, restored, (int64_t)s->acted_number);
         if (!text)
             continue;
-        const char *label = outcome == OUT_OK ? "Destroyed" : "Possibly destroyed";
+        const char *label = is_gone ? "Destroyed" : "Possibly destroyed";
         const char *key = arena_printf(a, "%s %s", label, text);
         if (!map_get(losses, key))
             map_put(losses, key, html_add(a, r->page, "losses", label, html_sentence(a, text)));

@@ -207,7 +207,8 @@ static void read_end(struct reader *r, struct history_step *step, const struct e
     if (!step->last || step->last->ended)
         add_attempt(r, step, e);
     step->last->ended = e;
-    step->later_loss = val_get_str(val_get(e->data, "outputs"), "later_loss", step->later_loss);
+    if (val_get(val_get(e->data, "outputs"), "later_loss"))
+        step->consent = val_get(e->data, "outputs");
     if (history_is_stopped(step->last))
         step->acted_number = step->earlier_number;
     step->has_succeeded |= outcome == OUT_OK && !step->is_rescued && step->last->event->type != EV_UNDO;

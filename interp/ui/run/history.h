@@ -11,7 +11,7 @@ struct history_step {
     const struct val *question; /* the data of the last approval.asked */
     const char *destroys;       /* or NULL */
     const struct val *losses;   /* `destroys` in detail, or NULL */
-    const char *later_loss;     /* this output of a step that has only accepted a loss, or NULL */
+    const struct val *consent;  /* the outputs of a step that has only accepted a loss, or NULL. See later_loss_text */
     const char *skipped;        /* why the step did not run, or NULL */
     struct history_entry *last; /* or NULL */
     size_t acted_number;        /* the number of the last attempt that may have changed something. 0: there is none */

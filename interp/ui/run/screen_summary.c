@@ -93,14 +93,17 @@ static const char *describe_losses(struct arena *a, const struct item *it) {
     return text ? text : step_declared_loss(it->fan->step);
 }
 
-/* A step with the output `later_loss` has only accepted a loss. The data can be gone once a later step has begun to change a
- * member, and is gone when a change with its own loss has succeeded. Before, the result is OUT_SKIPPED. */
-static enum outcome outcome_of_later_loss(const struct run *r, const struct item *consent) {
-    enum outcome outcome = OUT_SKIPPED;
+/* A step with the output `later_loss` has only accepted a loss in a cluster. The data is gone after the complete run, or after a
+ * change of this cluster with its own loss. The result is OUT_SKIPPED while no other step can have changed anything. */
+static enum outcome outcome_of_later_loss(const struct run *r, const struct item *consent, const char *cluster) {
+    enum outcome outcome = r->ended && r->outcome == OUT_OK ? OUT_OK : OUT_SKIPPED;
     for (struct map_iter i = map_iter(r->items); outcome != OUT_OK && map_next(&i);) {
         const struct item *it = i.value;
-        if (it->fan && it->fan->step->change && it->attempt && (!it->done_at || it->done_at > consent->done_at))
-            outcome = it->destroys && it->outcome == OUT_OK ? OUT_OK : OUT_UNKNOWN;
+        const struct step *st = it->fan && it->attempt && it != consent ? it->fan->step : NULL;
+        if (st && st->change && it->destroys && it->outcome == OUT_OK && it->done_at > consent->done_at)
+            outcome = strcmp(st->change->cluster->name, cluster) ? OUT_UNKNOWN : OUT_OK;
+        else if (st && (st->change || st->destroys || step_may_change(st)) && !item_keeps_state(it))
+            outcome = OUT_UNKNOWN;
     }
     return outcome;
 }
@@ -128,13 +131,15 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
         const struct step *st = it->fan->step;
         if (!text || (st->change && val_get(discarded, st->change->cluster->name)))
             continue;
-        const char *later = st->def ? val_get_str(it->outputs, "later_loss", NULL) : NULL;
-        const enum outcome outcome = later ? outcome_of_later_loss(r, it) : it->outcome;
+        const char *cluster = st->def ? val_cstr(val_at(val_get(st->def->decl, "changes"), 0)) : NULL;
+        const bool is_consent = cluster && val_get(it->outputs, "later_loss");
+        const enum outcome outcome = is_consent ? outcome_of_later_loss(r, it, cluster) : it->outcome;
         if (outcome == OUT_SKIPPED)
             continue;
-        if (later && val_len(val_get(st->def->decl, "changes")) == 1)
-            val_map_set(a, discarded, val_cstr(val_at(val_get(st->def->decl, "changes"), 0)), val_null());
-        text = later && *later ? later : text;
+        if (is_consent) {
+            val_map_set(a, discarded, cluster, val_null());
+            text = later_loss_text(it->outputs, text);
+        }
         text = outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
         text = it->undone == OUT_OK ? arena_printf(a, "%s, unless its undo steps have restored it", text) : text;
         if (!val_get(named, text))

@@ -9,13 +9,14 @@ return action {
   describe = "give up the present data of " .. name,
   inputs = { loss = { type = "string", default = "all writes since the backup", description = "what the restore loses" } },
   outputs = {
-    later_loss = { type = "string", description = "`loss`. The end of the run shows it once a later step has changed a member" },
+    later_loss = { type = "string", description = "`loss`. The end of the run shows it once another step can have changed the data" },
   },
   destroys = "the writes that the restored data lacks",
   losses = { { text = "${loss}" } },
   discards = function(state, with) return losses.restore_discards(state[name], with.loss) end,
+  needs = { name },
   changes = { name },
   on_unknown = "again",
   effect = function(state) state[name].is_discarded = true end,
-  run = function(_, with) return { later_loss = trim(with.loss) } end,
+  run = function(_, with) return { later_loss = type(with.loss) == "string" and trim(with.loss) or "" } end,
 }

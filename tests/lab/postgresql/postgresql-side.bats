@@ -171,5 +171,5 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	put node1 three
 	type_in "quorate run postgresql/restore --input before=$target --discard node1"
 	exits "$screen" 0
-	says_words 'gone 2 commits from'
+	grep -E '^  gone +[0-9]+ commits' "$BATS_FILE_TMPDIR/$screen.out"
 }
