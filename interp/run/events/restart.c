@@ -3,11 +3,6 @@
 /* A rescue that ends with `fail` has done its work, so a repetition of the `fail` could never succeed. --retry begins the rescued
  * step again instead. EV_RESUMED names these steps, because a retry of release 0.5.0 or earlier has repeated only the `fail`. */
 
-bool item_keeps_state(const struct item *it) {
-    const struct step *st = it && it->fan ? it->fan->step : NULL;
-    return st && !it->change && !st->change && !st->destroys && (st->sub || (st->has_effect && !st->neffects));
-}
-
 bool item_is_inside(const struct item *it, const struct item *group) {
     while (it->fan && it->fan->owner != group)
         it = it->fan->owner;

@@ -375,3 +375,8 @@ bool run_apply(struct run *r, const struct event *e, struct err *err) {
     r->events++;
     return true;
 }
+
+bool item_keeps_state(const struct item *it) {
+    const struct step *st = it && it->fan ? it->fan->step : NULL;
+    return st && !it->change && !st->change && !st->destroys && (st->sub || (st->has_effect && !st->neffects));
+}

@@ -26,8 +26,8 @@ struct git_place {
     const char *dir, *rest;
 };
 struct git_place git_place_of(struct arena *a, const char *path);
-/* Returns the ID of a "blob" or a "tree" in a commit, or NULL. Follows the links that stay inside the commit, because the blob of a
- * link is only the name of its target. */
+/* Returns the ID of a "blob" or a "tree" in a commit, or NULL. Follows the links that stay inside the commit, because the blob of
+ * a link is only the name of its target. */
 const char *git_find_object(struct arena *a, struct git_place at, const char *commit, const char *type);
 /* Returns the path of the folder's work tree inside that of the site file: "" for the same work tree, NULL for one outside. */
 const char *git_path_in_site(struct app *c, const char *dir);

@@ -9,7 +9,7 @@ return action {
   describe = "give up the present data of " .. name,
   inputs = { loss = { type = "string", default = "all writes since the backup", description = "what the restore loses" } },
   outputs = {
-    later_loss = { type = "string", description = "`loss`. The end of the run shows it once another step can have changed the data" },
+    later_loss = { type = "string", description = "`loss`, for the end of a run that can have changed the data" },
   },
   destroys = "the writes that the restored data lacks",
   losses = { { text = "${loss}" } },

@@ -35,7 +35,8 @@ select case
   'replay_paused', case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
   'listens_locally', regexp_split_to_array(current_setting('listen_addresses'), '[ ,]+')
     <@ array['', 'localhost', '127.0.0.1', '::1'],
-  -- A default of the role postgres does not affect the clients. Neither does that of this database, if another one accepts writes.
+  -- A default of the role postgres does not affect the clients.
+  -- Neither does that of this database, if another one accepts writes.
   'read_only', case when current_setting('default_transaction_read_only')::boolean then
     (select source not like '%user' and (source <> 'database' or not exists (
        select from pg_database where datallowconn and not datistemplate and datname <> current_database()
