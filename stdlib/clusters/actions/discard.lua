@@ -18,5 +18,7 @@ return action {
   changes = { name },
   on_unknown = "again",
   effect = function(state) state[name].is_discarded = true end,
-  run = function(_, with) return { later_loss = type(with.loss) == "string" and trim(with.loss) or "" } end,
+  run = function(_, with)
+    return { later_loss = type(with.loss) == "string" and trim(with.loss) or "" }
+  end,
 }
