@@ -3,6 +3,7 @@
 #include "base/sha256.h"
 #include "steps/rules.h"
 #include "value/json.h"
+#include "value/redacted.h"
 
 #include <string.h>
 
@@ -82,7 +83,7 @@ const struct val *step_losses(struct arena *a, const struct step *st, const stru
 
 const char *later_loss_text(const struct val *outputs, const char *otherwise) {
     const char *text = val_get_str(outputs, "later_loss", "");
-    return *text && !strstr(text, "***") ? text : otherwise;
+    return *text && !is_masked(val_get(outputs, "later_loss")) ? text : otherwise;
 }
 
 /* ---- in a plan ---- */
