@@ -181,10 +181,10 @@ static bool is_unneeded(const struct diagnosis *d, const char *layer) {
     return false;
 }
 
-/* A warning can be the only sign that a server refuses its clients. */
+/* Healthy means that the layer does its work now, so a warning about the future does not count. */
 static bool is_healthy(const struct diagnosis *d, const char *layer) {
-    for (size_t k = 0; k < d->found.n; k++)
-        if (!strcmp(d->found.list[k].layer, layer))
+    for (const struct finding *f = d->found.list; f < d->found.list + d->found.n; f++)
+        if (!strcmp(f->layer, layer) && (f->fault || val_get_bool(f->def->decl, "is_symptom", false)))
             return false;
     for (size_t k = 0; k < d->found.nconditions; k++) {
         const struct def *def = d->found.conditions[k].def;

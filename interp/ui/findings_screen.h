@@ -10,7 +10,7 @@ struct layer_line {
     const char *title;
     struct picture_line picture; /* no text: quorate could not probe the layer */
     const char *why;     /* why quorate could not probe the layer */
-    bool healthy; /* the capability LAYER.healthy holds, and the layer has no warning */
+    bool healthy; /* the capability LAYER.healthy holds, and no finding of the layer contradicts it */
 };
 
 struct findings_words {

@@ -395,6 +395,7 @@ findings.foreign_follower = finding {
   },
   remedy = "Run quorate diagnose again in a minute. If the finding stays, check which server the member follows.",
   severity = "warning",
+  is_symptom = true,
   needs = { name },
   when = function(state)
     local c = state[name]
@@ -453,6 +454,7 @@ findings.server_log = finding {
   causes = { "The server has a problem that its role does not show, or has just had one." },
   remedy = "Read the whole log on the member. The warning ends when these lines are ten minutes old.",
   severity = "warning",
+  is_symptom = true,
   needs = { name },
   when = function(state)
     local c = state[name]

@@ -213,6 +213,8 @@ static const struct field finding_fields[] = {
     {"remedy", F_STRING, false, "what a person can do, for quorate doc", NULL, NULL},
     {"is_cause", F_BOOL, false, "true: this fault causes others in its layer, so diagnose suggests its runbook or advice first",
      NULL, NULL},
+    {"is_symptom", F_BOOL, false, "true: as a warning, this can be the only sign that something fails already. So diagnose does "
+     "not call the layer healthy", NULL, NULL},
     {"is_leftover", F_BOOL, false, "true: a run that stops can leave this behind, so the end of a stopped run shows it",
      NULL, NULL},
     {"is_outage", F_BOOL, false, "false: the system still works, so the outages of other layers come first. The default is true, "

@@ -161,6 +161,7 @@ findings.wrong_source = finding {
   remedy = "Make the address in the swarm the source address of the machine's traffic. Or move the node to its first address " ..
     "with swarm/change-address.",
   severity = "fault",
+  is_symptom = true,
   needs = { "swarm" },
   when = function(state)
     local s, evidence, names, addresses, advice = state.swarm, list{}, list{}, {}, nil

@@ -201,6 +201,7 @@ findings.services_changing = finding {
   remedy = "Wait for a start or an update. After a failed update, read the errors (docker service ps --no-trunc SERVICE), " ..
     "correct the service, and update it again.",
   severity = "warning",
+  is_symptom = true,
   needs = { "swarm" },
   when = function(state, now)
     local s = state.swarm
@@ -226,6 +227,7 @@ findings.global_tasks_missing = finding {
   causes = { "A node was paused or drained, for example for maintenance." },
   remedy = "If the node should run tasks, activate it: docker node update --availability active NODE.",
   severity = "warning",
+  is_symptom = true,
   needs = { "swarm" },
   when = function(state)
     local groups, by_cause = list{}, {}

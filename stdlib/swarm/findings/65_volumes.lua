@@ -54,6 +54,7 @@ findings.volume_left = finding {
   remedy = "Add a constraint for the node whose data the service needs.",
   severity = "fault",
   is_outage = false,
+  is_symptom = true,
   needs = { "swarm" },
   when = function(state)
     local s = state.swarm

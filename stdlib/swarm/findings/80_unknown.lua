@@ -110,6 +110,7 @@ findings.not_asked = finding {
   remedy = "Start the engine, correct its URL, or give quorate access. If the machine does not exist any more, remove it from " ..
     "the site file.",
   severity = "warning",
+  is_symptom = true,
   needs = { "swarm" },
   when = function(state)
     local s = state.swarm

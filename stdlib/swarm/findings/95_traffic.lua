@@ -62,6 +62,7 @@ findings.firewall_rules = finding {
   severity = "fault",
   is_cause = true,
   is_outage = false,
+  is_symptom = true,
   needs = { "swarm" },
   when = function(state)
     local s, r = state.swarm, list{}
