@@ -111,7 +111,10 @@ static bool add_submodule(struct arena *a, const char *dir, const char *entry, s
  * *why. */
 static const struct map *files_at(struct arena *a, const char *dir, const char *commit, const char **why) {
     const struct git_place place = git_place_of(a, arena_printf(a, "%s/.", dir));
-    const char *linked = strchr(place.rest, '/') ? git_find_object(a, place, commit, "tree") : NULL;
+    const bool has_link = strchr(place.rest, '/') != NULL;
+    const char *linked = has_link ? git_find_object(a, place, commit, "tree") : NULL;
+    if (has_link && !linked) /* the link on the disk is not part of the commit */
+        return map_new(a);
     const char *const list[] = {"git", "-C", dir, "ls-tree", "-r", "-z", commit, "--", ".", NULL};
     const char *const list_linked[] = {"git", "-C", dir, "ls-tree", "-r", "-z", "--full-tree", linked, NULL};
     const char *const cat[] = {"git", "-C", dir, "cat-file", "--batch", NULL};
