@@ -380,3 +380,8 @@ bool item_keeps_state(const struct item *it) {
     const struct step *st = it && it->fan ? it->fan->step : NULL;
     return st && !it->change && !st->change && !st->destroys && (st->sub || (st->has_effect && !st->neffects));
 }
+
+bool item_may_have_changed(const struct item *it) {
+    const struct step *st = it->fan && it->attempt && !val_get(it->outputs, "later_loss") ? it->fan->step : NULL;
+    return st && (st->change || st->destroys || step_may_change(st)) && !item_keeps_state(it);
+}

@@ -166,6 +166,8 @@ bool run_in_undo(const struct fan *f);
 /* With an empty `effect`, a step promises that the state stays as it is. The steps of an inner runbook have their own records.
  * The item can be NULL. */
 bool item_keeps_state(const struct item *it);
+/* Whether the item has begun, and can have changed something. A step with the output `later_loss` has only accepted a loss. */
+bool item_may_have_changed(const struct item *it);
 /* Returns the paths of the always steps that are still due. has_ended: of the always steps that have run and did not succeed. */
 const struct val *run_cleanup_left(struct arena *a, const struct run *r, bool has_ended);
 

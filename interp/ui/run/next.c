@@ -96,6 +96,31 @@ static const char *waive_command(struct arena *a, const struct run *r, const cha
     return arena_printf(a, "%s --approve %s", suggest(a, "resume", id, NULL), arena_shell_word(a, run_waiver(a, r)));
 }
 
+static bool may_have_changed(const struct run *r) {
+    for (struct map_iter it = map_iter(r->items); map_next(&it);)
+        if (item_may_have_changed(it.value))
+            return true;
+    return false;
+}
+
+/* Leaves out the inputs with a secret, and each consent. The plan asks for them again. */
+static const char *plan_again_command(struct arena *a, const struct run *r) {
+    const struct val *all = redacted(a, val_get(r->started, "inputs"));
+    const struct val *asked = val_get(r->started, "plan") ? NULL : val_get(r->started, "asked");
+    struct val *inputs = val_map_new(a);
+    for (size_t i = 0; i < val_len(all); i++)
+        if (!is_masked(all->map.pairs[i].val))
+            val_map_set(a, inputs, all->map.pairs[i].key, all->map.pairs[i].val);
+    struct val *fix = val_map_new(a);
+    val_map_set(a, fix, "runbook", asked ? asked : val_get(r->started, "runbook"));
+    val_map_set(a, fix, "inputs", inputs);
+    static const char *const options[] = {"cluster", "limit"};
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++)
+        if (val_get(r->started, options[i]))
+            val_map_set(a, fix, options[i], val_get(r->started, options[i]));
+    return fix_command(a, fix);
+}
+
 struct val *next_commands(struct arena *a, const struct run *r) {
     const bool real = val_get_bool(r->started, "real", true);
     const char *id = real ? r->id : "last", *only = real ? "" : "in a real run, ";
@@ -158,6 +183,8 @@ struct val *next_commands(struct arena *a, const struct run *r) {
         next_add(a, all, "only if its work was done by hand:",
                  arena_printf(a, "%s --skip %s --because 'done by hand'", suggest(a, "resume", id, NULL),
                               arena_shell_word(a, failed->path)));
+    if (real && run_lacks_precondition(r) && !r->undoing && !may_have_changed(r)) /* so a new run repeats no change */
+        next_add(a, all, "if you cannot remove the cause, to plan a new run:", plan_again_command(a, r));
     if (run_lacks_precondition(r) && r->waivable)
         next_add(a, all, "only if this is intended:", waive_command(a, r, id));
     if (real && r->exit_status == EXIT_APPROVAL && r->unasked && r->unasked->outcome == OUT_REFUSED)

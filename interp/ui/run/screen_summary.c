@@ -99,11 +99,11 @@ static enum outcome outcome_of_later_loss(const struct run *r, const struct item
     enum outcome outcome = r->ended && r->outcome == OUT_OK ? OUT_OK : OUT_SKIPPED;
     for (struct map_iter i = map_iter(r->items); outcome != OUT_OK && map_next(&i);) {
         const struct item *it = i.value;
-        const struct step *st = it->fan && it->attempt && it != consent ? it->fan->step : NULL;
-        if (st && st->change && it->destroys && it->outcome == OUT_OK && it->done_at > consent->done_at)
-            outcome = strcmp(st->change->cluster->name, cluster) ? OUT_UNKNOWN : OUT_OK;
-        else if (st && (st->change || st->destroys || step_may_change(st)) && !item_keeps_state(it))
-            outcome = OUT_UNKNOWN;
+        if (!item_may_have_changed(it))
+            continue;
+        const struct step *st = it->fan->step;
+        const bool has_lost = st->change && it->destroys && it->outcome == OUT_OK && it->done_at > consent->done_at;
+        outcome = has_lost && !strcmp(st->change->cluster->name, cluster) ? OUT_OK : OUT_UNKNOWN;
     }
     return outcome;
 }

@@ -168,6 +168,9 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	says_words 'Start this runbook again'
 	same '' sed -n '/^  gone /p' "$BATS_FILE_TMPDIR/$screen.out"
 	same "$rows" sql node1 'select count(*) from entries'
+	type_in "$(grep -o 'quorate plan postgresql/restore .*' "$BATS_FILE_TMPDIR/$screen.out")"
+	exits "$screen" 0
+	says_words "$target"
 	put node1 three
 	type_in "quorate run postgresql/restore --input before=$target --discard node1"
 	exits "$screen" 0
