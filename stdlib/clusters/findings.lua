@@ -429,10 +429,11 @@ findings.managed_elsewhere = finding {
 
 findings.risk = finding {
   summary = "An entry of the cluster's `risks` holds for a member",
-  causes = { "The installation works now, but a later repair or a boot can fail." },
+  causes = { "A later repair or a boot can fail, or some clients fail already." },
   remedy = "Follow the advice at a quiet time. A risk never blocks a repair. For a cluster with a system, quorate doc SYSTEM " ..
     "lists the entries.",
   severity = "warning",
+  is_symptom = true,
   needs = { name },
   when = function(state)
     local found, unchecked = list{}, list{}
