@@ -89,6 +89,10 @@ static const struct source *next_blob(struct arena *a, const struct answer *w, s
     return source_decoded(a, arena_printf(a, "%.12s:%s", commit, name), w->text + from, len);
 }
 
+static bool has_link(struct git_place folder) {
+    return strchr(folder.rest, '/') != NULL;
+}
+
 static const struct map *files_at(struct arena *a, const char *dir, const char *commit, const char **why);
 
 /* Adds the files of an entry of ls-tree, if the entry is a submodule that has a work tree. */
@@ -111,9 +115,8 @@ static bool add_submodule(struct arena *a, const char *dir, const char *entry, s
  * *why. */
 static const struct map *files_at(struct arena *a, const char *dir, const char *commit, const char **why) {
     const struct git_place place = git_place_of(a, arena_printf(a, "%s/.", dir));
-    const bool has_link = strchr(place.rest, '/') != NULL;
-    const char *linked = has_link ? git_find_object(a, place, commit, "tree") : NULL;
-    if (has_link && !linked) /* the link on the disk is not part of the commit */
+    const char *linked = has_link(place) ? git_find_object(a, place, commit, "tree") : NULL;
+    if (has_link(place) && !linked) /* the link on the disk is not part of the commit */
         return map_new(a);
     const char *const list[] = {"git", "-C", dir, "ls-tree", "-r", "-z", commit, "--", ".", NULL};
     const char *const list_linked[] = {"git", "-C", dir, "ls-tree", "-r", "-z", "--full-tree", linked, NULL};
@@ -435,7 +438,9 @@ bool git_add_dir(struct app *c, const char *dir, const char *const *prefixes, st
     const char *why, *commit = git_rev_for(c, dir);
     const struct map *files = commit ? files_at(c->arena, dir, commit, &why) : map_new(c->arena);
     if (!files || (!map_count(files) && !is_compared(c))) { /* the compared commit can be older than the folder */
-        failed(c, at, dir, files ? "the folder has no runbooks and no library" : why);
+        struct diag *d = failed(c, at, dir, files ? "the folder has no runbooks and no library" : why);
+        if (files && has_link(git_place_of(c->arena, arena_printf(c->arena, "%s/.", dir))))
+            diag_hint(c->err, d, "its path has a link that does not lead to a folder of the commit. Name the folder itself");
         return false;
     }
     struct map *sources = map_new(c->arena);

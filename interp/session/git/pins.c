@@ -21,12 +21,12 @@ static const char *git_top(struct arena *a, const char *dir) {
     return top;
 }
 
-/* Whether this part of the path of `dir` is a link in the work tree of `dir`. Then the commit must say where it leads. */
-static bool is_inner_link(struct arena *a, const char *part, const char *dir) {
+/* Whether the folder is a link inside one work tree. Then the commit must say where it leads. */
+static bool is_inner_link(struct arena *a, const char *dir) {
     struct stat st;
-    if (lstat(part, &st) != 0 || !S_ISLNK(st.st_mode))
+    if (lstat(dir, &st) != 0 || !S_ISLNK(st.st_mode))
         return false;
-    const char *from = git_top(a, path_dir(a, part)), *to = git_top(a, dir);
+    const char *from = git_top(a, path_dir(a, dir)), *to = git_top(a, dir);
     return from && to && !strcmp(from, to);
 }
 
@@ -39,7 +39,7 @@ struct git_place git_place_of(struct arena *a, const char *path) {
         dir = rest > path ? arena_strndup(a, path, (size_t)(rest - path)) : ".";
     } while (rest > path && access(dir, F_OK) != 0);
     for (const char *name = path; name < rest; name = strchr(name, '/') + 1)
-        if (is_inner_link(a, arena_strndup(a, path, (size_t)(strchr(name, '/') - path)), dir))
+        if (is_inner_link(a, arena_strndup(a, path, (size_t)(strchr(name, '/') - path))))
             return (struct git_place){name > path ? arena_strndup(a, path, (size_t)(name - path)) : ".", name};
     return (struct git_place){dir, rest};
 }
