@@ -27,6 +27,24 @@ static bool is_change(const struct item *it) {
     return step_may_change(st) || (step_is_act(st) && st->until && !is_repeatable_until(it));
 }
 
+/* A person may have done a manual step without a word. */
+static bool has_begun(const struct item *it) {
+    return it->attempt || (it->fan->step->kind == STEP_ASK && it->question);
+}
+
+bool run_is_repeatable(const struct run *r) {
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        if (!has_begun(it) || val_get(it->outputs, "later_loss"))
+            continue;
+        const struct step *st = it->fan->step, *whole = st->parent && st->parent->wrapped == st ? st->parent : st;
+        const bool is_harmless = item_keeps_state(it) && (st->kind == STEP_ASK || val_get_bool(whole->doc, "repeatable", false));
+        if (item_may_have_changed(it) || whole->nundo || (is_change(it) && !is_harmless))
+            return false;
+    }
+    return true;
+}
+
 /* Returns the open group whose setup or cleanup has the item, or NULL. These steps run again after a break. So a check
  * inside this group does not count them as changes. */
 static const struct item *guard_of(const struct item *it) {
@@ -53,13 +71,12 @@ static bool is_open_loss(const struct item *it) {
     return has_loss && (it->status != ITEM_OVER || outcome_is_bad(it->outcome) || it->fan->step->destroys);
 }
 
-/* Returns one entry for each guard. A person may have done a manual step without a word. */
+/* Returns one entry for each guard. */
 static struct map *find_last_changes(struct arena *a, const struct run *r, bool counts_open_losses) {
     struct map *all = map_new(a);
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value, *guard = guard_of(it);
-        if (!(it->attempt || (it->fan->step->kind == STEP_ASK && it->question)) || !is_change(it) ||
-            (!counts_open_losses && is_open_loss(it)))
+        if (!has_begun(it) || !is_change(it) || (!counts_open_losses && is_open_loss(it)))
             continue;
         struct last_change *last = map_get(all, guard ? guard->path : " ");
         if (!last)

@@ -51,4 +51,7 @@ struct act_call passed_check_call(const struct evaluator *ev, const struct passe
 /* outputs: of this call, or NULL. */
 struct evaluated passed_check_judge(const struct evaluator *ev, const struct passed_check *c, const struct val *outputs);
 
+/* Whether a new run can repeat all steps that have begun. Each of them only reads, or is repeatable with an empty `effect`. */
+bool run_is_repeatable(const struct run *r);
+
 #endif

@@ -3,7 +3,9 @@
 #include "base/exits.h"
 #include "plan/attest.h"
 #include "plan/fixes.h"
+#include "run/resume/rest.h"
 #include "run/resume/undo_plan.h"
+#include "value/file.h"
 #include "value/redacted.h"
 #include "value/suggest.h"
 
@@ -96,29 +98,26 @@ static const char *waive_command(struct arena *a, const struct run *r, const cha
     return arena_printf(a, "%s --approve %s", suggest(a, "resume", id, NULL), arena_shell_word(a, run_waiver(a, r)));
 }
 
-static bool may_have_changed(const struct run *r) {
-    for (struct map_iter it = map_iter(r->items); map_next(&it);)
-        if (item_may_have_changed(it.value))
-            return true;
-    return false;
-}
-
-/* Leaves out the inputs with a secret, and each consent. The plan asks for them again. */
-static const char *plan_again_command(struct arena *a, const struct run *r) {
-    const struct val *all = redacted(a, val_get(r->started, "inputs"));
-    const struct val *asked = val_get(r->started, "plan") ? NULL : val_get(r->started, "asked");
-    struct val *inputs = val_map_new(a);
-    for (size_t i = 0; i < val_len(all); i++)
-        if (!is_masked(all->map.pairs[i].val))
-            val_map_set(a, inputs, all->map.pairs[i].key, all->map.pairs[i].val);
-    struct val *fix = val_map_new(a);
-    val_map_set(a, fix, "runbook", asked ? asked : val_get(r->started, "runbook"));
+/* Leaves out the secrets and each consent, because the plan asks for them again. */
+static void add_new_plan(struct arena *a, const struct run *r, struct val *all) {
+    const char *word = val_get_str(r->started, "asked", "-"), *folder = val_get_str(r->started, "folder", NULL);
+    if (!strcmp(word, "-")) /* the runbook came from standard input */
+        return;
+    struct val *fix = val_map_new(a), *inputs = val_map_new(a);
+    for (const struct input *in = r->rb->inputs; in < r->rb->inputs + r->rb->ninputs; in++) {
+        const struct val *v = val_get(val_get(r->started, "inputs"), in->name);
+        if (!v || input_is_secret(in))
+            continue;
+        const bool needs_file = is_masked(redacted(a, v)) || (val_cstr(v) && *val_cstr(v) == '@');
+        val_map_set(a, inputs, in->name, needs_file ? val_str(a, "@FILE") : v);
+    }
+    val_map_set(a, fix, "runbook", val_str(a, folder && path_stem_len(word) ? path_join(a, folder, word) : word));
     val_map_set(a, fix, "inputs", inputs);
     static const char *const options[] = {"cluster", "limit"};
     for (size_t i = 0; i < sizeof options / sizeof *options; i++)
         if (val_get(r->started, options[i]))
             val_map_set(a, fix, options[i], val_get(r->started, options[i]));
-    return fix_command(a, fix);
+    next_add(a, all, "if you cannot remove the cause, to plan a new run:", fix_command(a, fix));
 }
 
 struct val *next_commands(struct arena *a, const struct run *r) {
@@ -183,8 +182,8 @@ struct val *next_commands(struct arena *a, const struct run *r) {
         next_add(a, all, "only if its work was done by hand:",
                  arena_printf(a, "%s --skip %s --because 'done by hand'", suggest(a, "resume", id, NULL),
                               arena_shell_word(a, failed->path)));
-    if (real && run_lacks_precondition(r) && !r->undoing && !may_have_changed(r)) /* so a new run repeats no change */
-        next_add(a, all, "if you cannot remove the cause, to plan a new run:", plan_again_command(a, r));
+    if (real && run_lacks_precondition(r) && !r->undoing && run_is_repeatable(r))
+        add_new_plan(a, r, all);
     if (run_lacks_precondition(r) && r->waivable)
         next_add(a, all, "only if this is intended:", waive_command(a, r, id));
     if (real && r->exit_status == EXIT_APPROVAL && r->unasked && r->unasked->outcome == OUT_REFUSED)
