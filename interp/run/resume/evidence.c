@@ -15,8 +15,12 @@ enum { longest_try_ms = 10000 };
 
 /* ---- which checks ---- */
 
+static const struct step *whole_of(const struct step *st) {
+    return st->parent && st->parent->wrapped == st ? st->parent : st;
+}
+
 static bool is_repeatable_until(const struct item *it) {
-    const struct step *st = it->fan->step, *whole = st->parent && st->parent->wrapped == st ? st->parent : st;
+    const struct step *st = it->fan->step, *whole = whole_of(st);
     const char *method = step_is_request(st) ? val_get_str(it->with, "method", "GET") : "GET";
     return st->until && !st->destroys && !st->nundo && !whole->nundo && !st->has_effect && !whole->change && !st->approve &&
            !whole->approve && val_get_bool(whole->doc, "repeatable", true) && (!strcmp(method, "GET") || !strcmp(method, "HEAD"));
@@ -37,7 +41,7 @@ bool run_is_repeatable(const struct run *r) {
         const struct item *it = i.value;
         if (!has_begun(it) || val_get(it->outputs, "later_loss"))
             continue;
-        const struct step *st = it->fan->step, *whole = st->parent && st->parent->wrapped == st ? st->parent : st;
+        const struct step *st = it->fan->step, *whole = whole_of(st);
         const bool is_harmless = item_keeps_state(it) && (st->kind == STEP_ASK || val_get_bool(whole->doc, "repeatable", false));
         if (item_may_have_changed(it) || whole->nundo || (is_change(it) && !is_harmless))
             return false;

@@ -89,8 +89,8 @@ static const struct source *next_blob(struct arena *a, const struct answer *w, s
     return source_decoded(a, arena_printf(a, "%.12s:%s", commit, name), w->text + from, len);
 }
 
-static bool has_link(struct git_place folder) {
-    return strchr(folder.rest, '/') != NULL;
+static bool has_link(struct git_place at) {
+    return strchr(at.rest, '/') != NULL;
 }
 
 static const struct map *files_at(struct arena *a, const char *dir, const char *commit, const char **why);
@@ -192,7 +192,7 @@ static struct answer read_blob(struct arena *a, struct git_place at, const char 
 /* Returns how a file differs from the commit. */
 static struct git_objection difference(struct arena *a, const struct source *src, const char *commit) {
     const struct git_place at = git_place_of(a, src->name);
-    const struct answer w = read_blob(a, at, commit, strchr(at.rest, '/') ? git_find_object(a, at, commit, "blob") : NULL);
+    const struct answer w = read_blob(a, at, commit, has_link(at) ? git_find_object(a, at, commit, "blob") : NULL);
     if (!w.text)
         return strstr(w.said, "exists on disk, but not in") ? (struct git_objection){.text = "is not a file of the commit"}
                                                             : git_failure(a, w.said);
