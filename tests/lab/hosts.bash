@@ -16,6 +16,27 @@ hosts_up() {
 	lab_up "$1" --hosts
 }
 
+# hosts_restore INSTALL...: gives the test the hosts and the site that the command INSTALL creates, and an empty journal. Only the
+# first test of a file waits for the installation. The others get the saved disks.
+hosts_restore() {
+	local kept=$QUORATE_LAB/saved entry
+	lab_need
+	if [[ ! -e $kept/site.yaml ]]; then
+		"$@"
+		lab_need
+		"$lab" save
+		find "$QUORATE_LAB" -mindepth 1 -maxdepth 1 >"$kept/entries"
+		cp "$QUORATE_LAB/site.yaml" "$kept"
+	else
+		end_processes
+		note_runs
+		"$lab" reset
+		for entry in "$QUORATE_LAB"/*; do grep -qxF "$entry" "$kept/entries" || rm -r "$entry"; done
+		cp "$kept/site.yaml" "$QUORATE_LAB"
+	fi
+	export QUORATE_SITE=$QUORATE_LAB/site.yaml
+}
+
 hosts() { (cd "$QUORATE_LAB" && printf '%s\n' node[1-9]); }
 address_of() { echo "10.99.$QUORATE_LAB_NET.${1#node}"; }
 
@@ -44,7 +65,7 @@ hosts_evidence() {
 	"$lab" ls || true
 	for node in $(hosts); do
 		echo "--- log of $node"
-		on "$node" 'journalctl --no-pager | grep -vE " (sshd|sudo)\[" | tail -n 20' || true
+		on "$node" 'journalctl --no-pager | grep -viE "(sshd|sudo|logind)\[|session|user[@ -]|systemd\[[0-9]{2}" | tail -n 20' || true
 	done
 	quorate_evidence
 }

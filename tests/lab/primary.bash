@@ -9,10 +9,15 @@
 #   contents NODE          prints a digest of all entries
 #   refuse_client NODE     lets the server refuse the login of quorate's reading
 
-# cluster_up PROGRAM: starts a new lab with three members, and gives the operator the example site.
+# cluster_up PROGRAM: gives the test a healthy cluster of three members, and the operator the example site.
 cluster_up() {
+	hosts_restore cluster_install "$1"
+	new_desk
+	until_ 30 led_by node1
+}
+
+cluster_install() {
 	local node
-	lab_need
 	hosts_up 3 "$1"
 	lab_need
 	for node in $(hosts); do install_server "$node"; done

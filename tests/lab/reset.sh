@@ -25,12 +25,12 @@ for_all_nodes() {
 
 disk_save() {
 	mkdir -p "$home/saving/$1"
-	cp -a "$home/$1"/{data,etc} "$home/saving/$1"
+	cp -a "$home/$1"/{data,etc,tmp} "$home/saving/$1"
 }
 
 disk_restore() {
 	cmd_wipe "$1"
-	[[ ! -e $home/saved ]] || cp -a "$home/saved/$1"/{data,etc} "$home/$1"
+	[[ ! -e $home/saved ]] || cp -a "$home/saved/$1"/{data,etc,tmp} "$home/$1"
 }
 
 cmd_save() {

@@ -4,6 +4,8 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 lab=$root/tests/lab/lab
 : "${QUORATE:=$root/build/quorate}"
+# shellcheck source=tests/lab/outcomes.bash
+. "$root/tests/lab/outcomes.bash"
 
 # By default, a run waits at least 30 s for the lost managers before it forces a new cluster.
 # shellcheck disable=SC2034
@@ -36,6 +38,7 @@ lab_claim() {
 lab_up() {
 	[[ -z $WHY_NOT ]] || return 0
 	end_processes
+	note_runs
 	"$lab" up "$@" >"$BATS_FILE_TMPDIR/up" 2>&1 || { cat "$BATS_FILE_TMPDIR/up"; return 1; }
 }
 
@@ -46,10 +49,14 @@ end_processes() {
 	rm -f "$BATS_FILE_TMPDIR"/*.pid
 }
 
+# Call this before a journal is deleted. tests/lab/run reads these comments, and fails if a shipped runbook is in none.
+note_runs() { "$root/tests/lab/runs" finished "$QUORATE_LAB" | sed 's/^/# Finished: /' >&3; }
+
 # Call this in teardown_file().
 lab_close() {
 	[[ -z ${WHY_NOT:-} ]] || return 0
 	end_processes
+	note_runs
 	"$lab" down || return
 	kill "$guard" 2>/dev/null || true
 }

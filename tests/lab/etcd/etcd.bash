@@ -19,15 +19,16 @@ etcd_prepare() {
 	lab_claim "$QUORATE"
 }
 
-# etcd_up COUNT [SETTING...]: starts a new lab with a cluster, writes 20 keys, and gives the operator a site.
+# etcd_up COUNT [SETTING...]: gives the test a healthy cluster with 20 keys, and the operator a site.
 etcd_up() {
 	lab_need
-	etcd_start "$@"
+	if [[ $* = 3 && -z ${scheme-} ]]; then hosts_restore etcd_start 3; else etcd_start "$@"; fi
 	lab_need
+	until_ 30 ctl node1 endpoint health --cluster
 	new_desk
 }
 
-# The same for setup_file().
+# Installs a new cluster. setup_file() can call this.
 etcd_start() {
 	local node members=
 	hosts_up "$1" etcd etcdctl iptables

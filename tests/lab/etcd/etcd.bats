@@ -2,6 +2,7 @@
 # shellcheck disable=SC2154,SC2016,SC2034
 # One drill of the system etcd recovers a real cluster. etcd-drills.bats has all drills.
 
+# bats file_tags=medium
 bats_require_minimum_version 1.5.0
 load ../scenario
 load ../hosts

@@ -44,6 +44,7 @@ postgresql_up() {
 postgresql_reset() {
 	lab_need
 	end_processes
+	note_runs
 	"$lab" reset
 	rm -rf "$QUORATE_LAB"/{journal,second}.db* "$QUORATE_LAB/runbooks"
 	write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}" }'

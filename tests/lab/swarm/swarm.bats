@@ -4,6 +4,7 @@
 # continue. After this operator's quorate has forced the new cluster, the test kills it with -9. The test resumes the run, while empty machines replace the
 # lost managers.
 
+# bats file_tags=short
 bats_require_minimum_version 1.5.0
 load ../scenario
 load ../crash
