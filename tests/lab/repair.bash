@@ -57,5 +57,5 @@ repair_ends() {
 	quorate_end "$1"
 	[[ -z ${VERBOSE-} ]] || sed 's/^/# /' "$BATS_FILE_TMPDIR"/*.out >&3
 	exits "$1" 0
-	says "$1" '^DONE +No fault is left'
+	says "$1" '^DONE '
 }

@@ -79,7 +79,7 @@ reaches() {
 
 @test "a shortened output is reported, and a step that reads it fails" {
 	run -1 "$QUORATE" run book.yaml --yes -i "image=$("$lab" image)" -i 'script=busybox head -c 3000000 /dev/zero | busybox tr "\0" x'
-	grep -q 'xxx \[line shortened\]$' <<<"$output"
+	grep -q 'xxx \[.*\]$' <<<"$output"
 	grep 'ok  *write' <<<"$output"
-	grep 'FAILED  *read .* the stdout of the container is incomplete: quorate keeps at most 1 MiB' <<<"$output"
+	grep 'FAILED  *read .*stdout.* 1 MiB' <<<"$output"
 }

@@ -20,18 +20,19 @@ refused() {
 	SITE=$QUORATE_LAB/other.yaml quorate_as refused drill --yes "$QUORATE_LAB/own/touch.yaml"
 	exits refused 4
 	says refused "$3"
+	names refused '[not-disposable]'
 	[ ! -e "$QUORATE_LAB/touched" ]
 }
 
 @test "an engine with the label of another site is refused" {
-	refused shop "engine: 'unix://$QUORATE_LAB/node1/docker.sock'" 'does not have the label quorate.disposable=shop'
+	refused shop "engine: 'unix://$QUORATE_LAB/node1/docker.sock'" quorate.disposable=shop
 }
 
 @test "a host is refused if its file names another site, or is missing" {
 	local keys="ssh: -F $QUORATE_LAB/ssh_config root@node1"
-	refused shop "$keys" "names the site 'lab', not 'shop'"
+	refused shop "$keys" "'lab'.*'shop'"
 	"$lab" ssh node1 mv /etc/quorate/disposable /etc/quorate/away
-	refused lab "$keys" 'has no readable file /etc/quorate/disposable'
+	refused lab "$keys" 'node1: .*/etc/quorate/disposable'
 }
 
 @test "no further case begins while a host stays silent" {
@@ -44,8 +45,7 @@ refused() {
 	END
 	SITE=$QUORATE_LAB/other.yaml quorate_as silent drill --yes "$QUORATE_LAB/own/touch.yaml"
 	exits silent 1
-	says silent '1 case, 1 passed'
-	says silent 'a machine does not answer'
-	says silent 'node1: quorate cannot read its mark'
+	says silent ' 1 passed'
+	names silent node1: '[not-disposable]' 'not answer'
 	[ ! -e "$QUORATE_LAB/touched" ]
 }

@@ -19,6 +19,9 @@ teardown() { lab_evidence; }
 
 head='requires: [swarm.quorum]\nstate: { swarm: { probe: swarm.cluster } }\nsteps:\n'
 
+# Prints the notes of the newest run that name a fact of the swarm. Such a note reports a difference from the prediction.
+differences() { last_run 'select(.type == "note" and .kind == null).text | select(contains("state.swarm"))'; }
+
 runbooks() {
 	mkdir -p "$BATS_FILE_TMPDIR/home"
 	cd "$BATS_FILE_TMPDIR/home" || return
@@ -54,7 +57,7 @@ runbooks() {
 @test "ordinary steps change exactly what the plan has predicted" {
 	quorate_as ordinary run ordinary.yaml --yes --events 0
 	exits ordinary 0
-	says_not ordinary 'differs from the prediction'
+	same "" differences
 	same "" ghosts
 }
 
@@ -63,8 +66,8 @@ runbooks() {
 	quorate_as ghost run ghost.yaml --yes --accept-risk swarm.odd_voters
 	restart_if_asked ghost
 	exits ghost 0
-	says ghost 'accepted risk, swarm.odd_voters'
-	says ghost 'the result differs from the prediction, but the run can continue \(state.swarm.quorum.voters: predicted 2, observed 3\)'
+	names ghost swarm.odd_voters
+	differences | grep -E 'state\.swarm\.quorum\.voters[^0-9]+2[^0-9]+3'
 }
 
 @test "the swarm has one record without an engine" { same 1 count ghosts; }

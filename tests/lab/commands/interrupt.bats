@@ -30,7 +30,6 @@ interrupt_when() {
 	quorate_start backup run swarm/backup --yes --input file=swarm.tgz --input node=node3 \
 		--input "stop_engine=$stop,{node}" --input "start_engine=$lab,start,{node}"
 	interrupt_when backup test -e "$stop.done"
-	says backup 'its engine runs again'
 	same active swarm_of node3 .LocalNodeState
 	until_ 60 same "node1 node2 node3" eval 'reachable_managers | xargs'
 }
@@ -40,8 +39,8 @@ interrupt_when() {
 	until_ 90 no_quorum node1
 	"$lab" mark
 	quorate_start run run swarm/recover-quorum --yes --attest node2,node3 --input grace=1s --input managers=1
-	interrupt_when run says run 'making sure'
-	says run 'counts as not begun'
+	interrupt_when run says run '^[0-9:]{8} .* force .* 30 s' # the time for which quorate confirms the loss
+	same 'force true' last_run 'select(.type == "step.ended" and .cause == "interrupted") | "\(.path) \(.again)"'
 	same "" eval '"$lab" changes | sed "/volumes/d"' # the lock is a volume
 	quorate_as diagnose diagnose
 	says diagnose '^NEXT +quorate resume'

@@ -82,6 +82,8 @@ holder_on() {
 }
 holders() { for node in node1 node2 node3; do holder_on "$node"; done | xargs; }
 holder_everywhere() { [[ $(holders | xargs -n1 | sort -u) != - && $(holders | xargs -n1 | sort -u | wc -l) = 1 ]]; }
+# Prints the reason why the newest run of alice has lost the lock.
+why_lost() { SITE=$W/alice/site.yaml last_run 'select(.type == "run.lock" and .what == "lost").text'; }
 volumes_made() { "$lab" changes | grep -c 'POST .*/volumes/create' || true; }
 
 @test "a run holds the lock on all engines and releases it at the end" {
@@ -91,9 +93,8 @@ volumes_made() { "$lab" changes | grep -c 'POST .*/volumes/create' || true; }
 	until_ 20 holder_everywhere
 	as bob two run lab/touch --input name=b --yes
 	exits two 8
-	says two "run $(holders | cut -d' ' -f1) of .* on $(hostname) \(process [0-9]+\), since .*; on node1, node2, node3"
-	says two 'Its process still runs. Wait for its end'
-	says two 'This run is not in your journal. Ask .* what it does'
+	names two "$(holder_on node1)" "$(hostname)" 'node1, node2, node3'
+	names_not two 'quorate unlock' 'quorate show' # the process is alive, and bob's journal does not have the run
 	quorate_end one
 	exits one 0
 	same "- - -" holders
@@ -165,11 +166,10 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	reach bob node2 node3
 	"$lab" mark
 	start_as bob two run lab/touch --input name=b --input rounds=25
-	until_ 20 grep -q 'held on 2 of 3' "$W/two.out"
+	until_ 20 grep -q ' 2 of 3 ' "$W/two.out"
 	as alice one run lab/touch --input name=a
 	exits one 5
-	says one 'another run could change the cluster at the same time'
-	says one 'no answer from node2|could not ask node2'
+	names one lock.minority '1 of 3' node2: node3:
 	same "" grep -E '^node1' <("$lab" changes | grep -v quorate-lock | grep -v volumes/create)
 	same "-" holder_on node1
 	# With --yes, alice's run continues, and the journal records that approval.
@@ -187,11 +187,13 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	reach bob node2
 	start_as alice one run lab/touch --input name=a --input rounds=100 --yes
 	start_as bob two run lab/touch --input name=b --input rounds=100 --yes
-	until_ 20 grep -q 'held on 1 of 3' "$W/one.out"
-	until_ 20 grep -q 'held on 1 of 3' "$W/two.out"
+	until_ 20 grep -q ' 1 of 3 ' "$W/one.out"
+	until_ 20 grep -q ' 1 of 3 ' "$W/two.out"
+	local other
+	other=$(holder_on node2)
 	reach alice node1 node2 node3
 	quorate_end one
-	says one 'this run has lost the lock: node2 has the lock of run'
+	why_lost | grep "node2 .*$other"
 	[[ $(status_of one) = [78] ]]
 	quorate_end two
 }
@@ -210,10 +212,10 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	same "$run $run $run" holders
 	as bob two run lab/touch --input name=b --yes
 	exits two 8
-	says two "its process [0-9]+ no longer runs on this machine"
+	names two "quorate unlock $run" 'no longer runs'
 	as bob three unlock
 	exits three 8
-	says three "run $run of .*on node1, node2, node3"
+	says three "$run .*node1, node2, node3"
 	as bob four unlock 20200101-000000-0000 --yes
 	exits four 3
 	as bob five unlock "$run"
@@ -222,8 +224,7 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	reach bob node1 node2
 	as bob six unlock "$run" --yes
 	exits six 0
-	says six '^node1: removed'
-	says six '^node3: this engine could still have the lock'
+	says six '^node3: '
 	same "- - $run" holders
 	reach bob node3
 	as bob seven unlock "$run" --yes
@@ -238,13 +239,12 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	QUORATE=$W/elsewhere start_as alice one run lab/touch --input name=aa --input rounds=200
 	until_ 20 grep -q ' start ' "$W/one.out"
 	"$QUORATE" export last --store "sqlite:$W/alice/journal.db" >"$W/run.jsonl" 2>"$W/export.err"
-	grep -q 'the run is still in use by' "$W/export.err"
+	grep -q 'in use' "$W/export.err"
 	as bob two import "$W/run.jsonl"
 	exits two 0
 	as bob three resume last --yes
 	exits three 8
-	says three 'quorate cannot check from here whether this process still runs'
-	says three 'refused, nothing was changed'
+	names three "quorate unlock $(holder_on node1)" # quorate does not offer this for a process that it can see
 	holder_everywhere
 	run ! quorate_ended one
 	end_processes
@@ -263,8 +263,8 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	for node in node1 node2; do docker_on "$node" volume rm quorate-lock >/dev/null; done
 	quorate_end one
 	[[ $(status_of one) = [78] ]]
-	says one 'this run has lost the lock: the lock is gone from node'
-	says one 'was not started'
+	why_lost | grep 'node[12]'
+	says one 'not started'
 	docker_on node3 volume rm -f quorate-lock >/dev/null
 	local made
 	made=$(volumes_made)

@@ -93,22 +93,15 @@ is_recovered() {
 	all_have "$(contents node1)"
 }
 
-@test "one repair ends the outages, and then restores the redundancy" {
+@test "a repair ends the outages, then restores the redundancy, and continues after each kill -9" {
 	quorate_as forecast repair --dry-run
 	says forecast '^ROUND 1 +postgresql/failover'
 	says forecast '^ROUND 2 +start-shop'
-	repair_start first
-	repair_ends first
-	is_recovered
-}
-
-@test "after kill -9, the next repair continues" {
 	repair_start 1
 	kill_in 1 postgresql/failover .
 	repair_start 2
 	kill_in 2 etcd/replace .
 	repair_start 3
 	repair_ends 3
-	says 2 'Resume this run'
 	is_recovered
 }

@@ -26,7 +26,6 @@ skewed() { tasks_run web 4 && [[ $(on node3) = 0 ]]; }
 refused() {
 	exits "$1" "$2"
 	same "" "$lab" changes
-	says "$1" 'nothing was changed'
 }
 
 @test "saving a plan changes nothing" {
@@ -51,7 +50,7 @@ refused() {
 	"$lab" mark
 	quorate_as again run rebalance.plan --yes
 	refused again 4
-	says again 'was used by the run [0-9]{8}-[0-9]{6}-'
+	names again '[plan-used]' "$(last_run 'select(.type == "run.started").run')"
 }
 
 @test "a saved plan is refused if the quorum was lost after planning, and the change is shown" {
@@ -62,7 +61,6 @@ refused() {
 	until_ 60 no_quorum node1
 	quorate_as late run late.plan --yes
 	refused late 6
-	says late 'a new plan would be different'
 	says late '^  swarm\.quorum\.held: true -> false$'
 }
 
@@ -75,7 +73,7 @@ refused() {
 	quorate_as moved run recover.plan --yes
 	refused moved 6
 	says moved '^  swarm\.quorum\.held: false -> true$'
-	says moved '^  \+ precondition .*has its quorum'
+	says moved '^  \+ precondition '
 }
 
 @test "a saved recovery plan runs later if nothing has changed" {

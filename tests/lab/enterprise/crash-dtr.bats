@@ -33,7 +33,7 @@ tool_runs() { [[ $(docker_on "$1" ps --filter name=quorate-dtr-tool --format '{{
 	rest_depends
 	docker_on node3 stop dtr-rethinkdb-000000000003
 	docker_on node4 stop dtr-rethinkdb-000000000004
-	"$lab" fault node2 emergency-repair slow=6
+	"$lab" fault node2 emergency-repair slow=20 # the resumed run must find the tool still running
 	"$lab" mark
 	events_begin node1 node2 node3 node4 node5
 	ride 148 'tool_runs node2' dtr/emergency-repair --input replicas=3 --input join_on=node5,node3

@@ -76,7 +76,7 @@ lose_database() {
 	lose_database
 	docker_on node2 volume rm $volume
 	quorate_start copied run dtr/restore-from-backup --input file=dtr.tar --input local_images=copied --input join_on=node1,node3 --yes
-	once copied 300 says copied 'Copy the images to another folder'
+	once copied 300 names copied 'docker volume create'
 	docker_on node2 volume create $volume
 	mv "$data/copy" "$data/volumes/$volume/_data/docker"
 	quorate_end copied

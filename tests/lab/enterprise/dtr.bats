@@ -34,18 +34,11 @@ missing() { said unattested | sed -n 's/.*--attest //p'; }
 refused() {
 	exits "$1" 4
 	same "" "$lab" changes
-	says "$1" 'nothing was changed'
 }
 
-@test "healthy replicas: a repair is refused, and a backup succeeds" {
+@test "a backup of healthy replicas is complete, and readable only by its owner" {
 	rest_depends
 	until_ 60 replicas_are node2 3
-	"$lab" mark
-	quorate_as well run dtr/repair-replicas --yes
-	refused well
-	quorate_as emergency run dtr/emergency-repair --yes
-	refused emergency
-	says emergency 'dtr/repair-replicas'
 	quorate_as backup run dtr/backup --input file=dtr.tar --yes
 	exits backup 0
 	tar -tf "$BATS_FILE_TMPDIR/home/dtr.tar" | grep -q "^dtr-backup-v$(version_of dtr)[^/]*/rethink/properties/"
@@ -77,7 +70,7 @@ peak_of() {
 	"$lab" fault node2 backup corrupt
 	quorate_as cut run dtr/backup --input file=big.tar --yes
 	exits cut 1
-	says cut 'could not read .* to its end'
+	names cut big.tar.part- 'its end'
 	same "$before" stat -c '%i %s %y' "$file"
 	"$lab" fault node2 backup
 	rm -f "$file"*
@@ -86,9 +79,7 @@ peak_of() {
 @test "one lost replica is removed, and a new replica joins" {
 	rest_depends
 	"$lab" kill node4
-	"$lab" mark
-	quorate_as emergency run dtr/emergency-repair --yes --attest node4
-	refused emergency
+	refuses dtr-quorum-lost dtr/emergency-repair --attest node4
 	quorate_as repair run dtr/repair-replicas --input join_on=node5 --yes
 	exits repair 0
 	replicas_are node2 3
@@ -112,7 +103,7 @@ peak_of() {
 	# Two machines are down, and quorate cannot find out which machine had the replica. So the attestation names the replica's ID.
 	quorate_as emergency run dtr/emergency-repair --input replicas=1 --yes --attest "$(missing)"
 	exits emergency 0
-	says emergency 'tried +alone.repair\[node2\]'
+	step_ended 'alone.repair[node2].replica' failed
 	same 000000000003 ok_replicas node3
 	ping_is node3 200
 	same "" databases node2
@@ -144,12 +135,8 @@ peak_of() {
 	refused emergency
 	says emergency 'dtr/restore-from-backup'
 	head -c 4096 "$home/dtr.tar" >"$home/cut.tar"
-	quorate_as cut run dtr/restore-from-backup --input file=cut.tar --yes
-	refused cut
-	says cut 'could not read .* to its end'
-	quorate_as other run dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6 --yes
-	refused other
-	says other 'only the version of the backup'
+	refuses backup-readable dtr/restore-from-backup --input file=cut.tar
+	refuses same-version dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6
 	quorate_as restore run dtr/restore-from-backup --input file=dtr.tar --input join_on=node3,node4 --yes
 	exits restore 0
 	replicas_are node2 3
@@ -163,6 +150,7 @@ peak_of() {
 	"$lab" mark
 	WRONG=$wrong SITE=$QUORATE_LAB/wrong.yaml quorate_as wrong run dtr/repair-replicas --input replicas=1 --yes
 	refused wrong
+	WRONG=$wrong SITE=$QUORATE_LAB/wrong.yaml refuses credentials dtr/repair-replicas --input replicas=1
 	for where in "$wrong" "$(printf %s "$wrong" | base64)" "$(jq -rn --arg s "$wrong" '$s | @uri')" "$(<"$QUORATE_LAB/ucp/password")"; do
 		if grep -rF -- "$where" "$BATS_FILE_TMPDIR" "$QUORATE_LAB/journal.db"*; then return 1; fi
 	done

@@ -49,9 +49,9 @@ not_ready() { docker_on node1 node ls --format '{{.Hostname}} {{.Status}}' | awk
 	quorate_as diagnose diagnose
 	exits diagnose 1
 	says diagnose 'ELSE .*swarm/recover-quorum'
-	quorate_as plan plan docker-enterprise/recover --attest node2,node3,node6
+	quorate_as plan plan docker-enterprise/recover --attest node2,node3,node6 -o json
 	exits plan 0
-	said plan | paste -sd ' ' | tr -s ' ' | grep -F 'found no broken rule so far. quorate can check the steps'
+	same true json_of plan 'select(.type == "plan").explored.safe'
 	same "" "$lab" changes
 	quorate_as unattested run docker-enterprise/recover --yes
 	exits unattested 5

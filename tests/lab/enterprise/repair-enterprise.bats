@@ -75,6 +75,6 @@ is_recovered() {
 	kill_in 3 dtr/emergency-repair repair
 	repair_start 4
 	repair_ends 4
-	says 4 'Resume this run'
+	last_run .type | grep -x run.resumed
 	is_recovered ucp/backup swarm/recover-quorum ucp/restore-from-backup dtr/emergency-repair
 }

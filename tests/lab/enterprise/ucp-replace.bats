@@ -48,9 +48,10 @@ was_replaced() {
 	says_not diagnose 'restore-from-backup'
 	quorate_as run run ucp/replace-manager --yes --input grace=20s
 	exits run 0
-	says run "kept +on $leader: .*ucp.quorate-"
+	says run "$leader: .*ucp.quorate-"
 	jq -e .Members "$QUORATE_LAB/$leader"/data/ucp.quorate-*/ucp-auth-store-data/_data/members.json
-	says_not run 'differs from the prediction.*state\.ucp' # no plan can know which manager wins the election
+	# A note names each fact that differs from the prediction. No plan can know which manager wins the swarm's election.
+	same "" last_run 'select(.type == "note" and .kind == null).text | select(contains("state.ucp"))'
 	was_replaced "$leader" "$old"
 }
 

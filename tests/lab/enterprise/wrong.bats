@@ -31,6 +31,19 @@ wrong() {
 	same "" "$lab" changes
 }
 
+# unmet CHECK RUNBOOK OPTION...: this precondition must refuse the plan, and no engine may get a request for a change.
+unmet() {
+	"$lab" mark
+	refuses "$@" || return
+	same "" "$lab" changes
+}
+
+# credentials_are STATE: DTR's backup is refused, because the credentials have this state.
+credentials_are() {
+	unmet credentials dtr/backup --input file=x.tar || return
+	same "$1" json_of refusal 'select(.type == "plan").before.dtr.credentials'
+}
+
 # site SED-SCRIPT: applies the sed script to a copy of the lab's site, and prints the path of the copy.
 site() {
 	sed "$1" "$QUORATE_LAB/site.yaml" >"$QUORATE_LAB/other.yaml"
@@ -46,53 +59,51 @@ site() {
 }
 
 @test "healthy products are not repaired" {
-	wrong quorum 4 'has its quorum.*nothing to recover' run swarm/recover-quorum --yes
-	wrong repair 4 'nothing to repair' run dtr/repair-replicas --input replicas=1 --yes
+	unmet no-quorum swarm/recover-quorum
+	unmet replica-faulty-or-missing dtr/repair-replicas --input replicas=1
 	wrong emergency 4 'quorate plan dtr/repair-replicas' run dtr/emergency-repair --input replicas=1 --yes
 	wrong dtr_restore 4 'quorate plan dtr/repair-replicas' run dtr/restore-from-backup --input file=dtr.tar --yes
-	says dtr_restore 'anyway: quorate run dtr/restore-from-backup .*though_repairable=true .*--accept-risk .*dtr.last_copy'
-	wrong ucp_restore 4 'UCP is healthy .*though_healthy=true' run ucp/restore-from-backup --input file=ucp.tar --yes
-	wrong without 4 'UCP has its quorum.* there is nothing to replace' run ucp/recover-without-backup --input file=x.tar --yes
-	wrong recover 4 'nothing to recover' run docker-enterprise/recover --yes
-	wrong swarm_restore 4 'swarm' run swarm/restore --input file=dtr.tar --yes
+	says dtr_restore 'quorate run dtr/restore-from-backup .*though_repairable=true .*--accept-risk .*dtr.last_copy'
+	unmet ucp-faulty ucp/restore-from-backup --input file=ucp.tar
+	unmet ucp-quorum-lost ucp/recover-without-backup --input file=x.tar
+	unmet fault-found docker-enterprise/recover
+	unmet no-quorum swarm/restore --input file=dtr.tar
 }
 
 @test "files that are not complete backups of the right product are refused" {
 	local home=$BATS_FILE_TMPDIR/home
-	wrong none 4 'no backup at nowhere.tar .* ucp/recover-without-backup' run ucp/restore-from-backup --input file=nowhere.tar --yes
+	unmet backup-found ucp/restore-from-backup --input file=nowhere.tar
 	head -c 3000 "$home/ucp.tar" >"$home/short.tar"
 	head -c 3000 "$home/dtr.tar" >"$home/cut.tar"
-	wrong cut 4 'cannot be read to its end' run ucp/restore-from-backup --input file=short.tar --yes
-	wrong other 4 'does not recognize .* as a backup of UCP' run ucp/restore-from-backup --input file=dtr.tar --yes
-	wrong dtr 4 'not a backup of DTR' run dtr/restore-from-backup --input file=ucp.tar --yes
+	unmet backup-readable ucp/restore-from-backup --input file=short.tar
+	unmet backup-kind ucp/restore-from-backup --input file=dtr.tar
+	unmet backup-kind dtr/restore-from-backup --input file=ucp.tar
 	printf '\205\001\014\003secret' >"$home/ucp.tar.gpg"
 	wrong encrypted 4 'gpg --decrypt' run ucp/restore-from-backup --input file=ucp.tar.gpg --yes
-	wrong version 4 'only the version of the backup' run dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6 \
-		--input though_repairable=true --accept-risk dtr.held_quorum --accept-risk dtr.last_copy --yes
+	unmet same-version dtr/restore-from-backup --input file=dtr.tar --input image=docker/dtr:2.7.6 --input though_repairable=true
 }
 
 @test "images of another version, and images that a node does not have, are refused" {
-	wrong lacks 4 'does not have the image mirantis/ucp:3.2.5' run ucp/backup --input file=x.tar --input image=mirantis/ucp:3.2.5 --yes
-	wrong version 4 'is another version' run ucp/backup --input file=x.tar --input image=docker/ucp:3.1.4 --yes
-	wrong dtr 4 'is another version' run dtr/backup --input file=x.tar --input image=docker/dtr:2.7.6 --yes
-	[[ ! -e $BATS_FILE_TMPDIR/home/x.tar ]]
+	unmet image-present ucp/backup --input file=x.tar --input image=mirantis/ucp:3.2.5
+	unmet same-version ucp/backup --input file=x.tar --input image=docker/ucp:3.1.4
+	unmet same-version dtr/backup --input file=x.tar --input image=docker/dtr:2.7.6
 }
 
 @test "wrong or missing credentials and untrusted certificates are refused before any change" {
 	unset WRONG
-	SITE=$(site 's#file:ucp/password#env:WRONG#') wrong missing 4 'env:WRONG: it is not set' run dtr/backup --input file=x.tar --yes
-	WRONG=mistyped SITE=$(site 's#file:ucp/password#env:WRONG#') wrong mistyped 4 'refuses .* Set the name and the password' run dtr/backup --input file=x.tar --yes
-	SITE=$(site 's/username: admin/username: nobody/') wrong user 4 "refuses the site's credentials" run dtr/backup --input file=x.tar --yes
-	SITE=$(site '/^ucp:/s#, ca: ucp/ca.pem##') wrong untrusted 4 'certificate|trust|ca' run dtr/backup --input file=x.tar --yes
-	SITE=$(site '/^ucp:/s#ca: ucp/ca.pem#ca: tls/ca.pem#') wrong stranger 4 'certificate|trust|ca' run dtr/backup --input file=x.tar --yes
+	SITE=$(site 's#file:ucp/password#env:WRONG#') wrong missing 4 env:WRONG run dtr/backup --input file=x.tar --yes
+	WRONG=mistyped SITE=$(site 's#file:ucp/password#env:WRONG#') credentials_are refused
+	SITE=$(site 's/username: admin/username: nobody/') credentials_are refused
+	SITE=$(site '/^ucp:/s#, ca: ucp/ca.pem##') credentials_are untrusted
+	SITE=$(site '/^ucp:/s#ca: ucp/ca.pem#ca: tls/ca.pem#') credentials_are untrusted
 }
 
 @test "wrong inputs are refused before any request" {
-	wrong type 3 'many' run dtr/repair-replicas --input replicas=many --yes
-	wrong unknown 3 'replica' run dtr/repair-replicas --input replica=3 --yes
-	wrong node 3 'node77' run dtr/repair-replicas --input replicas=1 --input join_on=node77 --yes
-	wrong even 4 'odd number' run dtr/repair-replicas --input replicas=2 --input join_on=node2 --yes
-	wrong runbook 3 'dtr/repair-replicas' run dtr/repair-replica --yes
+	wrong type 3 'many.*\[wrong-type\]' run dtr/repair-replicas --input replicas=many --yes
+	wrong unknown 3 'replica.*\[unknown-input\]' run dtr/repair-replicas --input replica=3 --yes
+	wrong node 3 'node77.*\[unknown-node\]' run dtr/repair-replicas --input replicas=1 --input join_on=node77 --yes
+	unmet odd-replicas dtr/repair-replicas --input replicas=2 --input join_on=node2
+	wrong runbook 3 '\[unknown-runbook\].*dtr/repair-replicas' run dtr/repair-replica --yes
 }
 
 # Prints each form in which a secret could leak: plain, in base64 at any position, and quoted for URLs, JSON and the shell.
@@ -133,10 +144,11 @@ forms_of() {
 
 @test "after the loss of the replica, repairs that could lose more data are refused" {
 	"$lab" kill node4
-	wrong repair 4 'node4 does not answer and may have' run dtr/repair-replicas --input replicas=1 --input join_on=node3 --yes
-	wrong emergency 4 'node4 does not answer and may have' run dtr/emergency-repair --input replicas=1 --yes
-	wrong backup 4 'No replica' run dtr/backup --input file=x.tar --yes
-	wrong cut 4 'could not read cut.tar to its end' run dtr/restore-from-backup --input file=cut.tar --input node=node3 --input replicas=1 --yes
+	unmet dtr-installed dtr/repair-replicas --input replicas=1 --input join_on=node3
+	json_of refusal 'select(.type == "plan").preconditions[] | select(.id == "dtr-installed").message' | grep node4
+	unmet dtr-installed dtr/emergency-repair --input replicas=1
+	unmet dtr-installed dtr/backup --input file=x.tar
+	unmet backup-readable dtr/restore-from-backup --input file=cut.tar --input node=node3 --input replicas=1
 }
 
 @test "after the loss of the quorum, UCP and DTR are not changed, and older plans are refused" {
@@ -146,10 +158,10 @@ forms_of() {
 	until_ 60 no_quorum node1
 	wrong stale 6 'quorum' run old.plan --yes
 	wrong ucp 4 'swarm/recover-quorum' run ucp/backup --input file=x.tar --yes
-	wrong swarm 4 'Use swarm/recover-quorum' run swarm/backup --input file=x.tar.gz --yes
+	wrong swarm 4 'swarm/recover-quorum' run swarm/backup --input file=x.tar.gz --yes
 	wrong all 4 'quorate plan docker-enterprise/recover --site' run docker-enterprise/backup --input folder=. --yes
-	wrong rebalance 4 'Use swarm/recover-quorum' run swarm/rebalance --yes
-	wrong restore 4 'only when the swarm has its quorum.*Use swarm/recover-quorum' run ucp/restore-from-backup --input file=ucp.tar --yes
+	wrong rebalance 4 'swarm/recover-quorum' run swarm/rebalance --yes
+	unmet swarm-quorum ucp/restore-from-backup --input file=ucp.tar
 	wrong unattested 5 'attest node2,node3' run swarm/recover-quorum --yes
-	wrong even 4 'odd number' run swarm/recover-quorum --input managers=2 --attest node2,node3 --yes
+	unmet odd-input swarm/recover-quorum --input managers=2 --attest node2,node3
 }

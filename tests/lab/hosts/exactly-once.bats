@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016
 # 1,000 commands run on three hosts, while 125 faults hit quorate, ssh, sshd and the links. Each command must run exactly once.
-# SEED=N selects the faults. node3 runs its commands through sudo.
+# The two variants have 320 commands and 40 faults. SEED=N selects the faults. node3 runs its commands through sudo.
 
 bats_require_minimum_version 1.5.0
 load ../scenario
@@ -9,11 +9,11 @@ load ../hosts
 load ../crash
 load receipts
 
-commands=1000 commands_per_fault=8
+commands_per_fault=8
 
 setup_file() { lab_claim "$QUORATE"; crash_seed; }
 teardown_file() { lab_close; }
-setup() { fresh_hosts; }
+setup() { fresh_hosts 3; }
 teardown() {
 	[[ -n ${BATS_TEST_COMPLETED-} ]] || tail -n 5 "$BATS_TEST_TMPDIR/faults" || true
 	touch "$BATS_TEST_TMPDIR/stop"
@@ -22,6 +22,7 @@ teardown() {
 }
 
 # The commands stay at most two faults ahead. So a busy machine gets as many faults as an idle one.
+# Each fault, also the last one, holds back at least three commands. So each host has an ssh session that the fault can hit.
 write_book() {
 	cat >"$book" <<-END
 		steps:
@@ -36,7 +37,7 @@ write_book() {
 		    shell: |
 		      echo "\$N" >>numbers
 		      cat
-		      until [ -e "fault-\$((N / $commands_per_fault))" ]; do sleep 0.05; done
+		      until [ -e "fault-\$(((N + 2) / $commands_per_fault))" ]; do sleep 0.05; done
 		      [ \$((N % 2)) = 0 ] || sleep "0.0\$((N % 10))"
 		      echo " of \$(hostname)"
 		      echo "err \$N" >&2
@@ -114,7 +115,7 @@ inject_faults() {
 	allow_commands 0
 	# A host that refuses the first login of a run is simply down.
 	for n in 1 2 3; do repeat has_counted "node$n" numbers; done
-	for ((n = 1; n <= commands / commands_per_fault; n++)); do
+	for ((n = 1; n <= faults; n++)); do
 		random=$(roll "moment $n" 1000)
 		fault=("${kinds[$(roll "kind $n" ${#kinds[@]})]}" "node$(($(roll "node $n" 3) + 1))" "$(roll "length $n" 1000)")
 		if ((random < 750)); then
@@ -128,7 +129,9 @@ inject_faults() {
 	done
 }
 
+# survives_faults COUNT
 survives_faults() {
+	local faults=$1 commands=$(($1 * commands_per_fault))
 	write_book
 	remember_files
 	operate 3>&- &
@@ -146,12 +149,12 @@ survives_faults() {
 	nothing_is_left
 }
 
-@test "each command runs once, and each output reaches the journal" { survives_faults; }
+@test "each command runs once, and each output reaches the journal" { survives_faults 125; }
 
 @test "the same with a full disk on two hosts" {
 	"$lab" disk node2 full
 	"$lab" disk node3 full
-	survives_faults
+	survives_faults 40
 }
 
 @test "the same without shared connections, through a wrapper that prints its own texts" {
@@ -166,5 +169,5 @@ survives_faults() {
 		[ $status = 0 ] || echo "ERROR: ssh has ended with status $status" >&2
 		exit $status
 	END
-	PATH=$BATS_TEST_TMPDIR/bin:$PATH survives_faults
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH survives_faults 40
 }

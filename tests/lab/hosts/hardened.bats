@@ -54,6 +54,12 @@ add_traits() {
 # by OPERATOR NAME ARGUMENT...
 by() { SITE=$QUORATE_LAB/$1.yaml quorate_as "${@:2}"; }
 
+# unknown_members OPERATOR: prints the members whose role quorate cannot read.
+unknown_members() {
+	by "$1" world capture -o json
+	said world | sed -n '/^{/,/^}/p' | jq -r '.state.db.unknown | join(" ")'
+}
+
 # ---- sudo
 
 use_password() {
@@ -80,8 +86,8 @@ failures() {
 
 @test "without a password, no authentication fails" {
 	use_password
-	by deploy plain diagnose
-	says plain 'cannot see whether db has a leader'
+	SITE=$QUORATE_LAB/deploy.yaml diagnoses db.no_leader
+	json_of findings 'select(.finding == "db.no_leader").what' | grep sudo
 	name_password '[env:MISSING, prompt]'
 	by deploy check check --live
 	says check 'db +now +not checked'
@@ -136,7 +142,7 @@ failures() {
 	same 0 failures
 	name_password env:PASSWORD
 	PASSWORD=wrong-phrase by deploy wrong diagnose
-	says wrong 'does not send it again'
+	names wrong locked # the reason why quorate does not send the password again
 	same 1 failures
 	by deploy right run "$book" --yes
 	exits right 0
@@ -149,11 +155,9 @@ failures() {
 	on node1 'sed -i "/^@include common-auth/a auth required pam_missing.so" /etc/pam.d/sudo'
 	on node2 'sed -i "1i auth optional pam_exec.so /bin/sleep 2" /etc/pam.d/sudo; echo leader >/srv/db/role'
 	by deploy look diagnose
-	says look 'node2 has an unknown role .sudo on node1 has failed after the password'
+	says look 'node2 .*\(sudo .*node1'
 	sed -i 's/node1: { /&sudo: { password: { from: "env:UNSET" } }, /' "$QUORATE_LAB/deploy.yaml"
-	by deploy again diagnose
-	says again 'node1 has an unknown role'
-	says_not again 'node2 has an unknown role'
+	same node1 unknown_members deploy
 }
 
 @test "a sudo that fails after the right password does not disable the other hosts" {
@@ -162,7 +166,7 @@ failures() {
 	on node1 'sed -i "1i account requisite pam_deny.so" /etc/pam.d/sudo'
 	on node2 'sed -i "1i auth optional pam_exec.so /bin/sleep 2" /etc/pam.d/sudo; echo leader >/srv/db/role'
 	by deploy look diagnose
-	says look 'node1 has an unknown role .sudo on node1 has failed'
+	says look 'node1 .*\(sudo .*node1'
 	says_not look node2
 }
 
@@ -185,9 +189,7 @@ failures() {
 
 @test "a refused sudo inside the cluster's command is not a stopped member" {
 	sed -i 's/command: \[cat,/command: [sudo, -n, cat,/' "$QUORATE_LAB/keeper.yaml"
-	by keeper look diagnose
-	says look 'node1 has an unknown role'
-	says_not look 'is down'
+	same 'node1 node2' unknown_members keeper
 }
 
 @test "quorate warns if sudo records a secret, and only then" {
@@ -200,9 +202,9 @@ failures() {
 	on node1 'echo "Defaults use_pty, log_output" >/etc/sudoers.d/log'
 	on node2 'echo "Defaults log_input" >/etc/sudoers.d/log'
 	by deploy plan plan "$book"
-	says plan 'sudo on node2 records the input'
+	names plan 'sudo on node2' log_input
 	by deploy check check --live "$book"
-	says check 'warning: sudo on node2 records the input'
+	names check 'warning: sudo on node2' log_input
 	# Only the run knows this secret.
 	cat >"$book" <<-'END'
 		steps:
@@ -211,7 +213,7 @@ failures() {
 	END
 	by deploy run run "$book" --yes
 	exits run 0
-	same 1 count eval 'said run | grep "sudo on node2 records"'
+	same 1 count eval 'said run | grep log_input'
 	echo 'steps: [{ on: node2, become: true, command: [id] }]' >"$book"
 	by deploy plain run "$book" --yes
 	says_not plain log_input
@@ -254,7 +256,8 @@ kill_run() {
 	on node2 rm -f /srv/db/hold
 }
 
-shows_lock() { by "$1" look unlock; same 1 count eval "said look | grep 'run $id of .* on node1, node2'"; }
+shows_lock() { by "$1" look unlock; same 1 count eval "said look | grep '$id .* node1, node2'"; }
+has_lost_lock() { SITE=$QUORATE_LAB/deploy.yaml last_run 'select(.type == "run.lock").what' | grep -x lost; }
 links() { each 'find /var/tmp/tmp-inst /var/*/quorate-lock /run/lock /dev/shm -name holder 2>/dev/null || true'; }
 
 @test "with private folders, the lock and the memory reach another login, also after a reboot during the run" {
@@ -270,9 +273,9 @@ links() { each 'find /var/tmp/tmp-inst /var/*/quorate-lock /run/lock /dev/shm -n
 	same '' links
 	promote guest third node1 true
 	exits third 4
-	says third 'promotion of node2'
+	names third db.unconfirmed_promotion
 	by deploy check check --live
-	says check 'private /var/tmp on node1 and node2'
+	says check '/var/tmp .*node1.*node2'
 }
 
 @test "with private folders, a suspended run does not take its lock back after a reboot" {
@@ -285,7 +288,7 @@ links() { each 'find /var/tmp/tmp-inst /var/*/quorate-lock /run/lock /dev/shm -n
 	"$lab" start node1 node2
 	sleep 16
 	kill -CONT "$pid"
-	until_ 60 says first 'lost the lock'
+	until_ 60 has_lost_lock
 	finish_run
 	same '' each 'find /run/lock -name holder'
 }
@@ -304,11 +307,11 @@ links() { each 'find /var/tmp/tmp-inst /var/*/quorate-lock /run/lock /dev/shm -n
 	exits unlock 0
 	promote guest third node1 true
 	exits third 4
-	says third 'promotion of node2'
+	names third db.unconfirmed_promotion
 	# The first operator still sees the private links. The old journal would have its own lock.
 	rm -r "$QUORATE_LAB"/deploy.db*
 	promote deploy fourth node2 'echo leader >/srv/db/role'
-	says fourth "the run $id has ended"
+	names fourth "$id"
 	same '' links
 }
 
@@ -316,16 +319,16 @@ links() { each 'find /var/tmp/tmp-inst /var/*/quorate-lock /run/lock /dev/shm -n
 	add_traits private-tmp
 	each 'chmod 755 /run/lock; chmod 600 /etc/security/namespace.conf'
 	by deploy check check --live
-	says check 'After your'
+	names check /var/tmp logout
 	hold_run deploy
 	shows_lock guest
 	each 'rm /dev/shm/quorate-lock/holder' # as an unlock from another machine does
-	until_ 30 says first 'lost the lock'
+	until_ 30 has_lost_lock
 	finish_run
 	each 'echo "/dev/shm none tmpfs root" >>/etc/security/namespace.conf'
 	by deploy unasked run "$QUORATE_LAB/first-book.yaml"
 	exits unasked 5
-	says unasked 'share no folder'
+	names unasked 'sudo install -d'
 	same '' links
 	by deploy check check --live
 	exits check 1
@@ -339,16 +342,15 @@ links() { each 'find /var/tmp/tmp-inst /var/*/quorate-lock /run/lock /dev/shm -n
 	kill_run
 	by guest denied unlock "$id" --yes
 	exits denied 1
-	says denied 'NOT removed.* sudo rm /var/tmp/quorate-lock/holder /run/lock/quorate-lock/holder'
+	says denied 'sudo rm /var/tmp/quorate-lock/holder /run/lock/quorate-lock/holder'
 	by deploy allowed unlock "$id" --yes
 	exits allowed 0
 	same '' links
 	promote guest second node1 true
-	says second 'promotion of node2'
+	names second db.unconfirmed_promotion
 	promote guest third node2 'echo leader >/srv/db/role'
-	says_not third 'could store'
 	on node2 'echo alone >/srv/db/role'
 	promote deploy fourth node1 'echo leader >/srv/db/role'
-	says_not fourth 'promotion of node2'
+	names_not fourth db.unconfirmed_promotion
 	says fourth '^[0-9:]* +ok '
 }

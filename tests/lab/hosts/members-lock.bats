@@ -68,6 +68,7 @@ by() { SITE=$QUORATE_LAB/$1.yaml quorate_as "${@:2}"; }
 fence() { by "$1" "$2" run "$QUORATE_LAB/$1-fence.yaml" --yes "${@:3}"; }
 log() { on node2 cat /srv/db/log | xargs; }
 locked() { each "test -L $link -o -L /run/lock/quorate-lock/holder && echo yes || echo no"; }
+has_lost_lock() { SITE=$QUORATE_LAB/ann.yaml last_run 'select(.type == "run.lock").what' | grep -x lost; }
 holder() { on node2 readlink $link | jq -r '."quorate.run"'; }
 
 # Starts the run `first` of Ann, and waits until it is in its first step.
@@ -92,14 +93,14 @@ kill_run() {
 	same 'yes yes yes' locked
 	fence bob second
 	exits second 8
-	says second "run $(holder) of .*; on bob1, bob2, bob3"
-	says second 'This run is not in your journal'
+	says second "$(holder) .*bob1, bob2, bob3"
+	names_not second 'quorate show' # Bob's journal does not have the run
 	by bob look unlock
 	exits look 8
 	by bob alive unlock "$(holder)" --yes
 	exits alive 8
 	finish_run 0
-	says first 'held on 3 of 3 members'
+	names first '3 of 3'
 	same 'no no no' locked
 	fence bob later
 	exits later 0
@@ -146,7 +147,7 @@ kill_run() {
 	"$lab" start node1 node2 node3
 	fence bob second
 	exits second 8
-	says second 'no longer runs on this machine'
+	names second "quorate unlock $(holder)" 'no longer runs'
 	by ann again resume last --yes
 	exits again 0
 	same 'work fence' log # the command had ended before the power cut, and its receipt shows this
@@ -166,7 +167,7 @@ kill_run() {
 	"$lab" cut node3
 	by bob theirs unlock "$run" --yes
 	exits theirs 0
-	says theirs 'bob3: this member could still have the lock'
+	says theirs '^bob3: '
 	"$lab" heal node3
 	same 'no no yes' locked
 	by ann own unlock "$run" --yes
@@ -180,7 +181,7 @@ kill_run() {
 	hold_run
 	on node1 rm $link
 	on node3 rm $link
-	once first 60 says first 'lost the lock'
+	until_ 60 has_lost_lock
 	finish_run 8
 	same work log
 	same 'no no no' locked
@@ -191,7 +192,7 @@ kill_run() {
 	on node3 systemctl kill -s STOP lab-sshd
 	by ann unasked run "$QUORATE_LAB/ann-fence.yaml"
 	exits unasked 5
-	says unasked 'held on 1 of 3 members'
+	names unasked lock.minority '1 of 3'
 	hold_run
 	"$lab" start node1
 	until_ 20 same 'yes yes no' locked # a run adds members only until it has a majority
@@ -206,11 +207,11 @@ kill_run() {
 	run=$(holder)
 	"$lab" cut node1
 	finish_run 0
-	says first "could not be removed from ann1.*quorate unlock $run"
+	says first "ann1.*quorate unlock $run"
 	"$lab" heal node1
 	fence bob later
 	exits later 0
-	says later "the run $run has ended"
+	names later "$run"
 	same 'no no no' locked
 }
 
@@ -246,7 +247,7 @@ promote() {
 	each 'rm -f /run/lock/quorate-lock/memory.of_ann'
 	promote carl second ann3 'echo leader 8 >/srv/db/role'
 	exits second 4
-	says second 'promotion of ann2'
+	names second of_ann.unconfirmed_promotion
 	promote carl third ann2 'echo leader 8 >/srv/db/role'
 	exits third 0
 	same true on node3 jq .ann2.promotion.ended /var/tmp/quorate-lock/memory.of_ann
@@ -255,16 +256,16 @@ promote() {
 @test "a machine that is off behind a jump host can be attested" {
 	sed "/^  ann1:/s/deploy@/-J deploy@node3 &/; s/ann\.db/carl.db/" "$QUORATE_LAB/ann.yaml" >"$QUORATE_LAB/carl.yaml"
 	by carl alive diagnose
-	says alive 'cat on ann1 ended'
+	names alive '/srv/db/role: No such file'
 	"$lab" cut node1
 	promote carl off ann2 'echo leader 8 >/srv/db/role'
 	exits off 0
-	by carl after diagnose
-	says after 'ann1 is down .ssh: '
-	says after 'has attested'
+	export SITE=$QUORATE_LAB/carl.yaml
+	diagnoses of_ann.member_down '!of_ann.member_unknown'
+	names findings '(ssh: ' "$(last_run 'select(.type == "run.started").run')" # the run that has attested ann1
 	on node3 ip neigh flush all # the jump host now finds no route, which the lab's LogLevel ERROR would hide
-	by carl routeless diagnose
-	says routeless 'ann1 is down .ssh: channel 0: open failed'
+	diagnoses of_ann.member_down '!of_ann.member_unknown'
+	names findings 'channel 0: open failed'
 }
 
 @test "a runbook without a cluster key leaves the members alone" {

@@ -17,7 +17,7 @@ teardown() { hosts_evidence; }
 
 setup() {
 	local node
-	fresh_hosts
+	fresh_hosts 3
 	for node in $(hosts); do on "$node" chpasswd <<<"keeper:$PASSWORD"; done
 	write_site keeper env:PASSWORD
 	cat >"$book" <<-'END'
@@ -95,40 +95,31 @@ hold_shutdown() {
 	nothing_is_left
 }
 
-@test "kill -9 during a shutdown, and resume before the host goes down" {
-	hold_shutdown node2
-	quorate_start first run "$book" --yes
-	once first 120 has_counted node2 stopping
-	slay first all
-	quorate_start second resume last
-	sleep 4
-	create node2 go
-	rebooted_once second
-}
-
-@test "kill -9 during a shutdown, and resume after the reboot" {
-	hold_shutdown node1
+@test "kill -9 during each shutdown, and resume after the reboot, before the host goes down, and while it is silent" {
+	local node
+	for node in $(hosts); do hold_shutdown "$node"; done
 	quorate_start first run "$book" --yes
 	once first 120 has_counted node1 stopping
 	slay first all
 	create node1 go
 	until_ 20 same '2 1 1' boots
 	"$lab" start node1
-	quorate_as second resume last
-	rebooted_once second
-}
+	quorate_start second resume last
 
-@test "kill -9 during a shutdown, and resume while the host is silent" {
-	hold_shutdown node3
-	quorate_start first run "$book" --yes
-	once first 120 has_counted node3 stopping
-	slay first alone
+	once second 120 has_counted node2 stopping
+	slay second all
+	quorate_start third resume last
+	sleep 4
+	create node2 go
+
+	once third 120 has_counted node3 stopping
+	slay third alone
 	"$lab" cut node3
 	create node3 go
-	quorate_start second resume last
+	quorate_start fourth resume last
 	sleep 12
 	"$lab" heal node3
-	rebooted_once second
+	rebooted_once fourth
 }
 
 @test "a rolling reboot with many kills" {
@@ -153,6 +144,7 @@ hold_shutdown() {
 @test "the recipe of the cookbook survives a crash during a reboot, and stops while the other host is broken" {
 	local node
 	sed -n '/^# runbooks.reboot.yaml$/,/^```/{/^```/d; s/on: db1/on: node3/; p}' "$ROOT/runbooks/COOKBOOK.md" >"$book"
+	sed -i 's/message: .*/message: planted-refusal/' "$book"
 	sed -i '/node[12]:/s/ }$/, groups: [web] }/' "$QUORATE_LAB/site.yaml"
 	for node in $(hosts); do
 		printf '%s\n' '#!/bin/sh' 'if [ "$1" = health ]; then test ! -e /srv/count/broken; else echo "$1" >>/srv/count/calls; fi' |
@@ -177,7 +169,7 @@ hold_shutdown() {
 
 	create node2 broken
 	quorate_as third run "$book" --yes
-	says third 'another web host is not healthy'
+	names third planted-refusal
 	same '2 2 1' boots
 	same 'drain undrain' on node1 'xargs </srv/count/calls'
 }

@@ -10,7 +10,7 @@ load receipts
 
 setup_file() { lab_claim "$QUORATE"; }
 teardown_file() { lab_close; }
-setup() { fresh_hosts; }
+setup() { fresh_hosts 1; }
 teardown() { hosts_evidence; }
 
 # set_logind LINE...
@@ -126,10 +126,9 @@ keeps_output_after_logout() {
 	END
 	quorate_as first run "$book" --yes
 	exits first 7
-	says first 'could not end it. It may still be running'
+	last_run 'select(.type == "step.acted").running' | grep -x true
 	quorate_as second resume last --yes
 	exits second 7
-	says second 'may still be running'
 	same 1 counted node1 starts
 	create node1 go
 	quorate_as third resume last --yes

@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2016
 # receipts.bash: functions for tests that count how often commands run on hosts. Load it after scenario, hosts and crash.
 
-# fresh_hosts: call this in setup(). Each test gets three new hosts. Their commands count in /srv/count.
+# fresh_hosts COUNT: call this in setup(). Each test gets new hosts. Their commands count in /srv/count.
 fresh_hosts() {
 	lab_need
-	hosts_up 3 strace
+	hosts_up "$1" strace
 	lab_need
 	each 'install -d -m 777 /srv/count' >/dev/null
 	# A silent connection counts as broken after about 3 s.

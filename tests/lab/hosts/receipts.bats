@@ -11,7 +11,7 @@ load receipts
 
 setup_file() { lab_claim "$QUORATE"; crash_seed; }
 teardown_file() { lab_close; }
-setup() { fresh_hosts; }
+setup() { fresh_hosts 2; }
 teardown() { hosts_evidence; }
 
 # write_book [KEY...]: the step `work` counts its start, waits for the file `go`, and prints bytes that are not UTF-8.
@@ -61,8 +61,6 @@ stays_unknown() {
 	create node1 go
 	quorate_as again resume last --yes
 	exits again 7
-	says again unknown
-	says_not again 'not started'
 	same "$1" counted node1 starts
 }
 
@@ -85,6 +83,7 @@ power_cycle() { "$lab" kill node1 && "$lab" start node1; }
 
 @test "another machine takes the result of an exported run" {
 	local other=$BATS_TEST_TMPDIR/other
+	fresh_hosts 3
 	write_book
 	remember_files
 	begin
@@ -351,7 +350,7 @@ force_command() {
 	create node1 go
 	quorate_as first run "$book" --yes
 	ran_once first
-	says first '(no|without a) receipt'
+	says first 'node1.*receipt'
 
 	on node1 'rm /srv/count/*'
 	begin

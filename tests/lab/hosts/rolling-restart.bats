@@ -140,7 +140,7 @@ resume_completes_it() {
 	quorate_end roll
 	"$lab" heal node2
 	exits roll 7
-	says roll "cleanup did not succeed: roll.node2."
+	says roll 'cleanup.* roll\[node2\]'
 	same '1 1 0' restarts
 	same 'no yes no' flags
 	on node2 rm /srv/app/hold
